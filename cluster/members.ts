@@ -1,7 +1,7 @@
 import type { Platform } from "../platform/mod.ts";
 import { type ClusterMember, connectStore, type Store, StoreError } from "../store/mod.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory, layout, withLock, writeTextAtomic } from "./home.ts";
+import { dataDirectory, layout, writeTextAtomic } from "./home.ts";
 import { askReload, askStatus } from "./lifecycle.ts";
 import {
   etcdHost,
@@ -15,7 +15,7 @@ import {
   storeName,
   storePeerAddress,
 } from "./plan.ts";
-import { type ClusterSpec, parseSpec } from "./spec.ts";
+import { changeSpec, type ClusterSpec } from "./spec.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
 
@@ -30,13 +30,9 @@ export async function changeStoreMembers(
   directory: string,
   change: (members: StoreMembers) => StoreMembers,
 ): Promise<ClusterSpec> {
-  const path = `${directory}/${layout.spec}`;
-  return await withLock(`${directory}/${layout.specLock}`, async () => {
-    const spec = parseSpec(await Deno.readTextFile(path), path);
+  return await changeSpec(directory, (spec) => {
     const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: spec.controlPlanes };
-    const changed = { ...spec, storeMembers: change(members) };
-    await writeTextAtomic(path, JSON.stringify(changed, null, 2) + "\n");
-    return changed;
+    return { ...spec, storeMembers: change(members) };
   });
 }
 

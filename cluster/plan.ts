@@ -289,6 +289,11 @@ export function serviceCidr(spec: ClusterSpec): string {
   return `${serviceNetwork(spec)}.0/20`;
 }
 
+/** Of Services of type LoadBalancer. */
+export function loadBalancerCidr(spec: ClusterSpec): string {
+  return hasPodNetwork(spec) ? `10.${spec.slice}.0.0/24` : `127.${spec.slice}.3.0/24`;
+}
+
 /** The ClusterIP of default/kubernetes: the first of the range, as upstream. */
 export function kubernetesServiceAddress(spec: ClusterSpec): string {
   return `${serviceNetwork(spec)}.1`;

@@ -3,7 +3,7 @@ import { type ApiServerRequest, readApiServerRequest } from "./api_server_option
 import { chooseRuntime, type RuntimeChoice } from "./choose_runtime.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
-import { dataDirectory, ensureHome, layout, writeTextAtomic } from "./home.ts";
+import { dataDirectory, ensureHome, layout } from "./home.ts";
 import { readOtherUses } from "./network.ts";
 import {
   apiServerHost,
@@ -21,9 +21,11 @@ import {
   checkName,
   type ClusterSpec,
   type PortMapping,
+  type ProxyMode,
   readSpec,
   type StoreBug,
   type WorkerRuntime,
+  writeSpec,
 } from "./spec.ts";
 import { readStoreRequest, type StoreRequest } from "./store_options.ts";
 import { isFree } from "./taken_addresses.ts";
@@ -56,6 +58,10 @@ export interface UpRequest {
   readonly allInOne?: boolean;
   /** Absent: those that clusters of its runtime usually have. */
   readonly addOns?: readonly AddOn[] | undefined;
+  /** Beside those. */
+  readonly moreAddOns?: readonly AddOn[] | undefined;
+  /** Absent: the best that works here. */
+  readonly proxyMode?: ProxyMode | undefined;
   readonly apiServer?: ApiServerRequest;
   /** Of a million requests so many begin a trace. */
   readonly traceSampling?: number | undefined;
@@ -195,7 +201,14 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   const { runtime, enclosed } = await checkRuntime(request.runtime);
   const criAddress = runtime === "cri" ? await findCriAddress(request.criSocket) : undefined;
   const cni = await findCni(request, { runtime, enclosed });
-  const addOns = chooseAddOns(request, runtime);
+  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
+  const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
+  if (request.proxyMode === "nft" && !hasPodNetwork({ runtime })) {
+    throw new CliError(
+      exitCode.usage,
+      `--proxy-mode nft needs pods with a network of their own: those of ${runtime} have none`,
+    );
+  }
   const external = request.store === undefined ? null : await readExternalStore(request.store);
   const storeOptions = readStoreRequest(request.storeOptions ?? {});
   if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
@@ -220,6 +233,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     ...(cni === undefined ? {} : { cni }),
     hollowNodes: request.hollowNodes,
     ...(addOns.length === 0 ? {} : { addOns }),
+    ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
     timers: request.timers,
     ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
     ...(request.allInOne === true ? { allInOne: true } : {}),
@@ -246,7 +260,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   for (const [file, text] of apiServer.files) {
     await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
   }
-  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
+  await writeSpec(directory, spec);
   return spec;
 }
 

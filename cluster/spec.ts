@@ -1,7 +1,7 @@
 import { labelLike } from "../base/values/mod.ts";
 import type { ApiServerOptions } from "./api_server_options.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory, homeDirectory, layout, readTextIfPresent } from "./home.ts";
+import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
 import type { JoinedMachine } from "./machines/spec.ts";
 import type { StoreOptions } from "./store_options.ts";
 import type { TimerProfile } from "./timers.ts";
@@ -15,10 +15,12 @@ export const workerRuntimes = ["process", "hollow", "container", "cri"] as const
 export type WorkerRuntime = typeof workerRuntimes[number];
 
 /** What `up` puts into a cluster that is no component of it. */
-export const addOns = ["dns", "storage"] as const;
+export const addOns = ["dns", "storage", "ingress", "metrics"] as const;
 export type AddOn = typeof addOns[number];
 
-/** What a cluster is: written once by `up`, read by every process of it. Everything else is derived (`plan.ts`). */
+export type ProxyMode = "nft" | "userspace";
+
+/** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`plan.ts`). */
 export interface ClusterSpec {
   /** Of this file's shape. */
   readonly version: 1;
@@ -35,6 +37,8 @@ export interface ClusterSpec {
   readonly cni?: { readonly configDirectory: string; readonly pluginDirectories: readonly string[] };
   /** An ordinary user's cluster with isolated containers: all of it lives in user and network namespaces of its own (ADR 36). */
   readonly enclosed?: boolean;
+  /** What carries connections to Services; absent: the best that works here. */
+  readonly proxyMode?: ProxyMode;
   /** All components in one process. */
   readonly allInOne?: boolean;
   /** Simulated nodes, all in one process. */
@@ -143,6 +147,21 @@ export async function requireSpec(name: string): Promise<ClusterSpec> {
     });
   }
   return spec;
+}
+
+/** @param directory the cluster's own */
+export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
+  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
+}
+
+/** Of two changes at once, the second sees the first. @returns what was written */
+export async function changeSpec(directory: string, change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec> {
+  const path = `${directory}/${layout.spec}`;
+  return await withLock(`${directory}/${layout.specLock}`, async () => {
+    const changed = change(parseSpec(await Deno.readTextFile(path), path));
+    await writeSpec(directory, changed);
+    return changed;
+  });
 }
 
 export function parseSpec(text: string, path: string): ClusterSpec {

@@ -1,4 +1,5 @@
 import * as values from "../base/values/mod.ts";
+import { type AddOn, addOns } from "./spec.ts";
 
 /** What flags and configurations take, a reader for each type; {@linkcode valueTypes} says the rest of it. */
 
@@ -25,6 +26,13 @@ export function path(text: string): string {
   });
 }
 
+const addOnChoices = [...addOns, "none"] as const;
+
+/** `ingress,metrics` */
+export function addOnNames(text: string): (AddOn | "none")[] {
+  return values.nameList(text).map((name) => choiceOf(addOnChoices, name));
+}
+
 /** A type of value, by its reader: how an editor checks it, and how it is written again. */
 export interface ValueType {
   /** JSON Schema, draft 7. */
@@ -39,6 +47,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.wholeNumber, { schema: { type: "integer", minimum: 0 }, write: asItIs }],
   [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: asItIs }],
   [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
+  [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: asItIs }],
   [duration, {
     schema: { type: ["string", "integer"], examples: ["60s", "1m30s"] },
     write: (value) => typeof value === "number" && value % 1_000 === 0 ? `${value / 1_000}s` : `${value}ms`,
@@ -64,7 +73,7 @@ export function readValue({ value, choices, parse }: Readable, text: string, bef
   return value === undefined ? values.truth(text) : text;
 }
 
-function choiceOf(choices: readonly string[], text: string): string {
+function choiceOf<T extends string>(choices: readonly T[], text: string): T {
   const wanted = values.plain(text);
   const found = choices.find((each) => each === wanted) ??
     choices.find((each) => each.toLowerCase() === wanted.toLowerCase());

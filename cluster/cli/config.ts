@@ -89,6 +89,6 @@ function factsOf(spec: ClusterSpec): Record<string, unknown> {
     timers,
     port,
     registry: registryPort,
-    addons: addOns?.[0],
+    addons: addOns ?? ["none"],
   };
 }

@@ -1,6 +1,5 @@
 import { isIpv4 } from "../../api/names.ts";
-import { nameList } from "../../base/values/mod.ts";
-import { path, readValue } from "../value_types.ts";
+import { path, readValue, valueTypes } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import { Reading } from "./reading.ts";
 import type { Configuration, Fields, ImageSource, ManifestSource, NodeSettings, PortMapping } from "./types.ts";
@@ -25,8 +24,8 @@ export class Draft extends Reading {
   say(name: string, tree: Tree): void {
     const field = this.#fields[name];
     if (field === undefined) throw new Error(`up has no flag ${name}`);
-    if (field.parse === nameList && tree.kind === "listing") {
-      const value = tree.items.flatMap((item) => this.value(item, nameList) ?? []);
+    if (valueTypes.get(field.parse)?.schema.type === "array" && tree.kind === "listing") {
+      const value = tree.items.flatMap((item) => this.value(item, (text) => readValue(field, text)) ?? []);
       return void this.#values.set(name, { value, line: tree.line });
     }
     const value = this.value(tree, (text) => field.parse === path ? this.pathOf(text) : readValue(field, text));

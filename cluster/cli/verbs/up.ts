@@ -14,6 +14,8 @@ import {
 } from "../flags.ts";
 import { unwrapped } from "../../../base/values/mod.ts";
 import type { UpRequest } from "../../provision.ts";
+import { addOns } from "../../spec.ts";
+import { addOnNames } from "../../value_types.ts";
 import { type Given, verb } from "../verb.ts";
 
 /** Every flag that a configuration may say too, by the same name. */
@@ -51,9 +53,15 @@ export const configurable = withVariables({
   cniBinDir: { value: "<directory>", help: "where those plug-ins are (default: the usual places)", parse: path },
   addons: {
     value: "<names>",
-    help: "what pods find: dns (with storage), storage alone (a default class for claims), or none",
-    choices: ["dns", "storage", "none"],
-    defaultWords: "dns with --runtime container, storage otherwise",
+    help: `by commas, beside the usual ones: ${addOns.join(", ")}; none leaves the usual ones out`,
+    parse: addOnNames,
+    defaultWords: "storage, and dns with --runtime container",
+  },
+  proxyMode: {
+    value: "<mode>",
+    help: "what carries connections to Services: the kernel, or the proxies themselves",
+    choices: ["auto", "nft", "userspace"],
+    default: "auto",
   },
   hollowNodes: { value: "<n>", help: "simulated nodes besides", parse: wholeNumber, default: 0 },
   timers: { value: "<profile>", help: "see docs/timers.md", choices: ["fast", "upstream"], default: "fast" },
@@ -126,8 +134,6 @@ export const configurable = withVariables({
   retain: { help: "when it fails, keep what was made" },
 });
 
-const addOnsBy = { dns: ["dns", "storage"], storage: ["storage"], none: [] } as const;
-
 export const up = verb({
   name: "up",
   summary: "make a cluster and wait until every node is Ready",
@@ -167,7 +173,9 @@ function requestOf(given: Flags): UpRequest {
     criSocket,
     cniConfDir: given.cniConfDir,
     cniBinDir: given.cniBinDir,
-    addOns: given.addons === undefined ? undefined : addOnsBy[given.addons],
+    addOns: given.addons?.includes("none") ? [] : undefined,
+    moreAddOns: given.addons?.filter((name) => name !== "none"),
+    proxyMode: given.proxyMode === "auto" ? undefined : given.proxyMode,
     hollowNodes,
     timers,
     port,
