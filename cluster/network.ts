@@ -2,7 +2,7 @@ import type { ClusterNetwork, ClusterNetworkConfig, Launcher, PodNetwork } from 
 import type { Platform } from "../platform/mod.ts";
 import { relayOf } from "./enclosed/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "./home.ts";
-import { clusterCidr, hasOtherMachines, hasPodNetwork, podCidr, serviceCidr } from "./plan.ts";
+import { clusterCidr, hasOtherMachines, hasPodNetwork, loadBalancerCidr, podCidr, serviceCidr } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 /**
@@ -50,6 +50,7 @@ async function sharedBy(spec: ClusterSpec): Promise<ClusterNetworkConfig> {
   return {
     clusterCidr: clusterCidr(spec),
     serviceCidr: serviceCidr(spec),
+    balancerCidr: loadBalancerCidr(spec),
     ...(relay === undefined ? {} : { relay }),
     // As whoever keeps the cluster's machines has written it.
     ...(hasOtherMachines(spec) ? { peers: async () => JSON.parse(await readTextIfPresent(peers) ?? "[]") } : {}),

@@ -1,1 +1,2 @@
+export { inRanges } from "./core/addresses.ts";
 export { type ProxyConfig, type ProxyDeps, startProxy } from "./proxy.ts";

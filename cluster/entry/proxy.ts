@@ -1,8 +1,8 @@
 import type { Component } from "../../platform/mod.ts";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
-import { startProxy } from "../../proxy/mod.ts";
+import { inRanges, startProxy } from "../../proxy/mod.ts";
 import { workerNetworkOf } from "../network.ts";
-import { apiServerUrls, nodeAddress, nodeOfPod } from "../plan.ts";
+import { apiServerUrls, loadBalancerCidr, nodeAddress, nodeOfPod, serviceCidr } from "../plan.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -19,7 +19,11 @@ export async function proxy(entry: Entry): Promise<Component> {
   const network = await workerNetworkOf(spec, index - 1, `${dataDirectory}/data/${plan.name}/network`, platform);
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
   const { listenPort } = await network.setUp();
-  const node = { nodeOf: (address: string) => nodeOfPod(spec, address), listenPort };
+  const isServed = inRanges([serviceCidr(spec), loadBalancerCidr(spec)]);
+  const node = {
+    nodeOf: (address: string) => isServed(address) ? null : nodeOfPod(spec, address),
+    listenPort: (address: string, port: number) => isServed(address) ? listenPort(port) : null,
+  };
   // Proxies may not read pods. Nodes may read their own, and this is one node's.
   const podClient = clientOf(config.nodeName);
   return await withMetrics(entry, startProxy({ ...config, network: node }, { ...deps, podClient }));

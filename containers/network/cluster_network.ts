@@ -38,6 +38,8 @@ export interface ClusterNetworkConfig {
   readonly clusterCidr: string;
   /** Inside it: `10.64.240.0/20`. */
   readonly serviceCidr: string;
+  /** Inside it too: addresses of load balancers, for which the machine answers as for those of Services. */
+  readonly balancerCidr?: string;
   /** Pods have addresses of another range and links of somebody else's making, who says what may reach them. */
   readonly podsElsewhere?: boolean;
   /** Who takes what pods begin with other networks by TCP, where none can be reached from here. */
@@ -83,11 +85,12 @@ const loopbackName = "lo\0";
 
 export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, disk }: NetworkDeps): ClusterNetwork {
   const range = parseRange(config.clusterCidr);
-  const services = parseRange(config.serviceCidr);
+  const served = [config.serviceCidr, ...config.balancerCidr === undefined ? [] : [config.balancerCidr]];
+  const services = served.map(parseRange);
   const slice = range.address[1] ?? 0;
   const table = `sauropod-${slice}`;
   const fence: Route = { kind: "unreachable", to: range };
-  const ownServices: Route = { kind: "local", to: services };
+  const local = (cidr: string): Route => ({ kind: "local", to: parseRange(cidr) });
   return {
     fence: () =>
       launcher.changeNetwork([
@@ -97,7 +100,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     async setUp() {
       await launcher.changeNetwork([
         routeCall(`keep ${config.clusterCidr} inside`, routeMessage(fence)),
-        routeCall(`answer for ${config.serviceCidr}`, routeMessage(ownServices)),
+        ...served.map((cidr) => routeCall(`answer for ${cidr}`, routeMessage(local(cidr)))),
       ]);
       const isRouter = await allowForwarding(disk).then((found) => found.isRouter, () => null);
       const lacking = isRouter === null
@@ -109,7 +112,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     async tearDown() {
       await launcher.changeNetwork([
         ...await linkRemovals(linksOf(range), { disk }),
-        removal(`no longer answer for ${config.serviceCidr}`, deleteRouteMessage(ownServices)),
+        ...served.map((cidr) => removal(`no longer answer for ${cidr}`, deleteRouteMessage(local(cidr)))),
         ...(await readGatewayRoutes(disk)).filter(({ to }) => overlaps(to, range))
           .map((route) => removal("forget pods of another machine", deleteRouteMessage(route))),
       ]);
@@ -126,13 +129,17 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
 
   /** Rules that a kernel lacks a part for are left out, the least needed first. */
   async function makeTable(isRouter: boolean): Promise<NetworkFacts> {
-    const outbound = [...outboundRules(range), ...servicePortRules(services), ...relayRules(range, config.relay)];
+    const outbound = [
+      ...outboundRules(range),
+      ...services.flatMap(servicePortRules),
+      ...relayRules(range, config.relay),
+    ];
     const peers = (await config.peers?.() ?? []).map(parseRange);
     const inbound = config.podsElsewhere === true
       ? []
       : [...peerRules(range, peers), ...inboundRules(range, { isRouter })];
     const attempts = [
-      { rules: [...outbound, ...inbound, ...serviceRules(services)], lacking: [] },
+      { rules: [...outbound, ...inbound, ...services.flatMap(serviceRules)], lacking: [] },
       { rules: [...outbound, ...inbound], lacking: [] },
       {
         rules: outbound,

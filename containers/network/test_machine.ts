@@ -10,7 +10,7 @@ import { findFirewall } from "./firewall.ts";
 import { createPodNetwork } from "./pod_network.ts";
 import { deleteTableMessage, drop, replaceTableMessage } from "./rules.ts";
 
-const cluster = { clusterCidr: "10.64.0.0/16", serviceCidr: "10.64.240.0/20" };
+const cluster = { clusterCidr: "10.64.0.0/16", serviceCidr: "10.64.240.0/20", balancerCidr: "10.64.0.0/24" };
 const outside = "203.0.113.1";
 const machine = "203.0.113.2";
 const link = (index: number, name: string) => ({ index, name, hardwareAddress: Uint8Array.of(2, 0, 0, 0, 0, index) });
@@ -118,6 +118,9 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   const exact = Deno.serve({ hostname: "10.64.240.9", port: listenPort(8080), onListen() {} }, says("service"));
   equal(await ask(far, "10.64.240.9", 8080), "service");
   equal(await askFromMachine("10.64.240.9:8080"), "service");
+  const balancer = Deno.serve({ hostname: "10.64.0.9", port: listenPort(8080), onListen() {} }, says("balancer"));
+  equal(await ask(far, "10.64.0.9", 8080), "balancer");
+  equal(await askFromMachine("10.64.0.9:8080"), "balancer");
   equal(await ask(far, "10.64.240.10", 8080), "", "only a Service answers at a Service's address");
   equal(await ask(far, "10.64.240.10", listenPort(8080)), "");
   equal(await ask(far, "10.64.1.1", 8080), "program");
@@ -134,7 +137,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(stranger.pid, "10.64.240.9", 8080), "", "another cluster's pod");
   equal(await ask(stranger.pid, machine, 8080), "program");
   await rejects(askFromMachine("10.64.240.10"));
-  await Promise.all([exact.shutdown(), anywhere.shutdown()]);
+  await Promise.all([exact.shutdown(), balancer.shutdown(), anywhere.shutdown()]);
 
   // What other firewalls of the machine do is noticed.
   const test = () => findFirewall({ ...cluster, directory: `${directory}/firewall`, marks: {} }, { launcher, disk });

@@ -3,7 +3,7 @@ import { prng } from "../../base/prng.ts";
 import type { EndpointConditions, EndpointSlice, Pod, Service, ServiceSpec } from "../../api/gen/types.ts";
 import { choose, createAffinityMap, endpointKey } from "./choose.ts";
 import { hostPortRoutes } from "./host_ports.ts";
-import { bindingsOf, endpointsFor, portsFor } from "./listeners.ts";
+import { bindingsOf, endpointsFor, loopbackNetwork, portsFor } from "./listeners.ts";
 import { buildTable, type Route } from "./table.ts";
 
 function service(name: string, spec: Partial<ServiceSpec> = {}): Service {
@@ -130,13 +130,12 @@ Deno.test("hostPortRoutes() leads from the node's address to the pod that has it
     status: { podIP, phase: "Running" },
     ...over,
   });
-  const node = { nodeOf: () => null, listenPort: (port: number) => port + 1 };
   const routes = (pods: Pod[]) => {
     const table = new Map(hostPortRoutes(pods, "10.9.1.1"));
     return [...bindingsOf(table, "10.9.1.1", "TCP").values(), ...bindingsOf(table, null, "UDP").values()].map(
       (each) => {
         const endpoints = table.get(each.route)?.endpoints ?? [];
-        return `${each.ip}:${portsFor(each, node)[0]} ${endpoints.map(endpointKey)}`;
+        return `${each.ip}:${portsFor(each, loopbackNetwork)[0]} ${endpoints.map(endpointKey)}`;
       },
     );
   };

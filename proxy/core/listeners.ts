@@ -46,16 +46,17 @@ export function bindingsOf(
 export interface NodeNetwork {
   /** The node that an address belongs to; null: it is no pod's. */
   readonly nodeOf: (address: string) => string | null;
-  /** Where the kernel leads who dials this port of a Service's address; null: there. */
-  readonly listenPort: ((port: number) => number) | null;
+  /** Where the kernel leads who dials this port of this address; null: there. */
+  readonly listenPort: (address: string, port: number) => number | null;
 }
 
 /** Where all of the machine's addresses are on the loopback. */
-export const loopbackNetwork: NodeNetwork = { nodeOf: () => null, listenPort: null };
+export const loopbackNetwork: NodeNetwork = { nodeOf: () => null, listenPort: () => null };
 
 /** Ports at which a binding can be served, the best first. Those below 1024 need a right that the process may lack. */
-export function portsFor({ port, at }: Binding, { listenPort }: NodeNetwork): number[] {
-  if (at === "service" && listenPort !== null) return [listenPort(port)];
+export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): number[] {
+  const led = listenPort(ip, port);
+  if (led !== null) return [led];
   return port < 1024 ? [port, port + lowPortOffset] : [port];
 }
 

@@ -1,0 +1,48 @@
+/** IPv4 addresses as numbers, which can be ordered. */
+
+/** Both ends belong to it. */
+export interface Span {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** NaN, which is in no span, for what is no IPv4 address. */
+export function addressNumber(address: string): number {
+  const parts = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(address);
+  if (parts === null) return NaN;
+  let value = 0;
+  for (let i = 1; i <= 4; i++) {
+    const byte = Number(parts[i]);
+    value = byte > 255 ? NaN : value * 256 + byte;
+  }
+  return value;
+}
+
+/** Of `10.64.0.0/16`; null for what is no IPv4 range. */
+export function spanOf(cidr: string): Span | null {
+  const [, address = "", bits] = /^(.*)\/(\d{1,2})$/.exec(cidr) ?? [];
+  const size = 2 ** (32 - Number(bits));
+  const first = Math.floor(addressNumber(address) / size) * size;
+  return Number.isNaN(first) || size < 1 ? null : { first, last: first + size - 1 };
+}
+
+export function isInSpan(value: number, { first, last }: Span): boolean {
+  return value >= first && value <= last;
+}
+
+/** A test for addresses of any of these ranges. */
+export function inRanges(cidrs: readonly string[]): (address: string) => boolean {
+  const spans = cidrs.flatMap((cidr) => spanOf(cidr) ?? []);
+  return (address) => spans.some((span) => isInSpan(addressNumber(address), span));
+}
+
+/** What is left of `whole`, in ascending order. Holes may overlap. */
+export function spansWithout(whole: Span, holes: readonly Span[]): Span[] {
+  const left: Span[] = [];
+  let first = whole.first;
+  for (const hole of holes.toSorted((a, b) => a.first - b.first)) {
+    left.push({ first, last: Math.min(hole.first - 1, whole.last) });
+    first = Math.max(first, hole.last + 1);
+  }
+  return [...left, { first, last: whole.last }].filter((span) => span.first <= span.last);
+}
