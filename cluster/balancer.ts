@@ -16,6 +16,8 @@ export interface BalancerConfig {
   readonly listen: readonly string[];
   /** Each apiserver: where it takes TCP and the URL that its health is asked at. */
   readonly backends: readonly { readonly address: string; readonly url: string }[];
+  /** Which there are by now; asked as often as their health. Absent: always the same. */
+  readonly currentBackends?: () => BalancerConfig["backends"];
   /** PEM of the authority that signed the apiservers' certificates. */
   readonly ca: string;
   readonly timers: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
@@ -54,12 +56,13 @@ export function startBalancer(
   deps: { clock: Clock; timers: Timers; network: Network; log: Log },
 ): Component {
   const { clock, timers, network, log } = deps;
-  const backends: Backend[] = config.backends.map((each) => ({
+  const newBackend = (each: BalancerConfig["backends"][number]): Backend => ({
     ...each,
     healthy: false,
     heardAt: clock.monotonic(),
     sessions: new Set(),
-  }));
+  });
+  let backends = config.backends.map(newBackend);
   const health: HttpClient = network.http.client({ tls: { ca: config.ca }, http2: false, direct: true });
   const stopping = new AbortController();
   const probes = new Map<Backend, Timer>();
@@ -145,7 +148,17 @@ export function startBalancer(
       cutOffSilent(backend);
     }
     if (stopping.signal.aborted) return;
+    follow(config.currentBackends?.() ?? backends);
+    if (!backends.includes(backend)) return void probes.delete(backend);
     probes.set(backend, timers.schedule(config.timers.healthPeriodMs, () => void probe(backend)));
+  }
+
+  /** One that has gone is forgotten once its last connection has ended. */
+  function follow(current: BalancerConfig["backends"]): void {
+    const isAmong = (list: typeof current, { url }: typeof current[number]) => list.some((each) => each.url === url);
+    const added = current.filter((each) => !isAmong(backends, each)).map(newBackend);
+    backends = [...backends.filter((each) => each.sessions.size > 0 || isAmong(current, each)), ...added];
+    for (const backend of added) void probe(backend);
   }
 
   const listeners: Listener[] = [];

@@ -218,7 +218,7 @@ async function waitForComponents(
   }
 }
 
-function isReady(node: Readonly<Node>): boolean {
+export function isReady(node: Readonly<Node>): boolean {
   return node.status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") ?? false;
 }
 

@@ -21,6 +21,8 @@ export interface ComponentStatus {
   readonly restarts: number;
   /** From the first start to the first ready. */
   readonly readyAfterMs: number | null;
+  /** Its process is from before the last upgrade. */
+  readonly inherited?: true;
 }
 
 /** What travels over the supervisor's socket, as JSON frames. */
@@ -41,6 +43,8 @@ export type ControlRequest =
   | { readonly op: "faults"; readonly change: FaultChange | null }
   /** The spec has changed: starts the components that are new in it, ends those that have gone. Answered when they have. */
   | { readonly op: "reload" }
+  /** Ends a component in good order and starts it again. Answered when the new process runs, ready or not. */
+  | { readonly op: "replace"; readonly name: string }
   /** Ends every component, then the supervisor. Answered when all have gone. */
   | { readonly op: "shutdown" };
 
@@ -71,6 +75,7 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   if (value.op === "listen" && typeof value.name === "string" && typeof value.pid === "number") {
     return { op: "listen", name: value.name, pid: value.pid };
   }
+  if (value.op === "replace" && typeof value.name === "string") return { op: "replace", name: value.name };
   if (value.op === "faults") {
     const change = value.change === null ? null : asFaultChange(value.change);
     return change === null && value.change !== null ? null : { op: "faults", change };

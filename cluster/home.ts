@@ -42,6 +42,10 @@ export const layout = {
   run: "run",
   logs: "logs",
   state: "run/state.json",
+  /** What a supervisor leaves to the next one. */
+  handover: "run/handover.json",
+  /** Held by whoever scales or upgrades the cluster. */
+  reshapeLock: "run/reshape.lock",
   control: "run/control.sock",
   /** Of whoever changes the network of the whole cluster. */
   network: "run/network",
@@ -63,6 +67,7 @@ export const layout = {
   pulls: "run/pulls.sock",
   /** Of whoever takes connections of pods inside. */
   relay: "run/relay",
+  relayPid: "run/relay.pid",
   /** Where connections of pods go on that have no other way out. */
   outlet: "run/outlet.sock",
 } as const;

@@ -1,8 +1,10 @@
 import { procStatField } from "../base/proc_stat.ts";
 import type { Platform } from "../platform/mod.ts";
 import { criOf } from "./cri.ts";
-import { dataDirectory } from "./home.ts";
-import { cgroupNameOf } from "./plan.ts";
+import { relayOf } from "./enclosed/relay.ts";
+import { dataDirectory, layout } from "./home.ts";
+import { workerNetworkOf } from "./network.ts";
+import { cgroupNameOf, workerName, workerNumbers } from "./plan.ts";
 import { endProcesses, identify, type ProcessId, signalProcess } from "./processes.ts";
 import type { ClusterSpec } from "./spec.ts";
 
@@ -52,14 +54,42 @@ export async function removeTraces(spec: ClusterSpec, platform: Platform): Promi
       platform.log.warn("pods may be left in the container runtime", { error: String(error) });
     });
   }
+  await removeLimitsAndMounts(spec, { directory: dataDirectory(spec.name) }, platform);
+}
+
+/** What workers that the cluster no longer has have left: limits, mounts, a bridge, files, an identity. Idempotent. */
+export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
+  const own = dataDirectory(spec.name);
+  for (const file of await platform.disk.list(`${own}/${layout.pki}`)) {
+    const number = Number(/^worker-(\d+)\.crt$/.exec(file)?.[1] ?? 0);
+    if (number === 0 || spec.joined !== undefined || workerNumbers(spec).includes(number)) continue;
+    const node = workerName(number);
+    const directory = `${own}/data/kubelet-${node}`;
+    await removeLimitsAndMounts(spec, { node, directory }, platform);
+    const network = await workerNetworkOf(spec, number - 1, `${directory}/network`, platform);
+    // The way out of all other pods may lead over its bridge.
+    if (network?.nodeAddress !== (await relayOf(spec))?.address) await network?.tearDown();
+    const identity = `${own}/${layout.pki}/${node}`;
+    for (const path of [directory, `${own}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
+      await platform.disk.remove(path, { recursive: true });
+    }
+  }
+}
+
+/** @param of the whole cluster, or one node */
+async function removeLimitsAndMounts(
+  spec: ClusterSpec,
+  of: { readonly directory: string; readonly node?: string },
+  platform: Platform,
+): Promise<void> {
   if (spec.runtime !== "container") return;
   // Loaded when needed: most clusters have no such containers.
   const { createLauncher, openCgroups, podCgroup } = await import("../containers/mod.ts");
-  const directory = dataDirectory(spec.name);
-  const launcher = createLauncher(platform, { directory: `${directory}/run/sweep`, processor: Deno.build.arch });
+  const directory = `${dataDirectory(spec.name)}/run/sweep`;
+  const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
   const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
-  await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec) }));
-  for (const path of await launcher.below(directory)) await launcher.unmount(path);
+  await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
+  for (const path of await launcher.below(of.directory)) await launcher.unmount(path);
 }
 
 /** Every process but this one; none where there is no /proc. */

@@ -9,19 +9,20 @@ import { dataDirectory, layout, readTextIfPresent, requireWritable, writeTextAto
 import { removeAsOwnRoot } from "./enclosed/as_own_root.ts";
 import { findOwnIds } from "./enclosed/ids.ts";
 import { kept } from "./enclosed/keeper.ts";
-import { asOwnRoot, type Command, inOwnNetwork } from "./enclosed/namespaces.ts";
+import { asOwnRoot, besideProcess, type Command, inOwnNetwork } from "./enclosed/namespaces.ts";
 import { openWayOut } from "./enclosed/way_out.ts";
 import { removeTraces, sweepContainers } from "./leftovers.ts";
 import { clusterNetworkOf, disconnectPods } from "./network.ts";
 import { releaseSlice } from "./slices.ts";
 import { planOf } from "./plan.ts";
-import { endProcesses, identify, isAlive, parseProcess, type ProcessId } from "./processes.ts";
+import { endProcesses, identify, isAlive, parseProcess, type ProcessId, runningProcess } from "./processes.ts";
 import { keepProgram, removeProgram } from "./program.ts";
 import { type ClusterSpec, readSpec } from "./spec.ts";
 
 /** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
 
 const stopGraceMs = 6_000;
+const readyPollMs = 50;
 const supervisorStartMs = 10_000;
 
 /** The platform of a short-lived program: it logs nothing below errors. */
@@ -67,43 +68,96 @@ export async function askStatus(
 export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<ToldResult> {
   const answer = await ask(name, { op: "faults", change }, platform);
   if (answer?.op === "faults") return answer;
-  throw new CliError(exitCode.notReady, answer?.op === "refused" ? answer.reason : `Cluster "${name}" does not run`, {
-    hint: `deno task cluster start --name ${name}`,
-  });
+  throw refusal(name, answer);
+}
+
+/** How every component stands. @throws CliError when no supervisor answers */
+export async function requireRunning(name: string, platform: Platform): Promise<ControlResponse & { op: "status" }> {
+  const status = await askStatus(name, platform);
+  if (status === null) throw refusal(name, null);
+  return status;
+}
+
+/** @param deadline by `performance.now()` @throws CliError when they are not ready by then */
+export async function componentsReady(
+  name: string,
+  wanted: readonly string[],
+  deadline: number,
+  platform: Platform,
+): Promise<void> {
+  for (;;) {
+    const { components } = await requireRunning(name, platform);
+    const missing = wanted.filter((wanted) => !components.some((each) => each.name === wanted && each.ready));
+    if (missing.length === 0) return;
+    if (performance.now() > deadline) {
+      throw new CliError(exitCode.notReady, `Not ready in time: ${missing.join(", ")}`, {
+        hint: `see deno task cluster logs ${missing[0]} --name ${name}; more time: --wait 120s`,
+      });
+    }
+    await platform.timers.sleep(readyPollMs);
+  }
 }
 
 /** The supervisor brings what runs to what the spec says now. @throws CliError when none answers */
 export async function askReload(name: string, platform: Platform): Promise<void> {
   const answer = await ask(name, { op: "reload" }, platform);
-  if (answer?.op === "done") return;
-  throw new CliError(exitCode.notReady, answer?.op === "refused" ? answer.reason : `Cluster "${name}" does not run`);
+  if (answer?.op !== "done") throw refusal(name, answer);
 }
 
-/** Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers. */
-export async function launchSupervisor({ name, enclosed }: ClusterSpec, platform: Platform): Promise<void> {
+/** A component gets a new process; resolves when that is ready. @throws CliError */
+export async function askReplace(name: string, component: string, waitMs: number, platform: Platform): Promise<void> {
+  const answer = await ask(name, { op: "replace", name: component }, platform);
+  if (answer?.op !== "done") throw refusal(name, answer);
+  await componentsReady(name, [component], performance.now() + waitMs, platform);
+}
+
+function refusal(name: string, answer: ControlResponse | null): CliError {
+  if (answer?.op === "refused") return new CliError(exitCode.notReady, answer.reason);
+  return new CliError(exitCode.notReady, `Cluster "${name}" does not run`, {
+    hint: `deno task cluster start --name ${name}`,
+  });
+}
+
+/**
+ * Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers.
+ * @param beside a process of the cluster that runs already, and has those namespaces
+ */
+export async function launchSupervisor(
+  { name, enclosed }: ClusterSpec,
+  platform: Platform,
+  beside?: ProcessId,
+): Promise<void> {
   const directory = dataDirectory(name);
   await requireWritable(directory);
   await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
   await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
   if (enclosed === true) await launchGate(name, platform);
   const ids = enclosed === true ? (await findOwnIds()).ids : null;
+  const enclose = (command: Command) =>
+    beside === undefined ? inOwnNetwork(command, ids) : besideProcess(command, beside.pid);
   await launch({
     name,
     what: "supervisor",
-    wrap: (command) => enclosed === true ? inOwnNetwork(command, ids) : command,
+    wrap: (command) => enclosed === true ? enclose(command) : command,
     isThere: async () => await askStatus(name, platform) !== null,
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
-  if (enclosed === true && supervisor !== null) await openWayOut(name, supervisor.pid);
+  if (enclosed !== true || supervisor === null) return;
+  // It finds the namespaces by a supervisor's pid.
+  await endRecorded(name, [layout.wayOutPid]);
+  await openWayOut(name, supervisor.pid);
+}
+
+/** Ends the processes that these files of the cluster name. */
+export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
+  const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
+  await endProcesses(found.filter((each) => each !== null), stopGraceMs);
 }
 
 /** Starts the process by which an enclosed cluster is reached, where it does not run; it comes back whenever it ends. */
 export async function launchGate(name: string, platform: Platform): Promise<void> {
   const directory = dataDirectory(name);
-  const isRunning = async (file: string) => {
-    const recorded = parseProcess(await readTextIfPresent(`${directory}/${file}`));
-    return recorded !== null && isAlive(recorded);
-  };
+  const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
   if (await isRunning(layout.gateKeeperPid) || await isRunning(layout.gatePid)) return;
   const { ids } = await findOwnIds();
   const keeper = await launch({
@@ -174,12 +228,8 @@ export async function stopProcesses(name: string, platform: Platform, containerG
     if (answered !== null) await waitGone(supervisor, platform);
     await endProcesses([supervisor], stopGraceMs);
   }
-  const outside = await Promise.all(
-    [layout.gateKeeperPid, layout.gatePid, layout.wayOutPid].map(async (file) =>
-      parseProcess(await readTextIfPresent(`${directory}/${file}`))
-    ),
-  );
-  await endProcesses([...await recordedProcesses(directory), ...outside.filter((each) => each !== null)], stopGraceMs);
+  await endProcesses(await recordedProcesses(directory), stopGraceMs);
+  await endRecorded(name, [layout.gateKeeperPid, layout.gatePid, layout.wayOutPid]);
   const spec = await readSpec(name).catch(() => null);
   if (spec !== null) {
     await disconnectPods(spec, directory, platform).catch((error) => {

@@ -1,11 +1,10 @@
 import type { Platform } from "../platform/mod.ts";
 import { type ClusterMember, connectStore, type Store, StoreError } from "../store/mod.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory, layout, writeTextAtomic } from "./home.ts";
-import { askReload, askStatus } from "./lifecycle.ts";
+import { dataDirectory } from "./home.ts";
+import { completeIdentities } from "./identities.ts";
+import { askReload, componentsReady, requireRunning } from "./lifecycle.ts";
 import {
-  etcdHost,
-  etcdServerIdentity,
   etcdUrl,
   firstStoreMembers,
   maxStoreNumber,
@@ -31,7 +30,7 @@ export async function changeStoreMembers(
   change: (members: StoreMembers) => StoreMembers,
 ): Promise<ClusterSpec> {
   return await changeSpec(directory, (spec) => {
-    const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: spec.controlPlanes };
+    const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: firstStoreMembers(spec).length };
     return { ...spec, storeMembers: change(members) };
   });
 }
@@ -69,13 +68,13 @@ export async function addMember(
     });
     const number = (claimed.storeMembers?.next ?? 1) - 1;
     const name = storeName(number);
-    await writeCertificate(claimed, number);
+    await completeIdentities({ ...claimed, storeMembers: { numbers: [number], next: number + 1 } });
     const addresses = { peerAddress: storePeerAddress(number), clientAddress: storeClientAddress(number) };
     await store.membership.add({ id: name, ...addresses, isLearner: true });
     const add = ({ numbers, next }: StoreMembers) => ({ numbers: [...numbers, number], next });
     await changeStoreMembers(dataDirectory(spec.name), add);
     await askReload(spec.name, platform);
-    await ready(spec, [name, `etcd-${number}`], deadline, platform);
+    await componentsReady(spec.name, [name, `etcd-${number}`], deadline, platform);
     while (!options.learner && !await promoted(store, name)) {
       if (performance.now() > deadline) throw late(`${name} has not caught up with the others: it is a learner`);
       await platform.timers.sleep(pollMs);
@@ -138,12 +137,26 @@ function requireOwnMembers(spec: ClusterSpec): void {
   }
 }
 
+/** Waits until a member has applied what the store has committed now: only then can the store spare another. */
+export async function caughtUp(spec: ClusterSpec, number: number, deadline: number, platform: Platform): Promise<void> {
+  await withStore(spec, platform, async (store) => {
+    const { revision } = await store.range({ key: Uint8Array.of(0) }); // linearizable: the leader's
+    const member = connectStore({ endpoints: [storeClientAddress(number)], only: true }, platform);
+    try {
+      while ((await member.status()).revision < revision) {
+        if (performance.now() > deadline) {
+          throw new CliError(exitCode.notReady, `${storeName(number)} has not caught up with the others`);
+        }
+        await platform.timers.sleep(pollMs);
+      }
+    } finally {
+      member.close();
+    }
+  });
+}
+
 async function withStore<T>(spec: ClusterSpec, platform: Platform, work: (store: Store) => Promise<T>): Promise<T> {
-  if (await askStatus(spec.name, platform) === null) {
-    throw new CliError(exitCode.notReady, `Cluster "${spec.name}" does not run`, {
-      hint: `deno task cluster start --name ${spec.name}`,
-    });
-  }
+  await requireRunning(spec.name, platform);
   const before = Deno.cwd();
   Deno.chdir(dataDirectory(spec.name)); // the members' sockets are named relative to it
   const store = connectStore({ endpoints: storeClientAddresses(spec) }, platform);
@@ -171,34 +184,8 @@ async function promoted(store: Store, name: string): Promise<boolean> {
   }
 }
 
-async function ready(spec: ClusterSpec, names: readonly string[], deadline: number, platform: Platform): Promise<void> {
-  for (;;) {
-    const components = (await askStatus(spec.name, platform))?.components ?? [];
-    const missing = names.filter((name) => components.every((each) => each.name !== name || !each.ready));
-    if (missing.length === 0) return;
-    if (performance.now() > deadline) throw late(`Not ready in time: ${missing.join(", ")}`);
-    await platform.timers.sleep(pollMs);
-  }
-}
-
 function late(message: string): CliError {
   return new CliError(exitCode.notReady, message, {
     hint: "deno task cluster status shows it; member remove undoes it",
   });
-}
-
-/** The gateways that the cluster began with share a certificate, which does not know the new one's address. */
-async function writeCertificate(spec: ClusterSpec, number: number): Promise<void> {
-  const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
-  const read = (file: string) => Deno.readTextFile(`${directory}/${file}`);
-  const { loadAuthority } = await import("./pki.ts");
-  const authority = await loadAuthority({ cert: await read("etcd-ca.crt"), key: await read("etcd-ca.key") });
-  const { cert, key } = await authority.issue({
-    commonName: "etcd",
-    names: ["localhost", etcdHost(spec, number)],
-    usage: "both",
-  });
-  const file = `${directory}/${etcdServerIdentity(spec, number)}`;
-  await writeTextAtomic(`${file}.crt`, cert);
-  await writeTextAtomic(`${file}.key`, key);
 }

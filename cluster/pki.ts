@@ -19,6 +19,8 @@ export interface LeafRequest {
   /** Subject alternative names; a name made of digits and dots is an IP address. */
   readonly names?: readonly string[];
   readonly usage: "client" | "server" | "both";
+  /** What it takes the place of: its key stays. */
+  readonly replaces?: KeyPair;
 }
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
@@ -51,7 +53,10 @@ function authority(cert: string, keyPem: string, caCert: x509.X509Certificate, c
     cert,
     key: keyPem,
     async issue(request) {
-      const leaf = await newKey();
+      const { replaces } = request;
+      const leaf = replaces === undefined
+        ? await newKey()
+        : { pem: replaces.key, pair: { publicKey: new x509.X509Certificate(replaces.cert).publicKey } };
       const usages = [
         ...(request.usage !== "client" ? [x509.ExtendedKeyUsage.serverAuth] : []),
         ...(request.usage !== "server" ? [x509.ExtendedKeyUsage.clientAuth] : []),

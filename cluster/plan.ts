@@ -65,6 +65,8 @@ export const maxStoreNumber = 254 - firstEtcdHost;
  */
 const firstPodBlock = 16;
 const serviceBlock = 240;
+export const maxControlPlanes = 7;
+export const maxHollowNodes = 5_000;
 export const maxWorkers = serviceBlock - firstPodBlock;
 
 /** Every process of the cluster, in the order in which they are started and listed. */
@@ -77,7 +79,6 @@ export function planOf(spec: ClusterSpec): ComponentPlan[] {
 export function componentsOf(spec: ClusterSpec): ComponentPlan[] {
   if (spec.joined !== undefined) return componentsOfJoined(spec, spec.joined);
   const replicas = Array.from({ length: spec.controlPlanes }, (_, i) => i);
-  const workers = Array.from({ length: spec.workers }, (_, i) => `worker-${i + 1}`);
   const members = storeMembers(spec);
   const control = (kind: ComponentKind, address: (i: number) => string, numbers = replicas): ComponentPlan[] =>
     numbers.map((i) => ({ name: `${kind}-${i}`, kind, node: null, address: address(i) }));
@@ -91,15 +92,16 @@ export function componentsOf(spec: ClusterSpec): ComponentPlan[] {
     ...control("controller-manager", () => ""),
     ...control("scheduler", () => ""),
   );
-  workers.forEach((node, i) => {
+  for (const number of workerNumbers(spec)) {
+    const node = workerName(number);
     plans.push({
       name: `kubelet-${node}`,
       kind: "kubelet",
       node,
-      address: `https://${nodeAddress(spec, i)}:${kubeletPort}`,
+      address: `https://${nodeAddress(spec, number - 1)}:${kubeletPort}`,
     });
     plans.push({ name: `proxy-${node}`, kind: "proxy", node, address: "" });
-  });
+  }
   if (spec.hollowNodes > 0) {
     const address = `https://${hollowNodesHost(spec)}:${kubeletPort}`;
     plans.push({ name: "hollow-nodes", kind: "hollow-nodes", node: null, address });
@@ -168,7 +170,8 @@ export function metricsUrl(spec: ClusterSpec, { name, kind, address }: Component
 /** Which component listens at an address (`unix:...`, `tcp:host:port`); null: none. */
 export function whoListens(spec: ClusterSpec): (address: string) => string | null {
   const names = new Map<string, string>();
-  for (const { name, kind, address } of planOf(spec)) {
+  // Control planes may be added after the process that asks was started.
+  for (const { name, kind, address } of planOf({ ...spec, controlPlanes: maxControlPlanes })) {
     const { hostname, port } = address.startsWith("https:") ? new URL(address) : { hostname: "", port: "" };
     names.set(hostname === "" ? address : `tcp:${hostname}:${port}`, name);
     if (kind === "store") names.set(storePeerAddress(Number(name.slice("store-".length))), name);
@@ -183,6 +186,15 @@ export function indexOf(name: string): number {
   return Number(/\d+$/.exec(name)?.[0] ?? 0);
 }
 
+/** Of this machine's workers, in ascending order. */
+export function workerNumbers(spec: ClusterSpec): readonly number[] {
+  return spec.workerNumbers ?? Array.from({ length: spec.workers }, (_, i) => i + 1);
+}
+
+export function workerName(number: number): string {
+  return `worker-${number}`;
+}
+
 /** The numbers of the store's members, in ascending order. */
 export function storeMembers(spec: ClusterSpec): number[] {
   if (spec.joined !== undefined) return []; // They are on the cluster's own machine.
@@ -191,7 +203,7 @@ export function storeMembers(spec: ClusterSpec): number[] {
 
 /** Of those that the cluster began with. */
 export function firstStoreMembers(spec: ClusterSpec): number[] {
-  return Array.from({ length: spec.controlPlanes }, (_, i) => i);
+  return Array.from({ length: spec.firstControlPlanes ?? spec.controlPlanes }, (_, i) => i);
 }
 
 /** A member's id, and its component's name. */
@@ -224,7 +236,7 @@ export function etcdHost(spec: ClusterSpec, index: number): string {
 
 /** The gateway's certificate and key under `pki/`: the first members share one, the others have each their own. */
 export function etcdServerIdentity(spec: ClusterSpec, index: number): string {
-  return index < spec.controlPlanes ? "etcd-server" : `etcd-server-${index}`;
+  return firstStoreMembers(spec).includes(index) ? "etcd-server" : `etcd-server-${index}`;
 }
 
 /** Where member `index` speaks etcd's API. */

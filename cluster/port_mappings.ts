@@ -1,7 +1,7 @@
 import type { Component, Log, Network, StreamListener } from "../platform/mod.ts";
 import { type Door, passOn } from "./enclosed/doors.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { nodeAddress } from "./plan.ts";
+import { nodeAddress, workerName, workerNumbers } from "./plan.ts";
 import type { ClusterSpec, PortMapping } from "./spec.ts";
 import { isFree } from "./taken_addresses.ts";
 
@@ -72,13 +72,14 @@ function insideOf({ listenAddress, hostPort }: PortMapping): string {
 /** Serves every mapping for as long as `component` runs. One that cannot be served is no reason to do without the others. */
 export function withMappings(
   component: Component,
-  spec: ClusterSpec,
+  currentSpec: () => ClusterSpec,
   { network, log }: { readonly network: Pick<Network, "streams">; readonly log: Log },
 ): Component {
+  const spec = currentSpec();
   const listeners = (spec.ports ?? []).map(async (mapping): Promise<StreamListener | null> => {
     const from = spec.enclosed === true ? insideOf(mapping) : outsideOf(mapping);
     try {
-      return await passOn({ from, to: targetsOf(spec, mapping) }, network);
+      return await passOn({ from, to: () => targetsOf(currentSpec(), mapping) }, network);
     } catch (error) {
       log.error("cannot serve a mapped port", { address: from, error: String(error) });
       return null;
@@ -94,7 +95,6 @@ export function withMappings(
 }
 
 function targetsOf(spec: ClusterSpec, { node, nodePort }: PortMapping): string[] {
-  const workers = Array.from({ length: spec.workers }, (_, i) => i);
-  return workers.filter((i) => node === undefined || node === `worker-${i + 1}`)
-    .map((i) => `tcp:${nodeAddress(spec, i)}:${nodePort}`);
+  return workerNumbers(spec).filter((number) => node === undefined || node === workerName(number))
+    .map((number) => `tcp:${nodeAddress(spec, number - 1)}:${nodePort}`);
 }

@@ -1,4 +1,5 @@
 import { procStatField } from "../base/proc_stat.ts";
+import { readTextIfPresent } from "./home.ts";
 
 /** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
 
@@ -41,6 +42,18 @@ export function parseProcess(text: string | null): ProcessId | null {
   } catch {
     return null;
   }
+}
+
+/** The process that a file names, if it still runs. */
+export async function runningProcess(path: string): Promise<ProcessId | null> {
+  const process = parseProcess(await readTextIfPresent(path));
+  return process !== null && isAlive(process) ? process : null;
+}
+
+/** SIGKILL to it alone: what it has started runs on. */
+export async function killAlone(process: ProcessId, withinMs: number): Promise<void> {
+  if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
+  await allGone([process], withinMs);
 }
 
 export function isAlive(process: ProcessId): boolean {

@@ -5,15 +5,8 @@ import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
 import { dataDirectory, ensureHome, layout } from "./home.ts";
 import { readOtherUses } from "./network.ts";
-import {
-  apiServerHost,
-  etcdHost,
-  hasPodNetwork,
-  hollowNodesHost,
-  kubernetesServiceAddress,
-  maxWorkers,
-  nodeAddress,
-} from "./plan.ts";
+import { writeIdentities } from "./identities.ts";
+import { hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
 import { requireMappable } from "./port_mappings.ts";
 import { claimSlice, pickPort } from "./slices.ts";
 import {
@@ -76,26 +69,32 @@ export interface UpRequest {
   readonly ports?: readonly PortMapping[];
 }
 
-const maxControlPlanes = 7;
-const maxHollowNodes = 5_000;
+function between(what: string, value: number, low: number, high: number): void {
+  if (!Number.isSafeInteger(value) || value < low || value > high) {
+    throw new CliError(exitCode.usage, `Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
+  }
+}
+
+/** @param prefix `--` where they were said by flags @throws CliError for counts that no cluster can have */
+export function checkCounts(
+  { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
+  prefix = "",
+): void {
+  between(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
+  if (controlPlanes % 2 === 0) {
+    throw new CliError(
+      exitCode.usage,
+      `Invalid ${prefix}control-planes ${controlPlanes}: an even number of members survives no more failures than one less`,
+      { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
+    );
+  }
+  between(`${prefix}workers`, workers, 0, maxWorkers);
+  between(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
+}
 
 function checkRequest(request: UpRequest): void {
   checkName(request.name);
-  const between = (flag: string, value: number, low: number, high: number) => {
-    if (!Number.isSafeInteger(value) || value < low || value > high) {
-      throw new CliError(exitCode.usage, `Invalid ${flag} ${value}: must be a whole number from ${low} to ${high}`);
-    }
-  };
-  between("--control-planes", request.controlPlanes, 1, maxControlPlanes);
-  if (request.controlPlanes % 2 === 0) {
-    throw new CliError(
-      exitCode.usage,
-      `Invalid --control-planes ${request.controlPlanes}: an even number of members survives no more failures than one less`,
-      { hint: `use ${request.controlPlanes - 1} or ${request.controlPlanes + 1}` },
-    );
-  }
-  between("--workers", request.workers, 0, maxWorkers);
-  between("--hollow-nodes", request.hollowNodes, 0, maxHollowNodes);
+  checkCounts(request, "--");
   if (request.workers + request.hollowNodes === 0 && request.bareNodes !== true && request.storeOnly !== true) {
     throw new CliError(exitCode.usage, "A cluster needs a node: --workers and --hollow-nodes are both 0");
   }
@@ -252,7 +251,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     slice,
     port: pickPort(request.port),
   };
-  await writePki(spec, `${directory}/${layout.pki}`);
+  await writeIdentities(spec);
   for (const [file, text] of external?.files ?? []) {
     await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });
   }
@@ -283,72 +282,4 @@ export async function makeDirectory(directory: string): Promise<boolean> {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CliError(exitCode.failed, `Cannot make the data directory ${directory}: ${reason}`, { cause });
   }
-}
-
-/** Every component gets a certificate of its own; its subject is its identity to the apiservers. */
-async function writePki(spec: ClusterSpec, directory: string): Promise<void> {
-  await Deno.mkdir(directory, { mode: 0o700 });
-  // Loaded here: every other verb starts 100 ms sooner without the X.509 library.
-  const { createAuthority, createSigningKey } = await import("./pki.ts");
-  const ca = await createAuthority(`sauropod-${spec.name}-ca`);
-  // An authority of its own, as upstream: whoever it certifies may read and write everything, Secrets included.
-  const etcdCa = await createAuthority(`sauropod-${spec.name}-etcd-ca`);
-  // So is this one: whoever it certifies may say who a request comes from.
-  const frontProxyCa = await createAuthority(`sauropod-${spec.name}-front-proxy-ca`);
-  const signing = await createSigningKey();
-  const write = (file: string, text: string) => Deno.writeTextFile(`${directory}/${file}`, text, { mode: 0o600 });
-  const issue = async (file: string, request: Parameters<typeof ca.issue>[0], by = ca) => {
-    const pair = await by.issue(request);
-    await Promise.all([write(`${file}.crt`, pair.cert), write(`${file}.key`, pair.key)]);
-  };
-  const client = (file: string, commonName: string, ...organizations: string[]) =>
-    issue(file, { commonName, organizations, usage: "client" });
-  const controlHosts = Array.from({ length: spec.controlPlanes }, (_, i) => apiServerHost(spec, i));
-  const apiServerNames = [
-    "localhost",
-    "127.0.0.1",
-    kubernetesServiceAddress(spec),
-    "kubernetes",
-    "kubernetes.default",
-    "kubernetes.default.svc",
-    "kubernetes.default.svc.cluster.local",
-    ...controlHosts,
-    ...(spec.listen === undefined ? [] : [spec.listen]),
-  ];
-  const etcdNames = ["localhost", ...Array.from({ length: spec.controlPlanes }, (_, i) => etcdHost(spec, i))];
-  await Promise.all([
-    write("ca.crt", ca.cert),
-    write("ca.key", ca.key),
-    write("etcd-ca.crt", etcdCa.cert),
-    write("etcd-ca.key", etcdCa.key),
-    issue("etcd-server", { commonName: "etcd", names: etcdNames, usage: "both" }, etcdCa),
-    issue("etcd-client", { commonName: "root", usage: "client" }, etcdCa),
-    write("front-proxy-ca.crt", frontProxyCa.cert),
-    write("front-proxy-ca.key", frontProxyCa.key),
-    issue("front-proxy-client", { commonName: "front-proxy-client", usage: "client" }, frontProxyCa),
-    write("sa.key", signing.privateKey),
-    write("sa.pub", signing.publicKey),
-    issue("apiserver", { commonName: "kube-apiserver", names: apiServerNames, usage: "server" }),
-    client("apiserver-kubelet-client", "kube-apiserver", "system:masters"),
-    client("admin", "kubernetes-admin", "system:masters"),
-    // Both serve their metrics at the apiservers' addresses.
-    issue("controller-manager", { commonName: "system:kube-controller-manager", names: controlHosts, usage: "both" }),
-    issue("scheduler", { commonName: "system:kube-scheduler", names: controlHosts, usage: "both" }),
-    client("proxy", "system:kube-proxy"),
-    ...(spec.hollowNodes > 0
-      ? [issue("hollow-nodes", {
-        commonName: "system:hollow-nodes",
-        organizations: ["sauropod:hollow-nodes"],
-        names: [hollowNodesHost(spec)],
-        usage: "both",
-      })]
-      : []),
-    ...Array.from({ length: spec.workers }, (_, i) =>
-      issue(`worker-${i + 1}`, {
-        commonName: `system:node:worker-${i + 1}`,
-        organizations: ["system:nodes"],
-        names: [nodeAddress(spec, i), `worker-${i + 1}`],
-        usage: "both",
-      })),
-  ]);
 }

@@ -30,6 +30,10 @@ export interface ClusterSpec {
   /** Stores, apiservers, controller managers and schedulers: this many of each. Odd. */
   readonly controlPlanes: number;
   readonly workers: number;
+  /** Which they are, by the number in their names; absent: from 1 on. */
+  readonly workerNumbers?: readonly number[];
+  /** How many control planes it began with; absent: as many as it has. */
+  readonly firstControlPlanes?: number;
   readonly runtime: WorkerRuntime;
   /** Where the runtime of a `cri` cluster listens: `unix:/run/containerd/containerd.sock`. */
   readonly criAddress?: string;
@@ -122,6 +126,11 @@ export async function readSpec(name: string): Promise<ClusterSpec | null> {
   const text = await readTextIfPresent(path);
   if (text === null) return null;
   return parseSpec(text, path);
+}
+
+/** For a cluster's own processes, whose working directory is the cluster's. */
+export function readOwnSpec(): ClusterSpec {
+  return parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
 }
 
 /** Names of the directories that hold a cluster, sorted. */

@@ -3,6 +3,7 @@ import { type ComponentStatus, type ControlRequest, decodeRequest, encodeControl
 import { createFaultKeeper, encodeTable } from "./faults/keeper.ts";
 import { describeFaults } from "./faults/names.ts";
 import { noFaults } from "./faults/table.ts";
+import type { Inherited } from "./handover.ts";
 import { layout, writeTextAtomic } from "./home.ts";
 import type { ComponentPlan } from "./plan.ts";
 import { endProcesses, identify, isAlive, type ProcessId } from "./processes.ts";
@@ -18,6 +19,8 @@ const stopGraceMs = 5_000;
 /** Of components that are restarted in turn, the next one waits this long for the one before. */
 const readyAgainMs = 30_000;
 const readyPollMs = 25;
+/** Inherited processes are not our children: nobody tells when they end. */
+const inheritedPollMs = 100;
 const logCheckMs = 30_000;
 /** A component's log is cut back to nothing beyond this; O_APPEND makes that safe while it writes. */
 const logBytesMax = 16 * 1024 * 1024;
@@ -31,6 +34,10 @@ export interface SupervisorConfig {
   readonly plans: () => readonly ComponentPlan[];
   /** The deno to run and its arguments up to the component's name. */
   readonly command: (plan: ComponentPlan) => { program: string; args: readonly string[] };
+  /** What runs already: the supervisor before this one started it. */
+  readonly inherited?: readonly Inherited[];
+  /** Takes away what components that the spec no longer has have left. */
+  readonly tidy?: () => Promise<void>;
   /** Told of a store member's process that has ended because its member was removed. It is not started again. */
   readonly onMemberRemoved?: (plan: ComponentPlan) => void;
   /** Told of each process that ended without having been asked to. */
@@ -40,6 +47,7 @@ export interface SupervisorConfig {
 interface Supervised {
   readonly plan: ComponentPlan;
   process: ProcessId | null;
+  inherited: boolean;
   ready: boolean;
   role: string;
   detail: string;
@@ -71,7 +79,7 @@ export function startSupervisor(
   let listener: Listener | null = null;
   let connections = 0;
   let stateWrite: Promise<void> = Promise.resolve();
-  let reloads: Promise<void> = Promise.resolve();
+  let changes: Promise<void> = Promise.resolve();
   const saveFaults = (table: typeof noFaults) =>
     writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
   const faults = createFaultKeeper({ save: saveFaults }, { timers, encode: encodeControl });
@@ -91,6 +99,7 @@ export function startSupervisor(
       detached: true,
     }).spawn();
     component.process = identify(child.pid) ?? { pid: child.pid, startTime: "" };
+    component.inherited = false;
     component.startedAt = performance.now();
     if (component.firstStartedAt === 0) component.firstStartedAt = component.startedAt;
     component.ready = false;
@@ -100,7 +109,19 @@ export function startSupervisor(
     child.status.then((status) => onExit(component, child.pid, status));
   }
 
-  function onExit(component: Supervised, pid: number, status: Deno.CommandStatus): void {
+  function inherit(component: Supervised, { process, status }: Inherited): void {
+    const { ready, role, detail, restarts, readyAfterMs } = status;
+    const now = performance.now();
+    Object.assign(component, { process, inherited: true, startedAt: now, firstStartedAt: now });
+    Object.assign(component, { ready, role, detail, restarts, readyAfterMs });
+    const look = () => {
+      if (isAlive(process)) timers.schedule(inheritedPollMs, look);
+      else onExit(component, process.pid, {});
+    };
+    look();
+  }
+
+  function onExit(component: Supervised, pid: number, status: Partial<Deno.CommandStatus>): void {
     if (component.process?.pid !== pid) return;
     component.process = null;
     component.ready = false;
@@ -120,13 +141,13 @@ export function startSupervisor(
     const delayMs = Math.min(restartFirstMs * 2 ** Math.max(0, component.consecutiveFailures - 1), restartMaxMs);
     log.warn("component ended, restarting", {
       component: component.plan.name,
-      code: status.code,
-      signal: status.signal,
+      code: status.code ?? null,
+      signal: status.signal ?? null,
       ranMs: Math.round(ranMs),
       delayMs,
     });
     timers.schedule(delayMs, () => {
-      if (!component.stopping) launch(component);
+      if (!component.stopping && component.process === null) launch(component);
     });
   }
 
@@ -157,6 +178,7 @@ export function startSupervisor(
       state: component.stopping ? "stopped" : process === null ? "waiting" : component.ready ? "ready" : "starting",
       restarts: component.restarts,
       readyAfterMs: component.readyAfterMs,
+      ...(component.inherited ? { inherited: true } : {}),
     };
   }
 
@@ -206,8 +228,9 @@ export function startSupervisor(
         connection.send(
           encodeControl({ op: "status", supervisorPid: Deno.pid, versions: ownVersions, components: all }),
         );
-      } else if (request.op === "reload") {
-        reload().then(() => connection.send(encodeControl({ op: "done" })), (error) => {
+      } else if (request.op === "reload" || request.op === "replace") {
+        const done = request.op === "reload" ? reload() : inTurn(() => replace(components.get(request.name)));
+        done.then(() => connection.send(encodeControl({ op: "done" })), (error) => {
           connection.send(encodeControl({ op: "refused", reason: String(error) }));
         });
       } else {
@@ -220,55 +243,61 @@ export function startSupervisor(
     };
   }
 
-  /** One after the other: each brings the components to what the spec says then. */
-  function reload(): Promise<void> {
-    const result = reloads.then(async () => {
-      if (stopping !== null) return;
-      const plans = config.plans();
-      const gone = [...components.values()].filter(({ plan }) => !plans.some(({ name }) => name === plan.name));
-      for (const component of gone) {
-        component.stopping = true;
-        components.delete(component.plan.name);
-      }
-      for (const plan of plans) if (!components.has(plan.name)) launch(add(plan));
-      await endProcesses(gone.flatMap(({ process }) => process ?? []), stopGraceMs);
-      saveState();
-    });
-    reloads = result.catch(() => {});
+  /** Changes of what runs happen one after the other. */
+  function inTurn(change: () => Promise<void>): Promise<void> {
+    const result = changes.then(() => stopping === null ? change() : undefined);
+    changes = result.catch(() => {});
     return result;
   }
 
+  /** Brings the components to what the spec says. */
+  function reload(): Promise<void> {
+    return inTurn(async () => {
+      const plans = config.plans();
+      const gone = [...components.values()].filter(({ plan }) => !plans.some(({ name }) => name === plan.name));
+      for (const plan of plans) if (!components.has(plan.name)) launch(add(plan));
+      await end(gone);
+      const planned = plans.flatMap(({ name }) => components.get(name) ?? []);
+      components.clear();
+      for (const component of planned) components.set(component.plan.name, component);
+      saveState();
+      await config.tidy?.();
+    });
+  }
+
+  async function replace(component: Supervised | undefined): Promise<void> {
+    if (component === undefined || component.stopping) return;
+    await end([component]);
+    if (stopping !== null) return;
+    log.info("component is replaced", { component: component.plan.name });
+    component.stopping = false;
+    launch(component);
+  }
+
   function restart(how: "inTurn" | "together"): Promise<void> {
-    const result = reloads.then(async () => {
-      const running = [...components.values()].filter((each) => each.process !== null && !each.stopping);
-      if (how === "together") return await endProcesses(running.flatMap(({ process }) => process ?? []), stopGraceMs);
+    return inTurn(async () => {
+      const running = [...components.values()].filter((each) => each.process !== null);
+      if (how === "together") return void await Promise.all(running.map(replace));
       for (const component of running) {
-        const before = component.process;
-        if (stopping !== null || before === null) continue;
-        await endProcesses([before], stopGraceMs);
+        await replace(component);
         const deadline = performance.now() + readyAgainMs;
-        while (
-          (!component.ready || component.process === before) && performance.now() < deadline && stopping === null
-        ) {
-          await timers.sleep(readyPollMs);
-        }
+        while (!component.ready && !component.stopping && performance.now() < deadline) await timers.sleep(readyPollMs);
       }
     });
-    reloads = result.catch(() => {});
-    return result;
+  }
+
+  /** Clients before servers: kubelets and controllers say goodbye while an apiserver still listens. */
+  async function end(ending: readonly Supervised[]): Promise<void> {
+    for (const component of ending) component.stopping = true;
+    const clients = ending.filter(({ plan }) => plan.kind !== "store" && plan.kind !== "apiserver");
+    for (const some of [clients, ending]) {
+      await endProcesses(some.flatMap(({ process }) => process ?? []).reverse(), stopGraceMs);
+    }
   }
 
   function stopAll(): Promise<void> {
     stopping ??= (async () => {
-      for (const component of components.values()) component.stopping = true;
-      // Clients before servers: kubelets and controllers say goodbye while an apiserver still listens.
-      const running = [...components.values()].reverse().flatMap((each) => each.process ?? []);
-      const isControlPlane = (process: ProcessId) =>
-        [...components.values()].some((each) =>
-          each.process === process && (each.plan.kind === "store" || each.plan.kind === "apiserver")
-        );
-      await endProcesses(running.filter((each) => !isControlPlane(each)), stopGraceMs);
-      await endProcesses(running.filter(isAlive), stopGraceMs);
+      await end([...components.values()]);
       saveState();
       await stateWrite;
     })();
@@ -291,6 +320,7 @@ export function startSupervisor(
     const component: Supervised = {
       plan,
       process: null,
+      inherited: false,
       ready: false,
       role: "",
       detail: "",
@@ -310,8 +340,11 @@ export function startSupervisor(
     listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
     for (const plan of config.plans()) {
       const component = add(plan);
-      if (plan.late !== true) launch(component);
+      const running = config.inherited?.find(({ status }) => status.name === plan.name);
+      if (running !== undefined) inherit(component, running);
+      else if (plan.late !== true) launch(component);
     }
+    saveState();
     timers.schedule(lateStartMs, launchLate);
     timers.schedule(logCheckMs, watchLogs);
   }

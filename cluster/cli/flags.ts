@@ -32,6 +32,9 @@ export const waitFlag = {
   default: 60_000,
   defaultWords: "60s",
 } as const satisfies Flag;
+export const forceFlag = {
+  help: "also end pods that no controller makes again, or that a disruption budget holds",
+} as const satisfies Flag;
 
 /** etcd's flags for the store of a cluster that is made. */
 export const storeFlags = {

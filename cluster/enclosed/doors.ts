@@ -28,12 +28,12 @@ const passingMax = 4_096;
 
 /** Whoever dials one address speaks to the other; of several, by turns, to the first that answers. */
 export async function passOn(
-  { from, to }: { readonly from: string; readonly to: string | readonly string[] },
+  { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
-  const targets = typeof to === "string" ? [to] : to;
   let [passing, turn] = [0, 0];
   async function dial(): Promise<ByteConnection | null> {
+    const targets = typeof to === "string" ? [to] : to();
     const first = turn++;
     for (let i = 0; i < targets.length; i++) {
       const target = targets[(first + i) % targets.length] ?? "";

@@ -24,6 +24,12 @@ export function inOwnNetwork(command: Command, ids: OwnIds | null): Command {
   return inNamespaces(["--net", "--mount"], command, ids);
 }
 
+/** In the namespaces that {@linkcode inOwnNetwork} has made for another process. */
+export function besideProcess({ program, args }: Command, pid: number): Command {
+  const enter = ["--target", String(pid), "--user", "--net", "--mount", "--preserve-credentials"];
+  return { program: "nsenter", args: [...enter, program, ...args] };
+}
+
 function inNamespaces(more: readonly string[], { program, args }: Command, ids: OwnIds | null): Command {
   if (ids === null) return { program: "unshare", args: ["--user", "--map-root-user", ...more, program, ...args] };
   const [uids, gids] = [ids.uids.join(" "), ids.gids.join(" ")];

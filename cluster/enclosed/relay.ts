@@ -1,6 +1,7 @@
 import type { Platform } from "../../platform/mod.ts";
-import { layout } from "../home.ts";
+import { layout, writeTextAtomic } from "../home.ts";
 import { nodeAddress } from "../plan.ts";
+import { identify, killAlone, runningProcess } from "../processes.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { findProgram } from "./way_out.ts";
 
@@ -10,7 +11,7 @@ const againMs = 1_000;
 
 /** Where connections of pods with the outside are led, in a cluster that has no other way out; undefined: nowhere. */
 export async function relayOf(spec: ClusterSpec): Promise<{ address: string; port: number } | undefined> {
-  if (spec.enclosed !== true || spec.workers === 0 || await findProgram() !== null) return undefined;
+  if (spec.enclosed !== true || await findProgram() !== null) return undefined;
   return { address: nodeAddress(spec, 0), port };
 }
 
@@ -21,14 +22,19 @@ export async function keepRelay(spec: ClusterSpec, dataDirectory: string, platfo
   const directory = `${dataDirectory}/${layout.relay}`;
   const launcher = createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });
   const outlet = `../${layout.outlet.slice(layout.outlet.lastIndexOf("/") + 1)}`;
+  const pidFile = `${dataDirectory}/${layout.relayPid}`;
+  // That of the supervisor before this one holds the port. Its connections have processes of their own, and go on.
+  const former = await runningProcess(pidFile);
+  if (former !== null) await killAlone(former, againMs);
   for (;;) {
     try {
-      const { ended } = await launcher.startRelay({
+      const { pid, ended } = await launcher.startRelay({
         directory,
         port,
         outlet,
         marks: { SAUROPOD_CONTAINER_OF: dataDirectory },
       });
+      await writeTextAtomic(pidFile, JSON.stringify(identify(pid)) + "\n");
       await ended;
     } catch (error) {
       platform.log.error("pods reach nothing outside", { error: String(error) });

@@ -1,6 +1,6 @@
-import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
+import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
 import { findOnPath } from "../programs.ts";
-import { identify, isAlive, parseProcess } from "../processes.ts";
+import { identify, runningProcess } from "../processes.ts";
 import { kept } from "./keeper.ts";
 
 /**
@@ -43,8 +43,7 @@ export async function openWayOut(name: string, pid: number): Promise<void> {
 
 /** What of the outside pods do not reach, in a sentence with the way out; null: nothing. */
 export async function findWayOutProblem(name: string): Promise<string | null> {
-  const process = parseProcess(await readTextIfPresent(`${dataDirectory(name)}/${layout.wayOutPid}`));
-  if (process !== null && isAlive(process)) return null;
+  if (await runningProcess(`${dataDirectory(name)}/${layout.wayOutPid}`) !== null) return null;
   const program = await findProgram();
   if (program === null) {
     return "Pods reach other networks by TCP alone. For UDP, too: sudo apt install passt, then stop and start the cluster";

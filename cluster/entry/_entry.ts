@@ -6,13 +6,15 @@ import { decodeTable } from "../faults/keeper.ts";
 import { applyTable, listenForFaults } from "../faults/listener.ts";
 import { layout } from "../home.ts";
 import { type ComponentPlan, indexOf, planOf, whoListens } from "../plan.ts";
-import { type ClusterSpec, parseSpec } from "../spec.ts";
+import { type ClusterSpec, readOwnSpec } from "../spec.ts";
 import { type ClusterTimers, timersOf } from "../timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 
 /** What every component's process knows when it starts. The working directory is the cluster's data directory. */
 export interface Entry {
   readonly spec: ClusterSpec;
+  /** As it is now, to the second: control planes and workers come and go while a component runs. */
+  readonly currentSpec: () => ClusterSpec;
   readonly plan: ComponentPlan;
   /** `store-1` -> 1. */
   readonly index: number;
@@ -29,7 +31,7 @@ export interface Entry {
  */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
   const name = Deno.args[0] ?? "";
-  const spec = parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
+  const spec = readOwnSpec();
   const plan = planOf(spec).find((each) => each.name === name);
   if (plan === undefined) throw new Error(`No component "${name}" in ${layout.spec}`);
   const disturbable = createDisturbablePlatform({
@@ -48,6 +50,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
 
   const component = await start({
     spec,
+    currentSpec: following(spec, platform),
     plan,
     index: indexOf(name),
     timers: timersOf(spec.timers),
@@ -85,6 +88,23 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
 export function showProcess(metrics: Metrics): void {
   collectProcess(metrics);
   metrics.gauge("kubernetes_build_info", "The version of Kubernetes that is spoken.").set(1, buildLabels);
+}
+
+const specFreshMs = 1_000;
+
+/** Read when asked for, so that an idle component is not woken for it. */
+function following(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSpec {
+  let readAt = clock.monotonic();
+  return () => {
+    if (clock.monotonic() - readAt < specFreshMs) return spec;
+    readAt = clock.monotonic();
+    try {
+      spec = readOwnSpec();
+    } catch (error) {
+      log.debug("cannot read the cluster's spec: going on with the last one", { error: String(error) });
+    }
+    return spec;
+  };
 }
 
 function readFaults(): string | null {

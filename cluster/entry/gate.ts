@@ -7,12 +7,12 @@ import { openImageStore } from "../images.ts";
 import { clusterCidr } from "../plan.ts";
 import { mappingDoors } from "../port_mappings.ts";
 import { identify } from "../processes.ts";
-import { parseSpec } from "../spec.ts";
+import { readOwnSpec } from "../spec.ts";
 
 // argv: the data directory. The one process of an enclosed cluster that has the machine's network: it lets kubectl in,
 // pulls images, and goes on with what pods send outside. Started detached before the supervisor, and ended after it; who started it does so again when it dies.
 Deno.chdir(Deno.args[0] ?? "");
-const spec = parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
+const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "gate" });
 const { network } = platform;
 for (const socket of [layout.pulls, layout.outlet]) await Deno.remove(socket).catch(() => {}); // a killed one's

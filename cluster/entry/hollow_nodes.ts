@@ -1,12 +1,14 @@
 import type { Component } from "../../platform/mod.ts";
-import { createBatchingTransport, createRestClient, createTransport } from "../../client/mod.ts";
+import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
-import { apiServerUrls, hollowNodesHost, hollowPodCidr, kubeletPort } from "../plan.ts";
+import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
-export function hollowNodes({ spec, timers, platform }: Entry): Component {
+export function hollowNodes(entry: Entry): Component {
+  const { spec, timers, platform } = entry;
   const tls = readIdentity("hollow-nodes");
-  const transport = createTransport({ endpoints: apiServerUrls(spec), tls, http2: true }, platform);
+  const transport = apiTransport(entry, { tls, http2: true });
   // Thousands of nodes: heartbeats and pod statuses leave together.
   const client = createRestClient(createBatchingTransport(transport), {
     encoding: "msgpack",

@@ -1,6 +1,6 @@
 import type { Component } from "../../platform/mod.ts";
 import { otherDiskLabel } from "../../api/volume_binding.ts";
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import { createRestClient } from "../../client/mod.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, http2, loadArchives } from "../../platform/deno/mod.ts";
@@ -8,7 +8,8 @@ import { dnsProgram, hasDns } from "../addons.ts";
 import { criOf } from "../cri.ts";
 import { hasManyIds } from "../enclosed/ids.ts";
 import { layout } from "../home.ts";
-import { apiServerUrls, cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr } from "../plan.ts";
+import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { keepWorkerNetwork } from "./_network.ts";
 
@@ -25,7 +26,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const tls = readIdentity(nodeName);
   // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
   const serving = hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls;
-  const transport = createTransport({ endpoints: apiServerUrls(spec), tls, http2: true }, platform);
+  const transport = apiTransport(entry, { tls, http2: true });
   const client = createRestClient(transport, { encoding: "msgpack", userAgent: "sauropod-kubelet" });
   const kept = await keepWorkerNetwork(entry);
   const component = startKubelet({

@@ -1,17 +1,17 @@
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import { createRestClient } from "../../client/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { keepMachines, type Ways } from "../machines/keeper.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network.ts";
-import { apiServerUrls } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
 export function machines(entry: Entry): Component {
   const { spec, platform, reportRole } = entry;
   const { joined, slice, listen = "" } = spec;
   const tls = readIdentity(joined?.node ?? "admin");
-  const transport = createTransport({ endpoints: apiServerUrls(spec), tls }, platform);
+  const transport = apiTransport(entry, { tls });
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-machines" });
   const homeAddress = joined?.server.replace(/:\d+$/, "") ?? listen;
   return keepMachines({

@@ -1,9 +1,9 @@
 import type { Component } from "../../platform/mod.ts";
-import { createBatchingTransport, createRestClient, createTransport } from "../../client/mod.ts";
+import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import type { Transport } from "../../client/mod.ts";
 import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
-import { apiServerUrls } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -11,12 +11,11 @@ import { withMetrics } from "./_serving.ts";
 const maxTimings = 16_384;
 
 export async function scheduler(entry: Entry): Promise<Component> {
-  const { spec, plan, timers, platform } = entry;
+  const { plan, timers, platform } = entry;
   const tls = readIdentity("scheduler");
-  const endpoints = apiServerUrls(spec);
   const clientOver = (transport: Transport) =>
     createRestClient(transport, { encoding: "json", userAgent: "sauropod-scheduler" });
-  const transport = createTransport({ endpoints, tls }, platform);
+  const transport = apiTransport(entry, { tls });
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
   const requestTimeoutMs = timers.leaderElection.renewDeadlineMs / 3;
   const timings = timingLog();
@@ -30,7 +29,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
     // Binds leave together; so do Events, of which a batch would hold binds up.
     client: clientOver(createBatchingTransport(transport)),
     eventClient: clientOver(createBatchingTransport(transport)),
-    electionClient: clientOver(createTransport({ endpoints, tls, requestTimeoutMs }, platform)),
+    electionClient: clientOver(apiTransport(entry, { tls, requestTimeoutMs })),
     ...platform,
   });
   // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.

@@ -1,7 +1,7 @@
 import { lossyDisk } from "../../platform/faults/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createWrongRaft, startMember, StoreError, storeLimits } from "../../store/mod.ts";
-import { storeClientAddress, storeMembers, storeName, storePeerAddress } from "../plan.ts";
+import { firstStoreMembers, storeClientAddress, storeMembers, storeName, storePeerAddress } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { removedExitCode } from "../store_environment.ts";
 import { memberOptions } from "../store_options.ts";
@@ -30,7 +30,7 @@ export async function store(entry: Entry): Promise<Component> {
         peerAddress: storePeerAddress(number),
         clientAddress: storeClientAddress(number),
       })),
-      join: index >= spec.controlPlanes,
+      join: !firstStoreMembers(spec).includes(index),
       dataDirectory: `data/${plan.name}`,
       timers: timers.store,
       ...memberOptions(spec.storeOptions ?? {}),

@@ -1,20 +1,20 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { keepRelay } from "../enclosed/relay.ts";
 import { engineFlags } from "../engine_flags.ts";
+import { takeInheritance } from "../handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { type ComponentPlan, planOf } from "../plan.ts";
 import { clusterNetworkOf } from "../network.ts";
 import { identify } from "../processes.ts";
 import { ownProgram } from "../program.ts";
 import type { renewCertificates } from "../renewal.ts";
-import { type ClusterSpec, parseSpec } from "../spec.ts";
+import { type ClusterSpec, readOwnSpec } from "../spec.ts";
 import { startSupervisor } from "../supervisor.ts";
 
 // argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
 const dataDirectory = Deno.args[0] ?? "";
 Deno.chdir(dataDirectory);
-const readSpec = () => parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
-const spec = readSpec();
+const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "supervisor" });
 await writeTextAtomic(layout.supervisorPid, JSON.stringify(identify(Deno.pid)) + "\n");
 // Before anything could dial an address of the cluster.
@@ -25,7 +25,10 @@ void keepRelay(spec, Deno.cwd(), platform);
 const entryOf = ({ kind }: ComponentPlan) => ownProgram.file(`cluster/entry/${kind.replaceAll("-", "_")}.ts`);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
-  plans: () => planOf(readSpec()),
+  plans: () => planOf(readOwnSpec()),
+  inherited: await takeInheritance(Deno.cwd()),
+  // Here, and not in the CLI: an enclosed cluster's links and mounts are in this process's namespaces.
+  tidy: async () => (await import("../leftovers.ts")).removeFormerWorkers(readOwnSpec(), platform),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
     void import("../members.ts")

@@ -36,6 +36,10 @@ import { memberAdd } from "./member/add.ts";
 import { memberList } from "./member/list.ts";
 import { memberPromote } from "./member/promote.ts";
 import { memberRemove } from "./member/remove.ts";
+import { nodeAdd } from "./node/add.ts";
+import { nodeDrain } from "./node/drain.ts";
+import { nodeRemove } from "./node/remove.ts";
+import { scale } from "./scale.ts";
 import { snapshotRestore } from "./snapshot/restore.ts";
 import { snapshotSave } from "./snapshot/save.ts";
 import { snapshotStatus } from "./snapshot/status.ts";
@@ -47,6 +51,7 @@ import { tokenDelete } from "./token/delete.ts";
 import { tokenList } from "./token/list.ts";
 import { trace } from "./trace.ts";
 import { up } from "./up.ts";
+import { upgrade } from "./upgrade.ts";
 import { version } from "./version.ts";
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
@@ -62,6 +67,9 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   status,
   list,
   doctor,
+  scale,
+  { name: "node", summary: "workers of this machine: one more, one less", verbs: [nodeAdd, nodeDrain, nodeRemove] },
+  upgrade,
   {
     name: "config",
     summary: "what a cluster is configured with, and the format of its file",

@@ -1,0 +1,54 @@
+import { CliError, exitCode } from "../errors.ts";
+import { askReplace, requireRunning } from "../lifecycle.ts";
+import { addMember, listMembers, removeMember } from "../members.ts";
+import { firstStoreMembers, indexOf } from "../plan.ts";
+import { checkCounts } from "../provision.ts";
+import { requireSpec } from "../spec.ts";
+import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
+
+/** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
+export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
+  const { spec, platform, waitMs, tell } = reshaping;
+  checkCounts({ ...spec, controlPlanes });
+  if (spec.allInOne === true) {
+    throw new CliError(
+      exitCode.failed,
+      `Cluster "${spec.name}" is one process: more control planes would end with it`,
+      {
+        hint:
+          "snapshot save, then snapshot restore --control-planes 3, makes a cluster of processes with the same objects",
+      },
+    );
+  }
+  await requireReshapable(reshaping);
+  if (spec.store === undefined) await scaleMembers(reshaping, controlPlanes);
+  await takeShape(reshaping, { controlPlanes, firstControlPlanes: firstStoreMembers(spec).length });
+  const { components } = await requireRunning(spec.name, platform);
+  if (
+    controlPlanes > spec.controlPlanes && components.some(({ kind, inherited }) => kind === "balancer" && inherited)
+  ) {
+    await askReplace(spec.name, "balancer", waitMs, platform);
+    tell("replaced the balancer, which was from before the last upgrade and might not have found new apiservers");
+  }
+  tell(`apiservers, schedulers and controller managers: ${controlPlanes} of each`);
+}
+
+/** One at a time, so that there is a majority at every moment. */
+async function scaleMembers({ spec: { name }, platform, waitMs, tell }: Reshaping, wanted: number): Promise<void> {
+  for (;;) {
+    const spec = await requireSpec(name);
+    const voters = (await listMembers(spec, platform)).filter(({ isLearner }) => !isLearner);
+    if (voters.length === wanted) return;
+    if (voters.length < wanted) {
+      tell(`added ${(await addMember(spec, { learner: false, waitMs }, platform)).name}`);
+      continue;
+    }
+    // First one that is of no use anyway, else the youngest: the oldest are those that every client knows.
+    const { components } = await requireRunning(name, platform);
+    const ready = new Set(components.filter((each) => each.ready).map((each) => each.name));
+    const [leaving = ""] = voters.map(({ id }) => id)
+      .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || indexOf(b) - indexOf(a));
+    await removeMember(spec, leaving, platform);
+    tell(`removed ${leaving}`);
+  }
+}

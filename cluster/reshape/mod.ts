@@ -1,0 +1,5 @@
+/** Changes to a cluster that runs: its nodes, its control planes, its version. */
+export { scaleControlPlanes } from "./control_planes.ts";
+export { drainNodes, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
+export { reshape } from "./reshaping.ts";
+export { upgrade } from "./upgrade.ts";

@@ -1,0 +1,120 @@
+import type { Node } from "../../api/gen/types.ts";
+import { nodes, pods } from "../../api/resources.ts";
+import { isReady } from "../bring_up.ts";
+import { CliError, exitCode } from "../errors.ts";
+import { dataDirectory } from "../home.ts";
+import { maxWorkers, podCidr, workerName, workerNumbers } from "../plan.ts";
+import { checkCounts } from "../provision.ts";
+import { drain, podsOn, unlessGone } from "./drain.ts";
+import { requireReshapable, type Reshaping, takeShape, waitFor } from "./reshaping.ts";
+
+/** Nodes of this machine that come and go while the cluster runs. */
+
+type Leaving = Parameters<typeof drain>[2];
+
+/** Gives the cluster so many workers: new ones take the lowest free numbers, those with the highest go first. */
+export async function scaleWorkers(reshaping: Reshaping, workers: number, leaving: Leaving): Promise<void> {
+  const { spec, client, tell } = reshaping;
+  checkCounts({ ...spec, workers });
+  const present = workerNumbers(spec);
+  if (workers < present.length) return await removeWorkers(reshaping, present.slice(workers).map(workerName), leaving);
+  await requireReshapable(reshaping);
+  // Machines that have joined have names and ranges too.
+  const taken = new Set(
+    (await client.list<Node>(nodes)).items.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]),
+  );
+  const added = Array.from({ length: maxWorkers }, (_, i) => i + 1)
+    .filter((number) =>
+      !present.includes(number) && !taken.has(workerName(number)) && !taken.has(podCidr(spec, number - 1))
+    )
+    .slice(0, workers - present.length);
+  if (present.length + added.length < workers) {
+    throw new CliError(
+      exitCode.failed,
+      `There are addresses for ${added.length} more workers: other nodes have the rest`,
+    );
+  }
+  await takeShape(reshaping, { workers, workerNumbers: [...present, ...added].sort((a, b) => a - b) });
+  await nodesReady(reshaping, added.map(workerName));
+  tell(added.length === 0 ? `workers: ${workers}` : `added ${added.map(workerName).join(", ")}`);
+}
+
+/** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */
+export async function removeWorkers(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+  const { spec, platform: { disk }, tell } = reshaping;
+  const present = workerNumbers(spec);
+  const stranger = names.find((name) => !present.map(workerName).includes(name));
+  if (stranger !== undefined) {
+    throw new CliError(
+      exitCode.usage,
+      `This machine has no worker "${stranger}": it has ${present.map(workerName).join(", ") || "none"}`,
+      {
+        hint: "simulated nodes go by scale hollow-nodes, another machine by leave there",
+      },
+    );
+  }
+  await requireReshapable(reshaping);
+  await drain(reshaping, names, leaving);
+  // Containers outlive their kubelet, so it has to end them first: those of static pods and DaemonSets too.
+  const directoryOf = (name: string) => `${dataDirectory(spec.name)}/data/kubelet-${name}`;
+  for (const name of names) {
+    const manifests = `${directoryOf(name)}/manifests`;
+    if ((await disk.list(manifests).catch(() => [])).length === 0) continue;
+    const kept = `${dataDirectory(spec.name)}/manifests-${name}-${reshaping.platform.random.uuid().slice(0, 8)}`;
+    await disk.rename(manifests, kept);
+    tell(`the files of ${name}'s static pods are kept in ${kept}`);
+  }
+  await waitFor(reshaping, async () => {
+    await deleteNodes(reshaping, names);
+    for (const name of names) {
+      const left = await disk.directories(`${directoryOf(name)}/pods`).catch(() => []);
+      if (left.length > 0) return `${left.length} pods of ${name} have not ended`;
+    }
+    return null;
+  });
+  const staying = present.filter((number) => !names.includes(workerName(number)));
+  await takeShape(reshaping, { workers: staying.length, workerNumbers: staying });
+  tell(`removed ${names.join(", ")}`);
+}
+
+export async function scaleHollowNodes(reshaping: Reshaping, hollowNodes: number, leaving: Leaving): Promise<void> {
+  const { spec, tell } = reshaping;
+  checkCounts({ ...spec, hollowNodes });
+  await requireReshapable(reshaping);
+  const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
+  await drain(reshaping, names.slice(hollowNodes), leaving);
+  await deleteNodes(reshaping, names.slice(hollowNodes));
+  await takeShape(reshaping, { hollowNodes });
+  await nodesReady(reshaping, names.slice(spec.hollowNodes));
+  tell(`simulated nodes: ${hollowNodes}`);
+}
+
+/** Any node of the cluster. */
+export async function drainNodes(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+  for (const name of names) {
+    await reshaping.client.get(nodes, name).catch((error) => {
+      unlessGone(error);
+      throw new CliError(exitCode.usage, `There is no node "${name}"`, { hint: "kubectl get nodes" });
+    });
+  }
+  await drain(reshaping, names, leaving);
+  reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} lets pods come again`);
+}
+
+/** The Nodes first, or DaemonSets would make their pods again. */
+async function deleteNodes(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+  const { client } = reshaping;
+  for (const name of names) await client.delete(nodes, name).catch(unlessGone);
+  for (const { metadata: { name = "", namespace, deletionTimestamp } = {} } of await podsOn(reshaping, names)) {
+    if (deletionTimestamp === undefined) await client.delete(pods, name, namespace).catch(unlessGone);
+  }
+}
+
+async function nodesReady(reshaping: Reshaping, names: readonly string[]): Promise<void> {
+  await waitFor(reshaping, async () => {
+    const { items } = await reshaping.client.list<Node>(nodes);
+    const ready = new Set(items.filter(isReady).map(({ metadata }) => metadata?.name));
+    const late = names.find((name) => !ready.has(name));
+    return late === undefined ? null : `${late} was added, but is not Ready yet`;
+  });
+}

@@ -1,0 +1,109 @@
+import type { Deployment } from "../../api/gen/types.ts";
+import { deployments } from "../../api/resources.ts";
+import type { ComponentStatus } from "../control.ts";
+import { fetchDependencies } from "../dependencies.ts";
+import { CliError, exitCode } from "../errors.ts";
+import { bequeath } from "../handover.ts";
+import { dataDirectory, layout, requireWritable } from "../home.ts";
+import {
+  askFaults,
+  askReplace,
+  endRecorded,
+  launchGate,
+  launchSupervisor,
+  recordedProcesses,
+  requireRunning,
+} from "../lifecycle.ts";
+import { caughtUp } from "../members.ts";
+import { indexOf } from "../plan.ts";
+import { endProcesses, identify, killAlone } from "../processes.ts";
+import { keepProgram } from "../program.ts";
+import { findOnPath } from "../programs.ts";
+import type { Reshaping } from "./reshaping.ts";
+
+const endMs = 5_000;
+
+/**
+ * Makes a running cluster run this program, one process at a time (ADR 46). Pods go on. It stops at the first process that
+ * does not come back, so that the others of its kind keep serving.
+ * @param options.all also balancer and gate, whose end is that of every client's connection
+ */
+export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
+  const { spec, platform, waitMs, tell } = reshaping;
+  const { name } = spec;
+  await prepare(reshaping);
+  const components = await replaceSupervisor(reshaping);
+  tell("supervisor");
+  for (const component of inUpgradeOrder(components)) {
+    if (component.kind === "balancer" && !all) continue;
+    await askReplace(name, component.name, waitMs, platform);
+    if (component.kind === "store") await caughtUp(spec, indexOf(component.name), performance.now() + waitMs, platform);
+    tell(component.name);
+  }
+  if (spec.joined === undefined) await rollAddOns(reshaping);
+  if (all && spec.enclosed === true) {
+    await endRecorded(name, [layout.gateKeeperPid, layout.gatePid]);
+    await launchGate(name, platform);
+    tell("gate");
+  }
+}
+
+/**
+ * What is broken first: nothing is lost with it, and the next one may be all that is left of its kind. Then servers before
+ * their clients, as Kubernetes's skew policy wants and as they are listed; of each kind the leader last, to elect only once.
+ */
+export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" | "ready">>(
+  components: readonly T[],
+): T[] {
+  const rank = ({ kind }: T) => kind === "store" ? -1 : components.findIndex((each) => each.kind === kind);
+  const leads = ({ role }: T) => Number(role === "leader");
+  return components.toSorted((a, b) => Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leads(a) - leads(b));
+}
+
+/** All that can fail without harm. */
+async function prepare({ spec: { name, enclosed }, platform }: Reshaping): Promise<void> {
+  const { table } = await askFaults(name, null, platform);
+  if (table.links.length + table.disks.length > 0) {
+    throw new CliError(exitCode.failed, `Parts of cluster "${name}" are broken on purpose: it cannot spare another`, {
+      hint: `deno task cluster chaos heal --name ${name}`,
+    });
+  }
+  if (enclosed === true && await findOnPath("nsenter") === null) {
+    throw new CliError(exitCode.failed, "There is no program nsenter here, which leads into the cluster's namespaces", {
+      hint: "install util-linux, or stop and start the cluster",
+    });
+  }
+  await requireWritable(dataDirectory(name));
+  await fetchDependencies(await keepProgram(name));
+}
+
+async function replaceSupervisor({ spec, platform }: Reshaping): Promise<readonly ComponentStatus[]> {
+  const directory = dataDirectory(spec.name);
+  const { components, supervisorPid } = await requireRunning(spec.name, platform);
+  const inherited = await bequeath(directory, components);
+  const old = identify(supervisorPid);
+  // Asked in good order, it would end all components.
+  if (old !== null) await killAlone(old, endMs);
+  // It may have started one in its last moment.
+  const strays = (await recordedProcesses(directory)).filter(({ pid }) =>
+    inherited.every(({ process }) => process.pid !== pid)
+  );
+  await endProcesses(strays, endMs);
+  await launchSupervisor(spec, platform, (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process);
+  return components;
+}
+
+/** Their images are parts of this program. As `kubectl rollout restart`; nobody waits. */
+async function rollAddOns({ client, platform, tell }: Reshaping): Promise<void> {
+  const namespace = "kube-system";
+  const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
+  for (
+    const { metadata: { name = "" } = {}, spec } of (await client.list<Deployment>(deployments, { namespace })).items
+  ) {
+    if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
+    await client.patch(deployments, { name, namespace }, "merge", {
+      spec: { template: { metadata: { annotations } } },
+    });
+    tell(`deployment/${name} rolls out`);
+  }
+}
