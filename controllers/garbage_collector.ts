@@ -1,5 +1,5 @@
 import type { KubeObject, OwnerReference } from "../api/meta.ts";
-import { apiVersionOf, type ResourceInfo } from "../api/resources.ts";
+import { apiVersionOf, customResourceDefinitions, type ResourceInfo } from "../api/resources.ts";
 import { type EventRecorder, keyOf, referenceTo, type RestClient } from "../client/mod.ts";
 import {
   type Dependent,
@@ -17,8 +17,10 @@ import type { Controller } from "./runner.ts";
  * are `type key`, e.g. `io.k8s.api.core.v1.Pod default/web`.
  */
 export function garbageCollector(informers: Informers, client: RestClient, recorder: EventRecorder): Controller {
-  /** Uids that a live look found absent. A uid never comes back. */
+  /** Owners found absent, by {@linkcode placeOf}. A uid never comes back. */
   const absent = new Set<string>();
+  /** Names of the definitions that were seen to go, by `group/Kind`. */
+  const undefinedKinds = new Map<string, string>();
   /** Kinds whose objects are not known yet, and since when that is waited for. */
   const unlisted = new Map<Watched, number>();
 
@@ -48,7 +50,7 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
 
   async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>): Promise<OwnerState> {
     const watched = watchedOf(reference);
-    if (watched === undefined) return "unresolvable";
+    if (watched === undefined) return await wentWithItsKind(reference) ? "absent" : "unresolvable";
     const { info, informer } = watched;
     const namespace = dependent.object.metadata?.namespace;
     if (info.namespaced && namespace === undefined) {
@@ -61,9 +63,10 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       );
       return "unresolvable";
     }
-    if (absent.has(reference.uid)) return "absent";
     const inNamespace = info.namespaced ? namespace : undefined;
     const key = inNamespace === undefined ? reference.name : `${inNamespace}/${reference.name}`;
+    const place = placeOf(info, key, reference.uid);
+    if (absent.has(place)) return "absent";
     const cached = informer.get(key);
     if (cached?.metadata?.uid === reference.uid) return existing(cached);
     // The informer may lag behind the dependent's: only a live look proves absence. By a list, which is allowed of any kind.
@@ -72,17 +75,20 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       ...(inNamespace === undefined ? {} : { namespace: inNamespace }),
     });
     if (live?.metadata?.uid === reference.uid) return existing(live);
-    remember(reference.uid);
+    remember(place);
     return "absent";
   }
 
-  function remember(uid: string): void {
-    absent.add(uid);
-    if (absent.size <= limits.maxAbsentOwners) return;
-    for (const oldest of absent) {
-      absent.delete(oldest);
-      break;
-    }
+  /** A kind that nobody has heard of may be defined any moment, with its objects restored: of that one nothing is known. */
+  async function wentWithItsKind({ apiVersion, kind }: Readonly<OwnerReference>): Promise<boolean> {
+    const name = undefinedKinds.get(`${groupOf(apiVersion)}/${kind}`);
+    if (name === undefined) return false;
+    const { items } = await client.list(customResourceDefinitions, { fieldSelector: `metadata.name=${name}` });
+    return items.length === 0;
+  }
+
+  function remember(place: string): void {
+    forgetOldest(absent.add(place));
   }
 
   return {
@@ -97,22 +103,27 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       function enqueueAll(found: readonly Dependent[]): void {
         for (const { info, object } of found) enqueue(`${info.type} ${keyOf(object)}`);
       }
-      function gone(object: Readonly<KubeObject>): void {
-        remember(object.metadata?.uid ?? "");
-        enqueueAll(dependentsOf(object.metadata?.uid ?? ""));
-      }
-      informers.onUndefined((watched) => {
-        unlisted.delete(watched);
-        for (const object of watched.informer.list()) gone(object);
-      });
-      informers.onWatched(({ info, informer }) => {
-        // Whoever names an owner of this kind could not be judged before.
-        for (const other of informers.all) {
-          for (const object of other.informer.list()) {
-            const named = (object.metadata?.ownerReferences ?? []).some((reference) => isOf(info, reference));
-            if (named) enqueue(`${other.info.type} ${keyOf(object)}`);
+      function enqueueOwnedBy(kind: GroupKind): void {
+        for (const { info, informer } of informers.all) {
+          for (const object of informer.list()) {
+            const named = (object.metadata?.ownerReferences ?? []).some((reference) => isOf(kind, reference));
+            if (named) enqueue(`${info.type} ${keyOf(object)}`);
           }
         }
+      }
+      informers.customResourceDefinitions.subscribe({
+        added: ({ spec }) => void undefinedKinds.delete(`${spec.group}/${spec.names.kind}`),
+        // Its objects are gone, too, whether or not a watch had shown them and their end.
+        deleted({ metadata, spec: { group }, status }) {
+          const kind = status?.acceptedNames?.kind ?? "";
+          forgetOldest(undefinedKinds.set(`${group}/${kind}`, metadata?.name ?? ""));
+          enqueueOwnedBy({ group, kind });
+        },
+      });
+      informers.onUndefined((watched) => void unlisted.delete(watched));
+      informers.onWatched(({ info, informer }) => {
+        // Whoever names an owner of this kind could not be judged before.
+        enqueueOwnedBy(info);
         const enqueueOwners = (object: Readonly<KubeObject>) => {
           for (const reference of object.metadata?.ownerReferences ?? []) {
             const owner = watchedOf(reference);
@@ -143,7 +154,9 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
             }
           },
           deleted(object) {
-            gone(object);
+            const uid = object.metadata?.uid ?? "";
+            remember(placeOf(info, keyOf(object), uid));
+            enqueueAll(dependentsOf(uid));
             enqueueOwners(object);
           },
         });
@@ -169,8 +182,20 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
   };
 }
 
+type GroupKind = Pick<ResourceInfo, "group" | "kind">;
+
+/** Not the uid alone: that it is absent where a wrong reference looks for it says nothing of where it is. */
+function placeOf(info: ResourceInfo, key: string, uid: string): string {
+  return `${info.type} ${key} ${uid}`;
+}
+
+function forgetOldest(memory: Set<string> | Map<string, string>): void {
+  const [oldest = ""] = memory.keys();
+  if (memory.size > limits.maxAbsentOwners) memory.delete(oldest);
+}
+
 /** Every version of a group shows the same objects, under the same uids. */
-function isOf(info: ResourceInfo, reference: Readonly<OwnerReference>): boolean {
+function isOf(info: GroupKind, reference: Readonly<OwnerReference>): boolean {
   return info.kind === reference.kind && info.group === groupOf(reference.apiVersion);
 }
 

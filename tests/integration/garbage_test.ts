@@ -181,3 +181,27 @@ Deno.test("a namespace ends with the objects that an extension API server keeps 
   assert.equal((await server.get("/api/v1/namespaces/team")).code, 404);
   assert.ok(api.asked.some(({ method, path }) => method === "DELETE" && path === `${flunders}/a`));
 });
+
+Deno.test("a dependent that is seen only after its owner's kind has gone is collected", async () => {
+  await using team = await Team.begin();
+  const owner = await team.make(widgets, "owner");
+  await team.world.client.delete(customResourceDefinitions, "widgets.example.com");
+  await team.world.until(async () => (await team.world.list(customResourceDefinitions)).length === 0, "undefined");
+  await team.world.pass(500);
+  await team.make(configMaps, "of-seen", [owner]);
+  await team.make(configMaps, "of-unseen", [{ ...owner, uid: "never-watched" }]);
+  await team.left(configMaps, [], "no Widget is left to own anything");
+});
+
+Deno.test("a reference with an owner's uid but another name or namespace costs the owner none of its dependents", async () => {
+  await using team = await Team.begin();
+  const owner = await team.make(configMaps, "owner");
+  await team.make(configMaps, "misnamed", [{ ...owner, name: "other" }]);
+  await team.world.client.create<ConfigMap>(configMaps, {
+    metadata: { name: "copy", namespace: "default", ownerReferences: [owner] },
+  });
+  await team.world.pass(500);
+  await team.make(configMaps, "rightful", [owner]);
+  await team.world.pass(500);
+  assert.deepEqual(await team.names(configMaps), ["owner", "rightful"]);
+});
