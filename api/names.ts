@@ -12,6 +12,7 @@ const labelValuePattern = `(${qualifiedPattern})?`;
 const configKeyPattern = "[-._a-zA-Z0-9]+";
 const cIdentifierPattern = "[A-Za-z_][A-Za-z0-9_]*";
 const percentPattern = "[0-9]+%";
+const httpPathPattern = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const headerPattern = "[-A-Za-z0-9]+";
 
 // `$` without the m flag matches at the very end only, so no value ending in a line feed gets by.
@@ -23,6 +24,7 @@ const labelValueRegExp = new RegExp(`^${labelValuePattern}$`);
 const configKeyRegExp = new RegExp(`^${configKeyPattern}$`);
 const cIdentifierRegExp = new RegExp(`^${cIdentifierPattern}$`);
 const percentRegExp = new RegExp(`^${percentPattern}$`);
+const httpPathRegExp = new RegExp(`^${httpPathPattern}$`);
 const headerRegExp = new RegExp(`^${headerPattern}$`);
 
 const subdomainText =
@@ -191,6 +193,22 @@ export function httpHeaderName(value: string): string[] {
   if (headerRegExp.test(value)) return [];
   const text = "a valid HTTP header must consist of alphanumeric characters or '-'";
   return [patternText(text, headerPattern, "X-Header-Name")];
+}
+
+/** `*.example.com`. */
+export function wildcardSubdomain(value: string): string[] {
+  if (byteLength(value) > 253) return [maxLengthText(253)];
+  if (value.startsWith("*.") && subdomainRegExp.test(value.slice(2))) return [];
+  return [patternText(
+    "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of " +
+      "lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
+    `\\*\\.${subdomainPattern}`,
+    "*.example.com",
+  )];
+}
+
+export function httpPath(value: string): string[] {
+  return httpPathRegExp.test(value) ? [] : [patternText("Invalid path", httpPathPattern)];
 }
 
 /** Dotted IPv4 without leading zeros, or IPv6. */

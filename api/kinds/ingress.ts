@@ -1,52 +1,33 @@
 /** Ingresses and their classes. @see kubernetes pkg/apis/networking/v1/defaults.go, validation */
-import { type FieldError, invalid, required } from "../field_errors.ts";
-import type { Ingress, IngressBackend, IngressClass } from "../gen/types.ts";
+import type { Ingress, IngressClass } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
 import { ingressClasses, ingresses } from "../resources.ts";
-import { oneOf, subdomainAt, unset } from "../rules/common.ts";
+import { eachItem, ingressPointAt } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
+import {
+  defaultIngressClassAnnotation,
+  ingressClassAnnotation,
+  validateIngress,
+  validateIngressClass,
+} from "../rules/ingress.ts";
+import { immutable } from "../rules/meta.ts";
 import { age, firstFew, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
-const classAnnotation = "kubernetes.io/ingress.class";
-
 export const ingress = defineKind<Ingress>(ingresses, {
   example: { spec: { defaultBackend: { service: { name: "s", port: { number: 80 } } } } },
   warnings: ({ metadata, spec }, old) =>
-    old === null && metadata?.annotations?.[classAnnotation] !== undefined && spec?.ingressClassName === undefined
-      ? [`annotation "${classAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`]
+    old === null && metadata?.annotations?.[ingressClassAnnotation] !== undefined &&
+      spec?.ingressClassName === undefined
+      ? [`annotation "${ingressClassAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`]
       : [],
   rules: {
     generationOf: ["spec"],
-    check(object) {
-      const spec = object.spec ?? {};
-      const errors: FieldError[] = [];
-      if (spec.defaultBackend !== undefined) {
-        errors.push(...validateBackend(spec.defaultBackend, "spec.defaultBackend"));
-      } else if ((spec.rules ?? []).length === 0) {
-        errors.push(invalid("spec", spec, "either `defaultBackend` or `rules` must be specified"));
-      }
-      if (spec.ingressClassName !== undefined) {
-        errors.push(...subdomainAt(spec.ingressClassName, "spec.ingressClassName"));
-      }
-      for (const [index, rule] of (spec.rules ?? []).entries()) {
-        if (rule.http === undefined) continue;
-        const at = `spec.rules[${index}].http.paths`;
-        if ((rule.http.paths ?? []).length === 0) errors.push(required(at));
-        for (const [each, { path, pathType, backend }] of (rule.http.paths ?? []).entries()) {
-          if (!unset(pathType)) {
-            const types = ["Exact", "ImplementationSpecific", "Prefix"];
-            errors.push(...oneOf(pathType, `${at}[${each}].pathType`, types));
-          }
-          const absolute = (path ?? "").startsWith("/");
-          const mustBe = pathType === "Exact" || pathType === "Prefix" || !unset(path);
-          if (mustBe && !absolute) errors.push(invalid(`${at}[${each}].path`, path ?? "", "must be an absolute path"));
-          errors.push(...validateBackend(backend ?? {}, `${at}[${each}].backend`));
-        }
-      }
-      return errors;
-    },
+    checksMissing: true,
+    prepareForCreate: (object) => void (object.status = { loadBalancer: {} }),
+    check: validateIngress,
+    checkStatus: ({ status }) => eachItem(status?.loadBalancer?.ingress, "status.loadBalancer.ingress", ingressPointAt),
   },
   printer: {
     columns: columns("Name", "Class", "Hosts", "Address", "Ports", "Age"),
@@ -59,7 +40,7 @@ export const ingress = defineKind<Ingress>(ingresses, {
         nameOf(it),
         orElse(spec["ingressClassName"], "<none>"),
         firstFew(hosts, 3, "*"),
-        addresses.join(","),
+        [...new Set(addresses)].sort().join(","),
         items(spec["tls"]).length > 0 ? "80, 443" : "80",
         age(it, now),
       ];
@@ -72,7 +53,9 @@ export const ingressClass = defineKind<IngressClass>(ingressClasses, {
   example: { spec: { controller: "example.com/ingress" } },
   rules: {
     generationOf: ["spec"],
-    needs: ["spec.controller"],
+    checksMissing: true,
+    check: validateIngressClass,
+    checkUpdate: (next, old) => immutable(next.spec?.controller, old.spec?.controller, "spec.controller"),
     setDefaults(object) {
       const { parameters } = specOf(object);
       if (parameters !== undefined) parameters.scope ??= "Cluster";
@@ -85,19 +68,8 @@ export const ingressClass = defineKind<IngressClass>(ingressClasses, {
       const { kind, apiGroup, name } = record(parameters);
       const of = `${text(kind)}${text(apiGroup) === "" ? "" : `.${text(apiGroup)}`}/${text(name)}`;
       const shown = parameters === undefined ? "<none>" : of;
-      return [nameOf(it), text(dig(it, "spec", "controller")), shown, age(it, now)];
+      const mark = dig(it, "metadata", "annotations", defaultIngressClassAnnotation) === "true" ? " (default)" : "";
+      return [nameOf(it) + mark, text(dig(it, "spec", "controller")), shown, age(it, now)];
     },
   },
 });
-
-function validateBackend(backend: IngressBackend, path: string): FieldError[] {
-  const { service, resource } = backend;
-  if (resource !== undefined) {
-    return service === undefined ? [] : [invalid(path, "", "cannot set both resource and service backends")];
-  }
-  if (service === undefined) return [required(`${path}.service.name`)];
-  const named = !unset(service.port?.name);
-  const numbered = (service.port?.number ?? 0) !== 0;
-  if (named && numbered) return [invalid(path, "", "cannot set both port name & port number")];
-  return named || numbered ? [] : [required(path, "port name or number is required")];
-}

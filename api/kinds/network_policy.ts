@@ -1,9 +1,10 @@
-import { required } from "../field_errors.ts";
-import type { NetworkPolicy } from "../gen/types.ts";
+import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
+import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from "../gen/types.ts";
+import { containsIp, parseCidr } from "../ip.ts";
 import { dig } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { networkPolicies } from "../resources.ts";
-import { cidrAt, oneOf, unset } from "../rules/common.ts";
+import { cidrAt, eachItem, optionalOneOf, portNumberOrName, requiredAt } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
@@ -23,25 +24,23 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
       if ((spec.policyTypes ?? []).length > 0) return;
       spec.policyTypes = (spec.egress ?? []).length > 0 ? ["Ingress", "Egress"] : ["Ingress"];
     },
-    check(object) {
-      const { podSelector, policyTypes, ingress, egress } = object.spec ?? {};
-      const errors = podSelector === undefined ? [] : validateLabelSelector(podSelector, "spec.podSelector");
-      for (const [index, type] of (policyTypes ?? []).entries()) {
-        errors.push(...oneOf(type, `spec.policyTypes[${index}]`, ["Egress", "Ingress"]));
-      }
-      const rules = [
-        ...(ingress ?? []).map((rule, index) => ({ peers: rule.from ?? [], path: `spec.ingress[${index}].from` })),
-        ...(egress ?? []).map((rule, index) => ({ peers: rule.to ?? [], path: `spec.egress[${index}].to` })),
+    checksMissing: true,
+    check({ spec }) {
+      const { podSelector, policyTypes = [], ingress, egress } = spec ?? {};
+      return [
+        ...validateLabelSelector(podSelector, "spec.podSelector"),
+        ...eachItem(ingress, "spec.ingress", ({ ports, from }, at) => [
+          ...eachItem(ports, `${at}.ports`, portAt),
+          ...eachItem(from, `${at}.from`, peerAt),
+        ]),
+        ...eachItem(egress, "spec.egress", ({ ports, to }, at) => [
+          ...eachItem(ports, `${at}.ports`, portAt),
+          ...eachItem(to, `${at}.to`, peerAt),
+        ]),
+        ...(policyTypes.length > 2
+          ? [invalid("spec.policyTypes", policyTypes, "may not specify more than two policyTypes")]
+          : eachItem(policyTypes, "spec.policyTypes", (type, at) => optionalOneOf(type, at, ["Ingress", "Egress"]))),
       ];
-      for (const { peers, path } of rules) {
-        for (const [index, peer] of peers.entries()) {
-          const at = `${path}[${index}]`;
-          if (Object.keys(peer).length === 0) errors.push(required(at, "must specify a peer"));
-          const cidr = peer.ipBlock?.cidr;
-          if (!unset(cidr)) errors.push(...cidrAt(cidr, `${at}.ipBlock.cidr`));
-        }
-      }
-      return errors;
     },
   },
   printer: {
@@ -49,3 +48,38 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
     cells: (it, now) => [nameOf(it), selectorText(dig(it, "spec", "podSelector")), age(it, now)],
   },
 });
+
+function portAt({ protocol, port, endPort }: NetworkPolicyPort, at: string): FieldError[] {
+  const errors = optionalOneOf(protocol, `${at}.protocol`, ["TCP", "UDP", "SCTP"]);
+  if (port !== undefined) errors.push(...portNumberOrName(port, `${at}.port`));
+  if (endPort === undefined) return errors;
+  if (typeof port !== "number") {
+    const how = port === undefined ? "not specified" : "non-numeric";
+    return [...errors, invalid(`${at}.endPort`, endPort, `may not be specified when \`port\` is ${how}`)];
+  }
+  // Upstream shows the first port here, not the last.
+  if (endPort < port) errors.push(invalid(`${at}.endPort`, port, "must be greater than or equal to `port`"));
+  return [...errors, ...portNumberOrName(endPort, `${at}.endPort`)];
+}
+
+function peerAt({ podSelector, namespaceSelector, ipBlock }: NetworkPolicyPeer, at: string): FieldError[] {
+  const selects = podSelector !== undefined || namespaceSelector !== undefined;
+  if (!selects && ipBlock === undefined) return [required(at, "must specify a peer")];
+  return [
+    ...validateLabelSelector(podSelector, `${at}.podSelector`),
+    ...validateLabelSelector(namespaceSelector, `${at}.namespaceSelector`),
+    ...(ipBlock === undefined ? [] : blockAt(ipBlock, `${at}.ipBlock`)),
+    ...(selects && ipBlock !== undefined ? [forbidden(at, "may not specify both ipBlock and another peer")] : []),
+  ];
+}
+
+function blockAt({ cidr = "", except }: IPBlock, at: string): FieldError[] {
+  const errors = requiredAt(cidr, `${at}.cidr`, cidrAt);
+  const block = parseCidr(cidr);
+  if (block === undefined) return errors;
+  return errors.concat(eachItem(except, `${at}.except`, (text, path) => {
+    const hole = parseCidr(text);
+    const outside = hole !== undefined && (hole.prefix <= block.prefix || !containsIp(block, hole.address));
+    return [...cidrAt(text, path), ...(outside ? [invalid(path, text, "must be a strict subset of `cidr`")] : [])];
+  }));
+}

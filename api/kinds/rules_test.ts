@@ -491,8 +491,8 @@ Deno.test("services get upstream's defaults, keep their address and refuse what 
   deepEqual(refusals(resources.services, { metadata: { name: "s" }, spec: { type: "Foo", ports: [{ port: 80 }] } }), [
     'spec.type: Unsupported value: "Foo": supported values: "ClusterIP", "ExternalName", "LoadBalancer", "NodePort"',
   ]);
-  const [bad] = refusals(resources.services, { metadata: { name: "1s" }, spec: { ports: [{ port: 80 }] } });
-  ok(bad?.includes("a DNS-1035 label must consist of"), String(bad));
+  const [bad] = refusals(resources.services, { metadata: { name: "Web" }, spec: { ports: [{ port: 80 }] } });
+  ok(bad?.includes("a lowercase RFC 1123 label must consist of"), String(bad));
   Object.assign((good as { spec: Json }).spec, { clusterIP: "10.0.0.1", clusterIPs: ["10.0.0.1"] });
   const [, moved] = updated(resources.services, good, (next) => ((next.spec as Json).clusterIP = "10.0.0.2"));
   deepEqual(moved, ['spec.clusterIPs[0]: Invalid value: ["10.0.0.2"]: may not change once set']);

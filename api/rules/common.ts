@@ -1,7 +1,17 @@
 /** Checks that many kinds share. Each returns what is wrong at `path`. */
 import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type { IntOrString } from "../gen/types.ts";
-import { dns1123Label, dns1123Subdomain, isIpAddress, percent, portName, portNumber, qualifiedName } from "../names.ts";
+import { masked, parseCidr } from "../ip.ts";
+import {
+  dns1123Label,
+  dns1123Subdomain,
+  httpPath,
+  isIpAddress,
+  percent,
+  portName,
+  portNumber,
+  qualifiedName,
+} from "../names.ts";
 
 export const nonNegativeText = "must be greater than or equal to 0";
 export const immutableText = "field is immutable";
@@ -57,11 +67,50 @@ export function ipAt(value: string, path: string): FieldError[] {
 }
 
 export function cidrAt(value: string, path: string): FieldError[] {
-  const [address = "", bits = ""] = value.split("/");
-  const max = address.includes(":") ? 128 : 32;
-  const fits = /^(0|[1-9][0-9]{0,2})$/.test(bits) && Number(bits) <= max && value.split("/").length === 2;
-  if (fits && isIpAddress(address)) return [];
-  return [invalid(path, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
+  const cidr = parseCidr(value);
+  if (cidr === undefined) {
+    return [invalid(path, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
+  }
+  if (masked(cidr).address.bits === cidr.address.bits) return [];
+  return [invalid(path, value, "must not have bits set beyond the prefix length")];
+}
+
+/** What `check` finds wrong with the items of a list, each under its index. */
+export function eachItem<T>(
+  list: readonly T[] | undefined,
+  path: string,
+  check: (item: T, path: string) => FieldError[],
+): FieldError[] {
+  return (list ?? []).flatMap((item, i) => check(item, `${path}[${i}]`));
+}
+
+/** A text that must be there, and pass `check`. */
+export function requiredAt(
+  value: string | undefined,
+  path: string,
+  check: (value: string, path: string) => FieldError[],
+): FieldError[] {
+  return unset(value) ? [required(path)] : check(value, path);
+}
+
+export function noIpAt(host: string, path: string): FieldError[] {
+  return isIpAddress(host) ? [invalid(path, host, "must be a DNS name, not an IP address")] : [];
+}
+
+/** Where a load balancer is reached, in the status of a Service or an Ingress. */
+export function ingressPointAt({ ip, hostname }: { ip?: string; hostname?: string }, path: string): FieldError[] {
+  return [
+    ...(unset(ip) ? [] : ipAt(ip, `${path}.ip`)),
+    ...(unset(hostname) ? [] : [...subdomainAt(hostname, `${path}.hostname`), ...noIpAt(hostname, `${path}.hostname`)]),
+  ];
+}
+
+/** `acme.io/foo`. */
+export function domainPrefixedPathAt(value: string, path: string): FieldError[] {
+  const slash = value.indexOf("/");
+  const rest = value.slice(slash + 1);
+  if (slash < 1 || rest === "") return [invalid(path, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
+  return [...subdomainAt(value.slice(0, slash), path), ...each(httpPath(rest), path, rest)];
 }
 
 /** Addresses that no endpoint may have, except loopback ones where the cluster's network is loopback. */

@@ -4,14 +4,14 @@ import { byteLength, compareStrings } from "../go_text.ts";
 import type { ObjectMeta, OwnerReference } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { validateLabels } from "../labels.ts";
-import { dns1035Label, dns1123Label, dns1123Subdomain, qualifiedName } from "../names.ts";
+import { dns1123Label, dns1123Subdomain, qualifiedName } from "../names.ts";
 import { each, immutableText, nonNegative, unset } from "./common.ts";
 
 /** Keys and values of all annotations together. */
 export const annotationsBytesMax = 256 * 1024;
 
 export type NameRule = (name: string) => string[];
-export const nameRules = { label: dns1123Label, subdomain: dns1123Subdomain, service: dns1035Label } as const;
+export const nameRules = { label: dns1123Label, subdomain: dns1123Subdomain } as const;
 
 export interface MetaRule {
   readonly namespaced: boolean;

@@ -4,6 +4,7 @@ import { dig, record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import type { ResourceInfo } from "../resources.ts";
 import { type FieldSchema, type FieldType, schemaOf, typeAt, type TypeSchema } from "../schema.ts";
+import { each } from "./common.ts";
 import { countGeneration, distinct, fieldsOf, firstGeneration, keepField, metadataRules } from "./generic.ts";
 import { immutable, type NameRule, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
 import type { RuleContext, Rules } from "./types.ts";
@@ -26,6 +27,8 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   /** What the schema cannot say. @param old of an update */
   check?(object: T, old?: T): FieldError[];
   checkUpdate?(next: T, old: T): FieldError[];
+  /** For a write to `/status`. */
+  checkStatus?(next: T, old: T): FieldError[];
 }
 
 /**
@@ -59,6 +62,10 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
       options.prepareForUpdate?.(next, old, context);
     },
     validate: (object) => validate(object),
+    validateStatusUpdate: (
+      next,
+      old,
+    ) => [...validateMetaUpdate(next.metadata, old.metadata), ...options.checkStatus?.(next, old) ?? []],
     validateUpdate: (next, old) =>
       [
         ...validateMetaUpdate(next.metadata, old.metadata),
@@ -143,4 +150,8 @@ function checkStructure(schema: TypeSchema, value: Record<string, unknown>, path
 export function pathSegmentName(name: string): string[] {
   if (name === "." || name === "..") return [`may not be '${name}'`];
   return ["/", "%"].filter((mark) => name.includes(mark)).map((mark) => `may not contain '${mark}'`);
+}
+
+export function pathSegmentAt(name: string, path: string): FieldError[] {
+  return each(pathSegmentName(name), path, name);
 }

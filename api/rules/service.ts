@@ -1,12 +1,14 @@
 /** Services. Cluster addresses and node ports are given out by the apiserver, after these rules. */
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { Service, ServicePort, ServiceSpec } from "../gen/types.ts";
-import { equalJson } from "../json_value.ts";
 import { validateLabels } from "../labels.ts";
 import { portNumber } from "../names.ts";
 import {
   cidrAt,
   each,
+  eachItem,
+  immutableText,
+  ingressPointAt,
   ipAt,
   labelAt,
   nonSpecialIp,
@@ -19,17 +21,27 @@ import {
 } from "./common.ts";
 import { keepField, metadataRules } from "./generic.ts";
 import { immutable, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
+import {
+  dropTypeDependentFields,
+  isExternal,
+  isHeadless,
+  keepAllocated,
+  needsAddress,
+  needsHealthCheck,
+  normalizeAddresses,
+  setServiceDefaults,
+} from "./service_defaults.ts";
 import type { RuleContext, Rules } from "./types.ts";
 
-const metaRule = { namespaced: true, name: nameRules.service } as const;
+const metaRule = { namespaced: true, name: nameRules.label } as const;
 const base = metadataRules(metaRule);
-const affinitySeconds = 10800;
 const affinitySecondsMax = 86400;
 
 export const serviceRules: Rules<Service> = {
   ...base,
   setDefaults(object) {
-    setDefaults(object.spec ??= {});
+    setServiceDefaults(object.spec ??= {});
+    for (const point of object.status?.loadBalancer?.ingress ?? []) if (!unset(point.ip)) point.ipMode ??= "VIP";
   },
   prepareForCreate(service) {
     service.status = { loadBalancer: {} };
@@ -40,12 +52,14 @@ export const serviceRules: Rules<Service> = {
     const spec = next.spec;
     const before = old.spec;
     if (spec === undefined) return;
+    if (spec.type !== "LoadBalancer") next.status = { ...next.status, loadBalancer: {} };
     if (before !== undefined) {
       keepAllocated(spec, before);
       dropTypeDependentFields(spec, before);
     }
     normalizeAddresses(spec, before);
   },
+  validateStatusUpdate: (next, old) => [...validateMetaUpdate(next.metadata, old.metadata), ...validateStatus(next)],
   validate: (object, context) => validateService(object, context),
   validateUpdate: (next, old, context) => [
     ...validateMetaUpdate(next.metadata, old.metadata),
@@ -55,104 +69,6 @@ export const serviceRules: Rules<Service> = {
 };
 
 type Type = "ClusterIP" | "NodePort" | "LoadBalancer" | "ExternalName";
-
-function needsAddress(spec: ServiceSpec): boolean {
-  return spec.type !== "ExternalName";
-}
-
-function needsNodePorts(spec: ServiceSpec): boolean {
-  return spec.type === "NodePort" ||
-    (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts !== false);
-}
-
-function isExternal(spec: ServiceSpec): boolean {
-  return spec.type === "LoadBalancer" || spec.type === "NodePort" ||
-    (spec.type === "ClusterIP" && (spec.externalIPs ?? []).length > 0);
-}
-
-function isHeadless(spec: ServiceSpec): boolean {
-  return spec.clusterIP === "None" || spec.clusterIPs?.[0] === "None";
-}
-
-function setDefaults(spec: ServiceSpec): void {
-  if (unset(spec.sessionAffinity)) spec.sessionAffinity = "None";
-  if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
-  if (spec.sessionAffinity === "ClientIP" && spec.sessionAffinityConfig?.clientIP?.timeoutSeconds === undefined) {
-    spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: affinitySeconds } };
-  }
-  if (unset(spec.type)) spec.type = "ClusterIP";
-  for (const port of spec.ports ?? []) {
-    if (unset(port.protocol)) port.protocol = "TCP";
-    if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "") port.targetPort = port.port;
-  }
-  if (isExternal(spec) && unset(spec.externalTrafficPolicy)) spec.externalTrafficPolicy = "Cluster";
-  if (spec.type !== "ExternalName") spec.internalTrafficPolicy ??= "Cluster";
-  if (spec.type === "LoadBalancer") spec.allocateLoadBalancerNodePorts ??= true;
-}
-
-/** An update that does not mention what the apiserver gave out keeps it, while the type still needs it. */
-function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
-  const wantsAddress = ({ type, clusterIP }: ServiceSpec) => type !== "ExternalName" && clusterIP !== "None";
-  if (wantsAddress(spec) && wantsAddress(old) && unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
-    if (old.clusterIP !== undefined) spec.clusterIP = old.clusterIP;
-    if (old.clusterIPs !== undefined) spec.clusterIPs = old.clusterIPs;
-  }
-  if (!needsNodePorts(spec) || !needsNodePorts(old)) return;
-  const known = new Map((old.ports ?? []).map((port) => [portIdentity(port), port.nodePort ?? 0]));
-  const used = new Set((spec.ports ?? []).map((port) => port.nodePort ?? 0));
-  for (const port of spec.ports ?? []) {
-    const number = known.get(portIdentity(port)) ?? 0;
-    if ((port.nodePort ?? 0) === 0 && number > 0 && !used.has(number)) port.nodePort = number;
-  }
-}
-
-function portIdentity({ protocol = "", port }: ServicePort): string {
-  return `${protocol === "" ? "TCP" : protocol}/${port ?? 0}`;
-}
-
-/** Keeps clusterIP and clusterIPs saying the same, and names the one IP family there is. */
-function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
-  if (!needsAddress(spec)) return;
-  if (old === undefined) {
-    if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [spec.clusterIP];
-    else if (unset(spec.clusterIP) && spec.clusterIPs?.[0] !== undefined) spec.clusterIP = spec.clusterIPs[0];
-  } else if (!unset(old.clusterIP) && unset(spec.clusterIP) && equalJson(spec.clusterIPs, old.clusterIPs)) {
-    delete spec.clusterIPs;
-  } else if (!unset(spec.clusterIP) && spec.clusterIP !== old.clusterIP && equalJson(spec.clusterIPs, old.clusterIPs)) {
-    spec.clusterIPs = [spec.clusterIP];
-  } else if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
-    spec.clusterIPs = [spec.clusterIP];
-  }
-  spec.ipFamilyPolicy ??= "SingleStack";
-  if ((spec.ipFamilies ?? []).length === 0) spec.ipFamilies = ["IPv4"];
-}
-
-/** A change of type leaves behind what only the old type had, where the author did not set it anew. */
-function dropTypeDependentFields(spec: ServiceSpec, old: ServiceSpec): void {
-  if (needsAddress(old) && !needsAddress(spec) && spec.clusterIP === old.clusterIP) {
-    delete spec.clusterIP;
-    delete spec.clusterIPs;
-    delete spec.ipFamilies;
-    delete spec.ipFamilyPolicy;
-  }
-  if (needsNodePorts(old) && !needsNodePorts(spec)) {
-    const before = new Set((old.ports ?? []).map((port) => port.nodePort));
-    if ((spec.ports ?? []).every((port) => port.nodePort === undefined || before.has(port.nodePort))) {
-      for (const port of spec.ports ?? []) delete port.nodePort;
-    }
-  }
-  if (isExternal(old) && !isExternal(spec) && spec.externalTrafficPolicy === old.externalTrafficPolicy) {
-    delete spec.externalTrafficPolicy;
-  }
-  if (spec.type === "LoadBalancer") return;
-  if (old.type === "LoadBalancer") {
-    if (spec.allocateLoadBalancerNodePorts === old.allocateLoadBalancerNodePorts) {
-      delete spec.allocateLoadBalancerNodePorts;
-    }
-    if (spec.loadBalancerClass === old.loadBalancerClass) delete spec.loadBalancerClass;
-    if (spec.healthCheckNodePort === old.healthCheckNodePort) delete spec.healthCheckNodePort;
-  }
-}
 
 const types: readonly Type[] = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 
@@ -300,6 +216,7 @@ function validateAddresses(spec: ServiceSpec): FieldError[] {
       errors.push(duplicate(`spec.ipFamilies[${i}]`, family));
     }
   }
+  errors.push(...validateSingleStack(spec));
   const addresses = spec.clusterIPs ?? [];
   if (addresses.length === 0 && !unset(spec.clusterIP)) {
     errors.push(required("spec.clusterIPs"));
@@ -330,7 +247,7 @@ function validateTraffic(spec: ServiceSpec): FieldError[] {
     errors.push(invalid("spec.externalTrafficPolicy", spec.externalTrafficPolicy, text));
   }
   const healthPort = spec.healthCheckNodePort ?? 0;
-  const checked = spec.type === "LoadBalancer" && spec.externalTrafficPolicy === "Local";
+  const checked = needsHealthCheck(spec);
   if (!checked && healthPort !== 0) {
     const text = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
     errors.push(invalid("spec.healthCheckNodePort", healthPort, text));
@@ -356,6 +273,10 @@ function validateAddressChange(next: ServiceSpec | undefined, old: ServiceSpec |
   if (!unset(before) && after !== before) {
     errors.push(invalid("spec.clusterIPs[0]", next.clusterIPs ?? [], "may not change once set"));
   }
+  const healthPort = old.healthCheckNodePort ?? 0;
+  if (needsHealthCheck(next) && healthPort !== 0 && next.healthCheckNodePort !== healthPort) {
+    errors.push(forbidden("spec.healthCheckNodePort", immutableText));
+  }
   const family = old.ipFamilies?.[0];
   if (family !== undefined && next.ipFamilies?.[0] !== family) {
     errors.push(invalid("spec.ipFamilies[0]", next.ipFamilies ?? [], "may not change once set"));
@@ -367,4 +288,39 @@ function validateAddressChange(next: ServiceSpec | undefined, old: ServiceSpec |
     }
   }
   return errors;
+}
+
+/** The cluster has IPv4 alone. A headless Service without a selector gets no address of any family, and may name both. */
+function validateSingleStack(spec: ServiceSpec): FieldError[] {
+  const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [], selector = {} } = spec;
+  if (policy === "SingleStack" && (clusterIPs.length === 2 || ipFamilies.length === 2)) {
+    const what = clusterIPs.length === 2 ? "cluster IPs" : "IP families";
+    const text = `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
+    return [invalid("spec.ipFamilyPolicy", policy, text)];
+  }
+  if (isHeadless(spec) && Object.keys(selector).length === 0) return [];
+  return [
+    ...(policy === "RequireDualStack"
+      ? [invalid("spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")]
+      : []),
+    ...eachItem(
+      ipFamilies,
+      "spec.ipFamilies",
+      (family, at) => family === "IPv6" ? [invalid(at, family, "not configured on this cluster")] : [],
+    ),
+  ];
+}
+
+function validateStatus({ spec, status }: Service): FieldError[] {
+  const path = "status.loadBalancer.ingress";
+  const points = status?.loadBalancer?.ingress ?? [];
+  if (points.length > 0 && spec?.type !== "LoadBalancer") {
+    return [forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
+  }
+  return eachItem(points, path, (point, at) => [
+    ...ingressPointAt(point, at),
+    ...(point.ipMode !== undefined && unset(point.ip)
+      ? [forbidden(`${at}.ipMode`, "may not be specified when `ip` is not set")]
+      : optionalOneOf(point.ipMode, `${at}.ipMode`, ["Proxy", "VIP"])),
+  ]);
 }

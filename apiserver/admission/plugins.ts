@@ -1,5 +1,5 @@
 import { certificateApproval, certificateSigning, certificateSubjects, signingRequests } from "./certificates.ts";
-import { defaultStorageClass } from "./default_storage_class.ts";
+import { defaultIngressClass, defaultStorageClass } from "./default_classes.ts";
 import { defaultTolerations } from "./default_tolerations.ts";
 import { roleEscalation } from "./escalation.ts";
 import { denyExternalIps } from "./external_ips.ts";
@@ -39,6 +39,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   certificateApproval,
   certificateSigning,
   certificateSubjects,
+  defaultIngressClass,
   policiesAndWebhooks,
   // Last, so that nothing is charged for what another rule refuses.
   resourceQuota,

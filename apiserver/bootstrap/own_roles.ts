@@ -58,6 +58,10 @@ export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
       authenticates,
       authorizes,
     ]),
-    clusterRole("system:sauropod:proxy", [rule(read, "core", "namespaces services")]),
+    // Our proxy also enforces NetworkPolicies, which upstream leaves to a network plug-in.
+    clusterRole("system:sauropod:proxy", [
+      rule(read, "core", "namespaces pods services"),
+      rule(read, "networking.k8s.io", "networkpolicies"),
+    ]),
   ];
 }

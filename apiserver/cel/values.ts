@@ -1,3 +1,4 @@
+import { CidrValue, IpValue } from "../../api/ip.ts";
 import { type Quantity } from "../../api/quantity.ts";
 
 /** CEL's uint. */
@@ -56,24 +57,7 @@ export class UrlValue {
   }
 }
 
-/** Address bits as a number, with the family's width. */
-export class IpValue {
-  readonly bits: bigint;
-  readonly width: 32 | 128;
-  constructor(bits: bigint, width: 32 | 128) {
-    this.bits = bits;
-    this.width = width;
-  }
-}
-
-export class CidrValue {
-  readonly address: IpValue;
-  readonly prefix: number;
-  constructor(address: IpValue, prefix: number) {
-    this.address = address;
-    this.prefix = prefix;
-  }
-}
+export { CidrValue, IpValue };
 
 /** An object or a patch that an expression makes: `Object.spec{replicas: 3}`. */
 export class Message {

@@ -1,4 +1,5 @@
 import { decodeValue } from "../../api/codec/mod.ts";
+import { fieldErrorText } from "../../api/field_errors.ts";
 import { convertBetween, type Kind } from "../../api/kinds/kind.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
@@ -44,7 +45,14 @@ export function kindStrategy(
     prepareForUpdate: (object, old) => rules.prepareForUpdate(object, old, context()),
     prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
     validateCreate: (object) => rules.validate(object, context()),
-    validateUpdate: (object, old) => rules.validateUpdate(object, old, context()),
+    validateUpdate(object, old) {
+      const errors = rules.validateUpdate(object, old, context());
+      if (errors.length === 0) return errors;
+      // What a laxer release has stored must still be able to change, and to lose its finalizers.
+      const known = new Set(rules.validate(old, context()).map(fieldErrorText));
+      const unchanged = new Set(rules.validateUpdate(old, old, context()).map(fieldErrorText)).intersection(known);
+      return errors.filter((error) => !unchanged.has(fieldErrorText(error)));
+    },
     validateStatusUpdate: (object, old) => rules.validateStatusUpdate(object, old, context()),
     ...(prepareForApproval === undefined || validateApproval === undefined ? {} : {
       prepareForApproval: (object, old) => prepareForApproval(object, old, context()),

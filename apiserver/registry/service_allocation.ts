@@ -1,3 +1,4 @@
+import { needsHealthCheck } from "../../api/rules/service_defaults.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -118,31 +119,34 @@ function allocatePorts(
   take: (port: number, refusal: ApiError | null) => void,
 ): void {
   const ports = items(spec["ports"]).map(record);
-  if (!wantsPorts(spec)) {
-    if (spec["type"] === "ClusterIP" || spec["type"] === undefined) {
-      for (const port of ports) delete port["nodePort"];
-    }
-    return;
-  }
+  if (spec["type"] !== "NodePort" && spec["type"] !== "LoadBalancer") return;
   const mine = new Set<number>(held);
-  for (const [index, port] of ports.entries()) {
-    const asked = whole(port["nodePort"]);
-    if (asked === 0 || mine.has(asked)) continue;
-    const field = `spec.ports[${index}].nodePort`;
+  const taken = "provided port is already allocated";
+  function claim(asked: number, field: string): void {
+    if (asked === 0 || mine.has(asked)) return;
     if (asked < nodePortRange.first || asked > nodePortRange.last) {
       const range = `${nodePortRange.first}-${nodePortRange.last}`;
       throw refuse(name, field, asked, `provided port is not in the valid range. The range of valid ports is ${range}`);
     }
     mine.add(asked);
-    take(asked, refuse(name, field, asked, "provided port is already allocated"));
+    take(asked, refuse(name, field, asked, taken));
   }
-  for (const port of ports) {
-    if (whole(port["nodePort"]) > 0) continue;
+  function pick(): number {
     const free = freePort(deps, mine);
     mine.add(free);
-    port["nodePort"] = free;
     take(free, null);
+    return free;
   }
+  for (const [index, port] of ports.entries()) claim(whole(port["nodePort"]), `spec.ports[${index}].nodePort`);
+  if (needsHealthCheck(spec)) {
+    const asked = whole(spec["healthCheckNodePort"]);
+    const field = "spec.healthCheckNodePort";
+    if (asked === 0) spec["healthCheckNodePort"] = pick();
+    else if (ports.some((port) => port["nodePort"] === asked)) throw refuse(name, field, asked, taken);
+    else claim(asked, field);
+  }
+  if (!wantsPorts(spec)) return;
+  for (const port of ports) port["nodePort"] ||= pick();
 }
 
 function freeAddress(deps: AllocationDeps): string {

@@ -139,7 +139,9 @@ Deno.test("the controller-manager writes every resource but runs no commands; th
   assert.equal((await server.get(`${pods}/p1/log`, { as: manager })).code, 403);
   assert.equal((await server.get("/api/v1/services", { as: proxy })).code, 200);
   assert.equal((await server.get("/apis/discovery.k8s.io/v1/endpointslices", { as: proxy })).code, 200);
-  assert.equal((await server.get("/api/v1/pods", { as: proxy })).code, 403);
+  assert.equal((await server.get("/apis/networking.k8s.io/v1/networkpolicies", { as: proxy })).code, 200);
+  assert.equal((await server.get("/api/v1/pods", { as: proxy })).code, 200);
+  assert.equal((await server.get("/api/v1/secrets", { as: proxy })).code, 403);
   assert.equal((await server.get("/api/v1/secrets", { as: proxy })).code, 403);
 });
 

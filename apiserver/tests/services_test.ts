@@ -156,3 +156,38 @@ Deno.test("the cluster's namespaces are there, and starting again makes nothing 
   const after = await two.get("/api/v1/namespaces");
   assert.deepEqual(after.body.items, before.body.items);
 });
+
+Deno.test("a LoadBalancer for local traffic holds a health check port until it no longer needs one", async () => {
+  await using server = await start();
+  const local = { type: "LoadBalancer", externalTrafficPolicy: "Local", allocateLoadBalancerNodePorts: false };
+  const nodePort = (await server.post(services, service("s", local))).body.spec.healthCheckNodePort;
+  assert.ok(nodePort >= 30000);
+  const rival = service("rival", { ...local, ports: [{ port: 80, nodePort }] });
+  assert.match((await server.post(services, rival)).body.message, /already allocated/);
+  const replace = async (spec: Record<string, unknown>) =>
+    (await server.put(`${services}/s`, service("s", { ...local, ...spec }))).body;
+  assert.equal((await replace({})).spec.healthCheckNodePort, nodePort);
+  assert.match((await replace({ healthCheckNodePort: nodePort ^ 1 })).message, /Forbidden: field is immutable/);
+  await replace({ healthCheckNodePort: nodePort, externalTrafficPolicy: "Cluster" });
+  assert.equal((await server.post(services, rival)).code, 201);
+});
+
+Deno.test("an Ingress gets the default class unless it names one, by field or annotation", async () => {
+  await using server = await start();
+  const group = "/apis/networking.k8s.io/v1";
+  await server.post(`${group}/ingressclasses`, {
+    metadata: { name: "usual", annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
+    spec: { controller: "example.com/ingress" },
+  });
+  await server.get(`${group}/ingressclasses`);
+  async function classOf(spec: object, annotations = {}): Promise<unknown> {
+    const { body } = await server.post(`${group}/namespaces/default/ingresses`, {
+      metadata: { generateName: "i", annotations },
+      spec: { rules: [{ host: "*.example.com" }], ...spec },
+    });
+    return body.spec.ingressClassName;
+  }
+  assert.equal(await classOf({}), "usual");
+  assert.equal(await classOf({ ingressClassName: "own" }), "own");
+  assert.equal(await classOf({}, { "kubernetes.io/ingress.class": "old" }), undefined);
+});

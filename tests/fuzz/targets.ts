@@ -20,7 +20,7 @@ import { ApiError } from "../../api/status.ts";
 import { parseTime, parseTimeExact } from "../../api/time.ts";
 import { Budget } from "../../apiserver/cel/budget.ts";
 import { evaluate, scopeOf } from "../../apiserver/cel/evaluate.ts";
-import { parseIp } from "../../apiserver/cel/functions/addresses.ts";
+import { parseIp } from "../../api/ip.ts";
 import { parseDuration, parseTimestamp } from "../../apiserver/cel/functions/conversions.ts";
 import { loadParser } from "../../apiserver/cel/parse.ts";
 import { CelError, fromJson } from "../../apiserver/cel/values.ts";

@@ -7,7 +7,7 @@ import {
 } from "../../../api/quantity.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, CidrValue, IpValue, QuantityValue, UrlValue, type Value } from "../values.ts";
-import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "./addresses.ts";
+import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../../api/ip.ts";
 import { instanceAt, noOverload, textAt } from "./arguments.ts";
 
 const nano = 1_000_000_000n;

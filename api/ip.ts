@@ -1,4 +1,23 @@
-import { CidrValue, IpValue } from "../values.ts";
+/** Addresses and ranges of either family, as numbers. */
+
+/** Address bits as a number, with the family's width. */
+export class IpValue {
+  readonly bits: bigint;
+  readonly width: 32 | 128;
+  constructor(bits: bigint, width: 32 | 128) {
+    this.bits = bits;
+    this.width = width;
+  }
+}
+
+export class CidrValue {
+  readonly address: IpValue;
+  readonly prefix: number;
+  constructor(address: IpValue, prefix: number) {
+    this.address = address;
+    this.prefix = prefix;
+  }
+}
 
 /** Undefined for what Kubernetes does not take as an address: leading zeros, zones, IPv4 in IPv6. */
 export function parseIp(text: string): IpValue | undefined {
@@ -65,4 +84,13 @@ export function isIn(ip: IpValue, ...ranges: readonly string[]): boolean {
     const net = parseCidr(range);
     return net !== undefined && containsIp(net, ip);
   });
+}
+
+/** Whether `address` may be given out of `net`: neither the network's own nor, in IPv4, its broadcast address. */
+export function isHostOf(net: CidrValue, address: string): boolean {
+  const ip = parseIp(address);
+  if (ip === undefined || !containsIp(net, ip)) return false;
+  const last = (1n << BigInt(ip.width - net.prefix)) - 1n;
+  const host = ip.bits & last;
+  return host !== 0n && (ip.width === 128 || host !== last);
 }

@@ -1,0 +1,108 @@
+/** What a Service gets without asking, and what an update keeps or drops of it. */
+import type { ServiceSpec } from "../gen/types.ts";
+import { equalJson } from "../json_value.ts";
+import { unset } from "./common.ts";
+
+const affinitySeconds = 10800;
+
+export function needsAddress(spec: ServiceSpec): boolean {
+  return spec.type !== "ExternalName";
+}
+
+function needsNodePorts(spec: ServiceSpec): boolean {
+  return spec.type === "NodePort" || spec.type === "LoadBalancer";
+}
+
+/** Whether a load balancer must ask each node if it has endpoints. */
+export function needsHealthCheck(spec: ServiceSpec): boolean {
+  return spec.type === "LoadBalancer" && spec.externalTrafficPolicy === "Local";
+}
+
+export function isExternal(spec: ServiceSpec): boolean {
+  return spec.type === "LoadBalancer" || spec.type === "NodePort" ||
+    (spec.type === "ClusterIP" && (spec.externalIPs ?? []).length > 0);
+}
+
+export function isHeadless(spec: ServiceSpec): boolean {
+  return spec.clusterIP === "None" || spec.clusterIPs?.[0] === "None";
+}
+
+export function setServiceDefaults(spec: ServiceSpec): void {
+  if (unset(spec.sessionAffinity)) spec.sessionAffinity = "None";
+  if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
+  if (spec.sessionAffinity === "ClientIP" && spec.sessionAffinityConfig?.clientIP?.timeoutSeconds === undefined) {
+    spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: affinitySeconds } };
+  }
+  if (unset(spec.type)) spec.type = "ClusterIP";
+  for (const port of spec.ports ?? []) {
+    if (unset(port.protocol)) port.protocol = "TCP";
+    if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "") port.targetPort = port.port;
+  }
+  if (isExternal(spec) && unset(spec.externalTrafficPolicy)) spec.externalTrafficPolicy = "Cluster";
+  if (spec.type !== "ExternalName") spec.internalTrafficPolicy ??= "Cluster";
+  if (spec.type === "LoadBalancer") spec.allocateLoadBalancerNodePorts ??= true;
+}
+
+/** An update that does not mention what the apiserver gave out keeps it, while the type still needs it. */
+export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
+  if (needsAddress(spec) && needsAddress(old) && unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
+    if (old.clusterIP !== undefined) spec.clusterIP = old.clusterIP;
+    if (old.clusterIPs !== undefined) spec.clusterIPs = old.clusterIPs;
+  }
+  if (needsHealthCheck(spec) && old.healthCheckNodePort !== undefined) {
+    spec.healthCheckNodePort ||= old.healthCheckNodePort;
+  }
+  if (!needsNodePorts(spec) || !needsNodePorts(old)) return;
+  // Where none are given out, leaving one out is how it is given back.
+  if (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts === false) return;
+  const known = new Map((old.ports ?? []).map((port) => [port.name ?? "", port.nodePort ?? 0]));
+  const used = new Set((spec.ports ?? []).map((port) => port.nodePort ?? 0));
+  for (const port of spec.ports ?? []) {
+    const number = known.get(port.name ?? "") ?? 0;
+    if ((port.nodePort ?? 0) === 0 && number > 0 && !used.has(number)) port.nodePort = number;
+  }
+}
+
+/** Keeps clusterIP and clusterIPs saying the same, and names the one IP family there is. */
+export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
+  if (!needsAddress(spec)) return;
+  if (old === undefined) {
+    if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [spec.clusterIP];
+    else if (unset(spec.clusterIP) && spec.clusterIPs?.[0] !== undefined) spec.clusterIP = spec.clusterIPs[0];
+  } else if (!unset(old.clusterIP) && unset(spec.clusterIP) && equalJson(spec.clusterIPs, old.clusterIPs)) {
+    delete spec.clusterIPs;
+  } else if (!unset(spec.clusterIP) && spec.clusterIP !== old.clusterIP && equalJson(spec.clusterIPs, old.clusterIPs)) {
+    spec.clusterIPs = [spec.clusterIP];
+  } else if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
+    spec.clusterIPs = [spec.clusterIP];
+  }
+  spec.ipFamilyPolicy ??= "SingleStack";
+  if ((spec.ipFamilies ?? []).length === 0) spec.ipFamilies = ["IPv4"];
+}
+
+/** A change of type leaves behind what only the old type had, where the author did not set it anew. */
+export function dropTypeDependentFields(spec: ServiceSpec, old: ServiceSpec): void {
+  if (needsAddress(old) && !needsAddress(spec) && spec.clusterIP === old.clusterIP) {
+    delete spec.clusterIP;
+    delete spec.clusterIPs;
+    delete spec.ipFamilies;
+    delete spec.ipFamilyPolicy;
+  }
+  if (needsNodePorts(old) && !needsNodePorts(spec)) {
+    const before = new Set((old.ports ?? []).map((port) => port.nodePort));
+    if ((spec.ports ?? []).every((port) => port.nodePort === undefined || before.has(port.nodePort))) {
+      for (const port of spec.ports ?? []) delete port.nodePort;
+    }
+  }
+  if (isExternal(old) && !isExternal(spec) && spec.externalTrafficPolicy === old.externalTrafficPolicy) {
+    delete spec.externalTrafficPolicy;
+  }
+  if (!needsHealthCheck(spec) && spec.healthCheckNodePort === old.healthCheckNodePort) delete spec.healthCheckNodePort;
+  if (spec.type === "LoadBalancer") return;
+  if (old.type === "LoadBalancer") {
+    if (spec.allocateLoadBalancerNodePorts === old.allocateLoadBalancerNodePorts) {
+      delete spec.allocateLoadBalancerNodePorts;
+    }
+    if (spec.loadBalancerClass === old.loadBalancerClass) delete spec.loadBalancerClass;
+  }
+}

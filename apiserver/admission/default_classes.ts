@@ -1,0 +1,63 @@
+import type { Ingress, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { compareStrings } from "../../api/go_text.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import {
+  ingressClasses,
+  ingresses,
+  persistentVolumeClaims,
+  type ResourceInfo,
+  storageClasses,
+} from "../../api/resources.ts";
+import { defaultIngressClassAnnotation, ingressClassAnnotation } from "../../api/rules/ingress.ts";
+import type { Objects } from "../registry/context.ts";
+import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { parseCached } from "../watchcache/cached.ts";
+
+const defaultMarks = [
+  "storageclass.kubernetes.io/is-default-class",
+  "storageclass.beta.kubernetes.io/is-default-class",
+];
+
+/** A claim that names no class gets the default one, the newest of several; `""` means that none is wanted. */
+export const defaultStorageClass: AdmissionPluginDefinition = {
+  name: "DefaultStorageClass",
+  takesPart: "by default",
+  make: (objects) => ({
+    mutate({ operation, info, object }) {
+      if (operation === "CREATE" && info === persistentVolumeClaims && object !== null) setClass(objects, object);
+    },
+  }),
+};
+
+/** The same for an Ingress that names no class, by field or by the older annotation. */
+export const defaultIngressClass: AdmissionPluginDefinition = {
+  name: "DefaultIngressClass",
+  takesPart: "by default",
+  make: (objects) => ({
+    mutate({ operation, info, object }) {
+      if (operation !== "CREATE" || info !== ingresses || object === null) return;
+      const { metadata, spec } = object as Ingress;
+      if (spec === undefined || metadata?.annotations?.[ingressClassAnnotation] !== undefined) return;
+      const name = spec.ingressClassName ?? newestMarked(objects, ingressClasses, [defaultIngressClassAnnotation]);
+      if (name !== undefined) spec.ingressClassName = name;
+    },
+  }),
+};
+
+function setClass(objects: Objects, object: KubeObject): void {
+  const { metadata, spec } = object as PersistentVolumeClaim;
+  if (spec === undefined || spec.storageClassName !== undefined) return;
+  if (metadata?.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
+  const name = newestMarked(objects, storageClasses, defaultMarks);
+  if (name !== undefined) spec.storageClassName = name;
+}
+
+function newestMarked(objects: Objects, classes: ResourceInfo, marks: readonly string[]): string | undefined {
+  const defaults = objects.strategy(classes).cache.list("").map((cached) => parseCached(cached))
+    .filter((it) => marks.some((mark) => it.metadata?.annotations?.[mark] === "true"))
+    .sort((a, b) =>
+      compareStrings(b.metadata?.creationTimestamp ?? "", a.metadata?.creationTimestamp ?? "") ||
+      compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? "")
+    );
+  return defaults[0]?.metadata?.name;
+}
