@@ -1,12 +1,11 @@
-import type { Pod, Service } from "../api/gen/types.ts";
+import type { Node, Pod, Service } from "../api/gen/types.ts";
 import { matchesSelector, selectorFromLabels } from "../api/labels.ts";
 import { keyOf } from "../client/mod.ts";
+import { trafficWeight, wantsTopologyHints, zoneLabel } from "./core/endpoint_hints.ts";
 import { managedByLabel, managedByUs, reconcileEndpointSlices, serviceNameLabel } from "./core/endpoint_slice.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Controller } from "./runner.ts";
-
-const zoneLabel = "topology.kubernetes.io/zone";
 
 export function endpointSliceController(informers: Informers): Controller {
   const { endpointSlices, nodes, pods, services } = informers;
@@ -38,23 +37,43 @@ export function endpointSliceController(informers: Informers): Controller {
         },
         deleted: enqueueFor,
       });
+      function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): void {
+        const moved = old.metadata?.labels?.[zoneLabel] !== node.metadata?.labels?.[zoneLabel];
+        if (moved) pods.byIndex(index.node, node.metadata?.name ?? "").forEach(enqueueFor);
+        if (!moved && trafficWeight(old) === trafficWeight(node)) return;
+        for (const service of services.list().filter(wantsTopologyHints)) enqueue(keyOf(service), limits.gatherMs);
+      }
+      nodes.subscribe({
+        added: (node) => nodeChanged({}, node),
+        updated: nodeChanged,
+        deleted: (node) => nodeChanged(node, {}),
+      });
       const enqueueService = (slice: { metadata?: { namespace?: string; labels?: Record<string, string> } }) => {
         const name = slice.metadata?.labels?.[serviceNameLabel];
         if (name !== undefined) enqueue(`${slice.metadata?.namespace ?? ""}/${name}`);
       };
-      endpointSlices.subscribe({ updated: (_, slice) => enqueueService(slice), deleted: enqueueService });
+      endpointSlices.subscribe({
+        added: enqueueService,
+        updated: (_, slice) => enqueueService(slice),
+        deleted: enqueueService,
+      });
     },
     async sync(key, turn) {
       const service = services.get(key);
       if (service === undefined) return;
       const zones = new Map<string, string>();
-      for (const node of nodes.list()) {
-        const zone = node.metadata?.labels?.[zoneLabel];
-        if (zone !== undefined) zones.set(node.metadata?.name ?? "", zone);
+      const selected = pods.byIndex(index.namespace, service.metadata?.namespace ?? "").filter((pod) =>
+        selects(service, pod)
+      );
+      for (const { spec } of selected) {
+        const name = spec?.nodeName ?? "";
+        const zone = nodes.get(name)?.metadata?.labels?.[zoneLabel];
+        if (zone !== undefined) zones.set(name, zone);
       }
       await turn.carryOut(reconcileEndpointSlices({
         service,
-        pods: pods.byIndex(index.namespace, service.metadata?.namespace ?? "").filter((pod) => selects(service, pod)),
+        pods: selected,
+        nodes: wantsTopologyHints(service) ? nodes.list() : [],
         slices: endpointSlices.byIndex(index.service, key)
           .filter((slice) => slice.metadata?.labels?.[managedByLabel] === managedByUs),
         zones,

@@ -39,6 +39,7 @@ import {
   keyOf,
   type RestClient,
 } from "../client/mod.ts";
+import { ingressAddresses, wantsLoadBalancer } from "./core/load_balancer.ts";
 import { followDefinitions } from "./custom_resources.ts";
 import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
 import { serviceNameLabel } from "./core/endpoint_slice.ts";
@@ -66,6 +67,10 @@ export const index = {
   freeClass: "freeClass",
   /** Storage class of a claim that has no volume yet. */
   pendingClass: "pendingClass",
+  /** Addresses of a Service's load balancer. */
+  ingressAddress: "ingressAddress",
+  /** The `loadBalancerIP` of a Service that waits for an address; "" where any will do. */
+  awaitedAddress: "awaitedAddress",
 } as const;
 
 /** One watched resource: what the garbage collector and the namespace controller go over. */
@@ -189,7 +194,15 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
     replicationControllers: inform<ReplicationController>(resources.replicationControllers, { indexers: controlled }),
     resourceQuotas: inform<ResourceQuota>(resources.resourceQuotas),
     secrets: inform<Secret>(resources.secrets, { transform: onlyTokens }),
-    services: inform<Service>(resources.services),
+    services: inform<Service>(resources.services, {
+      indexers: {
+        [index.ingressAddress]: ingressAddresses,
+        [index.awaitedAddress]: (service) =>
+          wantsLoadBalancer(service) && ingressAddresses(service).length === 0
+            ? [service.spec?.loadBalancerIP ?? ""]
+            : [],
+      },
+    }),
     serviceAccounts: inform<ServiceAccount>(resources.serviceAccounts),
     statefulSets: inform<StatefulSet>(resources.statefulSets),
     storageClasses: inform<StorageClass>(resources.storageClasses),

@@ -56,3 +56,5 @@ export const requestLookMs = 3_600_000;
 export const uncountedPods = 500;
 /** A pod whose Job is not to be seen is held this much longer: the Job's own event may come after the pod's. */
 export const strayPodMs = 1_000;
+/** A Service that got no address is told so again after this (the longest back-off of upstream's service controller). */
+export const loadBalancerRetryMs = 300_000;

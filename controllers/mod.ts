@@ -13,6 +13,7 @@ import { endpointSliceController } from "./endpoint_slice.ts";
 import { garbageCollector } from "./garbage_collector.ts";
 import { createInformers } from "./informers.ts";
 import { jobController } from "./job.ts";
+import { loadBalancerController } from "./load_balancer.ts";
 import type { LocalVolumes } from "./local_volumes.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
@@ -59,6 +60,8 @@ export interface ControllerManagerConfig {
   readonly signing?: Signing;
   /** Makes the volumes of classes with our provisioner; absent: claims wait for somebody else's. */
   readonly localVolumes?: LocalVolumes;
+  /** Where Services of type LoadBalancer get their addresses; absent: they stay pending. */
+  readonly loadBalancerCidr?: string;
   /** Told "leader" and "standby". */
   readonly onRole?: (role: string) => void;
 }
@@ -94,6 +97,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     node: record("node-controller"),
     statefulSet: record("statefulset-controller"),
     volumes: record("persistentvolume-controller"),
+    service: record("service-controller"),
     other: record("kube-controller-manager"),
   };
   const { nodeMonitorPeriodMs, nodeMonitorGraceMs, podEvictionMs } = config.timers;
@@ -121,6 +125,12 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       { ...base, recorder: other },
     )]),
     createRunner(podGarbageCollector(informers, client, gcTimers, clock), { ...base, recorder: node }),
+    ...(config.loadBalancerCidr === undefined ? [] : [
+      createRunner(loadBalancerController(informers, config.loadBalancerCidr), {
+        ...base,
+        recorder: recorders.service,
+      }),
+    ]),
     createRunner(endpointSliceController(informers), { ...base, recorder: other }),
     createRunner(endpointSliceMirroringController(informers), { ...base, recorder: other }),
     createRunner(endpointsController(informers), { ...base, recorder: other }),

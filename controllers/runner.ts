@@ -32,6 +32,8 @@ export interface Controller {
   /** What upstream calls its work queue, where that is not `name`: the label of its metrics. */
   readonly queueName?: string;
   readonly workers?: number;
+  /** Its keys share something that is given out: one at a time, and none before the writes for all others are seen. */
+  readonly serial?: boolean;
   /** All keys, for the beginning of a leadership. */
   keys(): Iterable<string>;
   /** Called once, before the informers start. */
@@ -74,9 +76,14 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
       }, { once: true });
       if (leadership.aborted) return;
       for (const key of controller.keys()) own.add(key);
-      await runWorkers(own, controller.workers ?? limits.workersPerController, async (key) => {
+      const { serial = false, workers = limits.workersPerController } = controller;
+      await runWorkers(own, serial ? 1 : workers, async (key) => {
         if (leadership.aborted) return;
-        if (!writes.isSeen(key, deps.clock.monotonic())) {
+        const writer = serial ? "" : key;
+        while (serial && !writes.isSeen(writer, deps.clock.monotonic())) {
+          await deps.timers.sleep(limits.watchGatherMs, leadership);
+        }
+        if (!writes.isSeen(writer, deps.clock.monotonic())) {
           // Usually the event of the write itself wakes the key sooner.
           own.addAfter(key, limits.ownWritePollMs);
           return;
@@ -88,7 +95,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           async carryOut(decision) {
             const { wakeAfterMs } = decision;
             if (wakeAfterMs !== undefined) own.addAfter(key, Math.min(wakeAfterMs, limits.requestLookMs));
-            await execute(key, decision.actions, writes, executeDeps, leadership);
+            await execute(writer, decision.actions, writes, executeDeps, leadership);
           },
         });
       }, log);

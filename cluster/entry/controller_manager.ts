@@ -3,7 +3,7 @@ import { certificates } from "../../platform/deno/mod.ts";
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import { createLocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { apiServerUrls } from "../plan.ts";
+import { apiServerUrls, loadBalancerCidr } from "../plan.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -30,6 +30,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     clusterCaPem: tls.ca,
     signing: { certificates, authority: { cert: tls.ca, key: readPkiFile("ca.key") } },
     localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`),
+    loadBalancerCidr: loadBalancerCidr(spec),
     onRole: reportRole,
   }, { client, electionClient, platform });
   return await withMetrics(entry, manager, { tls, client });

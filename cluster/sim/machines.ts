@@ -146,6 +146,7 @@ async function controllerManager(index: number, plan: SimPlan, platform: Platfor
       podEvictionMs: timers.node.podEvictionMs,
     },
     clusterCaPem: authority.ca,
+    loadBalancerCidr: "10.97.0.0/24",
     onRole: (next) => void (role = next),
   }, {
     client: clientOf(plan, tls, platform, "sauropod-controller-manager"),

@@ -59,6 +59,19 @@ export interface Decision {
   readonly wakeAfterMs?: number;
 }
 
+/** Adds or removes a finalizer; nothing where the object is as wanted. */
+export function setFinalizer(
+  info: ResourceInfo,
+  object: Readonly<KubeObject>,
+  name: string,
+  wanted: boolean,
+): Action[] {
+  const present = object.metadata?.finalizers ?? [];
+  if (present.includes(name) === wanted) return [];
+  const finalizers = wanted ? [...present, name] : present.filter((each) => each !== name);
+  return [{ kind: "patch", info, object, patch: { metadata: { finalizers } } }];
+}
+
 /** The sooner of two waits. */
 export function sooner(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b;

@@ -1,10 +1,11 @@
 import { equalJson } from "../../api/json_value.ts";
-import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Pod, Service } from "../../api/gen/types.ts";
+import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Node, Pod, Service } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { endpointsPerSlice } from "../limits.ts";
-import { type Action, byCreation, decide, type Decision } from "./action.ts";
+import { type Action, announcer, byCreation, decide, type Decision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
+import { addHints, wantsTopologyHints } from "./endpoint_hints.ts";
 
 export const serviceNameLabel = "kubernetes.io/service-name";
 export const managedByLabel = "endpointslice.kubernetes.io/managed-by";
@@ -19,6 +20,8 @@ export interface EndpointSliceView {
   readonly slices: readonly Readonly<EndpointSlice>[];
   /** `topology.kubernetes.io/zone` of nodes that have it. */
   readonly zones: ReadonlyMap<string, string>;
+  /** All nodes, for a Service that is annotated for topology-aware routing. */
+  readonly nodes?: readonly Readonly<Node>[];
 }
 
 /** Endpoints that resolve the Service's ports alike: a named port may be another number in another pod. */
@@ -45,6 +48,11 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
     group.endpoints.set(pod.metadata?.uid ?? "", endpointOf(service, pod, zones));
     groups.set(key, group);
   }
+  const unhinted = addHints(
+    service,
+    [...groups.values()].flatMap((group) => [...group.endpoints.values()]),
+    view.nodes ?? [],
+  );
   const actions: Action[] = [];
   const unused: Readonly<EndpointSlice>[] = [];
   const byPorts = new Map<string, Readonly<EndpointSlice>[]>();
@@ -65,7 +73,18 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
     else update(service, placeholder, [], [], actions);
   }
   if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
+  if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintNews(view, unhinted));
   return decide(actions);
+}
+
+function hintNews({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
+  const say = announcer(services, service);
+  const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${addressTypeOf(service)}`;
+  if (unhinted !== undefined) {
+    return [{ kind: "announce", event: say("Warning", "TopologyAwareHintsDisabled", message) }];
+  }
+  const had = slices.some(({ endpoints }) => endpoints?.some(({ hints }) => hints !== undefined));
+  return had ? [] : [{ kind: "announce", event: say("Normal", "TopologyAwareHintsEnabled", message) }];
 }
 
 /** Puts a group's endpoints into slices; returns how many slices hold them. Empty slices go to `unused`. */

@@ -65,6 +65,7 @@ export class World implements AsyncDisposable {
       identity,
       timers,
       clusterCaPem: "CA",
+      loadBalancerCidr: "127.9.3.0/30",
       localVolumes: {
         make: (name) => Promise.resolve(`/volumes/${this.volumes.add(name) && name}`),
         remove: (name) => Promise.resolve(void this.volumes.delete(name)),

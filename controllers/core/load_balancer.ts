@@ -1,0 +1,97 @@
+import * as limits from "../limits.ts";
+import type { Service } from "../../api/gen/types.ts";
+import { compareStrings, quote } from "../../api/go_text.ts";
+import { cidrText, CidrValue, ipText, IpValue, isHostOf, masked } from "../../api/ip.ts";
+import { services } from "../../api/resources.ts";
+import { type Action, announcer, byCreation, decide, type Decision, setFinalizer } from "./action.ts";
+
+export const loadBalancerFinalizer = "service.kubernetes.io/load-balancer-cleanup";
+
+export interface LoadBalancerView {
+  readonly service: Readonly<Service>;
+  readonly range: CidrValue;
+  /** The Services whose status shows an address. Statuses are the only record of who has which. */
+  holders(address: string): readonly Readonly<Service>[];
+  /** Whether some Service names the address as its `loadBalancerIP`. */
+  isAskedFor(address: string): boolean;
+}
+
+/** A Service with a `loadBalancerClass` is some other implementation's. */
+export function wantsLoadBalancer({ metadata, spec }: Readonly<Service>): boolean {
+  return spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined &&
+    metadata?.deletionTimestamp === undefined;
+}
+
+export function ingressAddresses(service: Readonly<Service>): string[] {
+  return (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+}
+
+/**
+ * One step towards an address of the range for a Service, or towards giving it back. Events are in the words of
+ * upstream's service controller (k8s.io/cloud-provider).
+ */
+export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
+  const { service, range } = view;
+  const say = announcer(services, service);
+  const points = service.status?.loadBalancer?.ingress ?? [];
+  const current = ingressAddresses(service).find((address) => isHostOf(range, address));
+  if (!wantsLoadBalancer(service)) return decide(release(service, current));
+  // Somebody else has answered, MetalLB for one: two that overwrite each other would serve nobody.
+  if (current === undefined && points.length > 0) return decide([]);
+  const guard = setFinalizer(services, service, loadBalancerFinalizer, true);
+  if (guard.length > 0) return decide(guard);
+  const choice = choose(view, current);
+  if ("refused" in choice) {
+    const message = `Error syncing load balancer: failed to ensure load balancer: ${choice.refused}`;
+    return decide([
+      { kind: "announce", event: say("Warning", "SyncLoadBalancerFailed", message) },
+      ...(current === undefined ? [] : [publish(service, null)]),
+    ], limits.loadBalancerRetryMs);
+  }
+  if (choice.address === current) return decide([]);
+  return decide([
+    { kind: "announce", event: say("Normal", "EnsuringLoadBalancer", "Ensuring load balancer") },
+    publish(service, choice.address),
+    { kind: "announce", event: say("Normal", "EnsuredLoadBalancer", "Ensured load balancer") },
+  ]);
+}
+
+function release(service: Readonly<Service>, current: string | undefined): Action[] {
+  const unguard = setFinalizer(services, service, loadBalancerFinalizer, false);
+  if (unguard.length === 0 || service.spec?.loadBalancerClass !== undefined) return [];
+  if (current !== undefined) return [publish(service, null)];
+  const say = announcer(services, service);
+  return [
+    { kind: "announce", event: say("Normal", "DeletingLoadBalancer", "Deleting load balancer") },
+    ...unguard,
+    { kind: "announce", event: say("Normal", "DeletedLoadBalancer", "Deleted load balancer") },
+  ];
+}
+
+function choose(view: LoadBalancerView, current: string | undefined): { address: string } | { refused: string } {
+  const { service, range } = view;
+  /** Two can show one address when the answer to a write was lost: the older keeps it. */
+  function isOurs(address: string): boolean {
+    const [first = service] = view.holders(address).toSorted((a, b) =>
+      byCreation(a, b) || compareStrings(a.metadata?.namespace ?? "", b.metadata?.namespace ?? "")
+    );
+    return first.metadata?.uid === service.metadata?.uid;
+  }
+  const asked = service.spec?.loadBalancerIP ?? "";
+  if (asked !== "") {
+    if (!isHostOf(range, asked)) return { refused: `loadBalancerIP ${quote(asked)} is not in ${cidrText(range)}` };
+    return isOurs(asked) ? { address: asked } : { refused: `loadBalancerIP ${quote(asked)} is in use` };
+  }
+  if (current !== undefined && isOurs(current)) return { address: current };
+  const { bits, width } = masked(range).address;
+  for (let next = bits + 1n;; next++) {
+    const address = ipText(new IpValue(next, width));
+    if (!isHostOf(range, address)) return { refused: `no address of ${cidrText(range)} is free` };
+    if (view.holders(address).length === 0 && !view.isAskedFor(address)) return { address };
+  }
+}
+
+function publish(object: Readonly<Service>, ip: string | null): Action {
+  const patch = { status: { loadBalancer: { ingress: ip === null ? null : [{ ip, ipMode: "VIP" }] } } };
+  return { kind: "patch", info: services, object, subresource: "status", patch };
+}

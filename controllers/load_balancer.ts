@@ -1,0 +1,46 @@
+import type { Service } from "../api/gen/types.ts";
+import { parseCidr } from "../api/ip.ts";
+import { must } from "../base/assert.ts";
+import { keyOf } from "../client/mod.ts";
+import { byCreation } from "./core/action.ts";
+import {
+  ingressAddresses,
+  loadBalancerFinalizer,
+  reconcileLoadBalancer,
+  wantsLoadBalancer,
+} from "./core/load_balancer.ts";
+import { index, type Informers } from "./informers.ts";
+import type { Controller } from "./runner.ts";
+
+/** Gives Services of type LoadBalancer an address of `cidr`; the proxies answer there. */
+export function loadBalancerController({ services }: Informers, cidr: string): Controller {
+  const range = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
+  const concerns = (service: Readonly<Service>) =>
+    wantsLoadBalancer(service) || (service.metadata?.finalizers ?? []).includes(loadBalancerFinalizer);
+  const holders = (address: string) => services.byIndex(index.ingressAddress, address);
+  const askers = (address: string) => services.byIndex(index.awaitedAddress, address);
+  return {
+    name: "service",
+    serial: true,
+    keys: () => services.list().filter(concerns).sort(byCreation).map(keyOf),
+    subscribe(enqueue) {
+      function changed(old: Readonly<Service>, service: Readonly<Service>): void {
+        const held = ingressAddresses(service);
+        const freed = ingressAddresses(old).filter((address) => !held.includes(address));
+        const waiting = freed.length === 0 ? [] : [...freed, ""].flatMap(askers);
+        for (const each of [service, ...held.flatMap(holders), ...waiting]) if (concerns(each)) enqueue(keyOf(each));
+      }
+      services.subscribe({
+        added: (service) => changed({}, service),
+        updated: changed,
+        deleted: (old) => changed(old, {}),
+      });
+    },
+    async sync(key, turn) {
+      const service = services.get(key);
+      if (service === undefined) return;
+      const isAskedFor = (address: string) => askers(address).length > 0;
+      await turn.carryOut(reconcileLoadBalancer({ service, range, holders, isAskedFor }));
+    },
+  };
+}
