@@ -1,6 +1,7 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Node } from "../api/gen/types.ts";
 import { nodes, pods } from "../api/resources.ts";
+import { hollowNodeLabel } from "../api/simulated.ts";
 import { createDelegatedAuth, createInformer } from "../client/mod.ts";
 import type { Component, TlsIdentity } from "../platform/mod.ts";
 import { parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
@@ -100,7 +101,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             name,
             address: config.address,
             port,
-            labels: config.labels ?? {},
+            labels: { [hollowNodeLabel]: "true", ...config.labels },
             capacity,
             allocatable: allocatableOf(capacity, parseThresholds(simulatedThresholds)),
             podCidr,

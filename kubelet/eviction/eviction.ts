@@ -22,9 +22,9 @@ export function podMeters(meters: PodMeters): Pick<EvictionDeps, "storageOf" | "
   };
 }
 
-/** Null where containers are plain processes: nobody counts for them. */
+/** Null where containers are plain processes: they can leave the group that is counted, so none is evicted by it. */
 async function countedUsage({ runtime, pods }: PodMeters): Promise<((pod: Readonly<Pod>) => PodUsage | null) | null> {
-  const stats = await runtime.stats?.();
+  const stats = runtime.name === "process" ? undefined : await runtime.stats?.();
   if (stats === undefined) return null;
   const byUid = new Map<string, PodUsage>();
   for (const { uid, stats: { memory, processes }, containers } of usedPods(pods(), stats)) {

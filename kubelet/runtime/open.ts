@@ -3,6 +3,7 @@ import type { ContainerParts } from "./container/open.ts";
 import type { CriParts } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
 import { createProcessRuntime } from "./process/driver.ts";
+import type { Program } from "./process/images.ts";
 import type { ContainerRuntime } from "./types.ts";
 
 /** Which runtime a kubelet uses, and what each of them needs. */
@@ -19,6 +20,8 @@ export interface RuntimeConfig {
   readonly owner?: string;
   /** Of the hollow runtime: how long a container takes to start. */
   readonly hollowStartDelayMs?: number;
+  /** Of the process runtime: images beside those that every node has. */
+  readonly programs?: readonly Program[];
   /** Of the container runtime. */
   readonly containers?: ContainerParts;
   /** Of the cri runtime. */
@@ -34,7 +37,7 @@ const defaultHollowStartDelayMs = 50;
 
 /** Isolated containers are loaded when they are wanted: other nodes need no Linux, and less memory. */
 export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Promise<ContainerRuntime> {
-  const { runtime, podCidr, nodeAddress, dataDirectory, denoPath, owner = dataDirectory } = config;
+  const { runtime, podCidr, nodeAddress, dataDirectory, denoPath, owner = dataDirectory, programs = [] } = config;
   if (runtime === "hollow") {
     const startDelayMs = config.hollowStartDelayMs ?? defaultHollowStartDelayMs;
     return new HollowRuntime({ podCidr, nodeAddress, startDelayMs }, deps);
@@ -46,7 +49,7 @@ export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Pro
   }
   if (denoPath === undefined) throw new TypeError(`the ${runtime} runtime needs denoPath`);
   if (runtime === "process") {
-    return createProcessRuntime({ dataDirectory, denoPath, podCidr, nodeAddress, owner }, deps);
+    return createProcessRuntime({ dataDirectory, denoPath, podCidr, nodeAddress, owner, programs }, deps);
   }
   const { containers, nodeName: node } = config;
   if (containers === undefined) throw new TypeError("the container runtime needs images and a network");

@@ -14,8 +14,9 @@ import {
   RuntimeError,
   type Sandbox,
 } from "../types.ts";
-import { builtInImage, type ImageHost, unknownImageText } from "./images.ts";
+import { builtInImage, type ImageHost, type Program, unknownImageText } from "./images.ts";
 import { findProgram, inTerminal, type Launch, planLaunch, prepareRoot, wrapped } from "./launch.ts";
+import { GroupUsage } from "./usage.ts";
 
 export interface ProcessRuntimeConfig {
   /** Absolute. Everything of this runtime lies below. */
@@ -27,6 +28,8 @@ export interface ProcessRuntimeConfig {
   readonly nodeAddress: string;
   /** Put into every container's environment as SAUROPOD_CONTAINER_OF, so that a sweep finds all of a cluster's. */
   readonly owner: string;
+  /** Images beside those that every node has. */
+  readonly programs?: readonly Program[];
 }
 
 export interface ProcessRuntimeDeps {
@@ -58,11 +61,16 @@ class ProcessDriver implements Driver {
   readonly #imageHost: ImageHost;
   /** Sandboxes in which something was started: only those are worth a search for what is left. */
   readonly #used = new Set<string>();
+  /** By sandbox, the process group of each of its containers that runs. */
+  readonly #groups = new Map<string, Set<number>>();
+  readonly #usage: GroupUsage;
 
   constructor(config: ProcessRuntimeConfig, deps: ProcessRuntimeDeps) {
     this.#owner = config.owner;
     this.#deps = deps;
-    this.#imageHost = { denoPath: config.denoPath, cacheDirectory: `${config.dataDirectory}/deno` };
+    const { denoPath, dataDirectory, programs = [] } = config;
+    this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
+    this.#usage = new GroupUsage(deps.disk);
   }
 
   async start(): Promise<void> {}
@@ -75,6 +83,7 @@ class ProcessDriver implements Driver {
 
   /** Processes that left their container's group carry the sandbox's mark all the same. */
   async endSandbox(sandbox: Readonly<Sandbox>): Promise<void> {
+    this.#groups.delete(sandbox.id);
     if (!this.#used.delete(sandbox.id)) return;
     const { clock, timers, log, disk, processes } = this.#deps;
     // A killed process takes a moment to go, and its address must not be another pod's before that.
@@ -86,6 +95,10 @@ class ProcessDriver implements Driver {
       await signal(processes, left, "KILL");
       await timers.sleep(10);
     }
+  }
+
+  sandboxStats({ id }: Readonly<Sandbox>) {
+    return this.#usage.of([...this.#groups.get(id) ?? []]);
   }
 
   async imageIdOf({ image }: Pick<ContainerConfig, "image">): Promise<string> {
@@ -175,8 +188,10 @@ class ProcessDriver implements Driver {
       if (child !== null) return child.kill(name);
       if (await isAlive(disk, process)) await signal(processes, [-process.pid], name.slice(3));
     }
+    const groups = this.#groups.getOrInsert(place.sandbox.id, new Set()).add(process.pid);
     return {
       process,
+      stats: () => this.#usage.of([process.pid]),
       ended: child === null ? null : child.exited.then((status) => status.code),
       signal: send,
       askToEnd: () => send("SIGTERM"),
@@ -188,6 +203,7 @@ class ProcessDriver implements Driver {
       },
       // A dead leader's number may be another's by now: of a container that was adopted, the sandbox's end finds the rest.
       async sweep() {
+        groups.delete(process.pid);
         child?.kill("SIGKILL");
       },
       async updateResources() {

@@ -235,3 +235,20 @@ Deno.test("the echo image answers on its pod's address and ends on SIGTERM with 
     await runtime.stopContainer(id, 10_000);
     assert.equal((await exited(runtime, id))?.exitCode, 0);
   }));
+
+Deno.test("the process runtime: stats() counts the processor time of a container's children, and nobody else's", () =>
+  withRuntime(async (runtime) => {
+    const sandbox = await runtime.runPodSandbox(sandboxConfig());
+    const start = async (name: string, command: string[]) => {
+      const id = await runtime.createContainer(sandbox.id, containerConfig(under, { name, command }));
+      await runtime.startContainer(id);
+      return id;
+    };
+    const idle = await start("idle", longCommand);
+    const busy = await start("busy", ["sh", "-c", "(ulimit -t 5; while :; do :; done) & exec sleep 1000"]);
+    const of = async (id: string) => (await runtime.stats?.())?.containers.find((each) => each.id === id);
+    for (let tries = 0; ((await of(busy))?.cpuMicros ?? 0) < 200_000; tries++) assert.ok(tries < 5_000);
+    assert.ok(((await of(idle))?.cpuMicros ?? Infinity) < 100_000);
+    assert.ok(((await of(idle))?.memory?.workingSetBytes ?? 0) > 0);
+    assert.ok(((await runtime.stats?.())?.sandboxes[0]?.cpuMicros ?? 0) >= 200_000);
+  }));

@@ -13,7 +13,7 @@ export interface BuiltInImage {
   readonly sources?: readonly string[];
 }
 
-/** A program of ours that an image of the container runtime consists of. Paths are absolute. */
+/** A program of ours that a built-in image consists of. Paths are absolute. */
 export interface Program {
   /** `sauropod.dev/dns` */
   readonly repository: string;

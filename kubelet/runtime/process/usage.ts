@@ -1,0 +1,55 @@
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { procStatField } from "../../../base/proc_stat.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import type { UsageStats } from "../../core/usage_types.ts";
+
+/** USER_HZ is 100 on every processor that Deno runs on. */
+const tickMicros = 10_000;
+
+/** What process groups use, by /proc: there is no cgroup to ask. */
+export class GroupUsage {
+  readonly #disk: Disk;
+  /** All containers are asked about at once, and share one walk. */
+  #walk: Promise<Map<number, string[]>> | null = null;
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  /** Children that have ended count with whoever waited for them. Memory is without files, which processes share. */
+  async of(groups: readonly number[]): Promise<UsageStats> {
+    const all = await (this.#walk ??= this.#statsByGroup().finally(() => this.#walk = null));
+    const stats = groups.flatMap((group) => all.get(group) ?? []);
+    if (stats.length === 0) return {};
+    const sum = (...fields: number[]) =>
+      stats.flatMap((stat) => fields.map((field) => Number(procStatField(stat, field)))).reduce((a, b) => a + b);
+    const statuses = await Promise.all(stats.map((stat) => this.#read(`${parseInt(stat)}/status`)));
+    const bytes = (line: RegExp) =>
+      statuses.reduce((total, text) => total + Number(line.exec(text)?.[1] ?? 0) * 1024, 0);
+    const rssBytes = bytes(/^RssAnon:\s+(\d+)/m);
+    return {
+      cpuMicros: sum(14, 15, 16, 17) * tickMicros,
+      processes: stats.length,
+      memory: {
+        usageBytes: bytes(/^VmRSS:\s+(\d+)/m),
+        workingSetBytes: rssBytes + bytes(/^RssShmem:\s+(\d+)/m),
+        rssBytes,
+        pageFaults: sum(10, 11, 12, 13),
+        majorPageFaults: sum(12, 13),
+      },
+    };
+  }
+
+  async #statsByGroup(): Promise<Map<number, string[]>> {
+    const stats: string[] = [];
+    for (const name of await this.#disk.list("/proc").catch(() => [])) {
+      if (/^\d+$/.test(name)) stats.push(await this.#read(`${name}/stat`));
+    }
+    return Map.groupBy(stats, (stat) => Number(procStatField(stat, 5)));
+  }
+
+  /** "" of a process that has gone meanwhile. */
+  #read(path: string): Promise<string> {
+    return this.#disk.readFile(`/proc/${path}`).then(fromUtf8, () => "");
+  }
+}
