@@ -1,75 +1,90 @@
-import type { StorageClass } from "../api/gen/types.ts";
-import type { KubeObject } from "../api/meta.ts";
-import { type ResourceInfo, storageClasses } from "../api/resources.ts";
-import { localProvisioner } from "../api/volume_binding.ts";
-import { isAlreadyExists } from "../client/mod.ts";
+import type { Manifest } from "../addons/common/mod.ts";
+import type { Secret } from "../api/gen/types.ts";
+import { secrets } from "../api/resources.ts";
+import { isAlreadyExists, isNotFound } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import type { Program } from "../kubelet/mod.ts";
+import { selfSigned } from "../platform/deno/mod.ts";
+import { addOnList } from "./addon_list.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { dnsServiceAddress } from "./plan.ts";
+import { authorityDays } from "./limits.ts";
 import { ownProgram } from "./program.ts";
 import type { UpRequest } from "./provision.ts";
-import type { AddOn, ClusterSpec, WorkerRuntime } from "./spec.ts";
+import { type AddOn, addOns, type ClusterSpec, type WorkerRuntime } from "./spec.ts";
 
 /** What `up` puts into a cluster beside its components: objects like any others, which are their users' from then on. */
 
-/** What the image of the cluster's DNS consists of. */
-export const dnsProgram: Program = {
-  repository: "sauropod.dev/dns",
-  module: ownProgram.file("cluster/entry/dns.ts"),
-  // It holds names, not objects to compute with: collected early it stays small.
-  flags: ["--v8-flags=--expose-gc,--max-old-space-size=128,--optimize-for-size"],
-  sources: ["addons", "api", "base", "client", "platform"].map(ownProgram.file),
-};
+/** What the add-ons' images consist of. Every kubelet knows all, so that one can be enabled at any time. */
+export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
+  const { program } = addOnList[name];
+  return program === undefined ? [] : [{
+    repository: `sauropod.dev/${name}`,
+    module: ownProgram.file(`cluster/entry/${name}.ts`),
+    flags: [`--v8-flags=--expose-gc,${program.v8Flags}`],
+    sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),
+  }];
+});
 
-/** Two, so that one may end; no more than there are nodes would help. */
-const dnsReplicas = 2;
-
-/**
- * For claims that name no class. All workers share this machine's disk, so that a volume need not wait until it is known
- * where its pod runs.
- */
-const defaultClass: StorageClass = {
-  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
-  provisioner: localProvisioner,
-  reclaimPolicy: "Delete",
-  volumeBindingMode: "Immediate",
-  allowVolumeExpansion: true,
-};
+export const dnsProgram = addOnPrograms[0] as Program; // the first of `addOns`
 
 export function hasDns({ addOns = [] }: Pick<ClusterSpec, "addOns">): boolean {
   return addOns.includes("dns");
 }
 
+interface Workers {
+  readonly runtime: WorkerRuntime;
+  readonly workers: number;
+  readonly storeOnly?: boolean | undefined;
+}
+
+export function canRun(name: AddOn, { runtime, workers, storeOnly = false }: Workers): boolean {
+  const { program } = addOnList[name];
+  return program === undefined || (program.runtimes.includes(runtime) && workers > 0 && !storeOnly);
+}
+
+/** @param asked the words before its name in the error @throws {CliError} */
+export function requireRunnable(name: AddOn, cluster: Workers, asked: string): void {
+  const { program } = addOnList[name];
+  if (program === undefined || canRun(name, cluster)) return;
+  throw new CliError(exitCode.usage, `${asked} ${name} needs workers of --runtime ${program.runtimes.join(" or ")}`, {
+    hint: cluster.runtime === "cri"
+      ? `containerd and CRI-O cannot pull its image, which is part of this program: install ${program.substitute}`
+      : program.hint ?? "it runs in a pod, and simulated pods run nothing",
+  });
+}
+
 /** @throws {CliError} when pods of that runtime could not use what was asked for */
 export function chooseAddOns(request: UpRequest, runtime: WorkerRuntime): readonly AddOn[] {
   const { addOns: wanted, storeOnly = false, workers, hollowNodes } = request;
+  const cluster = { runtime, workers, storeOnly };
+  for (const name of wanted ?? []) requireRunnable(name, cluster, "--addons");
   const hasPods = !storeOnly && workers + hollowNodes > 0;
-  const canFindNames = runtime === "container" && workers > 0 && !storeOnly;
-  if (wanted === undefined) return [...canFindNames ? ["dns"] as const : [], ...hasPods ? ["storage"] as const : []];
-  if (wanted.includes("dns") && !canFindNames) {
-    throw new CliError(exitCode.usage, "--addons dns needs workers of --runtime container", {
-      hint: runtime === "cri"
-        ? "containerd and CRI-O cannot pull its image, which is part of this program: install CoreDNS"
-        : "other pods find Services by their variables, such as WEB_SERVICE_HOST",
-    });
-  }
-  return wanted;
+  return wanted ?? addOns.filter((name) => hasPods && addOnList[name].isUsual && canRun(name, cluster));
 }
 
 /** Makes what is missing, and changes nothing that is there. Their pods start when they can: nobody waits. */
 export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promise<void> {
-  const { addOns = [] } = spec;
-  const objects: (readonly [ResourceInfo, KubeObject])[] = [];
-  if (addOns.includes("storage")) objects.push([storageClasses, defaultClass]);
-  if (hasDns(spec)) {
-    const { dnsObjects } = await import("../addons/dns/mod.ts");
-    const place = { clusterIP: dnsServiceAddress(spec), replicas: dnsReplicas, byTcp: spec.enclosed === true };
-    objects.push(...dnsObjects(place));
+  for (const name of spec.addOns ?? []) {
+    for (const [info, object] of await objectsOf(name, spec, client)) {
+      await client.create(info, object).catch(async (error) => {
+        if (isAlreadyExists(error)) return;
+        // A Service that is there is refused for its address before its name is looked at.
+        await client.get(info, object.metadata?.name ?? "", object.metadata?.namespace).catch(() => {
+          throw error;
+        });
+      });
+    }
   }
-  for (const [info, object] of objects) {
-    await client.create(info, object).catch((error) => {
-      if (!isAlreadyExists(error)) throw error;
-    });
-  }
+}
+
+export function objectsOf(name: AddOn, spec: ClusterSpec, client: RestClient): Promise<readonly Manifest[]> {
+  return addOnList[name].objects(spec, async ({ secret, host }) => {
+    try {
+      const { data = {} } = await client.get<Secret>(secrets, secret, "kube-system");
+      return { cert: atob(data["tls.crt"] ?? ""), key: atob(data["tls.key"] ?? "") };
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      return await selfSigned(host, authorityDays);
+    }
+  });
 }

@@ -29,3 +29,9 @@ export interface Certificates {
   /** When a certificate ends, milliseconds since 1970; null when it cannot be read. */
   notAfter(pem: string): Promise<number | null>;
 }
+
+/** PEM: a certificate, with those above it if need be, and its key. */
+export interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}

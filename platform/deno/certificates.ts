@@ -1,6 +1,6 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
-import type { CertificateRequest, SignRequest } from "../x509.ts";
+import type { CertificateRequest, KeyPair, SignRequest } from "../x509.ts";
 
 /** PEM's outer lines: what Go's pem.Decode looks for. */
 const requestPem = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]*?)-----END CERTIFICATE REQUEST-----/;
@@ -53,6 +53,25 @@ export async function sign(
     ],
   });
   return `${certificate.toString("pem")}\n`;
+}
+
+export async function selfSigned(host: string, days: number): Promise<KeyPair> {
+  const dayMs = 86_400_000;
+  const keys = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, true, ["sign", "verify"]);
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    name: [{ CN: [host] }],
+    // For machines whose clocks are behind.
+    notBefore: new Date(Date.now() - dayMs),
+    notAfter: new Date(Date.now() + days * dayMs),
+    keys,
+    signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
+    extensions: [
+      ...usageExtensions(["server auth"]),
+      new x509.SubjectAlternativeNameExtension([{ type: "dns", value: host }]),
+    ],
+  });
+  const key = x509.PemConverter.encode(await crypto.subtle.exportKey("pkcs8", keys.privateKey), "PRIVATE KEY");
+  return { cert: `${certificate.toString("pem")}\n`, key: `${key}\n` };
 }
 
 export function notAfter(pem: string): number | null {

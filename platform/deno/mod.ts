@@ -2,7 +2,7 @@ import { DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from 
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
-import type { Archives, Certificates, Ciphers, Listener, Platform, UpgradeHttps } from "../mod.ts";
+import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, UpgradeHttps } from "../mod.ts";
 import { createClock, createTimers } from "./clock.ts";
 import { createDatagrams } from "./datagrams.ts";
 import { directDisk } from "./direct_disk.ts";
@@ -126,6 +126,11 @@ export const certificates: Certificates = {
   sign: async (authority, request) => await (await import("./certificates.ts")).sign(authority, request),
   notAfter: async (pem) => (await import("./certificates.ts")).notAfter(pem),
 };
+
+/** A server's certificate that is its own authority, and can be nobody else's. */
+export async function selfSigned(host: string, days: number): Promise<KeyPair> {
+  return await (await import("./certificates.ts")).selfSigned(host, days);
+}
 
 /** Tar, gzip and what a disk keeps of files, loaded where images are. */
 export async function loadArchives(): Promise<Archives> {

@@ -1,0 +1,98 @@
+import { encodeBase64 } from "../../api/base64.ts";
+import type { Container, Deployment, PolicyRule, Volume } from "../../api/gen/types.ts";
+import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
+import * as kinds from "../../api/resources.ts";
+import { hollowNodeLabel } from "../../api/simulated.ts";
+import { utf8 } from "../../base/bytes.ts";
+import type { KeyPair } from "../../platform/mod.ts";
+
+/** An object of an add-on, and what it is. */
+export type Manifest = readonly [kinds.ResourceInfo, KubeObject];
+
+export const namespace = "kube-system";
+/** Tells an add-on's objects from others' of the same name. */
+export const managedByLabel = "app.kubernetes.io/managed-by";
+
+const rbac = "rbac.authorization.k8s.io";
+
+export function manifest(info: kinds.ResourceInfo, metadata: ObjectMeta, fields: object = {}): Manifest {
+  const labels = { ...metadata.labels, [managedByLabel]: "sauropod" };
+  return [info, {
+    apiVersion: kinds.apiVersionOf(info),
+    kind: info.kind,
+    metadata: { ...metadata, ...(info.namespaced ? { namespace } : {}), labels },
+    ...fields,
+  }];
+}
+
+/** Verbs and resources are separated by blanks. */
+export function rule(verbs: string, group: string, resources: string): PolicyRule {
+  return { apiGroups: [group], resources: resources.split(" "), verbs: verbs.split(" ") };
+}
+
+/** A ServiceAccount, with what it may do everywhere and in its own namespace. */
+export function account(name: string, rules: { everywhere: PolicyRule[]; atHome: PolicyRule[] }): Manifest[] {
+  const role = { name: `system:${name}` };
+  const subjects = [{ kind: "ServiceAccount", name, namespace }];
+  return [
+    manifest(kinds.serviceAccounts, { name }),
+    manifest(kinds.clusterRoles, role, { rules: rules.everywhere }),
+    manifest(kinds.clusterRoleBindings, role, { roleRef: { apiGroup: rbac, kind: "ClusterRole", ...role }, subjects }),
+    manifest(kinds.roles, role, { rules: rules.atHome }),
+    manifest(kinds.roleBindings, role, { roleRef: { apiGroup: rbac, kind: "Role", ...role }, subjects }),
+  ];
+}
+
+/** Rules that become part of a default role, and so of those above it. */
+export function partOfRole(role: "view" | "edit", name: string, rules: PolicyRule[]): Manifest {
+  return manifest(kinds.clusterRoles, { name, labels: { [`${rbac}/aggregate-to-${role}`]: "true" } }, { rules });
+}
+
+export function tlsSecret(name: string, { cert, key }: KeyPair): Manifest {
+  const data = { "tls.crt": encodeBase64(utf8(cert)), "tls.key": encodeBase64(utf8(key)) };
+  return manifest(kinds.secrets, { name }, { type: "kubernetes.io/tls", data });
+}
+
+export function labelsOf(name: string): Record<string, string> {
+  return { "k8s-app": name };
+}
+
+/** One pod of a built-in image. Deployment and account are called as the container is. */
+export function workload(container: Container, volumes: Volume[] = []): Manifest {
+  const { name } = container;
+  const labels = labelsOf(name);
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: hollowNodeLabel, operator: "DoesNotExist" }] }];
+  const spec: Deployment["spec"] = {
+    replicas: 1,
+    strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0 } },
+    selector: { matchLabels: labels },
+    template: {
+      metadata: { labels },
+      spec: {
+        serviceAccountName: name,
+        priorityClassName: "system-cluster-critical",
+        affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+        containers: [{
+          ...container,
+          securityContext: {
+            allowPrivilegeEscalation: false,
+            // The program lies where the user who made the cluster has it.
+            capabilities: { add: ["DAC_OVERRIDE"], drop: ["ALL"] },
+            readOnlyRootFilesystem: true,
+          },
+        }],
+        volumes,
+      },
+    },
+  };
+  return manifest(kinds.deployments, { name, labels }, { spec });
+}
+
+/** `/livez` and `/readyz`. A first start compiles the program, which takes long on a busy machine. */
+export function probes(port: string, scheme: "HTTP" | "HTTPS"): Partial<Container> {
+  const ask = (path: string) => ({ httpGet: { path, port, scheme }, timeoutSeconds: 5 });
+  return {
+    startupProbe: { ...ask("/readyz"), periodSeconds: 1, failureThreshold: 300 },
+    livenessProbe: { ...ask("/livez"), periodSeconds: 10, failureThreshold: 5 },
+  };
+}

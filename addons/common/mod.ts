@@ -1,0 +1,1 @@
+export { managedByLabel, type Manifest } from "./manifests.ts";

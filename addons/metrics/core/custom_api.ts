@@ -1,0 +1,43 @@
+import { matchesSelector, parseSelector } from "../../../api/labels.ts";
+import { formatQuantity, quantityFromMilli } from "../../../api/quantity.ts";
+import { ApiError, failure, pathNotFound } from "../../../api/status.ts";
+import { formatTime } from "../../../api/time.ts";
+import type { MetricsView, Question } from "../types.ts";
+import { select } from "./select.ts";
+
+/** custom.metrics.k8s.io/v1beta2: what pods say of themselves, summed over each pod's series. */
+
+/** Never empty: clients take a group without resources for a broken one. */
+export function customResources(view: MetricsView): object[] {
+  const names = new Set(["up", ...view.series.values().flatMap((series) => series.keys())]);
+  return [...names].sort().map((name) => {
+    return { name: `pods/${name}`, singularName: "", namespaced: true, kind: "MetricValueList", verbs: ["get"] };
+  });
+}
+
+/** `namespaces/NAMESPACE/pods/NAME/METRIC`, where a name of `*` is all that are selected. @throws ApiError, SelectorError */
+export function answerCustom(question: Question, view: MetricsView): object {
+  const { namespace, resource, name, subresource: metric } = question;
+  if (namespace === "" || metric === "") throw pathNotFound();
+  const wanted = parseSelector(question.query.metricLabelSelector ?? "");
+  const pods = resource === "pods" ? select(view.pods(namespace), { ...question, name: name === "*" ? "" : name }) : [];
+  const items = pods.flatMap(({ metadata }) => {
+    const series = [...view.series.get(metadata?.uid ?? "")?.get(metric)?.values() ?? []]
+      .filter(({ sample, value }) => value !== undefined && matchesSelector(wanted, sample.labels));
+    const milli = Math.round(series.reduce((sum, { value = 0 }) => sum + value, 0) * 1000);
+    const [first] = series;
+    if (first === undefined || !Number.isFinite(milli)) return [];
+    return [{
+      describedObject: { kind: "Pod", namespace, name: metadata?.name, apiVersion: "v1" },
+      metric: { name: metric, selector: null },
+      timestamp: formatTime(first.sample.atMs),
+      windowSeconds: Math.round(first.windowMs / 1000),
+      value: formatQuantity(quantityFromMilli(BigInt(milli))),
+    }];
+  });
+  if (items.length === 0) {
+    const whose = name === "*" ? resource : `${resource} ${name}`;
+    throw new ApiError(failure("NotFound", `the server could not find the metric ${metric} for ${whose}`));
+  }
+  return { kind: "MetricValueList", apiVersion: "custom.metrics.k8s.io/v1beta2", metadata: {}, items };
+}

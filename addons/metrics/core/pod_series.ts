@@ -1,0 +1,47 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import { podSeriesMax } from "../limits.ts";
+import type { Sample } from "./exposition.ts";
+
+export interface Series {
+  readonly sample: Sample;
+  /** A gauge's value, or a counter's growth a second; undefined for a counter that was seen only once. */
+  readonly value: number | undefined;
+  readonly windowMs: number;
+}
+
+/** What a pod says of itself: by metric, then by labels. A counter is known by its name without `_total`. */
+export type PodSeries = ReadonlyMap<string, ReadonlyMap<string, Series>>;
+
+/** Where a pod's annotations say that its metrics are; null: nowhere. */
+export function metricsUrlOf({ metadata, spec, status }: Readonly<Pod>): string | null {
+  const said = (key: string) => metadata?.annotations?.[`prometheus.io/${key}`];
+  const address = status?.podIP;
+  if (said("scrape") !== "true" || status?.phase !== "Running" || !address) return null;
+  const port = Number(said("port") ?? spec?.containers.flatMap(({ ports }) => ports ?? [])[0]?.containerPort);
+  if (!Number.isInteger(port) || port < 1 || port > 65535) return null;
+  // The slash is ours: nothing in an annotation can name another host.
+  const path = (said("path") ?? "metrics").replace(/^\//, "");
+  return `http://${address.includes(":") ? `[${address}]` : address}:${port}/${path}`;
+}
+
+export function readSeries(samples: readonly Sample[], before: PodSeries | undefined, nowMs: number): PodSeries {
+  const metrics = new Map<string, Map<string, Series>>();
+  // Buckets are most of what programs show, and their sum means nothing.
+  const kept = samples.filter(({ name, isCounter }) => !(isCounter && name.endsWith("_bucket"))).slice(0, podSeriesMax);
+  for (const sample of [...kept, { name: "up", labels: {}, value: 1, atMs: nowMs, isCounter: false }]) {
+    const name = sample.isCounter ? sample.name.replace(/_total$/, "") : sample.name;
+    const key = JSON.stringify(sample.labels);
+    metrics.getOrInsert(name, new Map()).set(key, next(before?.get(name)?.get(key), sample));
+  }
+  return metrics;
+}
+
+function next(before: Series | undefined, sample: Sample): Series {
+  if (!sample.isCounter) return { sample, value: sample.value, windowMs: 0 };
+  if (before === undefined) return { sample, value: undefined, windowMs: 0 };
+  const windowMs = sample.atMs - before.sample.atMs;
+  if (windowMs <= 0) return { ...before, sample };
+  // A counter that fell has begun again at zero.
+  const growth = sample.value < before.sample.value ? sample.value : sample.value - before.sample.value;
+  return { sample, value: growth * 1000 / windowMs, windowMs };
+}

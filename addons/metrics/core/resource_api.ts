@@ -1,0 +1,100 @@
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { canonicalQuantity, formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
+import { notFound, pathNotFound } from "../../../api/status.ts";
+import { formatTime } from "../../../api/time.ts";
+import type { MetricsView, Question } from "../types.ts";
+import { select } from "./select.ts";
+import type { Usage } from "./usage.ts";
+
+/** metrics.k8s.io/v1beta1: what nodes and pods use now. */
+
+const apiVersion = "metrics.k8s.io/v1beta1";
+
+export const usageResources = [
+  { name: "nodes", singularName: "", namespaced: false, kind: "NodeMetrics", verbs: ["get", "list"] },
+  { name: "pods", singularName: "", namespaced: true, kind: "PodMetrics", verbs: ["get", "list"] },
+];
+
+interface Measured {
+  readonly of: KubeObject;
+  readonly total: Usage;
+  /** What only its kind has. */
+  readonly fields: object;
+}
+
+/** @throws ApiError, SelectorError */
+export function answerUsage(question: Question, view: MetricsView, nowMs: number): object {
+  const { resource, namespace, name } = question;
+  const served = usageResources.find((each) => each.name === resource);
+  if (served === undefined || question.subresource !== "") throw pathNotFound();
+  if (served.namespaced ? name !== "" && namespace === "" : namespace !== "") throw pathNotFound();
+  const measured = served.namespaced
+    ? select(view.pods(namespace), question).flatMap((pod) => ofPod(pod, view))
+    : select(view.nodes(), question).flatMap((node) => ofNode(node, view));
+  const { kind } = served;
+  if (name !== "" && measured.length === 0) {
+    const what = { group: question.group, resource: kind.toLowerCase() };
+    throw notFound(what, namespace === "" ? name : `${namespace}/${name}`);
+  }
+  if (question.wantsTable) return tableOf(measured, nowMs);
+  const items = measured.map((each) => objectOf(each, nowMs));
+  return name === "" ? { kind: `${kind}List`, apiVersion, metadata: {}, items } : { kind, apiVersion, ...items[0] };
+}
+
+function ofNode(node: Readonly<Node>, view: MetricsView): Measured[] {
+  const total = view.meters.get(node.metadata?.name ?? "")?.node.usage;
+  return total === undefined ? [] : [{ of: node, total, fields: { usage: quantities(total) } }];
+}
+
+/** All containers or none: an autoscaler would take a part for the whole. Only the pod's own node is believed. */
+function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
+  const meters = view.meters.get(pod.spec?.nodeName ?? "")?.pods.get(
+    `${pod.metadata?.namespace}/${pod.metadata?.name}`,
+  );
+  const containers = [];
+  let total: Usage | undefined;
+  for (const [name, { usage }] of meters ?? []) {
+    if (usage === undefined) return [];
+    containers.push({ name, usage: quantities(usage) });
+    total = {
+      ...(total ?? usage),
+      cores: (total?.cores ?? 0) + usage.cores,
+      memoryBytes: (total?.memoryBytes ?? 0) + usage.memoryBytes,
+    };
+  }
+  return total === undefined ? [] : [{ of: pod, total, fields: { containers } }];
+}
+
+function quantities({ cores, memoryBytes }: Usage): { cpu: string; memory: string } {
+  return {
+    cpu: canonicalQuantity(`${BigInt(Math.round(cores * 1e9))}n`),
+    memory: formatQuantity(quantityFromInteger(Math.round(memoryBytes), "BinarySI")),
+  };
+}
+
+function objectOf({ of, total, fields }: Measured, nowMs: number) {
+  const { name, namespace, labels } = of.metadata ?? {};
+  return {
+    metadata: { name, namespace, creationTimestamp: formatTime(nowMs), labels },
+    timestamp: formatTime(total.atMs),
+    window: `${total.windowMs / 1000}s`,
+    ...fields,
+  };
+}
+
+function tableOf(measured: readonly Measured[], nowMs: number): object {
+  const columns = { Name: "name", cpu: "quantity", memory: "quantity", Window: "duration" };
+  return {
+    kind: "Table",
+    apiVersion: "meta.k8s.io/v1",
+    metadata: {},
+    columnDefinitions: Object.entries(columns).map(([name, format]) => ({ name, type: "string", format })),
+    rows: measured.map((each) => {
+      const { metadata, window } = objectOf(each, nowMs);
+      const { cpu, memory } = quantities(each.total);
+      const object = { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata };
+      return { cells: [metadata.name, cpu, memory, window], object };
+    }),
+  };
+}

@@ -1,0 +1,63 @@
+import type { Sample } from "./exposition.ts";
+
+export interface Usage {
+  /** The end of the window, milliseconds since the epoch. */
+  readonly atMs: number;
+  readonly windowMs: number;
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+/** What a kubelet said last of a node or a container. */
+export interface Meter {
+  atMs: number;
+  cpuSeconds?: number;
+  memoryBytes?: number;
+  startedAt?: number;
+  /** Absent until there are two readings of one run. */
+  usage?: Usage | undefined;
+}
+
+export interface NodeMeters {
+  readonly node: Readonly<Meter>;
+  /** By `namespace/name`, then by container. */
+  readonly pods: ReadonlyMap<string, ReadonlyMap<string, Readonly<Meter>>>;
+}
+
+const fields = new Map<string, "cpuSeconds" | "memoryBytes" | "startedAt">([
+  ["node_cpu_usage_seconds_total", "cpuSeconds"],
+  ["node_memory_working_set_bytes", "memoryBytes"],
+  ["container_cpu_usage_seconds_total", "cpuSeconds"],
+  ["container_memory_working_set_bytes", "memoryBytes"],
+  ["container_start_time_seconds", "startedAt"],
+]);
+
+/** The meters after one more answer of `/metrics/resource`. What that no longer names is forgotten. */
+export function readMeters(samples: readonly Sample[], before: NodeMeters | undefined): NodeMeters {
+  const node: Meter = { atMs: 0 };
+  const pods = new Map<string, Map<string, Meter>>();
+  for (const { name, labels: { namespace, pod, container = "" }, value, atMs } of samples) {
+    const field = fields.get(name);
+    if (field === undefined) continue;
+    const meter = name.startsWith("node_")
+      ? node
+      : pods.getOrInsert(`${namespace}/${pod}`, new Map()).getOrInsert(container, { atMs });
+    meter[field] = value;
+    if (field === "cpuSeconds") meter.atMs = atMs;
+  }
+  node.usage = usageBetween(before?.node, node);
+  for (const [pod, containers] of pods) {
+    for (const [name, meter] of containers) meter.usage = usageBetween(before?.pods.get(pod)?.get(name), meter);
+  }
+  return { node, pods };
+}
+
+function usageBetween(before: Meter | undefined, now: Meter): Usage | undefined {
+  const { atMs, cpuSeconds, memoryBytes } = now;
+  if (before?.cpuSeconds === undefined || cpuSeconds === undefined || memoryBytes === undefined) return undefined;
+  if (before.startedAt !== now.startedAt || cpuSeconds < before.cpuSeconds) return undefined;
+  const windowMs = atMs - before.atMs;
+  // Kubelets repeat a reading until they take another: upstream's for ten seconds and more.
+  if (windowMs <= 0) return before.usage;
+  return { atMs, windowMs, cores: (cpuSeconds - before.cpuSeconds) * 1000 / windowMs, memoryBytes };
+}

@@ -1,0 +1,59 @@
+import { encodeBase64 } from "../../api/base64.ts";
+import { apiServices, services } from "../../api/resources.ts";
+import { utf8 } from "../../base/bytes.ts";
+import type { KeyPair } from "../../platform/mod.ts";
+import * as common from "../common/manifests.ts";
+import { apis } from "./core/apis.ts";
+
+const { manifest, namespace, rule } = common;
+
+/** What dashboards and scripts look for. */
+const name = "metrics-server";
+
+export const metricsServer = {
+  /** Of the Secret with its certificate, and of the host that this has to name. */
+  secret: `${name}-tls`,
+  host: `${name}.${namespace}.svc`,
+  port: 4443,
+  certificateDirectory: "/etc/metrics-server",
+};
+
+/** In the order in which they are made. @param serving signed by itself */
+export function metricsObjects(serving: KeyPair): common.Manifest[] {
+  const labels = common.labelsOf(name);
+  const { port, secret, certificateDirectory } = metricsServer;
+  return [
+    ...common.account(name, {
+      everywhere: [
+        rule("list watch", "", "nodes pods"),
+        rule("get", "", "nodes/metrics"),
+        rule("create", "authentication.k8s.io", "tokenreviews"),
+        rule("create", "authorization.k8s.io", "subjectaccessreviews"),
+      ],
+      atHome: [{ ...rule("get", "", "configmaps"), resourceNames: ["extension-apiserver-authentication"] }],
+    }),
+    common.partOfRole("view", "system:aggregated-metrics-reader", [rule("get list", "metrics.k8s.io", "nodes pods")]),
+    common.tlsSecret(secret, serving),
+    manifest(services, { name, labels }, { spec: { selector: labels, ports: [{ name: "https", port }] } }),
+    common.workload({
+      name,
+      image: "sauropod.dev/metrics:1",
+      resources: { requests: { cpu: "50m", memory: "64Mi" } },
+      ports: [{ name: "https", containerPort: port }],
+      volumeMounts: [{ name: "tls", mountPath: certificateDirectory, readOnly: true }],
+      ...common.probes("https", "HTTPS"),
+    }, [{ name: "tls", secret: { secretName: secret } }]),
+    ...apis.map(({ group, version }) =>
+      manifest(apiServices, { name: `${version}.${group}`, labels }, {
+        spec: {
+          group,
+          version,
+          service: { namespace, name, port },
+          caBundle: encodeBase64(utf8(serving.cert)),
+          groupPriorityMinimum: 100,
+          versionPriority: 100,
+        },
+      })
+    ),
+  ];
+}

@@ -1,0 +1,2 @@
+export { metricsObjects, metricsServer } from "./manifests.ts";
+export { type MetricsConfig, type MetricsDeps, startMetrics } from "./server.ts";

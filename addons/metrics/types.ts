@@ -1,0 +1,26 @@
+import type { Node, Pod } from "../../api/gen/types.ts";
+import type { PodSeries } from "./core/pod_series.ts";
+import type { NodeMeters } from "./core/usage.ts";
+
+/** What answers are made of. */
+export interface MetricsView {
+  nodes(): readonly Readonly<Node>[];
+  /** @param namespace "": of all */
+  pods(namespace: string): readonly Readonly<Pod>[];
+  /** By node. */
+  readonly meters: ReadonlyMap<string, NodeMeters>;
+  /** By the pod's uid. */
+  readonly series: ReadonlyMap<string, PodSeries>;
+}
+
+/** A request's path in its parts, "" for those that it does not have, and its query. */
+export interface Question {
+  readonly group: string;
+  readonly version: string;
+  readonly namespace: string;
+  readonly resource: string;
+  readonly name: string;
+  readonly subresource: string;
+  readonly query: Readonly<Record<string, string>>;
+  readonly wantsTable: boolean;
+}

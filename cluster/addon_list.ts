@@ -1,0 +1,81 @@
+import type { Manifest } from "../addons/common/mod.ts";
+import type { StorageClass } from "../api/gen/types.ts";
+import { storageClasses } from "../api/resources.ts";
+import { localProvisioner } from "../api/volume_binding.ts";
+import type { KeyPair } from "../platform/mod.ts";
+import { dnsServiceAddress } from "./plan.ts";
+import type { AddOn, ClusterSpec, WorkerRuntime } from "./spec.ts";
+
+/** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */
+export interface AddOnDefinition {
+  readonly summary: string;
+  /** `up` enables it unasked wherever it can work. */
+  readonly isUsual: boolean;
+  /** Its pods run `cluster/entry/NAME.ts` as the image `sauropod.dev/NAME`; absent: it has none. */
+  readonly program?: {
+    readonly runtimes: readonly WorkerRuntime[];
+    readonly v8Flags: string;
+    /** Somebody else's program for the same job. */
+    readonly substitute: string;
+    /** What to do in other runtimes. */
+    readonly hint?: string;
+  };
+  /** What is left to its user when it comes or goes while the cluster runs. */
+  readonly afterChange?: string;
+  /** In the order in which they are made. */
+  objects(spec: ClusterSpec, certificateFor: CertificateFor): Promise<readonly Manifest[]>;
+}
+
+/** The certificate that a Secret of kube-system holds, or a new one for that host. */
+export type CertificateFor = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
+
+/**
+ * For claims that name no class. All workers share this machine's disk, so that a volume need not wait until it is known
+ * where its pod runs.
+ */
+const defaultClass: StorageClass = {
+  metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+  provisioner: localProvisioner,
+  reclaimPolicy: "Delete",
+  volumeBindingMode: "Immediate",
+  allowVolumeExpansion: true,
+};
+
+export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
+  dns: {
+    summary: "names of Services and pods",
+    isUsual: true,
+    program: {
+      runtimes: ["container"],
+      // It holds names, not objects to compute with: collected early it stays small.
+      v8Flags: "--max-old-space-size=128,--optimize-for-size",
+      substitute: "CoreDNS",
+      hint: "other pods find Services by their variables, such as WEB_SERVICE_HOST",
+    },
+    afterChange: "pods learn whom to ask for names when the cluster starts: stop it and start it again",
+    async objects(spec) {
+      const { dnsObjects } = await import("../addons/dns/mod.ts");
+      // Two, so that one may end.
+      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas: 2, byTcp: spec.enclosed === true });
+    },
+  },
+  storage: {
+    summary: "a default class for claims",
+    isUsual: true,
+    objects: async () => [[storageClasses, defaultClass]],
+  },
+  ingress: {
+    summary: "Ingress and the Gateway API",
+    isUsual: false,
+    objects: () => Promise.reject(new Error("The add-on ingress is not part of this version")),
+  },
+  metrics: {
+    summary: "kubectl top, and what autoscalers go by",
+    isUsual: false,
+    program: { runtimes: ["container", "process"], v8Flags: "--optimize-for-size", substitute: "metrics-server" },
+    async objects(_spec, certificateFor) {
+      const { metricsObjects, metricsServer } = await import("../addons/metrics/mod.ts");
+      return metricsObjects(await certificateFor(metricsServer));
+    },
+  },
+};
