@@ -15,7 +15,15 @@ import { removeTraces, sweepContainers } from "./leftovers.ts";
 import { clusterNetworkOf, disconnectPods } from "./network.ts";
 import { releaseSlice } from "./slices.ts";
 import { planOf } from "./plan.ts";
-import { endProcesses, identify, isAlive, parseProcess, type ProcessId, runningProcess } from "./processes.ts";
+import {
+  endProcesses,
+  identify,
+  isAlive,
+  parseProcess,
+  type ProcessId,
+  runningProcess,
+  spawnDetached,
+} from "./processes.ts";
 import { keepProgram, removeProgram } from "./program.ts";
 import { type ClusterSpec, readSpec } from "./spec.ts";
 
@@ -182,7 +190,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
   const directory = dataDirectory(name);
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
-  const { program, args } = wrap({
+  const command = wrap({
     program: own.deno,
     args: [
       "run",
@@ -196,13 +204,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
       directory,
     ],
   });
-  const child = new Deno.Command("sh", {
-    args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
-    stdin: "null",
-    stdout: "null",
-    stderr: "null",
-    detached: true,
-  }).spawn();
+  const child = spawnDetached(command, log);
   child.unref();
   const deadline = performance.now() + supervisorStartMs;
   while (!await isThere()) {

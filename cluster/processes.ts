@@ -10,6 +10,23 @@ export interface ProcessId {
   readonly startTime: string;
 }
 
+/** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
+export function spawnDetached(
+  { program, args }: { readonly program: string; readonly args: readonly string[] },
+  log: string,
+  options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
+): Deno.ChildProcess {
+  // The shell only opens the log (O_APPEND) and becomes the program: crash traces survive whoever started it.
+  return new Deno.Command("sh", {
+    args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
+    ...options,
+    stdin: "null",
+    stdout: "null",
+    stderr: "null",
+    detached: true,
+  }).spawn();
+}
+
 /** The process with this pid, or null when there is none (or only a zombie). */
 export function identify(pid: number): ProcessId | null {
   try {

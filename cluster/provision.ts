@@ -6,7 +6,7 @@ import { type ExternalStoreRequest, readExternalStore } from "./external_store.t
 import { dataDirectory, ensureHome, layout } from "./home.ts";
 import { readOtherUses } from "./network.ts";
 import { writeIdentities } from "./identities.ts";
-import { hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
+import { apiServerHost, hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
 import { requireMappable } from "./port_mappings.ts";
 import { claimSlice, pickPort } from "./slices.ts";
 import {
@@ -21,7 +21,7 @@ import {
   writeSpec,
 } from "./spec.ts";
 import { readStoreRequest, type StoreRequest } from "./store_options.ts";
-import { isFree } from "./taken_addresses.ts";
+import { isFree, requireLoopback } from "./taken_addresses.ts";
 import type { TimerProfile } from "./timers.ts";
 
 /** What `up` was asked for, checked for range by {@linkcode provision}. */
@@ -197,6 +197,15 @@ async function findCni(
  */
 export async function provision(request: UpRequest): Promise<ClusterSpec> {
   checkRequest(request);
+  if (Deno.build.os === "windows") {
+    throw new CliError(
+      exitCode.failed,
+      "A cluster's processes need unix sockets and signals, which Deno lacks on Windows",
+      {
+        hint: "run it in WSL 2; Cluster.sim() needs neither",
+      },
+    );
+  }
   const { runtime, enclosed } = await checkRuntime(request.runtime);
   const criAddress = runtime === "cri" ? await findCriAddress(request.criSocket) : undefined;
   const cni = await findCni(request, { runtime, enclosed });
@@ -251,6 +260,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     slice,
     port: pickPort(request.port),
   };
+  requireLoopback(apiServerHost(spec, 0));
   await writeIdentities(spec);
   for (const [file, text] of external?.files ?? []) {
     await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });

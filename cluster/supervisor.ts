@@ -6,7 +6,7 @@ import { noFaults } from "./faults/table.ts";
 import type { Inherited } from "./handover.ts";
 import { layout, writeTextAtomic } from "./home.ts";
 import type { ComponentPlan } from "./plan.ts";
-import { endProcesses, identify, isAlive, type ProcessId } from "./processes.ts";
+import { endProcesses, identify, isAlive, type ProcessId, spawnDetached } from "./processes.ts";
 import { removedExitCode, storeEnvironment } from "./store_environment.ts";
 import { ownVersions } from "./versions.ts";
 
@@ -86,18 +86,10 @@ export function startSupervisor(
 
   function launch(component: Supervised): void {
     const { plan } = component;
-    const { program, args } = config.command(plan);
-    const logPath = `${config.dataDirectory}/${layout.logs}/${plan.name}.log`;
-    // The shell only opens the log (O_APPEND) and becomes the component: crash traces survive this supervisor.
-    const child = new Deno.Command("sh", {
-      args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", logPath, program, ...args],
+    const child = spawnDetached(config.command(plan), `${config.dataDirectory}/${layout.logs}/${plan.name}.log`, {
       cwd: config.dataDirectory,
       env: plan.kind === "store" ? storeEnvironment() : {},
-      stdin: "null",
-      stdout: "null",
-      stderr: "null",
-      detached: true,
-    }).spawn();
+    });
     component.process = identify(child.pid) ?? { pid: child.pid, startTime: "" };
     component.inherited = false;
     component.startedAt = performance.now();

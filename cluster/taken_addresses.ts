@@ -1,7 +1,7 @@
 import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory, layout, withLock, writeTextAtomic } from "./home.ts";
+import { dataDirectory } from "./home.ts";
 import { planOf } from "./plan.ts";
-import { type ClusterSpec, requireSpec } from "./spec.ts";
+import { changeSpec, type ClusterSpec } from "./spec.ts";
 
 const portMax = 65_535;
 
@@ -30,12 +30,25 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
   let port = spec.port + 1;
   while (port <= portMax && !isFree("127.0.0.1", port)) port++;
   if (port > portMax) throw new CliError(exitCode.failed, `Every port of 127.0.0.1 from ${spec.port} on is in use`);
-  const directory = dataDirectory(spec.name);
-  return await withLock(`${directory}/${layout.specLock}`, async () => {
-    const moved = { ...await requireSpec(spec.name), port };
-    await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(moved, null, 2) + "\n");
-    return moved;
-  });
+  return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
+}
+
+/** @throws CliError on systems whose loopback has one address, such as macOS: every component has one of its own */
+export function requireLoopback(hostname: string): void {
+  try {
+    Deno.listen({ hostname, port: 0 }).close();
+  } catch (cause) {
+    throw new CliError(
+      exitCode.failed,
+      `This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`,
+      {
+        hint: Deno.build.os === "linux"
+          ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
+          : "use a virtual machine with Linux; Cluster.sim() needs no address",
+        cause,
+      },
+    );
+  }
 }
 
 /** Whether one could listen there. An address that this machine does not have yet is nobody's. */

@@ -1,7 +1,7 @@
 import type { Edge } from "./rooms.ts";
 
 /** What calls the kernel in ways that only Linux knows. */
-const needsLinux =
+export const needsLinux =
   /^(containers\/(launch|network|confinement|build)|kubelet\/runtime\/(container|cri))\/|^platform\/deno\/libc\.ts$/;
 
 /** What starts on any system: the library, the CLI, and the processes of clusters whose containers are processes or simulated. */

@@ -1,6 +1,6 @@
 import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
 import { findOnPath } from "../programs.ts";
-import { identify, runningProcess } from "../processes.ts";
+import { identify, runningProcess, spawnDetached } from "../processes.ts";
 import { kept } from "./keeper.ts";
 
 /**
@@ -22,21 +22,7 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
 export async function openWayOut(name: string, pid: number): Promise<void> {
   const found = await findProgram();
   if (found === null) return;
-  const { program, args } = kept({ program: found, args: programs[found]?.(pid) ?? [] });
-  const child = new Deno.Command("sh", {
-    args: [
-      "-c",
-      'log=$1; shift; exec "$@" >>"$log" 2>&1',
-      "sh",
-      logOf(name),
-      program,
-      ...args,
-    ],
-    stdin: "null",
-    stdout: "null",
-    stderr: "null",
-    detached: true,
-  }).spawn();
+  const child = spawnDetached(kept({ program: found, args: programs[found]?.(pid) ?? [] }), logOf(name));
   child.unref();
   await writeTextAtomic(`${dataDirectory(name)}/${layout.wayOutPid}`, JSON.stringify(identify(child.pid)) + "\n");
 }

@@ -7,11 +7,11 @@ import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { dataDirectory, ensureHome, layout, writeTextAtomic } from "../home.ts";
+import { dataDirectory, ensureHome, layout } from "../home.ts";
 import { readOtherUses } from "../network.ts";
 import { alreadyThere, makeDirectory } from "../provision.ts";
 import { claimGivenSlice, pickPort } from "../slices.ts";
-import { checkName, type ClusterSpec, readSpec } from "../spec.ts";
+import { checkName, type ClusterSpec, readSpec, writeSpec } from "../spec.ts";
 import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName } from "./node.ts";
 import { tokenText } from "./token.ts";
@@ -90,7 +90,7 @@ export async function provisionJoined(request: JoinRequest, platform: Platform):
     port: pickPort(undefined),
     joined: { node: nodeName, number, server },
   };
-  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
+  await writeSpec(directory, spec);
   return spec;
 }
 
