@@ -81,6 +81,9 @@ inOwnNetwork(import.meta.url, () => {
       timeoutMs: 120_000,
     });
     assert.equal(up.code, 0, up.stderr);
+    // Others on this machine may have clusters of the same name.
+    const { clusterId } = JSON.parse(await Deno.readTextFile(`${test.home}/clusters/default/cluster.json`));
+    const cgroup = `default.${clusterId.slice(0, 8)}`;
     const field = (pod: string, path: string) => test.ok("get", "pod", pod, "-o", `jsonpath={${path}}`);
     const phase = (pod: string) => field(pod, ".status.phase");
     await test.apply(pods);
@@ -176,10 +179,25 @@ inOwnNetwork(import.meta.url, () => {
       await test.until("so are their names", async () => (await test.cluster(["dns", "web"])).code === 0);
     });
 
+    await t.step("a worker that is removed leaves no link, mount or cgroup", async () => {
+      await test.ok("delete", "pods", "--all", "--grace-period=1");
+      const bridges = async () =>
+        (await run("ip", ["-brief", "link", "show", "type", "bridge"])).stdout.match(/^sp-/gm);
+      const cgroups = ["/sys/fs/cgroup", "-maxdepth", "5", "-path", `*sauropod/${cgroup}/worker-1`];
+      assert.equal((await bridges())?.length, 2);
+      assert.notEqual((await run("find", cgroups)).stdout, "");
+      await test.clusterOk("node", "remove", "worker-1");
+      assert.equal((await bridges())?.length, 1);
+      assert.equal((await run("find", cgroups)).stdout, "");
+      assert.ok(
+        !(await Deno.readTextFile("/proc/self/mountinfo")).includes(
+          `${test.home}/clusters/default/data/kubelet-worker-1`,
+        ),
+      );
+      await test.until("the other one serves names", async () => (await test.cluster(["dns", "web"])).code === 0);
+    });
+
     await t.step("down leaves no link, mount or cgroup", async () => {
-      // Others on this machine may have clusters of the same name.
-      const { clusterId } = JSON.parse(await Deno.readTextFile(`${test.home}/clusters/default/cluster.json`));
-      const cgroup = `default.${clusterId.slice(0, 8)}`;
       assert.equal((await test.cluster(["down"])).code, 0);
       assert.equal(await links(), before);
       assert.ok(!(await Deno.readTextFile("/proc/self/mountinfo")).includes(test.home));

@@ -4,7 +4,7 @@ import type { ClusterStatus } from "../../cluster/cli/status.ts";
 
 /** Runs the CLI and real kubectl as a user would: as programs, judged by exit code and output. */
 
-const root = new URL("../..", import.meta.url).pathname;
+export const root = new URL("../..", import.meta.url).pathname;
 
 export interface Ran {
   readonly code: number;
@@ -14,6 +14,8 @@ export interface Ran {
 
 export interface RunOptions {
   readonly env?: Record<string, string>;
+  /** Default: the repository. */
+  readonly cwd?: string;
   readonly stdin?: string;
   /** The program is killed and the test fails after this long. */
   readonly timeoutMs?: number;
@@ -32,7 +34,7 @@ const defaultTimeoutMs = 60_000;
 export async function run(program: string, args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const child = new Deno.Command(program, {
     args: [...args],
-    cwd: root,
+    cwd: options.cwd ?? root,
     env: { NO_COLOR: "1", ...options.env },
     stdin: options.stdin === undefined ? "null" : "piped",
     stdout: "piped",
@@ -48,6 +50,12 @@ export async function run(program: string, args: readonly string[], options: Run
   clearTimeout(timer);
   const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
   return { code, stdout: text(stdout), stderr: text(stderr) };
+}
+
+/** All that a program said; the test fails with it when the program did. */
+export function succeeded({ code, stdout, stderr }: Ran): string {
+  assert.equal(code, 0, `${stdout}\n${stderr}`);
+  return stdout + stderr;
 }
 
 /** A home directory of its own, removed at the end, in which clusters are made with the real CLI. */
@@ -81,6 +89,11 @@ export class TestHome {
     return test;
   }
 
+  /** What its programs are started with. */
+  get env(): Readonly<Record<string, string>> {
+    return this.#env;
+  }
+
   get kubeconfig(): string {
     return this.#env.KUBECONFIG ?? "";
   }
@@ -88,6 +101,11 @@ export class TestHome {
   cluster(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     const [program = "", ...rest] = [...this.#network, Deno.execPath(), ...cliFlags, ...args];
     return run(program, rest, { ...options, env: { ...this.#env, ...options.env } });
+  }
+
+  /** The CLI, expected to succeed; all that it said. */
+  async clusterOk(...args: string[]): Promise<string> {
+    return succeeded(await this.cluster(args, { timeoutMs: 180_000 }));
   }
 
   /** The CLI, running beside the test, which ends it. */

@@ -2,12 +2,11 @@ import assert from "node:assert/strict";
 import { push } from "../../containers/images/test_registry.ts";
 import { busybox, makeBusyboxRoot, until } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
-import { findKubectl, type Ran, run } from "./harness.ts";
+import { findKubectl, type Ran, root, run, succeeded } from "./harness.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
 
 const id = "54321";
-const root = new URL("../..", import.meta.url).pathname;
 const page = "served without root\n";
 /** In the test's own network, as if it were somebody's on the internet. */
 const elsewhere = "198.51.100.1";
@@ -79,13 +78,8 @@ inOwnNetwork(import.meta.url, () => {
         timeoutMs: 120_000,
       });
     const deno = ["run", "--allow-all", "--quiet", "--no-check", `--config=${root}deno.json`, `${root}cluster/main.ts`];
-    const succeeds = async (ran: Promise<Ran>) => {
-      const { code, stdout, stderr } = await ran;
-      assert.equal(code, 0, `${stdout}\n${stderr}`);
-      return stdout + stderr;
-    };
-    const cluster = (...args: string[]) => succeeds(as(`${home}/deno-program`, [...deno, ...args]));
-    const ok = (...args: string[]) => succeeds(as(kubectl, args));
+    const cluster = (...args: string[]) => as(`${home}/deno-program`, [...deno, ...args]).then(succeeded);
+    const ok = (...args: string[]) => as(kubectl, args).then(succeeded);
     assert.equal((await run("ip", ["address", "add", `${elsewhere}/32`, "dev", "lo"])).code, 0);
     try {
       const up = ["up", "--runtime", "container", "-f", await writeKindFile(home), "--registry", "5000"];
@@ -165,6 +159,20 @@ inOwnNetwork(import.meta.url, () => {
         await ok("run", "app", "--image=app:1");
         await ok("wait", "--for=condition=Ready", "pod/app", "--timeout=60s");
         assert.equal(await ok("exec", "app", "--", "cat", "/www/index.html"), "999\n");
+      });
+
+      await t.step("an upgrade leaves containers running; a worker comes and goes in the same namespaces", async () => {
+        const container = () => ok("get", "pod", "web", "-o", "jsonpath={.status.containerStatuses[0].containerID}");
+        const before = await container();
+        await cluster("upgrade", "--all");
+        await cluster("node", "add");
+        const there = JSON.stringify({ spec: { nodeName: "worker-2", terminationGracePeriodSeconds: 1 } });
+        await ok("run", "guest", "--image=localhost:5000/web:1", `--overrides=${there}`);
+        await until(async () =>
+          (await as(kubectl, ["exec", "guest", "--", "wget", "-qO-", "http://web/"])).stdout === page
+        );
+        await cluster("node", "remove", "worker-2", "--force");
+        assert.equal(await container(), before);
       });
 
       await t.step("a pod reaches other networks by TCP, and the gate comes back when it dies", async () => {

@@ -1,0 +1,165 @@
+import assert from "node:assert/strict";
+import type { ConfigMap } from "../../api/gen/types.ts";
+import { configMaps } from "../../api/resources.ts";
+import { createRestClient, createTransport } from "../../client/mod.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+
+/** One cluster from the first release on, through all that happens to one in a year, with the same objects at the end. */
+
+const released = "45ffbc4";
+const hasHistory = (await run("sh", ["-c", `git cat-file -e ${released}`])).code === 0;
+const [faketime = ""] = (await run("sh", ["-c", "ls /usr/lib/*/faketime/libfaketime.so.1"])).stdout.split("\n");
+
+const workloads = `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  replicas: 2
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec: { containers: [{ name: c, image: "sauropod.dev/pause:1" }] }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: agent }
+spec:
+  selector: { matchLabels: { app: agent } }
+  template:
+    metadata: { labels: { app: agent } }
+    spec: { containers: [{ name: c, image: "sauropod.dev/pause:1" }] }
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: kept }
+stringData: { word: "ßüber 🦕" }
+`;
+
+/** The released program's files; this one's where the repository has no history. */
+async function releasedProgram(home: string): Promise<string> {
+  if (!hasHistory) return root;
+  succeeded(await run("sh", ["-c", 'git archive --prefix=released/ "$1" | tar -x -C "$2"', "sh", released, home]));
+  return `${home}/released`;
+}
+
+/** Creates objects, one after the other, for as long as `change` takes: each must be acknowledged, and be there afterwards. */
+async function withoutFailedWrite(test: TestHome, label: string, change: () => Promise<unknown>): Promise<void> {
+  const read = (file: string) => Deno.readTextFileSync(`${test.home}/clusters/default/${file}`);
+  const tls = { ca: read("pki/ca.crt"), cert: read("pki/admin.crt"), key: read("pki/admin.key") };
+  const platform = toolPlatform();
+  const transport = createTransport(
+    { endpoints: [`https://127.0.0.1:${JSON.parse(read("cluster.json")).port}`], tls },
+    platform,
+  );
+  const client = createRestClient(transport, { encoding: "json", userAgent: "test" });
+  const failures: string[] = [];
+  let [sent, isOver] = [0, false];
+  async function write(): Promise<void> {
+    while (!isOver) {
+      const metadata = { name: `${label}-${sent++}`, namespace: "default", labels: { during: label } };
+      await client.create<ConfigMap>(configMaps, { metadata }).catch((error) =>
+        failures.push(`${error}: ${error.cause}`)
+      );
+      await platform.timers.sleep(20);
+    }
+  }
+  try {
+    await Promise.all([write(), change().finally(() => isOver = true)]);
+    assert.deepEqual(failures, []);
+    assert.equal((await client.list(configMaps, { labelSelector: `during=${label}` })).items.length, sent);
+  } finally {
+    transport.close();
+  }
+}
+
+Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, and has its objects", async (t) => {
+  await using test = await TestHome.make();
+  const first = { cwd: await releasedProgram(test.home), env: test.env, timeoutMs: 180_000 };
+  succeeded(await run(Deno.execPath(), ["task", "cluster", "up", "--workers", "1", "--wait", "120s"], first));
+  await test.apply(workloads);
+  await test.ok("rollout", "status", "deployment/web");
+  await test.ok("rollout", "status", "daemonset/agent");
+  const columns = "custom-columns=:.metadata.name,:.metadata.uid,:.metadata.generation,:.data";
+  const objects = () => test.ok("get", "deployments,daemonsets,secrets,services", "-o", columns);
+  const atFirst = await objects();
+  const names = async (kind: string) =>
+    (await test.status()).components.filter((each) => each.kind === kind).map(({ name }) => name);
+
+  await t.step(
+    `upgrade from ${
+      hasHistory ? released : `itself (skipped: ${released} is not in this clone)`
+    }: no write fails, no pod restarts`,
+    async () => {
+      const containers = () => test.podFields("app", ".status.containerStatuses[0].containerID");
+      const [running, { components }] = [await containers(), await test.status()];
+      if (hasHistory) assert.match((await test.cluster(["node", "add"])).stderr, /older version.*\n.*upgrade/);
+      await withoutFailedWrite(test, "upgrade", () => test.clusterOk("upgrade"));
+      const same = (await test.status()).components.filter(({ pid }) => components.some((each) => each.pid === pid));
+      assert.deepEqual(same.map(({ name }) => name), ["balancer"]);
+      await test.ok("wait", "--for=condition=Ready", "pods", "--all");
+      assert.deepEqual(await containers(), running);
+    },
+  );
+
+  await t.step("a process that the new supervisor has inherited comes back too", async () => {
+    await test.clusterOk("chaos", "kill", "balancer");
+    await test.until("the API answers", async () => (await test.kubectl(["get", "nodes"])).code === 0);
+  });
+
+  await t.step("control planes go and come without a failed write", async () => {
+    assert.match((await test.cluster(["scale", "control-planes", "2"])).stderr, /use 1 or 3/);
+    await withoutFailedWrite(test, "fewer", () => test.clusterOk("scale", "control-planes", "1"));
+    assert.deepEqual([await names("store"), await names("apiserver")], [["store-0"], ["apiserver-0"]]);
+    await test.clusterOk("node", "add"); // It begins with one apiserver.
+    await withoutFailedWrite(test, "more", () => test.clusterOk("scale", "control-planes", "3"));
+    assert.deepEqual(await names("store"), ["store-0", "store-3", "store-4"]);
+  });
+
+  await t.step("the new control planes carry the cluster without the first", async () => {
+    for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "pause", name);
+    const pod = ["run", "single", "--image=sauropod.dev/pause:1", '--overrides={"spec":{"nodeName":"worker-2"}}'];
+    await test.until("a pod runs on the new worker", async () => {
+      await test.kubectl([...pod, "--request-timeout=3s"]);
+      return (await test.kubectl(["get", "pod", "single", "--request-timeout=3s"])).stdout.includes("Running");
+    });
+    for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "resume", name);
+  });
+
+  await t.step("a worker goes only when its pods may, and they move", async () => {
+    assert.match((await test.cluster(["node", "remove", "worker-7"])).stderr, /it has worker-1, worker-2/);
+    assert.match((await test.cluster(["node", "remove", "worker-2"])).stderr, /No controller .* default\/single/);
+    await test.ok("create", "poddisruptionbudget", "web", "--selector=app=web", "--min-available=2");
+    assert.match((await test.cluster(["node", "remove", "worker-1", "--wait", "1s"])).stderr, /disruption budget\./);
+    await test.ok("patch", "poddisruptionbudget", "web", "-p", '{"spec":{"minAvailable":1}}');
+    await test.clusterOk("node", "remove", "worker-1");
+    await test.ok("rollout", "status", "deployment/web");
+    assert.deepEqual(await test.podFields("app=web", ".spec.nodeName"), ["worker-2", "worker-2"]);
+    assert.deepEqual(await names("kubelet"), ["kubelet-worker-2"]);
+    await test.clusterOk("scale", "hollow-nodes", "3");
+    await test.clusterOk("scale", "hollow-nodes", "1");
+    assert.equal(await test.ok("get", "nodes", "-o", "name"), "node/hollow-1\nnode/worker-2\n");
+  });
+
+  await t.step("disks that were full take writes again", async () => {
+    for (const name of await names("store")) await test.clusterOk("chaos", "disk-full", name);
+    await Deno.writeTextFile(`${test.home}/large`, "x".repeat(1_000_000));
+    const large = [`--from-file=${test.home}/large`, "--request-timeout=5s"];
+    const write = async () => (await test.kubectl(["create", "configmap", crypto.randomUUID(), ...large])).code === 0;
+    await test.until("the room that the log has taken ahead is used up", async () => !await write());
+    await test.clusterOk("chaos", "heal");
+    await test.until("a write", write);
+  });
+
+  await t.step(
+    `it starts ${faketime === "" ? "again (skipped: a year later, for there is no libfaketime)" : "400 days later"}`,
+    async () => {
+      await test.clusterOk("stop");
+      const env = { LD_PRELOAD: faketime, FAKETIME: "+400d", FAKETIME_DONT_FAKE_MONOTONIC: "1" };
+      succeeded(await test.cluster(["start", "--wait", "120s"], { env, timeoutMs: 180_000 }));
+      assert.equal(await objects(), atFirst);
+      await test.ok("rollout", "status", "deployment/web");
+    },
+  );
+});

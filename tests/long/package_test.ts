@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+
+/** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
+
+const hasTools = (await run("sh", ["-c", "command -v npm && git rev-parse HEAD"])).code === 0;
+
+const onNode = `
+import { readFileSync } from "node:fs";
+import { createRestClient, createTransport } from "sauropod/client";
+import { readKubeconfig } from "sauropod/kubeconfig";
+import { createNodePlatform } from "sauropod/node";
+import { pods } from "sauropod/resources";
+const access = readKubeconfig(readFileSync(process.env.KUBECONFIG, "utf8"));
+const transport = createTransport(access, createNodePlatform({ component: "mine" }));
+const client = createRestClient(transport, { encoding: "json", userAgent: "mine" });
+console.log((await client.get(pods, "first", "default")).status.phase);
+transport.close();
+`;
+
+const onDeno = `
+import { Cluster, type Node, resources } from "sauropod";
+await using cluster = await Cluster.up({ allInOne: true, controlPlanes: 1, workers: 1, runtime: "process" });
+console.log((await cluster.client.list<Node>(resources.nodes)).items[0]?.metadata?.name);
+`;
+
+/** The files as they are now, committed or not, as a repository of their own: packing writes into it. */
+const copyRepository = `
+mkdir "$1" && git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$1" &&
+cd "$1" && git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm copy`;
+
+Deno.test({
+  name: `the npm package runs pods outside the checkout${hasTools ? "" : " (skipped: no npm, or no repository)"}`,
+  ignore: !hasTools,
+}, async (t) => {
+  await using test = await TestHome.make();
+  // The user's own home: npm finds its registry and its cache there.
+  const env = { ...test.env, HOME: Deno.env.get("HOME") ?? test.home };
+  const inside = async (cwd: string, program: string, ...args: string[]) =>
+    succeeded(await run(program, args, { cwd, env, timeoutMs: 300_000 }));
+  const repository = `${test.home}/repository`;
+  await inside(root, "sh", "-c", copyRepository, "sh", repository);
+  async function install(name: string, source: string): Promise<string> {
+    const project = `${test.home}/${name}`;
+    await Deno.mkdir(project);
+    await Deno.writeTextFile(`${project}/package.json`, '{ "type": "module" }');
+    await inside(project, "npm", "install", "--no-audit", "--no-fund", "--prefer-offline", source);
+    return project;
+  }
+  const sauropod = (project: string, ...args: string[]) => inside(project, "npx", "--no", "--", "sauropod", ...args);
+  async function runPod(name: string): Promise<void> {
+    await test.ok("run", name, "--image=sauropod.dev/echo:1");
+    await test.ok("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=50s");
+  }
+  const [file] = /sauropod-[\d.]+\.tgz/.exec(await inside(repository, "npm", "pack")) ?? [];
+  const project = await install("from a file", `${repository}/${file}`);
+
+  await t.step("from its file", async () => {
+    assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
+    await runPod("first");
+    assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
+  });
+
+  await t.step("a program on Node imports the client, one on Deno all of it, with types", async () => {
+    await Deno.writeTextFile(`${project}/on_node.js`, onNode);
+    assert.equal(await inside(project, "node", "on_node.js"), "Running\n");
+    await Deno.writeTextFile(`${project}/on_deno.ts`, onDeno);
+    assert.equal(
+      await inside(project, Deno.execPath(), "run", "--allow-all", "--check", "--quiet", "on_deno.ts"),
+      "worker-1\n",
+    );
+  });
+
+  await t.step("from a repository; it takes over a cluster whose own package is gone", async () => {
+    await Deno.remove(project, { recursive: true });
+    await sauropod(await install("from git", `git+file://${repository}`), "upgrade");
+    await runPod("second");
+  });
+});
