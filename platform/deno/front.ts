@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
+import { drainMs, lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
 import type { PeerIdentity, TlsIdentity } from "../mod.ts";
 import { type Identified, identifyBy } from "./authorities.ts";
 import { RequestTimes, type Time } from "./request_times.ts";
@@ -25,7 +25,7 @@ export interface Front {
   /** Whose bytes arrive from there; undefined for a connection that the front did not make. */
   behind(sourceHost: string, sourcePort: number): Behind | undefined;
   /** Stops accepting; what is open stays open. */
-  stopAccepting(): void;
+  stopAccepting(): Promise<void>;
   /** Ends every connection; resolves when all have gone. */
   destroy(): Promise<void>;
 }
@@ -43,7 +43,7 @@ export interface FrontOptions {
   /** Takes a connection whose first request asks to be upgraded; the front keeps none of it but its end. */
   readonly onUpgrade: (socket: TLSSocket, flow: FlowControl, begun: Upgrading, caller: Caller) => void;
   /** Serves a connection on which HTTP/2 was agreed; the result takes no more requests when told so. */
-  readonly serveHttp2: (socket: TLSSocket, caller: Caller) => { drain(): void };
+  readonly serveHttp2: (socket: TLSSocket, caller: Caller) => { announceEnd(): void };
 }
 
 /** One connection of HTTP/1.1. */
@@ -80,7 +80,8 @@ class TlsFront {
   /** Sources whose connection has ended, and when, oldest first. */
   readonly #quarantine = new Map<string, number>();
   readonly #sockets = new Set<Socket>();
-  readonly #http2 = new Set<{ drain(): void }>();
+  readonly #http2 = new Map<TLSSocket, { announceEnd(): void }>();
+  #draining = false;
   #closed = false;
 
   constructor(options: FrontOptions) {
@@ -110,8 +111,9 @@ class TlsFront {
     const flow = takeFlowControl(socket);
     if (socket.alpnProtocol === "h2") {
       const served = this.#options.serveHttp2(socket, this.#callerBehind(socket));
-      this.#http2.add(served);
-      return void socket.on("close", () => this.#http2.delete(served));
+      this.#http2.set(socket, served);
+      if (this.#draining) served.announceEnd();
+      return void socket.on("close", () => this.#http2.delete(socket));
     }
     flow.stop();
     const times = new RequestTimes(this.#options.time, () => socket.destroy());
@@ -129,9 +131,19 @@ class TlsFront {
     return { ...this.#identify(socket), remoteAddress };
   }
 
-  /** Tells HTTP/2 clients to go elsewhere; what they have asked for is still answered. */
-  drain(): void {
-    for (const served of this.#http2) served.drain();
+  /**
+   * Tells HTTP/2 clients to go elsewhere, and waits a moment until they have; what they have asked for is still answered.
+   * Closing at once would reset a connection on which a request is just coming, and its client would never hear that
+   * nobody has looked at it.
+   */
+  async drain(): Promise<void> {
+    this.#draining = true;
+    const gone = [...this.#http2.keys()].map((socket) => new Promise((resolve) => socket.once("close", resolve)));
+    for (const served of this.#http2.values()) served.announceEnd();
+    const late = Promise.withResolvers<void>();
+    const timer = setTimeout(late.resolve, drainMs);
+    await Promise.race([Promise.all(gone), late.promise]);
+    clearTimeout(timer);
   }
 
   #track(socket: Socket): void {
@@ -222,7 +234,7 @@ export async function openFront(options: FrontOptions): Promise<Front> {
     behind: (host, port) => front.behind(host, port),
     stopAccepting: () => {
       server.close();
-      front.drain();
+      return front.drain();
     },
     destroy: () => front.destroy(),
   };

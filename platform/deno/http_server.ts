@@ -152,8 +152,7 @@ async function serveTls(
   }
   const opened = front;
   async function close(): Promise<void> {
-    opened.stopAccepting();
-    await inFlight.drained(drainMs);
+    await Promise.all([opened.stopAccepting(), inFlight.drained(drainMs)]);
     await opened.destroy();
     await stopServer(started);
   }

@@ -44,8 +44,16 @@ async function releasedProgram(home: string): Promise<string> {
   return `${home}/released`;
 }
 
-/** Creates objects, one after the other, for as long as `change` takes: each must be acknowledged, and be there afterwards. */
-async function withoutFailedWrite(test: TestHome, label: string, change: () => Promise<unknown>): Promise<void> {
+/**
+ * Creates objects, one after the other, for as long as `change` takes: each must be acknowledged, and be there afterwards.
+ * @param cutMax so many may lose their connection
+ */
+async function withoutFailedWrite(
+  test: TestHome,
+  label: string,
+  change: () => Promise<unknown>,
+  cutMax = 0,
+): Promise<void> {
   const read = (file: string) => Deno.readTextFileSync(`${test.home}/clusters/default/${file}`);
   const tls = { ca: read("pki/ca.crt"), cert: read("pki/admin.crt"), key: read("pki/admin.key") };
   const platform = toolPlatform();
@@ -55,20 +63,28 @@ async function withoutFailedWrite(test: TestHome, label: string, change: () => P
   );
   const client = createRestClient(transport, { encoding: "json", userAgent: "test" });
   const failures: string[] = [];
+  const acknowledged = new Set<string>();
   let [sent, isOver] = [0, false];
   async function write(): Promise<void> {
     while (!isOver) {
       const metadata = { name: `${label}-${sent++}`, namespace: "default", labels: { during: label } };
-      await client.create<ConfigMap>(configMaps, { metadata }).catch((error) =>
-        failures.push(`${error}: ${error.cause}`)
+      await client.create<ConfigMap>(configMaps, { metadata }).then(
+        () => acknowledged.add(metadata.name),
+        (error) => failures.push(`${error}: ${error.cause}`),
       );
       await platform.timers.sleep(20);
     }
   }
   try {
     await Promise.all([write(), change().finally(() => isOver = true)]);
-    assert.deepEqual(failures, []);
-    assert.equal((await client.list(configMaps, { labelSelector: `during=${label}` })).items.length, sent);
+    assert.ok(
+      failures.length <= cutMax && failures.every((each) => each.includes("may or may not")),
+      failures.join("\n"),
+    );
+    const stored = (await client.list(configMaps, { labelSelector: `during=${label}` })).items.map(({ metadata }) =>
+      metadata?.name
+    );
+    assert.ok(acknowledged.size > 0 && acknowledged.isSubsetOf(new Set(stored)));
   } finally {
     transport.close();
   }
@@ -90,12 +106,14 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
   await t.step(
     `upgrade from ${
       hasHistory ? released : `itself (skipped: ${released} is not in this clone)`
-    }: no write fails, no pod restarts`,
+    }, and again: no write is lost, no pod restarts`,
     async () => {
       const containers = () => test.podFields("app", ".status.containerStatuses[0].containerID");
       const [running, { components }] = [await containers(), await test.status()];
       if (hasHistory) assert.match((await test.cluster(["node", "add"])).stderr, /older version.*\n.*upgrade/);
-      await withoutFailedWrite(test, "upgrade", () => test.clusterOk("upgrade"));
+      // Each of that version's three apiservers closes its connections without waiting for what is on its way.
+      await withoutFailedWrite(test, "first", () => test.clusterOk("upgrade"), hasHistory ? 3 : 0);
+      await withoutFailedWrite(test, "again", () => test.clusterOk("upgrade"));
       const same = (await test.status()).components.filter(({ pid }) => components.some((each) => each.pid === pid));
       assert.deepEqual(same.map(({ name }) => name), ["balancer"]);
       await test.ok("wait", "--for=condition=Ready", "pods", "--all");
