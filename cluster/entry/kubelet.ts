@@ -4,7 +4,7 @@ import { createRestClient } from "../../client/mod.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, http2, loadArchives } from "../../platform/deno/mod.ts";
-import { dnsProgram, hasDns } from "../addons.ts";
+import { addOnPrograms, hasDns } from "../addons.ts";
 import { criOf } from "../cri.ts";
 import { hasManyIds } from "../enclosed/ids.ts";
 import { layout } from "../home.ts";
@@ -36,6 +36,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     ...(kept === null || spec.runtime === "cri" ? {} : { containers: await containersOf(entry, kept.network) }),
     ...(spec.runtime === "cri" ? { cri: criOf(spec) } : {}),
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
+    programs: addOnPrograms,
     hasOneUser: idsOf(spec) === "one",
     dataDirectory: `${dataDirectory}/data/${plan.name}`,
     podCidr: podCidr(spec, worker),
@@ -70,7 +71,7 @@ async function containersOf({ spec, platform }: Entry, network: PodNetwork): Pro
     images,
     archives,
     processor: Deno.build.arch,
-    programs: [dnsProgram],
+    programs: addOnPrograms,
     ids: idsOf(spec),
   };
 }

@@ -1,4 +1,7 @@
 import type { Verb, VerbGroup } from "../verb.ts";
+import { addonsDisable } from "./addons/disable.ts";
+import { addonsEnable } from "./addons/enable.ts";
+import { addonsList } from "./addons/list.ts";
 import { chaosDelay } from "./chaos/delay.ts";
 import { chaosDiskFull } from "./chaos/disk_full.ts";
 import { chaosDrop } from "./chaos/drop.ts";
@@ -39,6 +42,7 @@ import { memberRemove } from "./member/remove.ts";
 import { nodeAdd } from "./node/add.ts";
 import { nodeDrain } from "./node/drain.ts";
 import { nodeRemove } from "./node/remove.ts";
+import { open } from "./open.ts";
 import { scale } from "./scale.ts";
 import { snapshotRestore } from "./snapshot/restore.ts";
 import { snapshotSave } from "./snapshot/save.ts";
@@ -71,12 +75,18 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   { name: "node", summary: "workers of this machine: one more, one less", verbs: [nodeAdd, nodeDrain, nodeRemove] },
   upgrade,
   {
+    name: "addons",
+    summary: "what runs in the cluster beside its components",
+    verbs: [addonsList, addonsEnable, addonsDisable],
+  },
+  {
     name: "config",
     summary: "what a cluster is configured with, and the format of its file",
     verbs: [configView, configSchema],
   },
   kubeconfig,
   kubectl,
+  open,
   dns,
   logs,
   events,
