@@ -4,9 +4,11 @@ import { ApiError, isNotFound, wasNotSent } from "../client/mod.ts";
 import type { Log } from "../platform/mod.ts";
 import { bindVolumes, type VolumeBinderDeps } from "./bind_volumes.ts";
 import type { PodInfo } from "./core/node_info.ts";
+import type { Reporter } from "./report.ts";
 
 export interface BinderDeps extends VolumeBinderDeps {
   readonly log: Log;
+  readonly reporter: Pick<Reporter, "withdraw">;
 }
 
 /** First delay between two looks at a pod whose bind got no answer; doubles up to the maximum. */
@@ -40,6 +42,7 @@ export class Binder {
   }
 
   async #bind(info: PodInfo, nodeName: string): Promise<Error | null> {
+    await this.#deps.reporter.withdraw(info.uid);
     if ((info.volumes?.unbound.length ?? 0) > 0) {
       try {
         await bindVolumes(info, nodeName, this.#deps);

@@ -25,7 +25,7 @@ export const maxUnschedulableMs = 5 * 60_000;
 export const leftoverPeriodMs = 30_000;
 /** Tries of one PATCH of a pod's condition; the next failed attempt writes it anyway. */
 export const maxConditionTries = 3;
-/** Condition patches under way at once. Beyond it, they wait for the next attempt of that pod. */
+/** Condition patches under way at once. Beyond it, they wait, the newest of each pod. */
 export const maxConcurrentPatches = 32;
 /** Pending pods named by {@linkcode Scheduler.queue}. */
 export const maxListedPods = 1000;

@@ -8,6 +8,7 @@ export type AttemptResult = "scheduled" | "unschedulable" | "error";
 export interface SchedulerMetrics {
   /** @param seconds of the decision, and of the bind when there was one */
   attempt(result: AttemptResult, seconds: number): void;
+  preemption(victims: number): void;
   algorithm(seconds: number): void;
   filtered(seconds: number): void;
   scored(seconds: number): void;
@@ -33,7 +34,7 @@ const manyAttempts = 15;
  * kube-scheduler's metrics, by its names, labels and bounds. Nothing is allocated for an observation: every series is
  * bound to its labels here.
  */
-export function schedulerMetrics(metrics: Metrics, profile: string, state: () => SchedulerState): SchedulerMetrics {
+export function schedulerMetrics(metrics: Metrics, profile: string): SchedulerMetrics {
   const name = (rest: string) => `scheduler_${rest}`;
   const attempts = metrics.counter(
     name("schedule_attempts_total"),
@@ -78,8 +79,14 @@ export function schedulerMetrics(metrics: Metrics, profile: string, state: () =>
     "Attempts that a pod needed to get its node.",
     exponentialBuckets(1, 2, 5),
   ).with({});
-  showState(metrics, state);
+  const preemptions = metrics.counter(name("preemption_attempts_total"), "Searches for victims.").with({});
+  const victims = metrics.histogram(name("preemption_victims"), "Victims of a preemption.", exponentialBuckets(1, 2, 7))
+    .with({});
   return {
+    preemption(count) {
+      preemptions.add();
+      if (count > 0) victims.observe(count);
+    },
     attempt(result, took) {
       results[result]?.total.add();
       results[result]?.seconds.observe(took);
@@ -95,7 +102,8 @@ export function schedulerMetrics(metrics: Metrics, profile: string, state: () =>
   };
 }
 
-function showState(metrics: Metrics, state: () => SchedulerState): void {
+/** What all profiles share. */
+export function showState(metrics: Metrics, state: () => SchedulerState): void {
   const pending = metrics.gauge("scheduler_pending_pods", "Waiting pods, by queue.");
   const incoming = metrics.counterView(
     "scheduler_queue_incoming_pods_total",

@@ -1,11 +1,9 @@
 /** The scheduler: gives pods their nodes. */
-export {
-  type Scheduler,
-  type SchedulerConfig,
-  type SchedulerDeps,
-  type SchedulingTiming,
-  startScheduler,
-} from "./scheduler.ts";
+export { startScheduler } from "./scheduler.ts";
+export type { Scheduler, SchedulerConfig, SchedulerDeps, SchedulingTiming, Why } from "./types.ts";
 export type { DecisionRecord, NodeVerdict } from "./core/decision.ts";
 export type { Plugin } from "./core/plugin.ts";
 export type { QueuedPod, QueuePlace } from "./core/queue.ts";
+export { plugins } from "./plugins/mod.ts";
+export { type ScoringStrategy, strategyTypes } from "./plugins/scoring_strategy.ts";
+export { type ExtensionPoint, extensionPoints, type PluginArgs, type ProfileSettings } from "./plugins/settings.ts";

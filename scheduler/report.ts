@@ -10,15 +10,21 @@ import * as limits from "./limits.ts";
 /** Tells users what became of a pod: Events, and the PodScheduled condition. */
 export interface Reporter {
   scheduled(info: PodInfo, nodeName: string): void;
-  /** @param reason `Unschedulable`: it fits nowhere; `SchedulerError`: it could not be bound */
-  failed(info: PodInfo, reason: "Unschedulable" | "SchedulerError", message: string): void;
+  /**
+   * @param reason `Unschedulable`: it fits nowhere; `SchedulerError`: it could not be bound
+   * @param nominated the node on which room is being made for it
+   */
+  failed(info: PodInfo, reason: "Unschedulable" | "SchedulerError", message: string, nominated?: string): void;
+  /** The pod has a node: that it had none must not be written after its binding. @returns what is under way, if anything */
+  withdraw(uid: string): Promise<void> | undefined;
   /** Resolves when no PATCH is under way. */
   idle(): Promise<void>;
 }
 
 export interface ReporterDeps {
   readonly client: RestClient;
-  readonly recorder: EventRecorder;
+  /** Each profile speaks in its own name. */
+  readonly recorderOf: (info: PodInfo) => EventRecorder;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
@@ -27,10 +33,14 @@ export interface ReporterDeps {
 
 export function createReporter(deps: ReporterDeps): Reporter {
   const patching = new Map<string, Promise<void>>();
+  const waiting = new Map<string, () => Promise<void>>();
 
-  async function patch(info: PodInfo, condition: PodCondition): Promise<void> {
+  async function patch(info: PodInfo, condition: PodCondition, nominated: string): Promise<void> {
     const target = { name: info.name, namespace: info.namespace, subresource: "status" };
-    const body = { metadata: { uid: info.uid }, status: { conditions: [condition] } };
+    const body = {
+      metadata: { uid: info.uid },
+      status: { conditions: [condition], nominatedNodeName: nominated || null },
+    };
     for (let tries = 1;; tries++) {
       try {
         await deps.client.patch<Pod>(pods, target, "strategic", body);
@@ -51,11 +61,11 @@ export function createReporter(deps: ReporterDeps): Reporter {
     }
   }
 
-  function setCondition(info: PodInfo, reason: string, message: string): void {
+  function setCondition(info: PodInfo, reason: string, message: string, nominated: string): void {
     const before = podCondition(info.pod, "PodScheduled");
-    const unchanged = before?.status === "False" && before.reason === reason && before.message === message;
-    // Where one PATCH is still under way, or too many are, the pod's next attempt writes it.
-    if (unchanged || patching.has(info.uid) || patching.size >= limits.maxConcurrentPatches) return;
+    const unchanged = before?.status === "False" && before.reason === reason && before.message === message &&
+      (info.pod.status?.nominatedNodeName ?? "") === nominated;
+    if (unchanged && !patching.has(info.uid)) return void waiting.delete(info.uid);
     const { generation } = info.pod.metadata ?? {};
     const condition: PodCondition = {
       type: "PodScheduled",
@@ -67,17 +77,37 @@ export function createReporter(deps: ReporterDeps): Reporter {
         : formatTime(deps.clock.now()),
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
-    patching.set(info.uid, patch(info, condition).finally(() => patching.delete(info.uid)));
+    waiting.set(info.uid, () => patch(info, condition, nominated));
+    send();
+  }
+
+  function send(): void {
+    for (const [uid, write] of waiting) {
+      if (patching.size >= limits.maxConcurrentPatches || deps.stop.aborted) return;
+      if (patching.has(uid)) continue;
+      waiting.delete(uid);
+      patching.set(
+        uid,
+        write().finally(() => {
+          patching.delete(uid);
+          send();
+        }),
+      );
+    }
   }
 
   return {
     scheduled(info, nodeName) {
       const message = `Successfully assigned ${info.namespace}/${info.name} to ${nodeName}`;
-      deps.recorder.event(referenceTo(pods, info.pod), "Normal", "Scheduled", message);
+      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Normal", "Scheduled", message);
     },
-    failed(info, reason, message) {
-      deps.recorder.event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", shortened(message));
-      setCondition(info, reason, message);
+    failed(info, reason, message, nominated = "") {
+      deps.recorderOf(info).event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", shortened(message));
+      setCondition(info, reason, message, nominated);
+    },
+    withdraw(uid) {
+      waiting.delete(uid);
+      return patching.get(uid);
     },
     async idle() {
       await Promise.all(patching.values());

@@ -8,7 +8,7 @@ import { checkMetrics } from "../platform/deno/metrics_testing.ts";
 import { createMetrics } from "../platform/metrics.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { plugins } from "./plugins/mod.ts";
-import { type SchedulerConfig, startScheduler } from "./scheduler.ts";
+import { type SchedulerConfig, startScheduler } from "./mod.ts";
 import { node, pod, type PodOptions } from "./testing.ts";
 
 const timing = { leaseDurationMs: 2000, renewDeadlineMs: 1500, retryPeriodMs: 250 };
@@ -290,5 +290,30 @@ Deno.test("a plugin takes part in scheduling by being listed: it filters, is nam
   await addNode("painted", { labels: { colour: "red" } });
   await time.advance(2000);
   assert.equal(await where("red"), "painted");
+  await stop(scheduler);
+});
+
+Deno.test("startScheduler(): a pod whose claim is missing waits, and others like it do not, whichever comes first", async () => {
+  const { time, start, addNode, addPod, where, stop } = setUp();
+  await addNode("n1");
+  const scheduler = start();
+  const claimed = { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "missing" } }] } };
+  for (const [name, options] of [["a", claimed], ["b", {}], ["c", claimed]] as const) {
+    await addPod(name, options);
+    await time.advance(500);
+  }
+  assert.deepEqual([await where("a"), await where("b"), await where("c")], ["", "n1", ""]);
+  await stop(scheduler);
+});
+
+Deno.test("startScheduler() tells each of a hundred pods at once why it waits", async () => {
+  const { time, start, addPod, api, stop } = setUp();
+  for (let i = 0; i < 100; i++) await addPod(`p${i}`);
+  const scheduler = start();
+  await time.advance(2000);
+  assert.equal(
+    api.objects<Pod>(pods).filter(({ status }) => status?.conditions?.[0]?.reason === "Unschedulable").length,
+    100,
+  );
   await stop(scheduler);
 });

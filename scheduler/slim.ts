@@ -1,10 +1,11 @@
 import type { Node, Pod } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
 
 /** Drops what scheduling does not read: of 50,000 pods, most of the memory. */
 export function slimPod(pod: Pod): Pod {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = pod.metadata ?? {};
-  const { phase, conditions } = pod.status ?? {};
-  const scheduled = conditions?.filter(({ type }) => type === "PodScheduled");
+  const { phase, conditions, startTime, nominatedNodeName } = pod.status ?? {};
+  const scheduled = conditions?.filter(({ type }) => type === "PodScheduled" || type === "DisruptionTarget");
   const { volumes = [], ...spec } = pod.spec ?? { containers: [] };
   const claimed = volumes.filter((each) => (each.persistentVolumeClaim ?? each.ephemeral) !== undefined);
   return {
@@ -13,6 +14,8 @@ export function slimPod(pod: Pod): Pod {
     spec: claimed.length === 0 ? spec : { ...spec, volumes: claimed },
     status: {
       ...(phase === undefined ? {} : { phase }),
+      ...(startTime === undefined ? {} : { startTime }),
+      ...(nominatedNodeName === undefined ? {} : { nominatedNodeName }),
       ...(scheduled === undefined ? {} : { conditions: scheduled }),
     },
   };
@@ -20,6 +23,12 @@ export function slimPod(pod: Pod): Pod {
 
 export function slimNode(node: Node): Node {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = node.metadata ?? {};
-  const { allocatable } = node.status ?? {};
-  return { ...node, metadata, status: allocatable === undefined ? {} : { allocatable } };
+  const { allocatable = {}, images = [] } = node.status ?? {};
+  return { ...node, metadata, status: { allocatable, images } };
+}
+
+/** Of what pods belong to. */
+export function selectorOnly<T extends KubeObject & { spec?: { selector?: unknown } }>(object: T): T {
+  const { managedFields: _managed, annotations: _annotations, ...metadata } = object.metadata ?? {};
+  return { ...object, metadata, spec: { selector: object.spec?.selector }, status: undefined };
 }

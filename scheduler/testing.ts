@@ -25,6 +25,7 @@ export function node(name: string, options: NodeOptions = {}): Node {
 export interface PodOptions {
   readonly requests?: Record<string, string>;
   readonly spec?: Partial<PodSpec>;
+  readonly labels?: Record<string, string>;
   readonly namespace?: string;
   readonly uid?: string;
   readonly phase?: string;
@@ -35,7 +36,13 @@ export function pod(name: string, options: PodOptions = {}): Pod {
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name, namespace, uid: options.uid ?? `uid-${namespace}-${name}`, resourceVersion: "1" },
+    metadata: {
+      name,
+      namespace,
+      uid: options.uid ?? `uid-${namespace}-${name}`,
+      resourceVersion: "1",
+      ...(options.labels === undefined ? {} : { labels: options.labels }),
+    },
     spec: {
       schedulerName: "default-scheduler",
       containers: [{
@@ -153,4 +160,46 @@ export function randomPod(random: Prng, name: string): Pod {
     }];
   }
   return built;
+}
+
+/** The pod with a label, in one of two namespaces; now and then terminating, or with terms about other pods. */
+export function withRandomTerms(random: Prng, plain: Pod): Pod {
+  const app = () => `app${random.int(3)}`;
+  const some = <T>(oneIn: number, make: () => T) =>
+    random.int(oneIn) === 0 ? Array.from({ length: 1 + random.int(2) }, make) : [];
+  const about = () => ({
+    labelSelector: { matchLabels: { app: app() } },
+    topologyKey: choose(random, ["zone", "size", "kubernetes.io/hostname", "kubernetes.io/hostname", "rack"]),
+  });
+  const term = () => ({
+    ...about(),
+    ...choose(random, [{}, {}, { namespaces: ["other"] }, { namespaceSelector: {} }]),
+  });
+  const rules = () => ({
+    requiredDuringSchedulingIgnoredDuringExecution: some(8, term),
+    preferredDuringSchedulingIgnoredDuringExecution: some(
+      4,
+      () => ({ weight: 1 + random.int(3), podAffinityTerm: term() }),
+    ),
+  });
+  const topologySpreadConstraints = some(3, () => ({
+    ...about(),
+    maxSkew: 1 + random.int(2),
+    minDomains: 1 + random.int(4),
+    whenUnsatisfiable: choose(random, ["DoNotSchedule", "ScheduleAnyway"]),
+    nodeAffinityPolicy: choose(random, ["Honor", "Ignore"]),
+    nodeTaintsPolicy: choose(random, ["Honor", "Ignore"]),
+  }));
+  const ending = random.int(10) === 0 ? { deletionTimestamp: "2026-01-01T00:00:00Z" } : {};
+  const affinity = { ...plain.spec?.affinity, podAffinity: rules(), podAntiAffinity: rules() };
+  return {
+    ...plain,
+    metadata: {
+      ...plain.metadata,
+      namespace: choose(random, ["default", "default", "other"]),
+      labels: { app: app() },
+      ...ending,
+    },
+    spec: { containers: [], ...plain.spec, affinity, topologySpreadConstraints },
+  };
 }

@@ -3,7 +3,9 @@ import type { Prng } from "../../base/prng.ts";
 import { bestNodes, type NodeVerdict, rejectedNodes } from "./decision.ts";
 import { diagnose, noNodesMessage } from "./diagnosis.ts";
 import type { Evaluator } from "./evaluation.ts";
+import { Judge } from "./judge.ts";
 import type { PodInfo } from "./node_info.ts";
+import type { Remedy } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What one cycle decided. `nodes`: see {@linkcode DecisionRecord}. */
@@ -11,7 +13,12 @@ export type Decision =
   & { readonly evaluated: number; readonly feasible: number; readonly nodes: readonly NodeVerdict[] }
   & (
     | { readonly ok: true; readonly node: string; readonly score: number; readonly tie: number; readonly ties: number }
-    | { readonly ok: false; readonly message: string; readonly plugins: readonly string[] }
+    | {
+      readonly ok: false;
+      readonly message: string;
+      readonly plugins: readonly string[];
+      readonly remedy?: Remedy | undefined;
+    }
   );
 
 export interface CycleOptions {
@@ -34,15 +41,26 @@ export function decide(
   if (evaluated === 0) {
     return { ok: false, evaluated, feasible: 0, nodes: [], message: noNodesMessage, plugins: [] };
   }
-  const { profile } = deps.evaluator;
-  const evaluation = deps.evaluator.evaluate(snapshot, pod);
-  const { feasible, best, ties } = evaluation;
+  const { evaluator, random } = deps;
+  snapshot.census.trim();
+  const evaluation = evaluator.evaluate(snapshot, pod);
+  const { feasible } = evaluation;
   if (feasible === 0) {
-    const nodes = rejectedNodes(profile, snapshot, pod, evaluation, options.explain);
-    return { ok: false, evaluated, feasible, nodes, ...diagnose(profile, snapshot, pod, evaluation) };
+    const judge = new Judge(evaluator.profile, snapshot, pod);
+    const nodes = rejectedNodes(judge, evaluation, options.explain);
+    const { message, plugins } = diagnose(judge, evaluation);
+    const remedy = evaluator.profile.postFilter?.({ judge, evaluation, random });
+    const more = remedy === undefined || remedy.kind === "preempt" ? "" : ` ${remedy.message}`;
+    return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy };
   }
-  const tie = ties > 1 ? deps.random.int(ties) : 0;
-  const chosen = must(snapshot.nodes[evaluation.pick(tie)], "the best score belongs to a node");
-  const nodes = bestNodes(profile, snapshot, pod, evaluation, chosen.index, options.explain);
-  return { ok: true, node: chosen.name, score: best, tie, ties, evaluated, feasible, nodes };
+  // Where room was made for it, it goes, though another node may be better by now.
+  const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
+  const isExpected = nominated !== undefined && evaluation.reason(nominated.index) === 0;
+  const ties = isExpected ? 1 : evaluation.ties;
+  const tie = ties > 1 ? random.int(ties) : 0;
+  const { name, index } = isExpected
+    ? nominated
+    : must(snapshot.nodes[evaluation.pick(tie)], "the best score belongs to a node");
+  const nodes = bestNodes(snapshot, evaluation, index, options.explain);
+  return { ok: true, node: name, score: evaluation.score(index), tie, ties, evaluated, feasible, nodes };
 }

@@ -1,7 +1,6 @@
 import type { Evaluation } from "./evaluation.ts";
-import type { NodeInfo, PodInfo } from "./node_info.ts";
-import { normalized } from "./plugin.ts";
-import type { Profile } from "./profile.ts";
+import type { NodeInfo } from "./node_info.ts";
+import type { Judge } from "./judge.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One node in a decision's record. */
@@ -34,9 +33,7 @@ export interface DecisionRecord {
 
 /** The best nodes with their scores by plugin, the chosen one first. @param count at most so many */
 export function bestNodes(
-  profile: Profile,
   snapshot: Snapshot,
-  pod: PodInfo,
   evaluation: Evaluation,
   chosen: number,
   count: number,
@@ -54,40 +51,19 @@ export function bestNodes(
   for (const { index, total } of best) {
     const node = snapshot.nodes[index];
     if (node !== undefined) {
-      verdicts.push({ node: node.name, total, scores: pluginScores(profile, pod, node, evaluation) });
+      verdicts.push({ node: node.name, total, scores: evaluation.scoresOf(node) });
     }
   }
   return verdicts;
 }
 
-/** The weighted scores of a feasible node by plugin, normalised. */
-function pluginScores(
-  profile: Profile,
-  pod: PodInfo,
-  node: NodeInfo,
-  evaluation: Evaluation,
-): Readonly<Record<string, number>> {
-  const scores: Record<string, number> = {};
-  for (const { name, weight, normalize, applies, raw } of profile.scores) {
-    if (!applies(pod)) continue;
-    scores[name] = weight * normalized(raw(pod, node), evaluation.most(name), normalize);
-  }
-  return scores;
-}
-
 /** Why nodes were rejected, in order of name. @param count at most so many */
-export function rejectedNodes(
-  profile: Profile,
-  snapshot: Snapshot,
-  pod: PodInfo,
-  evaluation: Evaluation,
-  count: number,
-): NodeVerdict[] {
+export function rejectedNodes(judge: Judge, evaluation: Evaluation, count: number): NodeVerdict[] {
   const first: NodeInfo[] = [];
-  for (const node of snapshot.nodes) {
+  for (const node of judge.snapshot.nodes) {
     if (evaluation.reason(node.index) !== 0) insert(first, node, count, (a, b) => a.name < b.name);
   }
-  return first.map((node) => ({ node: node.name, reasons: profile.texts(evaluation.reason(node.index), pod, node) }));
+  return first.map((node) => ({ node: node.name, reasons: judge.texts(evaluation.reason(node.index), node) }));
 }
 
 /** Keeps `list` sorted and at most `limit` long: a whole sort of 5,000 nodes would cost more than the decision. */

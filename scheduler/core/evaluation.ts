@@ -1,4 +1,4 @@
-import type { PodInfo } from "./node_info.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -9,11 +9,11 @@ export interface Evaluation {
   readonly best: number;
   /** How many nodes have it. */
   readonly ties: number;
-  /** The largest raw score of a plugin among feasible nodes, where normalising divides by it; else 0. */
-  most(plugin: string): number;
+  /** The weighted scores of a feasible node, by the plugins that had something to say. */
+  scoresOf(node: NodeInfo): Readonly<Record<string, number>>;
   /** Index of the `tie`-th of the nodes that have the best score, in order of index. */
   pick(tie: number): number;
-  /** A code, which the {@linkcode Profile} puts in words. */
+  /** A code, which a judge puts in words. */
   reason(index: number): number;
   /** Total score; -1 when not feasible. */
   score(index: number): number;

@@ -5,6 +5,11 @@ import type { PodInfo } from "./node_info.ts";
 export type ClusterEvent =
   | { readonly kind: "NodeAdd"; readonly node: Readonly<Node> }
   | { readonly kind: "NodeUpdate"; readonly old: Readonly<Node>; readonly node: Readonly<Node> }
+  | { readonly kind: "NodeDelete" }
+  /** Its labels. */
+  | { readonly kind: "NamespaceUpdate" }
+  | { readonly kind: "AssignedPodAdd"; readonly pod: PodInfo }
+  /** Or room that was kept for it is free again. */
   | { readonly kind: "AssignedPodDelete"; readonly pod: PodInfo }
   | { readonly kind: "AssignedPodUpdate"; readonly old: PodInfo; readonly pod: PodInfo }
   /** A claim, a volume or a class of storage. */

@@ -1,10 +1,16 @@
-import type { Node, Pod } from "../../api/gen/types.ts";
+import type { Node, Pod, TopologySpreadConstraint } from "../../api/gen/types.ts";
+import type { Selector } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
 import { parseInteger, parseMilli } from "../../api/quantity.ts";
 import { type HostPort, hostPortsOf } from "./host_ports.ts";
 import { compileAffinity, type CompiledAffinity } from "../../api/node_selector.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import type { VolumeNeeds } from "./volumes.ts";
 import { isScalarResource, type PodRequest, requestOf } from "./requests.ts";
+import { selectorWithOwnLabels, type Term, termsOf } from "./terms.ts";
+
+/** A constraint with its selector ready; undefined: it selects nothing. */
+export type Spread = Readonly<TopologySpreadConstraint> & { readonly selector: Selector | undefined };
 
 /** A pod and what scheduling asks about it, worked out once. */
 export interface PodInfo {
@@ -24,10 +30,20 @@ export interface PodInfo {
   readonly volumes: VolumeNeeds | null;
   /** Pods with the same one get the same answers from plugins that compile to it, on a node that has not changed. */
   readonly signature: string;
+  readonly terms: readonly Term[];
+  readonly spread: readonly Spread[];
+  readonly isTerminating: boolean;
+  /** Milliseconds since 1970; later than all for one that has not started. */
+  readonly startedAt: number;
+  /** Pods with the same one are alike to all other pods: in namespace, labels, terms, and whether they are terminating. */
+  readonly likeness: string;
 }
 
+/** @throws QuantityError, SelectorError */
 export function podInfo(pod: Readonly<Pod>): PodInfo {
-  const { uid = "", namespace = "", name = "" } = pod.metadata ?? {};
+  const { uid = "", namespace = "", name = "", labels, deletionTimestamp } = pod.metadata ?? {};
+  const terms = termsOf(pod);
+  const isTerminating = deletionTimestamp !== undefined;
   const spec = pod.spec;
   return {
     uid,
@@ -47,7 +63,19 @@ export function podInfo(pod: Readonly<Pod>): PodInfo {
       spec?.nodeSelector ?? {},
       spec?.affinity?.nodeAffinity ?? {},
     ]),
+    terms,
+    spread:
+      spec?.topologySpreadConstraints?.map((each) => ({ ...each, selector: selectorWithOwnLabels(each, labels) })) ??
+        [],
+    isTerminating,
+    startedAt: pod.status?.startTime === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(pod.status.startTime),
+    likeness: JSON.stringify([namespace, labels, isTerminating, terms.map(({ id }) => id)]),
   };
+}
+
+/** Keys are the user's: `constructor` is one like any other. */
+export function labelOf({ metadata }: Readonly<KubeObject>, key: string): string | undefined {
+  return metadata?.labels !== undefined && Object.hasOwn(metadata.labels, key) ? metadata.labels[key] : undefined;
 }
 
 /** Millicores, bytes, counts. */
@@ -65,6 +93,8 @@ export interface NodeInfo {
   /** Its place in {@linkcode Snapshot.nodes}; changes when another node goes. */
   index: number;
   allocatable: Resources & { pods: number };
+  /** Bytes, by each name of each image that it has. */
+  images: ReadonlyMap<string, number>;
   readonly used: Resources;
   readonly nonZero: { cpu: number; memory: number };
   readonly pods: Map<string, PodInfo>;
@@ -90,6 +120,7 @@ export function nodeInfo(node: Readonly<Node>, index: number, staticVersion: num
     node,
     index,
     allocatable: allocatableOf(node),
+    images: new Map(),
     used: { cpu: 0, memory: 0, ephemeral: 0, extended: new Map() },
     nonZero: { cpu: 0, memory: 0 },
     pods: new Map(),

@@ -1,6 +1,10 @@
 import type { Pod } from "../../api/gen/types.ts";
+import type { Prng } from "../../base/prng.ts";
+import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
+import type { Judge } from "./judge.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /** The best score of a plugin for a node. */
 export const maxNodeScore = 100;
@@ -17,8 +21,10 @@ export interface Plugin {
   preEnqueue?(pod: Readonly<Pod>): string | null;
   /** What holds before any node is looked at; null: all nodes are. */
   preFilter?(pod: PodInfo): Preselection | null;
-  readonly filter?: Filter;
-  readonly score?: Score;
+  readonly filter?: Filter | ClusterFilter;
+  /** What can be done for a pod that fits nowhere. The first plugin that has one is asked. */
+  postFilter?(attempt: FailedAttempt): Remedy;
+  readonly score?: Score | ClusterScore;
   /** Whether `event` may make `pod`, which this plugin rejected, fit: the queueing hint (KEP-4247). Absent: any may. */
   hint?(pod: PodInfo, event: ClusterEvent): boolean;
 }
@@ -34,7 +40,7 @@ export interface Filter {
   /** It says the same of every node that it rejects, so a failure on 5,000 nodes is put in words once. */
   readonly sameWords?: true;
   /** Of a node it rejected: whether removing pods from it could help (upstream's Unschedulable). Absent: never. */
-  preemptible?(pod: PodInfo, node: NodeInfo): boolean;
+  preemptible?(pod: PodInfo, node: NodeInfo, reasons: () => readonly string[]): boolean;
   /**
    * Absent: asked about each node, for each pod.
    * `signature`: the answer depends on no more than {@linkcode PodInfo.signature} and the node's name, labels, taints and
@@ -43,6 +49,30 @@ export interface Filter {
    */
   readonly compiles?: "signature" | CompiledFilter;
 }
+
+/** Why a pod cannot run on the node; empty when it can. */
+export type Check = (node: NodeInfo) => readonly string[];
+export const passes: readonly string[] = [];
+
+/** A filter that looks beyond the node: PreFilter and Filter, with what lies between them in a closure. */
+export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible"> {
+  /** Null: it has nothing to say. The check is asked again when pods are supposed away: it reads the census, and copies nothing. */
+  prepare(pod: PodInfo, cluster: Snapshot): Check | null;
+}
+
+export interface FailedAttempt {
+  readonly judge: Judge;
+  readonly evaluation: Evaluation;
+  readonly random: Prng;
+}
+
+export type Remedy =
+  | { readonly kind: "preempt"; readonly node: string; readonly victims: readonly PodInfo[] }
+  /** `wait`: room that is kept for the pod stays so. */
+  | { readonly kind: "wait" | "none"; readonly message: string };
+
+/** Of a victim's condition DisruptionTarget. */
+export const preemptionReason = "PreemptionByScheduler";
 
 /** The one filter that the kernel works out by itself, and how to read what it says. */
 export interface CompiledFilter {
@@ -67,6 +97,16 @@ export interface Score {
   readonly compiles?: CompiledScore;
 }
 
+/** From 0 to 100 for each of the feasible nodes. */
+export type Rank = (nodes: readonly NodeInfo[]) => readonly number[];
+
+/** A score that looks beyond the node: PreScore, Score and NormalizeScore. */
+export interface ClusterScore {
+  readonly weight: number;
+  /** Null: it has nothing to say. */
+  prepare(pod: PodInfo, cluster: Snapshot): Rank | null;
+}
+
 export type CompiledScore = "taints" | "affinity" | "fit" | "balance";
 
 /** Upstream's DefaultNormalizeScore, for one score. @param most the largest raw score among the feasible nodes */
@@ -74,4 +114,13 @@ export function normalized(raw: number, most: number, mode: Score["normalize"]):
   if (mode === "none") return raw;
   const share = most === 0 ? 0 : Math.floor((maxNodeScore * raw) / most);
   return mode === "most" ? share : maxNodeScore - share;
+}
+
+export function extremes(values: readonly number[]): { least: number; most: number } {
+  let [least, most] = [Infinity, -Infinity];
+  for (const value of values) {
+    if (value < least) least = value;
+    if (value > most) most = value;
+  }
+  return { least, most };
 }

@@ -2,7 +2,17 @@ import { invariant } from "../../base/assert.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import type { ClusterEvent } from "./events.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
-import type { CompiledFilter, CompiledScore, Filter, Plugin, Score } from "./plugin.ts";
+import type {
+  ClusterFilter,
+  ClusterScore,
+  CompiledFilter,
+  CompiledScore,
+  Filter,
+  Plugin,
+  Rank,
+  Score,
+} from "./plugin.ts";
+import { extremes, normalized } from "./plugin.ts";
 
 /**
  * Why a node cannot take a pod is one int32, its code: 0 when it can; from 1 on the place of the plugin that rejects it
@@ -15,30 +25,36 @@ const firstBit = 1 << 8;
 export interface ListedFilter {
   readonly name: string;
   readonly code: number;
-  readonly reject: Filter["reject"];
-  readonly applies: (pod: PodInfo) => boolean;
+  readonly prepare: ClusterFilter["prepare"];
   readonly sameWords: boolean;
-  readonly preemptible: (pod: PodInfo, node: NodeInfo) => boolean;
+  readonly preemptible: NonNullable<Filter["preemptible"]>;
   readonly compiles: "signature" | CompiledFilter | null;
 }
 
-export interface ListedScore {
+export interface ListedScore extends ClusterScore {
   readonly name: string;
-  readonly weight: number;
-  readonly raw: Score["raw"];
-  readonly normalize: Score["normalize"];
-  readonly applies: (pod: PodInfo) => boolean;
-  readonly compiles: CompiledScore | null;
+  /** The kernel's column, and the score that it holds. */
+  readonly compiles: { readonly column: CompiledScore; readonly score: Score } | null;
 }
 
-function listedFilter(name: string, code: number, filter: Filter): ListedFilter {
-  const { reject, applies = () => true, sameWords = false, preemptible = () => false, compiles = null } = filter;
-  return { name, code, reject, applies, sameWords, preemptible, compiles };
+function listedFilter(name: string, code: number, filter: Filter | ClusterFilter): ListedFilter {
+  const { sameWords = false, preemptible = () => false } = filter;
+  if ("prepare" in filter) return { name, code, prepare: filter.prepare, sameWords, preemptible, compiles: null };
+  const { reject, applies = () => true, compiles = null } = filter;
+  const prepare = (pod: PodInfo) => applies(pod) ? (node: NodeInfo) => reject(pod, node) : null;
+  return { name, code, prepare, sameWords, preemptible, compiles };
 }
 
-function listedScore(name: string, score: Score): ListedScore {
-  const { weight, raw, normalize, applies = () => true, compiles = null } = score;
-  return { name, weight, raw, normalize, applies, compiles };
+function listedScore(name: string, score: Score | ClusterScore): ListedScore {
+  if ("prepare" in score) return { name, weight: score.weight, prepare: score.prepare, compiles: null };
+  const { weight, raw, normalize, applies = () => true, compiles: column } = score;
+  const rank = (pod: PodInfo): Rank => (nodes) => {
+    const raws = nodes.map((node) => raw(pod, node));
+    const { most } = extremes(raws);
+    return raws.map((each) => normalized(each, most, normalize));
+  };
+  const compiles = column === undefined ? null : { column, score };
+  return { name, weight, prepare: (pod) => applies(pod) ? rank(pod) : null, compiles };
 }
 
 /** What all PreFilter plugins say together. */
@@ -55,7 +71,10 @@ const everyNode: Preselected = { nodes: null, reason: null, plugins: [] };
 
 /** A list of plugins, ready to be asked. In its order: a node's reasons are those of the first plugin that rejects it. */
 export class Profile {
+  /** The `spec.schedulerName` of its pods. */
+  readonly name: string;
   readonly filters: readonly ListedFilter[];
+  readonly postFilter: Plugin["postFilter"];
   readonly scores: readonly ListedScore[];
   /** Of what the kernel scores; 0 for what is not listed. */
   readonly weights: Readonly<Record<CompiledScore, number>>;
@@ -64,14 +83,17 @@ export class Profile {
   readonly #preFilters: readonly Plugin[];
   readonly #compiled: { readonly filter: ListedFilter; readonly by: CompiledFilter } | null;
 
-  constructor(plugins: readonly Plugin[]) {
+  constructor(plugins: readonly Plugin[], name = "default-scheduler") {
+    this.name = name;
+    this.postFilter = plugins.find(({ postFilter }) => postFilter !== undefined)?.postFilter;
     this.#plugins = new Map(plugins.map((plugin) => [plugin.name, plugin]));
     invariant(this.#plugins.size === plugins.length, "every plugin has a name of its own");
     this.filters = plugins.flatMap(({ name, filter }) => filter === undefined ? [] : { name, filter })
       .map(({ name, filter }, place) => listedFilter(name, place + 1, filter));
     this.scores = plugins.flatMap(({ name, score }) => score === undefined ? [] : listedScore(name, score));
     invariant(this.filters.length < outsideCode, "a filter's place fits a byte");
-    const weight = (column: CompiledScore) => this.scores.find(({ compiles }) => compiles === column)?.weight ?? 0;
+    const weight = (column: CompiledScore) =>
+      this.scores.find(({ compiles }) => compiles?.column === column)?.weight ?? 0;
     this.weights = {
       taints: weight("taints"),
       affinity: weight("affinity"),
@@ -96,9 +118,11 @@ export class Profile {
     return null;
   }
 
-  preselect(pod: PodInfo): Preselected {
+  /** @param by only the plugins whose filter compiles to that */
+  preselect(pod: PodInfo, by?: "signature"): Preselected {
     let selected = everyNode;
     for (const plugin of this.#preFilters) {
+      if (by !== undefined && this.filters.find(({ name }) => name === plugin.name)?.compiles !== by) continue;
       const found = plugin.preFilter?.(pod) ?? null;
       if (found === null) continue;
       if ("reason" in found) return { nodes: new Set(), reason: found.reason, plugins: [plugin.name] };
@@ -119,13 +143,9 @@ export class Profile {
     return code >= firstBit ? this.#compiled?.filter : this.filters[code - 1];
   }
 
-  /** The texts behind a code. */
-  texts(code: number, pod: PodInfo, node: NodeInfo): readonly string[] {
-    if (code === outsideCode) {
-      return [`node(s) didn't satisfy plugin(s) [${this.preselect(pod).plugins.join(" ")}]`];
-    }
-    const words = code >= firstBit ? this.#compiled?.by.words(code, pod) : null;
-    return words ?? this.filterOf(code)?.reject(pod, node) ?? [];
+  /** The texts of a code that says them itself; null: only the node can tell. */
+  words(code: number, pod: PodInfo): readonly string[] | null {
+    return code >= firstBit ? this.#compiled?.by.words(code, pod) ?? null : null;
   }
 
   /** Whether a code stands for the same texts on every node. */

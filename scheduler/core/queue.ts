@@ -22,6 +22,7 @@ export type QueueEvent =
   | "ScheduleAttemptFailure"
   | "BackoffComplete"
   | "PopFromBackoffQ"
+  | "ForceActivate"
   | "UnschedulableTimeout";
 
 /** How many pods came to each place, by event, since the beginning. */
@@ -81,7 +82,7 @@ interface Item {
  */
 export class SchedulingQueue {
   readonly #config: QueueConfig;
-  readonly #profile: Profile;
+  readonly #profile: Pick<Profile, "gate" | "helps">;
   readonly #entries = new Map<string, Entry>();
   readonly #active = new Heap<Item>(before);
   readonly #backoff = new Heap<Item>(soonest);
@@ -99,7 +100,7 @@ export class SchedulingQueue {
   #leftoverAt: number;
 
   /** @param profile whose gates and queueing hints decide */
-  constructor(config: QueueConfig, profile: Profile, now: number) {
+  constructor(config: QueueConfig, profile: Pick<Profile, "gate" | "helps">, now: number) {
     this.#config = config;
     this.#profile = profile;
     this.#leftoverAt = now + config.leftoverPeriodMs;
@@ -227,12 +228,18 @@ export class SchedulingQueue {
   /** Wakes the pods that `event` may help. @returns how many */
   wakeFor(event: Exclude<ClusterEvent, { kind: "PodUpdate" }>, now: number): number {
     let woken = 0;
-    for (const entry of [...this.#unschedulable]) {
+    for (const entry of this.#unschedulable) {
       if (!this.#profile.helps(entry.plugins, entry.info, event)) continue;
       this.#wake(entry, now, event.kind);
       woken++;
     }
     return woken;
+  }
+
+  /** Wakes a pod whatever the hints say. */
+  activate(uid: string): void {
+    const entry = this.#entries.get(uid);
+    if (entry?.place === "unschedulable") this.#move(entry, "active", "ForceActivate");
   }
 
   /** Moves what waited long enough. */

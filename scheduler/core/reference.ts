@@ -1,7 +1,7 @@
 import type { Evaluation, Evaluator } from "./evaluation.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
-import { normalized } from "./plugin.ts";
-import { outsideCode, type Preselected, type Profile } from "./profile.ts";
+import { Judge } from "./judge.ts";
+import { outsideCode, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
@@ -12,41 +12,27 @@ export function referenceEvaluator(profile: Profile): Evaluator {
   return { profile, evaluate: (snapshot, pod) => evaluate(profile, snapshot, pod) };
 }
 
-function evaluate(profile: Profile, { nodes }: Snapshot, pod: PodInfo): Evaluation {
-  const preselected = profile.preselect(pod);
-  const reasons = nodes.map((node) => reasonOf(profile, preselected, pod, node));
-  const fitting = nodes.filter((_, index) => reasons[index] === 0);
-  const scores: number[] = nodes.map(() => -1);
-  for (const node of fitting) scores[node.index] = 0;
-  const mostOf = new Map<string, number>();
-  for (const { name, weight, normalize, applies, raw } of profile.scores) {
-    if (!applies(pod)) continue;
-    const raws = fitting.map((node) => raw(pod, node));
-    const most = raws.reduce((a, b) => Math.max(a, b), 0);
-    if (normalize !== "none") mostOf.set(name, most);
-    fitting.forEach((node, i) => {
-      scores[node.index] = (scores[node.index] ?? 0) + weight * normalized(raws[i] ?? 0, most, normalize);
-    });
+function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluation {
+  const judge = new Judge(profile, snapshot, pod);
+  const reasons = snapshot.nodes.map((node) => judge.code(node));
+  const fitting = snapshot.nodes.filter((_, index) => reasons[index] === 0);
+  const byPlugin = new Map<NodeInfo, Record<string, number>>(fitting.map((node) => [node, {}]));
+  for (const { name, weight, prepare } of profile.scores) {
+    const ranks = prepare(pod, snapshot)?.(fitting);
+    if (ranks !== undefined) byPlugin.values().forEach((scores, i) => scores[name] = weight * (ranks[i] ?? 0));
   }
+  const scores = snapshot.nodes.map((node) =>
+    byPlugin.has(node) ? Object.values(byPlugin.get(node) ?? {}).reduce((a, b) => a + b, 0) : -1
+  );
   const best = scores.reduce((a, b) => Math.max(a, b), -1);
   const winners = fitting.filter((node) => scores[node.index] === best).map((node) => node.index);
   return {
     feasible: fitting.length,
     best,
     ties: winners.length,
-    most: (plugin) => mostOf.get(plugin) ?? 0,
+    scoresOf: (node) => byPlugin.get(node) ?? {},
     pick: (tie) => winners[tie] ?? -1,
     reason: (index) => reasons[index] ?? outsideCode,
     score: (index) => scores[index] ?? -1,
   };
-}
-
-/** One node's code, plugin by plugin. */
-function reasonOf(profile: Profile, { nodes }: Preselected, pod: PodInfo, node: NodeInfo): number {
-  if (nodes?.has(node.name) === false) return outsideCode;
-  for (const { code, applies, reject, compiles } of profile.filters) {
-    if (!applies(pod) || reject(pod, node).length === 0) continue;
-    return compiles === null || compiles === "signature" ? code : compiles.bits(pod, node);
-  }
-  return 0;
 }

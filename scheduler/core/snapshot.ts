@@ -1,6 +1,9 @@
 import { invariant, must } from "../../base/assert.ts";
-import type { Node } from "../../api/gen/types.ts";
+import type { ContainerImage, Node } from "../../api/gen/types.ts";
+import { adjust, Census } from "./census.ts";
 import { account, allocatableOf, type NodeInfo, nodeInfo, type PodInfo } from "./node_info.ts";
+import { Nominations } from "./nominations.ts";
+import { noSurroundings, type Surroundings } from "./surroundings.ts";
 
 interface Placed {
   readonly info: PodInfo;
@@ -22,10 +25,25 @@ export class Snapshot {
   readonly #waiting = new Map<string, Set<string>>();
   /** How many pods on nodes have each priority; for "is there anything of lower priority at all?". */
   readonly #priorities = new Map<number, number>();
-  readonly #dirty = new Set<number>();
+  readonly #images = new Map<string, number>();
+  /** By who takes them. */
+  readonly #dirty = new Map<string, Set<number>>();
   #assumed = 0;
   #version = 0;
   #staticVersion = 0;
+
+  readonly census: Census = new Census(this.#nodes);
+  readonly nominations: Nominations = new Nominations();
+  readonly around: Surroundings;
+
+  constructor(around: Surroundings = noSurroundings) {
+    this.around = around;
+  }
+
+  /** How many nodes have an image, by each of its names. */
+  get images(): ReadonlyMap<string, number> {
+    return this.#images;
+  }
 
   get nodes(): readonly NodeInfo[] {
     return this.#nodes;
@@ -68,10 +86,10 @@ export class Snapshot {
     return false;
   }
 
-  /** Indexes whose numbers changed since the last call; indexes beyond the nodes are gone. For one consumer. */
-  takeDirty(): number[] {
-    const dirty = [...this.#dirty];
-    this.#dirty.clear();
+  /** Indexes whose numbers changed since this consumer's last call; indexes beyond the nodes are gone. */
+  takeDirty(consumer = ""): number[] {
+    const dirty = [...this.#dirty.get(consumer) ?? this.#nodes.keys()];
+    this.#dirty.set(consumer, new Set());
     return dirty;
   }
 
@@ -79,20 +97,22 @@ export class Snapshot {
     const name = node.metadata?.name ?? "";
     const known = this.#byName.get(name);
     if (known === undefined) return this.#addNode(node, name);
-    if (staticsDiffer(known.node, node)) known.staticVersion = ++this.#staticVersion;
+    if (staticsDiffer(known.node, node)) known.staticVersion = this.#nextStaticVersion();
     known.node = node;
     known.allocatable = allocatableOf(node);
+    this.#setImages(known, node.status?.images);
     this.#touch(known);
   }
 
   #addNode(node: Readonly<Node>, name: string): void {
-    const info = nodeInfo(node, this.#nodes.length, ++this.#staticVersion);
+    const info = nodeInfo(node, this.#nodes.length, this.#nextStaticVersion());
     this.#nodes.push(info);
     this.#byName.set(name, info);
     for (const uid of this.#waiting.get(name) ?? []) {
-      account(info, must(this.#pods.get(uid), "a waiting pod is known").info, 1);
+      this.#account(info, must(this.#pods.get(uid), "a waiting pod is known").info, 1);
     }
     this.#waiting.delete(name);
+    this.#setImages(info, node.status?.images);
     this.#touch(info);
   }
 
@@ -102,9 +122,10 @@ export class Snapshot {
     this.#byName.delete(name);
     if (gone.pods.size > 0) this.#waiting.set(name, new Set(gone.pods.keys()));
     const last = must(this.#nodes.pop(), "a known node is in the list");
-    this.#staticVersion++;
-    this.#version++;
-    this.#dirty.add(gone.index);
+    this.#nextStaticVersion();
+    for (const pod of gone.pods.values()) this.census.record(gone, pod, -1);
+    this.#setImages(gone, []);
+    this.#touch(gone);
     if (last === gone) return;
     // The last node moves into the gap, so that columns stay dense.
     last.index = gone.index;
@@ -137,15 +158,14 @@ export class Snapshot {
     this.#pods.delete(uid);
     if (placed.assumed) this.#assumed--;
     const { info, nodeName } = placed;
-    this.#priorities.set(info.priority, (this.#priorities.get(info.priority) ?? 0) - 1);
-    if (this.#priorities.get(info.priority) === 0) this.#priorities.delete(info.priority);
+    adjust(this.#priorities, info.priority, -1);
     const node = this.#byName.get(nodeName);
     if (node === undefined) {
       const waiting = this.#waiting.get(nodeName);
       waiting?.delete(uid);
       if (waiting?.size === 0) this.#waiting.delete(nodeName);
     } else {
-      account(node, info, -1);
+      this.#account(node, info, -1);
       this.#touch(node);
     }
     return info;
@@ -154,10 +174,10 @@ export class Snapshot {
   #place(info: PodInfo, nodeName: string, assumed: boolean): void {
     this.#pods.set(info.uid, { info, nodeName, assumed });
     if (assumed) this.#assumed++;
-    this.#priorities.set(info.priority, (this.#priorities.get(info.priority) ?? 0) + 1);
+    adjust(this.#priorities, info.priority, 1);
     const node = this.#byName.get(nodeName);
     if (node !== undefined) {
-      account(node, info, 1);
+      this.#account(node, info, 1);
       this.#touch(node);
       return;
     }
@@ -166,9 +186,30 @@ export class Snapshot {
     else waiting.add(info.uid);
   }
 
+  /** Lets filters see a node with one pod more, or less. Whoever does so takes it back within the cycle. */
+  suppose(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
+    this.#account(node, pod, sign);
+  }
+
+  #account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
+    account(node, pod, sign);
+    this.census.record(node, pod, sign);
+  }
+
+  #nextStaticVersion(): number {
+    this.census.forget();
+    return ++this.#staticVersion;
+  }
+
+  #setImages(node: NodeInfo, images: readonly ContainerImage[] = []): void {
+    for (const name of node.images.keys()) adjust(this.#images, name, -1);
+    node.images = new Map(images.flatMap(({ names = [], sizeBytes = 0 }) => names.map((name) => [name, sizeBytes])));
+    for (const name of node.images.keys()) adjust(this.#images, name, 1);
+  }
+
   #touch(node: NodeInfo): void {
     this.#version++;
-    this.#dirty.add(node.index);
+    for (const dirty of this.#dirty.values()) dirty.add(node.index);
   }
 }
 

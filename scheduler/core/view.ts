@@ -1,26 +1,35 @@
+import { SelectorError } from "../../api/labels.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import { QuantityError } from "../../api/quantity.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { type PodInfo, podInfo } from "./node_info.ts";
+import type { Nomination } from "./nominations.ts";
 import type { SchedulingQueue } from "./queue.ts";
 import { Snapshot } from "./snapshot.ts";
+import type { Surroundings } from "./surroundings.ts";
 
 /** What the view reports, for the log. */
 export interface ViewNotes {
-  /** An object with a quantity that cannot be read is left out. The API server's validation should not let it in. */
+  /** An object with a quantity or a selector that cannot be read is left out. The API server's validation should not let it in. */
   unreadable(kind: "Node" | "Pod", name: string, message: string): void;
 }
 
 /** Turns what the API server says of nodes and pods into the snapshot and the queue. Level-triggered; `now` monotonic. */
 export class ClusterView {
-  readonly snapshot = new Snapshot();
+  readonly snapshot: Snapshot;
   readonly #queue: SchedulingQueue;
-  readonly #schedulerName: string;
+  readonly #isOurs: (schedulerName: string) => boolean;
   readonly #notes: ViewNotes;
 
-  constructor(queue: SchedulingQueue, schedulerName: string, notes: ViewNotes) {
+  constructor(
+    queue: SchedulingQueue,
+    isOurs: (schedulerName: string) => boolean,
+    notes: ViewNotes,
+    around?: Surroundings,
+  ) {
+    this.snapshot = new Snapshot(around);
     this.#queue = queue;
-    this.#schedulerName = schedulerName;
+    this.#isOurs = isOurs;
     this.#notes = notes;
   }
 
@@ -38,8 +47,36 @@ export class ClusterView {
     else if (nodeChanged(old, node)) this.#queue.wakeFor({ kind: "NodeUpdate", old, node }, now);
   }
 
-  removeNode(name: string): void {
+  removeNode(name: string, now: number): void {
     this.snapshot.removeNode(name);
+    this.#queue.wakeFor({ kind: "NodeDelete" }, now);
+  }
+
+  /** A namespace has other labels. */
+  namespaceChanged(now: number): void {
+    this.snapshot.census.forget();
+    this.#queue.wakeFor({ kind: "NamespaceUpdate" }, now);
+  }
+
+  /** Keeps room for a pod. Weaker pods that hoped for that node look again. */
+  nominate(nomination: Nomination, now: number): void {
+    const { pod, node } = nomination;
+    const { nominations } = this.snapshot;
+    this.release(pod.uid, now, node);
+    for (const { uid, priority } of nominations.on(node)) {
+      if (priority >= pod.priority) continue;
+      nominations.delete(uid);
+      this.#queue.activate(uid);
+    }
+    nominations.set(nomination);
+  }
+
+  /** Room that was kept for a pod is free again, unless the pod takes it. @param nodeName where the pod goes */
+  release(uid: string, now: number, nodeName = ""): void {
+    const kept = this.snapshot.nominations.delete(uid);
+    if (kept !== undefined && kept.node !== nodeName) {
+      this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: kept.pod }, now);
+    }
   }
 
   setPod(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
@@ -50,13 +87,14 @@ export class ClusterView {
     }
     if (isPodTerminal(pod)) return this.removePod(pod, now);
     const nodeName = pod.spec?.nodeName ?? "";
-    if (nodeName === "") this.#setWaiting(pod, now);
+    if (nodeName === "") this.#setWaiting(old, pod, now);
     else this.#setAssigned(old, pod, nodeName, now);
   }
 
   removePod(pod: Readonly<Pod>, now: number): void {
     const uid = pod.metadata?.uid ?? "";
     this.#queue.delete(uid);
+    this.release(uid, now);
     const removed = this.snapshot.removePod(uid);
     if (removed !== undefined) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: removed }, now);
   }
@@ -66,41 +104,53 @@ export class ClusterView {
     if (this.snapshot.forget(info.uid)) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: info }, now);
   }
 
-  #setWaiting(pod: Readonly<Pod>, now: number): void {
+  #setWaiting(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {
     const uid = pod.metadata?.uid ?? "";
-    if (pod.spec?.schedulerName !== this.#schedulerName) return;
     // A pod on its way out needs no node any more.
-    if (pod.metadata?.deletionTimestamp !== undefined) {
+    if (pod.metadata?.deletionTimestamp !== undefined || !this.#isOurs(pod.spec?.schedulerName ?? "")) {
       this.#queue.delete(uid);
-      return;
+      return this.release(uid, now);
     }
     // Bound by us, and this is an older version on its way here.
     if (this.snapshot.placement(uid) !== undefined && this.#queue.get(uid) === undefined) return;
     const info = this.#read(pod);
     if (info === null) return;
     this.#queue.set(info, now);
+    // What the leader has decided, for a standby; the leader itself may be further by now.
+    const node = pod.status?.nominatedNodeName ?? "";
+    const { nominations } = this.snapshot;
+    const isDecidedHere = this.snapshot.placement(uid) !== undefined || (nominations.of(uid)?.victims.length ?? 0) > 0;
+    if (node === (old?.status?.nominatedNodeName ?? "") || isDecidedHere) return;
+    this.release(uid, now, node);
+    if (node !== "") nominations.set({ pod: info, node, victims: [] });
   }
 
   #setAssigned(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, nodeName: string, now: number): void {
     const uid = pod.metadata?.uid ?? "";
     this.#queue.delete(uid);
+    this.release(uid, now, nodeName);
     const placed = this.snapshot.placement(uid);
     // Most changes of running pods are to their status.
-    if (placed?.assumed === false && placed.nodeName === nodeName && old !== undefined && sameSpec(old, pod)) return;
+    if (placed?.assumed === false && placed.nodeName === nodeName && old !== undefined && looksTheSame(old, pod)) {
+      return;
+    }
     const before = this.snapshot.pod(uid);
     const info = this.#read(pod);
     if (info === null) return;
     this.snapshot.setPod(info, nodeName);
+    if (placed?.assumed !== false) this.#queue.wakeFor({ kind: "AssignedPodAdd", pod: info }, now);
     if (before === undefined) return;
     if (placed?.nodeName !== nodeName) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: before }, now);
-    else this.#queue.wakeFor({ kind: "AssignedPodUpdate", old: before, pod: info }, now);
+    else if (before.likeness !== info.likeness || !same(before.request, info.request)) {
+      this.#queue.wakeFor({ kind: "AssignedPodUpdate", old: before, pod: info }, now);
+    }
   }
 
   #read(pod: Readonly<Pod>): PodInfo | null {
     try {
       return podInfo(pod);
     } catch (error) {
-      if (!(error instanceof QuantityError)) throw error;
+      if (!(error instanceof QuantityError || error instanceof SelectorError)) throw error;
       this.#notes.unreadable("Pod", `${pod.metadata?.namespace}/${pod.metadata?.name}`, error.message);
       return null;
     }
@@ -111,6 +161,12 @@ export class ClusterView {
 function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): boolean {
   return !same(old.spec, node.spec) || !same(old.metadata?.labels, node.metadata?.labels) ||
     !same(old.status?.allocatable, node.status?.allocatable);
+}
+
+function looksTheSame(old: Readonly<Pod>, pod: Readonly<Pod>): boolean {
+  return old.status?.startTime === pod.status?.startTime &&
+    old.metadata?.deletionTimestamp === pod.metadata?.deletionTimestamp &&
+    same(old.metadata?.labels, pod.metadata?.labels) && sameSpec(old, pod);
 }
 
 function sameSpec(old: Readonly<Pod>, pod: Readonly<Pod>): boolean {

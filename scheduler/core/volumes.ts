@@ -10,6 +10,8 @@ export interface VolumeNeeds {
   readonly bound: readonly Readonly<PersistentVolume>[];
   /** Claims that get a volume where their first pod runs. */
   readonly unbound: readonly UnboundClaim[];
+  /** `namespace/name` of the claims that serve one pod at a time. */
+  readonly exclusive: readonly string[];
 }
 
 export interface UnboundClaim {
@@ -29,7 +31,11 @@ export interface VolumeSources {
   readonly classes: { get(name: string): Readonly<StorageClass> | undefined };
 }
 
-const nothing = { reason: null, bound: [], unbound: [] } satisfies VolumeNeeds;
+const nothing = { reason: null, bound: [], unbound: [], exclusive: [] } satisfies VolumeNeeds;
+
+export function withVolumes(pod: PodInfo, sources: VolumeSources): PodInfo {
+  return pod.claims.length === 0 ? pod : { ...pod, volumes: volumeNeeds(pod, sources) };
+}
 
 /** @see kubernetes pkg/scheduler/framework/plugins/volumebinding */
 export function volumeNeeds(pod: PodInfo, { claims, volumes, classes }: VolumeSources): VolumeNeeds {
@@ -64,7 +70,8 @@ export function volumeNeeds(pod: PodInfo, { claims, volumes, classes }: VolumeSo
     const isMade = storageClass?.provisioner.startsWith("kubernetes.io/") === false;
     unbound.push({ claim, free: isMade ? [] : volumes.list(), isMade });
   }
-  return { reason: null, bound, unbound };
+  const exclusive = pod.claims.filter((key) => claims.get(key)?.spec?.accessModes?.includes("ReadWriteOncePod"));
+  return { reason: null, bound, unbound, exclusive };
 }
 
 /** Why the pod cannot have its volumes on this node. */

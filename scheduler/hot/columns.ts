@@ -1,7 +1,8 @@
 import { must } from "../../base/assert.ts";
 import { codeAbsent, createScoreEngine, nodeColumns, type ScoreEngine } from "../../asm/mod.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "../core/profile.ts";
+import { type ListedFilter, outsideCode, type Profile } from "../core/profile.ts";
+import { passes, type Score } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
 import { balance } from "../plugins/node_resources_balanced_allocation.ts";
@@ -22,7 +23,7 @@ export class Columns {
   readonly #profile: Profile;
   readonly #filters: readonly ListedFilter[];
   /** Whose raw scores the kernel has a column for. */
-  readonly #scores: readonly { readonly column: "taints" | "affinity"; readonly score: ListedScore }[];
+  readonly #scores: readonly { readonly column: "taints" | "affinity"; readonly score: Score }[];
   #engine: ScoreEngine;
   readonly #slots = new Map<string, Slot>();
   #clock = 0;
@@ -31,8 +32,8 @@ export class Columns {
   constructor(profile: Profile, nodes = 64) {
     this.#profile = profile;
     this.#filters = profile.filters.filter(({ compiles }) => compiles === "signature");
-    this.#scores = profile.scores.flatMap((score) =>
-      score.compiles === "taints" || score.compiles === "affinity" ? { column: score.compiles, score } : []
+    this.#scores = profile.scores.flatMap(({ compiles }) =>
+      compiles?.column === "taints" || compiles?.column === "affinity" ? { ...compiles, column: compiles.column } : []
     );
     this.#engine = createScoreEngine(nodes, limits.maxSignatures);
   }
@@ -46,11 +47,13 @@ export class Columns {
     return this.#count;
   }
 
-  /** Takes over what changed. The only consumer of the snapshot's dirty set. */
+  /** Takes over what changed. */
   sync(snapshot: Snapshot): void {
     const { nodes } = snapshot;
+    const changed = snapshot.takeDirty(this.#profile.name);
+    // A profile of this name may have been here before.
+    const dirty = this.#count === 0 ? nodes.keys() : changed;
     this.#count = nodes.length;
-    const dirty = snapshot.takeDirty();
     if (nodes.length > this.#engine.capacity) {
       this.#engine = createScoreEngine(Math.max(nodes.length, this.#engine.capacity * 2), limits.maxSignatures);
       this.#slots.clear();
@@ -110,20 +113,23 @@ export class Columns {
   #refresh(slot: Slot, snapshot: Snapshot, pod: PodInfo): void {
     const columns = this.#engine.slot(slot.index);
     const { nodes } = snapshot;
-    const only = this.#profile.preselect(pod).nodes;
+    const only = this.#profile.preselect(pod, "signature").nodes;
+    const checks = this.#filters.map(({ code, prepare }) => ({
+      code,
+      check: prepare(pod, snapshot) ?? (() => passes),
+    }));
     for (const node of nodes) {
       if (node.staticVersion <= slot.staticVersion) continue;
-      columns.code[node.index] = only?.has(node.name) === false ? outsideCode : this.#code(pod, node);
+      // Each pod of a DaemonSet has a signature of its own, and one node.
+      if (only?.has(node.name) === false) {
+        columns.code[node.index] = outsideCode;
+        continue;
+      }
+      columns.code[node.index] = checks.find(({ check }) => check(node).length > 0)?.code ?? 0;
       for (const { column, score } of this.#scores) columns[column][node.index] = score.raw(pod, node);
     }
     // The kernels work on four nodes at a time: what lies behind the last node must not be feasible.
     columns.code.fill(codeAbsent, nodes.length, Math.ceil(nodes.length / 4) * 4);
-  }
-
-  /** The code of the first of them that rejects the node; 0 when none does. */
-  #code(pod: PodInfo, node: NodeInfo): number {
-    for (const filter of this.#filters) if (filter.reject(pod, node).length > 0) return filter.code;
-    return 0;
   }
 
   /** Fills the `extra` column with extended resources that are short. @returns whether the pod asks for any */

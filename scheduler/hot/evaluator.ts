@@ -1,9 +1,10 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
 import { invariant } from "../../base/assert.ts";
 import type { Evaluator } from "../core/evaluation.ts";
+import { normalized } from "../core/plugin.ts";
 import type { Profile } from "../core/profile.ts";
 import { Columns } from "./columns.ts";
-import { OneByOne } from "./one_by_one.ts";
+import { OneByOne, type Share } from "./one_by_one.ts";
 import { type Kernel, twinKernel } from "./twin.ts";
 
 /** How long filter and score take, in the unit of `now`. */
@@ -26,8 +27,6 @@ export function hotEvaluator(
   invariant(compiled, "the kernel filters by NodeResourcesFit, so every profile lists it");
   const columns = new Columns(profile);
   const oneByOne = new OneByOne(profile);
-  const nameOf = (column: "taints" | "affinity") => profile.scores.find(({ compiles }) => compiles === column)?.name;
-  const [taints, affinity] = [nameOf("taints"), nameOf("affinity")];
   let engine: ScoreEngine | undefined;
   let kernel: Kernel | undefined;
   return {
@@ -47,10 +46,10 @@ export function hotEvaluator(
       oneByOne.filter(snapshot, pod, engine, slot);
       const feasible = word(resultWords.feasible);
       const filteredAt = times === null ? 0 : times.now();
-      let mostOf: ReadonlyMap<string, number> | undefined;
+      let shares: ReadonlyMap<string, Share> | undefined;
       if (feasible > 0) {
         kernel.score(count, slot, pod.request, profile.weights);
-        mostOf = oneByOne.score(snapshot, pod, engine);
+        shares = oneByOne.score(snapshot, pod, engine);
       } else scores.fill(-1, 0, count);
       if (times !== null) {
         times.filtered(filteredAt - startedAt);
@@ -63,12 +62,17 @@ export function hotEvaluator(
         feasible,
         best,
         ties: feasible > 0 ? word(resultWords.ties) : 0,
-        most: (plugin) =>
-          plugin === taints
-            ? word(resultWords.maxTaints)
-            : plugin === affinity
-            ? word(resultWords.maxAffinity)
-            : mostOf?.get(plugin) ?? 0,
+        scoresOf(node) {
+          const byPlugin: Record<string, number> = {};
+          for (const { name, weight, compiles } of profile.scores) {
+            const share = shares?.get(name);
+            if (share !== undefined) byPlugin[name] = share(node);
+            if (compiles === null || compiles.score.applies?.(pod) === false) continue;
+            const most = word(compiles.column === "taints" ? resultWords.maxTaints : resultWords.maxAffinity);
+            byPlugin[name] = weight * normalized(compiles.score.raw(pod, node), most, compiles.score.normalize);
+          }
+          return byPlugin;
+        },
         pick: (tie) => using.pick(count, best, tie),
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,

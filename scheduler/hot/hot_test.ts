@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as layout from "../../asm/layout.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import type { Evaluation } from "../core/evaluation.ts";
+import { Judge } from "../core/judge.ts";
 import { podInfo } from "../core/node_info.ts";
 import type { Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
@@ -9,10 +10,10 @@ import { reasonBits } from "../plugins/shortages.ts";
 import { referenceEvaluator } from "../core/reference.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { defaultProfile, plugins } from "../plugins/mod.ts";
-import { node, pod, randomNode, randomPod } from "../testing.ts";
+import { node, pod, randomNode, randomPod, withRandomTerms } from "../testing.ts";
 import { hotEvaluator } from "./evaluator.ts";
 
-function copy(evaluation: Evaluation, count: number) {
+function copy(evaluation: Evaluation, { nodes, nodes: { length: count } }: Snapshot) {
   return {
     feasible: evaluation.feasible,
     best: evaluation.best,
@@ -20,7 +21,7 @@ function copy(evaluation: Evaluation, count: number) {
     reasons: Array.from({ length: count }, (_, i) => evaluation.reason(i)),
     scores: Array.from({ length: count }, (_, i) => evaluation.score(i)),
     winners: Array.from({ length: evaluation.ties }, (_, tie) => evaluation.pick(tie)),
-    maxima: evaluation.feasible > 0 ? plugins.map(({ name }) => evaluation.most(name)) : [],
+    byPlugin: nodes.filter(({ index }) => evaluation.reason(index) === 0).map(evaluation.scoresOf),
   };
 }
 
@@ -39,7 +40,8 @@ function mutate(random: Prng, snapshot: Snapshot, step: number, placed: string[]
       return;
     }
     default: {
-      const info = podInfo(randomPod(random, `placed-${step}`));
+      const info = podInfo(withRandomTerms(random, randomPod(random, `placed-${step}`)));
+      if (random.int(8) === 0) return snapshot.nominations.set({ pod: info, node: name, victims: [] });
       placed.push(info.uid);
       return snapshot.setPod(info, name);
     }
@@ -76,7 +78,7 @@ function compare(profile: Profile): void {
   let ties = 0;
   for (let seed = 1; seed <= 30; seed++) {
     const random = prng(seed);
-    // The dirty set has one consumer, so each evaluator gets a snapshot of its own, fed by the same calls.
+    // The dirty set has one consumer a profile, so each evaluator gets a snapshot of its own, fed by the same calls.
     const worlds = [
       hotEvaluator(profile, "wasm"),
       hotEvaluator(profile, "twin"),
@@ -89,11 +91,11 @@ function compare(profile: Profile): void {
     for (let step = 0; step < 100; step++) {
       const changes = random.int(step < 20 ? 8 : 4);
       const fork = random.int(0x7fffffff);
-      const candidate = podInfo(randomPod(random, `candidate-${step}`));
+      const candidate = podInfo(withRandomTerms(random, randomPod(random, `candidate-${step}`)));
       const [wasm, twin, reference] = worlds.map(({ evaluator, snapshot, placed }) => {
         const same = prng(fork);
         for (let i = 0; i < changes; i++) mutate(same, snapshot, step * 10 + i, placed);
-        return copy(evaluator.evaluate(snapshot, candidate), snapshot.nodes.length);
+        return copy(evaluator.evaluate(snapshot, candidate), snapshot);
       });
       const where = `seed ${seed} step ${step}`;
       assert.deepEqual(wasm, reference, where);
@@ -116,8 +118,8 @@ Deno.test("hotEvaluator keeps answering right when more signatures are used than
     for (let i = 0; i < 50; i++) {
       const info = podInfo(pod("p", { spec: { nodeSelector: { size: `${i}` } } }));
       assert.deepEqual(
-        copy(hot.evaluate(snapshot, info), 9),
-        copy(reference.evaluate(snapshot, info), 9),
+        copy(hot.evaluate(snapshot, info), snapshot),
+        copy(reference.evaluate(snapshot, info), snapshot),
         `round ${round} signature ${i}`,
       );
     }
@@ -133,8 +135,8 @@ Deno.test("hotEvaluator grows past its first capacity and keeps the pods' sums",
     snapshot.setNode(node(`n${i}`));
     snapshot.setPod(podInfo(pod(`p${i}`, { requests: { cpu: `${i % 5}` } })), `n${i}`);
     if (i % 37 !== 0 && i !== 299) continue;
-    const got = copy(hot.evaluate(snapshot, want), i + 1);
-    assert.deepEqual(got, copy(reference.evaluate(snapshot, want), i + 1), `${i + 1} nodes`);
+    const got = copy(hot.evaluate(snapshot, want), snapshot);
+    assert.deepEqual(got, copy(reference.evaluate(snapshot, want), snapshot), `${i + 1} nodes`);
   }
 });
 
@@ -173,7 +175,7 @@ Deno.test("Profile.texts() gives upstream's words for every insufficient resourc
   const code = hotEvaluator(defaultProfile).evaluate(snapshot, info).reason(0);
   const [only] = snapshot.nodes;
   assert.ok(only);
-  assert.deepEqual(defaultProfile.texts(code, info, only), [
+  assert.deepEqual(new Judge(defaultProfile, snapshot, info).texts(code, only), [
     "Too many pods",
     "Insufficient cpu",
     "Insufficient memory",

@@ -1,10 +1,13 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
-import type { PodInfo } from "../core/node_info.ts";
-import { normalized } from "../core/plugin.ts";
-import type { ListedFilter, ListedScore, Profile } from "../core/profile.ts";
+import { Judge } from "../core/judge.ts";
+import type { NodeInfo, PodInfo } from "../core/node_info.ts";
+import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 
-const nothing: ReadonlyMap<string, number> = new Map();
+/** A node's weighted score by one plugin. */
+export type Share = (node: NodeInfo) => number;
+
+const nothing: ReadonlyMap<string, Share> = new Map();
 
 /**
  * The plugins that compile to no column, asked about one node after the other and only for the pods that concern them.
@@ -22,48 +25,84 @@ export class OneByOne {
   }
 
   /** After the kernel's `filter`: a node keeps the reason of the plugin that comes first in the profile. */
-  filter({ nodes }: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): void {
-    if (!this.#filters.some(({ applies }) => applies(pod))) return;
-    const asked = this.#filters.filter(({ applies }) => applies(pod));
+  filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): void {
+    const { nodes, nominations } = snapshot;
     const { reasons } = engine;
-    let feasible = 0;
-    let maxTaints = 0;
-    let maxAffinity = 0;
-    const { taints, affinity } = engine.slot(slot);
-    for (const node of nodes) {
-      const { index } = node;
-      const before = reasons[index] ?? 0;
-      // Nobody comes before the preselection, which has no filter.
-      const place = before === 0 ? Infinity : this.#profile.filterOf(before)?.code ?? 0;
-      const rejecting = asked.find(({ code, reject }) => code < place && reject(pod, node).length > 0);
-      if (rejecting !== undefined) reasons[index] = rejecting.code;
-      if (reasons[index] !== 0) continue;
-      feasible++;
-      maxTaints = Math.max(maxTaints, taints[index] ?? 0);
-      maxAffinity = Math.max(maxAffinity, affinity[index] ?? 0);
+    let wasAsked = this.#preselect(snapshot, pod, reasons);
+    for (const { prepare, code } of this.#filters) {
+      const check = prepare(pod, snapshot);
+      if (check === null) continue;
+      wasAsked = true;
+      for (const node of nodes) {
+        const before = reasons[node.index] ?? 0;
+        // Nobody comes before the preselection, which has no filter.
+        if (before !== 0 && (this.#profile.filterOf(before)?.code ?? 0) < code) continue;
+        if (check(node).length > 0) reasons[node.index] = code;
+      }
     }
-    engine.result[resultWords.feasible] = feasible;
-    engine.result[resultWords.maxTaints] = maxTaints;
-    engine.result[resultWords.maxAffinity] = maxAffinity;
+    if (nominations.size > 0) {
+      wasAsked = true;
+      const judge = new Judge(this.#profile, snapshot, pod);
+      for (const node of nodes) {
+        if (reasons[node.index] === 0 && nominations.on(node.name).length > 0) reasons[node.index] = judge.code(node);
+      }
+    }
+    if (wasAsked) sumUp(nodes.length, engine, slot);
   }
 
-  /** After the kernel's `score`. @returns the largest raw score by plugin, where scores are relative to it */
-  score({ nodes }: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, number> {
-    if (this.#scores.length === 0) return nothing;
-    const mostOf = new Map<string, number>();
-    const asked = this.#scores.filter(({ applies }) => applies(pod));
-    const fitting = nodes.filter(({ index }) => reasons[index] === 0);
-    for (const { name, raw, weight, normalize } of asked) {
-      const raws = fitting.map((node) => raw(pod, node));
-      const most = raws.reduce((a, b) => Math.max(a, b), 0);
-      if (normalize !== "none") mostOf.set(name, most);
-      fitting.forEach(({ index }, i) => {
-        scores[index] = (scores[index] ?? 0) + weight * normalized(raws[i] ?? 0, most, normalize);
-      });
-    }
-    const best = fitting.reduce((most, { index }) => Math.max(most, scores[index] ?? -1), -1);
-    result[resultWords.best] = best;
-    result[resultWords.ties] = fitting.filter(({ index }) => scores[index] === best).length;
-    return mostOf;
+  /** Not in the signature's column: it may depend on anything, such as the pod's claims. @returns whether there is one */
+  #preselect(snapshot: Snapshot, pod: PodInfo, reasons: Int32Array): boolean {
+    const only = this.#profile.preselect(pod).nodes;
+    if (only === null) return false;
+    const kept = [...only].flatMap((name) => snapshot.node(name) ?? []).map(({ index }) => ({
+      index,
+      code: reasons[index] ?? 0,
+    }));
+    reasons.fill(outsideCode, 0, snapshot.nodes.length);
+    for (const { index, code } of kept) reasons[index] = code;
+    return true;
   }
+
+  /** After the kernel's `score`. @returns by the names of the plugins that had something to say */
+  score(snapshot: Snapshot, pod: PodInfo, { reasons, scores, result }: ScoreEngine): ReadonlyMap<string, Share> {
+    let shares: Map<string, Share> | undefined;
+    let fitting: readonly NodeInfo[] | undefined;
+    const { nodes } = snapshot;
+    for (const { name, prepare, weight } of this.#scores) {
+      const rank = prepare(pod, snapshot);
+      if (rank === null) continue;
+      const ranked = fitting ??= result[resultWords.feasible] === nodes.length
+        ? nodes
+        : nodes.filter(({ index }) => reasons[index] === 0);
+      const ranks = rank(ranked);
+      ranked.forEach(({ index }, i) => scores[index] = (scores[index] ?? 0) + weight * (ranks[i] ?? 0));
+      (shares ??= new Map()).set(name, (node: NodeInfo) => weight * (ranks[ranked.indexOf(node)] ?? 0));
+    }
+    if (shares === undefined) return nothing;
+    let [best, ties] = [-1, 0];
+    for (let index = 0; index < nodes.length; index++) {
+      const total = scores[index] ?? -1;
+      if (total > best) [best, ties] = [total, 0];
+      if (total === best) ties++;
+    }
+    result[resultWords.best] = best;
+    result[resultWords.ties] = ties;
+    return shares;
+  }
+}
+
+/** What the kernel says of the feasible nodes together, once more. */
+function sumUp(count: number, engine: ScoreEngine, slot: number): void {
+  const { reasons, result } = engine;
+  const { taints, affinity } = engine.slot(slot);
+  let [feasible, maxTaints, maxAffinity] = [0, 0, 0];
+  for (let index = 0; index < count; index++) {
+    if (reasons[index] !== 0) continue;
+    feasible++;
+    maxTaints = Math.max(maxTaints, taints[index] ?? 0);
+    maxAffinity = Math.max(maxAffinity, affinity[index] ?? 0);
+  }
+  result[resultWords.feasible] = feasible;
+  result[resultWords.maxTaints] = maxTaints;
+  result[resultWords.maxAffinity] = maxAffinity;
 }

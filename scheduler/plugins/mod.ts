@@ -1,14 +1,20 @@
 import type { Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
+import { defaultPreemption } from "./default_preemption.ts";
+import { imageLocality } from "./image_locality.ts";
+import { interPodAffinity } from "./inter_pod_affinity.ts";
 import { nodeAffinity } from "./node_affinity.ts";
 import { nodeName } from "./node_name.ts";
 import { nodePorts } from "./node_ports.ts";
 import { nodeResourcesBalancedAllocation } from "./node_resources_balanced_allocation.ts";
 import { nodeResourcesFit } from "./node_resources_fit.ts";
 import { nodeUnschedulable } from "./node_unschedulable.ts";
+import { podTopologySpread } from "./pod_topology_spread.ts";
 import { schedulingGates } from "./scheduling_gates.ts";
 import { taintToleration } from "./taint_toleration.ts";
 import { volumeBinding } from "./volume_binding.ts";
+import { volumeRestrictions } from "./volume_restrictions.ts";
+import { volumeZone } from "./volume_zone.ts";
 
 /** In upstream's order: a node's reasons are those of the first plugin that rejects it. */
 export const plugins: readonly Plugin[] = [
@@ -19,8 +25,14 @@ export const plugins: readonly Plugin[] = [
   nodeAffinity,
   nodePorts,
   nodeResourcesFit,
+  volumeRestrictions,
   volumeBinding,
+  volumeZone,
+  podTopologySpread(),
+  interPodAffinity(),
+  defaultPreemption(),
   nodeResourcesBalancedAllocation,
+  imageLocality,
 ];
 
 export const defaultProfile = new Profile(plugins);

@@ -1,4 +1,5 @@
-import { matchesRequired, preferredWeight } from "../../api/node_selector.ts";
+import type { NodeAffinity } from "../../api/gen/types.ts";
+import { compileAffinity, matchesRequired, preferredWeight } from "../../api/node_selector.ts";
 import type { Plugin } from "../core/plugin.ts";
 
 const reason = "node(s) didn't match Pod's node affinity/selector";
@@ -35,3 +36,25 @@ export const nodeAffinity = {
     }
   },
 } satisfies Plugin;
+
+/** With terms that hold for every pod of a profile, beside the pod's own. */
+export function withAddedAffinity(terms: NodeAffinity): Plugin {
+  const added = compileAffinity({ spec: { containers: [], affinity: { nodeAffinity: terms } } });
+  const { filter, score } = nodeAffinity;
+  return {
+    ...nodeAffinity,
+    filter: {
+      reject: (pod, node) =>
+        matchesRequired(added, node.node)
+          ? filter.reject(pod, node)
+          : ["node(s) didn't match scheduler-enforced node affinity"],
+      compiles: "signature",
+    },
+    score: {
+      ...score,
+      raw: (pod, node) => score.raw(pod, node) + preferredWeight(added, node.node),
+      applies: (pod) => added.preferred.length > 0 || score.applies(pod),
+    },
+    hint: (_pod, { kind }) => kind === "NodeAdd" || kind === "NodeUpdate",
+  };
+}

@@ -84,7 +84,7 @@ export const nodeResourcesFit = {
         return shrank(pod, event.old, event.pod);
       case "PodUpdate":
         return shrank(event.pod, event.old, event.pod);
-      case "StorageChange":
+      default:
         return false;
     }
   },

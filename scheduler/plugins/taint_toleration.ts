@@ -7,7 +7,8 @@ const reason = "node(s) had untolerated taint(s)";
 
 const hardEffects = ["NoSchedule", "NoExecute"];
 
-function repels(pod: PodInfo, node: Readonly<Node>): boolean {
+/** Whether the node has a taint that keeps the pod away. */
+export function repels(pod: PodInfo, node: Readonly<Node>): boolean {
   const taints = node.spec?.taints;
   if (taints === undefined || taints.length === 0) return false;
   return findUntoleratedTaint(taints, pod.pod.spec?.tolerations, hardEffects) !== undefined;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { events, namespaces, nodes, pods, serviceAccounts } from "../../api/resources.ts";
-import type { CoreV1Event, Node, Pod } from "../../api/gen/types.ts";
+import { events, namespaces, nodes, pods, priorityClasses, serviceAccounts } from "../../api/resources.ts";
+import type { CoreV1Event, Node, Pod, PriorityClass } from "../../api/gen/types.ts";
 import { createApiServer } from "../../apiserver/mod.ts";
 import { createRestClient, isConflict, type RestClient, type Transport } from "../../client/mod.ts";
 import { createSigningKey } from "../../cluster/pki.ts";
@@ -202,5 +202,34 @@ Deno.test("a second binding of a pod is refused with 409", async () => {
       client.bind("default", "p", created.metadata?.uid ?? "", "n2"),
       (error) => isConflict(error),
     );
+  });
+});
+
+Deno.test("a stronger pod ends a weaker one, and its room is kept through the victim's grace and a change of leaders", async () => {
+  await withWorld(async ({ client, start, until }) => {
+    const when = (name: string, holds: (pod: Pod) => unknown) =>
+      until(
+        `${name}: ${holds}`,
+        () => client.get<Pod>(pods, name, "default").then((pod) => holds(pod) ? pod : undefined),
+      );
+    await client.create<PriorityClass>(priorityClasses, { metadata: { name: "high" }, value: 100 });
+    await addNode(client, "n1", "4");
+    const first = start("a");
+    await client.create(pods, podOf("weak", "2"));
+    await when("weak", ({ spec }) => spec?.nodeName);
+    await client.create(pods, podOf("strong", "4", { priorityClassName: "high" }));
+    const victim = await when("weak", ({ metadata }) => metadata?.deletionTimestamp);
+    assert.equal(
+      victim.status?.conditions?.find(({ type }) => type === "DisruptionTarget")?.reason,
+      "PreemptionByScheduler",
+    );
+    await when("strong", ({ status }) => status?.nominatedNodeName === "n1");
+    await first.stop();
+    start("b");
+    await when("strong", (pod) => conditionOf(pod)?.message?.endsWith("a terminating pod on the nominated node."));
+    await client.create(pods, podOf("small", "1"));
+    assert.match(conditionOf(await when("small", conditionOf))?.message ?? "", /1 Insufficient cpu/);
+    await client.delete(pods, "weak", "default", { gracePeriodSeconds: 0 });
+    assert.equal(conditionOf(await when("strong", ({ spec }) => spec?.nodeName))?.status, "True");
   });
 });

@@ -1,0 +1,46 @@
+import { Judge, type Objection } from "./judge.ts";
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import type { Profile } from "./profile.ts";
+import { referenceEvaluator } from "./reference.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** How a pod stands to every node, now. */
+export interface Explanation {
+  /** The best first. Scores are weighted. */
+  readonly fitting: readonly {
+    readonly node: string;
+    readonly total: number;
+    readonly scores: Readonly<Record<string, number>>;
+  }[];
+  /** Nodes with the same objections together, those with the fewest first: the nearest ways to make the pod fit. */
+  readonly refusing: readonly { readonly nodes: readonly string[]; readonly objections: readonly Objection[] }[];
+  readonly weights: Readonly<Record<string, number>>;
+}
+
+/** Of a pod that has a node: as if it came once more, and were not there. */
+export function explain(profile: Profile, snapshot: Snapshot, pod: PodInfo): Explanation {
+  const own = snapshot.node(snapshot.placement(pod.uid)?.nodeName ?? "");
+  if (own !== undefined) snapshot.suppose(own, pod, -1);
+  const evaluation = referenceEvaluator(profile).evaluate(snapshot, pod);
+  const judge = new Judge(profile, snapshot, pod);
+  const nodes = snapshot.nodes.toSorted((a, b) => a.name < b.name ? -1 : 1);
+  const fits = ({ index }: NodeInfo) => evaluation.reason(index) === 0;
+  const refused = nodes.filter((node) => !fits(node)).map((node) => ({
+    name: node.name,
+    objections: judge.objections(node),
+  }));
+  if (own !== undefined) snapshot.suppose(own, pod, 1);
+  snapshot.census.trim();
+  return {
+    fitting: nodes.filter(fits).map((node) => ({
+      node: node.name,
+      total: evaluation.score(node.index),
+      scores: evaluation.scoresOf(node),
+    }))
+      .sort((a, b) => b.total - a.total),
+    refusing: [...Map.groupBy(refused, ({ objections }) => JSON.stringify(objections)).values()]
+      .map((alike) => ({ nodes: alike.map(({ name }) => name), objections: alike[0]?.objections ?? [] }))
+      .sort((a, b) => a.objections.length - b.objections.length || b.nodes.length - a.nodes.length),
+    weights: Object.fromEntries(profile.scores.map(({ name, weight }) => [name, weight])),
+  };
+}

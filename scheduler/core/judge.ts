@@ -1,0 +1,97 @@
+import type { NodeInfo, PodInfo } from "./node_info.ts";
+import type { Check } from "./plugin.ts";
+import { type ListedFilter, outsideCode, type Preselected, type Profile } from "./profile.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** What one plugin has against a node. */
+export interface Objection {
+  readonly plugin: string;
+  readonly reasons: readonly string[];
+}
+
+/**
+ * Asks a profile's filters about one pod, node by node, for one cycle; also while pods are only supposed to have come or gone.
+ * Room that is being made for pods of the same or a higher priority counts as taken.
+ */
+export class Judge {
+  readonly profile: Profile;
+  readonly snapshot: Snapshot;
+  readonly pod: PodInfo;
+  readonly preselected: Preselected;
+  #prepared: readonly { readonly filter: ListedFilter; readonly check: Check }[] = [];
+  #termsVersion = -1;
+
+  constructor(profile: Profile, snapshot: Snapshot, pod: PodInfo) {
+    this.profile = profile;
+    this.snapshot = snapshot;
+    this.pod = pod;
+    this.preselected = profile.preselect(pod);
+  }
+
+  /** The node's code: 0 when the pod fits. It must without the nominated pods too, for they may never come. */
+  code(node: NodeInfo): number {
+    if (this.preselected.nodes?.has(node.name) === false) return outsideCode;
+    return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
+  }
+
+  /** The texts behind a node's code. */
+  texts(code: number, node: NodeInfo): readonly string[] {
+    const { reason, plugins } = this.preselected;
+    if (code === outsideCode) return [reason ?? `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`];
+    return this.profile.words(code, this.pod) ?? this.#reasons(this.profile.filterOf(code), node);
+  }
+
+  /** Whether removing pods from a node with this code could help. */
+  isPreemptible(code: number, node: NodeInfo): boolean {
+    return this.profile.filterOf(code)?.preemptible(this.pod, node, () => this.texts(code, node)) ?? false;
+  }
+
+  /** Of every filter, not of the first alone. */
+  objections(node: NodeInfo): Objection[] {
+    const found = this.profile.filters.map((filter) => ({ plugin: filter.name, reasons: this.#reasons(filter, node) }))
+      .filter(({ reasons }) => reasons.length > 0);
+    if (this.code(node) !== outsideCode) return found;
+    const silent = this.preselected.plugins.filter((name) => found.every(({ plugin }) => plugin !== name));
+    return [...silent.map((plugin) => ({ plugin, reasons: this.texts(outsideCode, node) })), ...found];
+  }
+
+  #checks() {
+    const { snapshot, pod } = this;
+    // A pod that is supposed to have come may bring a term that no check knows.
+    if (this.#termsVersion !== snapshot.census.termsVersion) {
+      this.#termsVersion = snapshot.census.termsVersion;
+      this.#prepared = this.profile.filters.flatMap((filter) => {
+        const check = filter.prepare(pod, snapshot);
+        return check === null ? [] : { filter, check };
+      });
+    }
+    return this.#prepared;
+  }
+
+  #firstCode(node: NodeInfo): number {
+    for (const { filter: { code, compiles }, check } of this.#checks()) {
+      if (check(node).length === 0) continue;
+      return compiles === null || compiles === "signature" ? code : compiles.bits(this.pod, node);
+    }
+    return 0;
+  }
+
+  #reasons(filter: ListedFilter | undefined, node: NodeInfo): readonly string[] {
+    const ask = () => this.#checks().find((each) => each.filter === filter)?.check(node) ?? [];
+    const alone = ask();
+    return alone.length > 0 ? alone : this.#amongNominated(node, ask) ?? alone;
+  }
+
+  /** Null: there are none that come before this pod. */
+  #amongNominated<T>(node: NodeInfo, ask: () => T): T | null {
+    const { snapshot, pod } = this;
+    const before = snapshot.nominations.on(node.name).filter(({ uid, priority }) =>
+      uid !== pod.uid && priority >= pod.priority
+    );
+    if (before.length === 0) return null;
+    for (const other of before) snapshot.suppose(node, other, 1);
+    const answer = ask();
+    for (const other of before) snapshot.suppose(node, other, -1);
+    return answer;
+  }
+}

@@ -1,0 +1,47 @@
+import type { PodInfo } from "./node_info.ts";
+
+/** A waiting pod's claim to the room that is being made for it. */
+export interface Nomination {
+  readonly pod: PodInfo;
+  readonly node: string;
+  /** Uids of the pods that this scheduler has ended for it. */
+  readonly victims: readonly string[];
+}
+
+const nobody: readonly PodInfo[] = [];
+
+/** Bounded by the waiting pods. */
+export class Nominations {
+  readonly #byPod = new Map<string, Nomination>();
+  readonly #byNode = new Map<string, readonly PodInfo[]>();
+
+  get size(): number {
+    return this.#byPod.size;
+  }
+
+  of(uid: string): Nomination | undefined {
+    return this.#byPod.get(uid);
+  }
+
+  on(node: string): readonly PodInfo[] {
+    return this.#byNode.get(node) ?? nobody;
+  }
+
+  set(nomination: Nomination): void {
+    const { pod, node } = nomination;
+    this.delete(pod.uid);
+    this.#byPod.set(pod.uid, nomination);
+    this.#byNode.set(node, [...this.on(node), pod]);
+  }
+
+  /** @returns what it was */
+  delete(uid: string): Nomination | undefined {
+    const nomination = this.#byPod.get(uid);
+    if (nomination === undefined) return undefined;
+    this.#byPod.delete(uid);
+    const others = this.on(nomination.node).filter((pod) => pod.uid !== uid);
+    if (others.length === 0) this.#byNode.delete(nomination.node);
+    else this.#byNode.set(nomination.node, others);
+    return nomination;
+  }
+}

@@ -1,0 +1,74 @@
+import type { LabelSelector, Pod, PodAffinityTerm } from "../../api/gen/types.ts";
+import {
+  formatSelector,
+  type Labels,
+  matchesSelector,
+  type Requirement,
+  type Selector,
+  selectorFromObject,
+} from "../../api/labels.ts";
+
+/** What a pod says about other pods: one term of its affinity or anti-affinity. */
+export interface Term {
+  /** Equal for terms that mean the same. */
+  readonly id: string;
+  readonly kind: "together" | "apart" | "preferred";
+  /** Of a preferred one; negative where it would rather be apart. */
+  readonly weight: number;
+  readonly topologyKey: string;
+  /** Undefined, here and below: it selects nothing. */
+  readonly pods: Selector | undefined;
+  readonly namespaces: readonly string[];
+  readonly namespaceSelector: Selector | undefined;
+}
+
+const none: readonly Term[] = [];
+
+/** @throws SelectorError */
+export function termsOf(pod: Readonly<Pod>): readonly Term[] {
+  const { podAffinity, podAntiAffinity } = pod.spec?.affinity ?? {};
+  if (podAffinity === undefined && podAntiAffinity === undefined) return none;
+  return ([[podAffinity, "together", 1], [podAntiAffinity, "apart", -1]] as const).flatMap(([rules, kind, sign]) => [
+    ...(rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => compile(pod, term, kind, 0)),
+    ...(rules?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+      .map(({ podAffinityTerm, weight }) => compile(pod, podAffinityTerm, "preferred", sign * weight)),
+  ]);
+}
+
+function compile({ metadata }: Readonly<Pod>, term: PodAffinityTerm, kind: Term["kind"], weight: number): Term {
+  const { topologyKey, namespaces: named = [] } = term;
+  const pods = selectorWithOwnLabels(term, metadata?.labels);
+  const namespaceSelector = selectorFromObject(term.namespaceSelector);
+  const namespaces = named.length === 0 && namespaceSelector === undefined ? [metadata?.namespace ?? ""] : named;
+  const selectors = [pods, namespaceSelector].map((each) => each && formatSelector(each));
+  const id = JSON.stringify([kind, weight, topologyKey, namespaces, selectors]);
+  return { id, kind, weight, topologyKey, pods, namespaces, namespaceSelector };
+}
+
+interface ByLabelKeys {
+  readonly labelSelector?: LabelSelector;
+  readonly matchLabelKeys?: readonly string[];
+  readonly mismatchLabelKeys?: readonly string[];
+}
+
+/** Keys that the selector has already were put there when the pod was made, and its labels of then count (KEP-3633). */
+export function selectorWithOwnLabels(term: ByLabelKeys, labels: Labels = {}): Selector | undefined {
+  const selector = selectorFromObject(term.labelSelector);
+  if (selector === undefined) return undefined;
+  const by = (operator: "in" | "notin", keys: readonly string[] = []): Requirement[] =>
+    keys.filter((key) => Object.hasOwn(labels, key) && selector.every((each) => each.key !== key))
+      .map((key) => ({ key, operator, values: [labels[key] ?? ""] }));
+  return [...selector, ...by("in", term.matchLabelKeys), ...by("notin", term.mismatchLabelKeys)];
+}
+
+/** Whether a term speaks of this pod. @param labelsOf a namespace */
+export function speaksOf(
+  term: Term,
+  { metadata }: Readonly<Pod>,
+  labelsOf: (namespace: string) => Labels | undefined,
+): boolean {
+  if (term.pods === undefined || !matchesSelector(term.pods, metadata?.labels)) return false;
+  const namespace = metadata?.namespace ?? "";
+  return term.namespaces.includes(namespace) ||
+    (term.namespaceSelector !== undefined && matchesSelector(term.namespaceSelector, labelsOf(namespace)));
+}

@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import type { PodDisruptionBudget, PodSpec } from "../../api/gen/types.ts";
+import { prng } from "../../base/prng.ts";
+import { decide } from "../core/cycle.ts";
+import { podInfo } from "../core/node_info.ts";
+import { Snapshot } from "../core/snapshot.ts";
+import { noSurroundings } from "../core/surroundings.ts";
+import { hotEvaluator } from "../hot/evaluator.ts";
+import { node, pod } from "../testing.ts";
+import { defaultProfile } from "./mod.ts";
+
+/** Nodes have 4 cpu. */
+type Running = readonly [name: string, cpu: number, priority: number, startedAt?: number];
+
+/** Who goes for a pod of priority 10, or why nobody does. */
+function victims(
+  nodes: readonly (readonly Running[])[],
+  cpu: number,
+  more: { guarded?: string; spec?: Partial<PodSpec> } = {},
+): string {
+  const budget: PodDisruptionBudget = { spec: { selector: { matchLabels: { name: more.guarded ?? "" } } } };
+  const snapshot = new Snapshot({ ...noSurroundings, budgets: () => [budget] });
+  nodes.forEach((pods, i) => {
+    snapshot.setNode(node(`n${i}`));
+    for (const [name, cpu, priority, startedAt = 0] of pods) {
+      snapshot.setPod({
+        ...podInfo(pod(name, { labels: { name }, requests: { cpu: `${cpu}` }, spec: { priority } })),
+        startedAt,
+      }, `n${i}`);
+    }
+  });
+  const before = structuredClone(snapshot.nodes);
+  const wanted = podInfo(pod("new", { requests: { cpu: `${cpu}` }, spec: { priority: 10, ...more.spec } }));
+  const decision = decide(snapshot, wanted, { evaluator: hotEvaluator(defaultProfile), random: prng(1) }, {
+    explain: 1,
+  });
+  assert.deepEqual(snapshot.nodes, before, "all that was supposed is taken back");
+  assert.ok(!decision.ok && decision.remedy !== undefined);
+  return decision.remedy.kind === "preempt"
+    ? decision.remedy.victims.map(({ name }) => name).join()
+    : decision.remedy.message;
+}
+
+Deno.test("DefaultPreemption spares whom it can: first by budget, then by priority, then by age", () => {
+  assert.equal(victims([[["a", 1, 1], ["b", 2, 2], ["c", 1, 3]]], 2), "b");
+  assert.equal(victims([[["old", 2, 1, 5], ["young", 2, 1, 6]]], 2), "young");
+  assert.equal(victims([[["a", 2, 1], ["b", 2, 2]]], 2, { guarded: "a" }), "b");
+  assert.equal(victims([[["a", 4, 1]]], 2, { guarded: "a" }), "a", "a budget is a wish");
+});
+
+Deno.test("DefaultPreemption takes the node by broken budgets, highest victim, sum of priorities, and latest start", () => {
+  assert.equal(victims([[["a", 4, 1]], [["b", 4, 5]]], 4, { guarded: "a" }), "b");
+  assert.equal(victims([[["a", 2, 4], ["b", 2, 4]], [["c", 4, 5]]], 4), "a,b");
+  assert.equal(victims([[["a", 2, 4], ["b", 2, -9]], [["c", 4, 4]]], 4), "c");
+  assert.equal(victims([[["a", 4, 1, 1]], [["b", 4, 1, 3]], [["c", 4, 1, 2]]], 4), "b");
+});
+
+Deno.test("DefaultPreemption ends who is in the way of anti-affinity, and nobody in vain", () => {
+  const term = { labelSelector: { matchLabels: { name: "b" } }, topologyKey: "kubernetes.io/hostname" };
+  const rules = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  assert.equal(victims([[["a", 1, 1], ["b", 1, 2]]], 1, { spec: { affinity: { podAntiAffinity: rules } } }), "b");
+  assert.match(victims([[["a", 1, 1]]], 1, { spec: { affinity: { podAffinity: rules } } }), /not helpful/);
+  assert.equal(
+    victims([[["a", 1, 1], ["b", 3, 10]], [["c", 4, 10]]], 2),
+    "preemption: 0/2 nodes are available: 1 Insufficient cpu, 1 No preemption victims found for incoming pod.",
+  );
+});

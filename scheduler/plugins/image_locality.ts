@@ -1,0 +1,30 @@
+import { maxNodeScore, type Plugin } from "../core/plugin.ts";
+
+/** Below this a pull is too quick to matter; above the other, for each container, all are equally slow. */
+const leastBytes = 23 * 1024 * 1024;
+const mostBytes = 1000 * 1024 * 1024;
+
+/** Prefers nodes that have the pod's images; the less, the fewer have them, or all pods would go to the first that did. */
+export const imageLocality = {
+  name: "ImageLocality",
+  score: {
+    weight: 1,
+    prepare({ pod: { spec } }, { images, nodes: { length: total } }) {
+      if (images.size === 0) return null;
+      const names = [...spec?.initContainers ?? [], ...spec?.containers ?? []]
+        .map(({ image = "" }) => image.lastIndexOf(":") > image.lastIndexOf("/") ? image : `${image}:latest`);
+      if (!names.some((name) => images.has(name))) return null;
+      const most = mostBytes * names.length;
+      return (nodes) =>
+        nodes.map((node) => {
+          let bytes = 0;
+          for (const name of names) {
+            bytes += Math.trunc((node.images.get(name) ?? 0) * ((images.get(name) ?? 0) / total));
+          }
+          return Math.floor(
+            maxNodeScore * (Math.min(Math.max(bytes, leastBytes), most) - leastBytes) / (most - leastBytes),
+          );
+        });
+    },
+  },
+} satisfies Plugin;

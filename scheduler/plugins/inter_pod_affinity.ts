@@ -1,0 +1,115 @@
+import { matchesSelector } from "../../api/labels.ts";
+import type { Tally } from "../core/census.ts";
+import type { ClusterEvent } from "../core/events.ts";
+import type { PodInfo } from "../core/node_info.ts";
+import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
+import type { Snapshot } from "../core/snapshot.ts";
+import { speaksOf, type Term } from "../core/terms.ts";
+
+const notTogether = ["node(s) didn't match pod affinity rules"];
+const notApart = ["node(s) didn't match pod anti-affinity rules"];
+const notWanted = ["node(s) didn't satisfy existing pods anti-affinity rules"];
+
+export interface InterPodAffinityArgs {
+  /** How much it counts that a pod which runs already requires one like this beside it. */
+  readonly hardPodAffinityWeight?: number;
+  readonly ignorePreferredTermsOfExistingPods?: boolean;
+}
+
+/** Pods that must, or would rather, be in one topology domain with others or not; their terms hold both ways. */
+export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
+  return {
+    name: "InterPodAffinity",
+    filter: { prepare: prepareCheck, preemptible: (_pod, _node, reasons) => reasons() !== notTogether },
+    score: { weight: 2, prepare: (pod, cluster) => prepareRank(pod, cluster, args) },
+    hint,
+  };
+}
+
+function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
+  if (pod.terms.length + cluster.census.terms.size === 0) return null;
+  const required = pod.terms.filter(({ kind }) => kind === "together");
+  // As upstream: one and the same pod must satisfy all of them.
+  const together = required.map((term) => spokenOf(required, term.topologyKey, cluster));
+  const apart = pod.terms.filter(({ kind }) => kind === "apart").map((term) =>
+    spokenOf([term], term.topologyKey, cluster)
+  );
+  const against = termsAbout(pod, cluster).filter(({ kind }) => kind === "apart").map((term) =>
+    holdersOf(term, cluster)
+  );
+  if (together.length + apart.length + against.length === 0) return null;
+  const wantsItsLike = required.every((term) => speaksOf(term, pod.pod, cluster.around.namespaceLabels));
+  return (node) => {
+    for (const tally of together) {
+      const count = tally.at(node);
+      if (count > 0) continue;
+      // The first of pods that want to be with each other has nobody to be with.
+      if (count < 0 || !wantsItsLike || together.some(({ total }) => total > 0)) return notTogether;
+    }
+    for (const tally of apart) if (tally.at(node) > 0) return notApart;
+    for (const tally of against) if (tally.at(node) > 0) return notWanted;
+    return passes;
+  };
+}
+
+function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs): Rank | null {
+  if (pod.terms.length + cluster.census.terms.size === 0) return null;
+  const { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false } = args;
+  const own = pod.terms.filter(({ kind }) => kind === "preferred");
+  if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
+  const pulls = [
+    ...own.map((term) => ({ weight: term.weight, tally: spokenOf([term], term.topologyKey, cluster) })),
+    ...termsAbout(pod, cluster).map((term) => ({
+      weight: term.kind === "together" ? hardPodAffinityWeight : term.weight,
+      tally: holdersOf(term, cluster),
+    })),
+  ].filter(({ weight, tally }) => weight !== 0 && tally.total > 0);
+  if (pulls.length === 0) return null;
+  return (nodes) => {
+    const sums = nodes.map((node) => {
+      let sum = 0;
+      for (const { weight, tally } of pulls) if (tally.at(node) > 0) sum += weight * tally.at(node);
+      return sum;
+    });
+    const { least, most } = extremes(sums);
+    return sums.map((sum) => most === least ? 0 : Math.trunc(maxNodeScore * ((sum - least) / (most - least))));
+  };
+}
+
+/** Of the pods that all these terms speak of. */
+function spokenOf(terms: readonly Term[], topologyKey: string, { census, around }: Snapshot): Tally {
+  return census.tally({
+    id: `spoken of ${topologyKey} ${terms.map(({ id }) => id)}`,
+    topologyKey,
+    counts: ({ pod }) => Number(terms.every((term) => speaksOf(term, pod, around.namespaceLabels))),
+  });
+}
+
+/** Of the pods that have this term. */
+function holdersOf({ id, topologyKey }: Term, { census }: Snapshot): Tally {
+  return census.tally({ id, topologyKey, counts: ({ terms }) => terms.filter((term) => term.id === id).length });
+}
+
+function termsAbout({ pod }: PodInfo, { census, around }: Snapshot): Term[] {
+  return [...census.terms.values()].filter((term) => speaksOf(term, pod, around.namespaceLabels));
+}
+
+function hint(pod: PodInfo, event: ClusterEvent): boolean {
+  // Namespaces aside: a needless attempt does no harm.
+  const says = (one: PodInfo, wanted: Term["kind"], other: PodInfo) =>
+    one.terms.some(({ kind, pods }) =>
+      kind === wanted && pods !== undefined && matchesSelector(pods, other.pod.metadata?.labels)
+    );
+  const wasInTheWay = (other: PodInfo) =>
+    says(pod, "apart", other) || says(other, "apart", pod) || says(pod, "together", other);
+  switch (event.kind) {
+    case "AssignedPodAdd":
+      return says(pod, "together", event.pod);
+    case "AssignedPodDelete":
+      return wasInTheWay(event.pod);
+    case "AssignedPodUpdate":
+      return event.old.likeness !== event.pod.likeness && (wasInTheWay(event.old) || says(pod, "together", event.pod));
+    default:
+      return event.kind !== "StorageChange";
+  }
+}

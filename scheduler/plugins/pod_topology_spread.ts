@@ -1,0 +1,151 @@
+import type { TopologySpreadConstraint } from "../../api/gen/types.ts";
+import { formatSelector, matchesSelector, type Selector } from "../../api/labels.ts";
+import { matchesRequired } from "../../api/node_selector.ts";
+import { distinctDomains, type Tally } from "../core/census.ts";
+import type { ClusterEvent } from "../core/events.ts";
+import { labelOf, type NodeInfo, type PodInfo, type Spread } from "../core/node_info.ts";
+import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
+import type { Snapshot } from "../core/snapshot.ts";
+import { repels } from "./taint_toleration.ts";
+
+const skewed = ["node(s) didn't match pod topology spread constraints"];
+const unlabelled = [`${skewed[0]} (missing required label)`];
+const hostname = "kubernetes.io/hostname";
+
+/** For pods of a Service or a controller that say nothing themselves. */
+const systemDefaults: readonly TopologySpreadConstraint[] = [
+  { topologyKey: hostname, maxSkew: 3, whenUnsatisfiable: "ScheduleAnyway" },
+  { topologyKey: "topology.kubernetes.io/zone", maxSkew: 5, whenUnsatisfiable: "ScheduleAnyway" },
+];
+
+/** Pods of one sort are spread evenly over topology domains. @param defaults in the place of Kubernetes's own @see KEP-895 */
+export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] = systemDefaults): Plugin {
+  function constraintsOf(action: string): (pod: PodInfo, cluster: Snapshot) => readonly Spread[] {
+    const otherwise = defaults.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
+    return (pod, { around }) => {
+      if (pod.spread.length > 0) return pod.spread.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
+      const selector = otherwise.length === 0 ? [] : around.peersOf(pod);
+      return selector.length === 0 ? [] : otherwise.map((each) => ({ ...each, selector }));
+    };
+  }
+  const [hard, soft] = [constraintsOf("DoNotSchedule"), constraintsOf("ScheduleAnyway")];
+  return {
+    name: "PodTopologySpread",
+    filter: {
+      prepare: (pod, cluster) => prepareCheck(pod, hard(pod, cluster), cluster),
+      preemptible: (_pod, _node, reasons) => reasons() === skewed,
+    },
+    score: {
+      weight: 2,
+      // By Kubernetes's own defaults pods are spread over nodes that are in no zone, too.
+      prepare: (pod, cluster) =>
+        prepareRank(pod, soft(pod, cluster), cluster, pod.spread.length > 0 || defaults !== systemDefaults),
+    },
+    hint,
+  };
+}
+
+function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Snapshot): Check | null {
+  if (constraints.length === 0) return null;
+  const keys = constraints.map(({ topologyKey }) => topologyKey);
+  const bounds = constraints.map((constraint) => {
+    const { maxSkew, minDomains = 1, selector } = constraint;
+    const tally = tallyOf(pod, constraint, keys, cluster);
+    return { tally, room: maxSkew - Number(selects(selector, pod)), lacksDomains: tally.domainCount < minDomains };
+  });
+  return (node) => {
+    for (const { tally, room, lacksDomains } of bounds) {
+      const count = tally.at(node);
+      if (count < 0) return unlabelled;
+      if (count - (lacksDomains ? 0 : tally.least) > room) return skewed;
+    }
+    return passes;
+  };
+}
+
+/** @param needsAllKeys a node that lacks one of the labels is the worst */
+function prepareRank(
+  pod: PodInfo,
+  constraints: readonly Spread[],
+  cluster: Snapshot,
+  needsAllKeys: boolean,
+): Rank | null {
+  if (constraints.length === 0) return null;
+  const keys = needsAllKeys ? constraints.map(({ topologyKey }) => topologyKey) : [];
+  const parts = constraints.map((each) => ({ ...each, tally: tallyOf(pod, each, keys, cluster) }));
+  const takesPart = (node: NodeInfo) => !needsAllKeys || parts.every(({ tally }) => tally.at(node) >= 0);
+  return (feasible) => {
+    const nodes = feasible.every(takesPart) ? feasible : feasible.filter(takesPart);
+    const weighed = parts.map(({ tally, maxSkew, topologyKey }) => {
+      // Nodes without the label are one more domain. A pod more matters the more, the more domains there are.
+      const domains = topologyKey === hostname
+        ? nodes.length
+        : distinctDomains(tally.topology, nodes) + Number(nodes.some((node) => tally.at(node) < 0));
+      return { tally, maxSkew, weight: Math.log(domains + 2) };
+    });
+    const crowds = nodes.map((node) => {
+      let crowd = 0;
+      for (const { tally, maxSkew, weight } of weighed) {
+        const count = tally.at(node);
+        if (count >= 0) crowd += count * weight + (maxSkew - 1);
+      }
+      return Math.round(crowd);
+    });
+    const { least, most } = extremes(crowds);
+    let next = 0;
+    return feasible.map((node) => {
+      if (node !== nodes[next]) return 0;
+      const crowd = crowds[next++] ?? 0;
+      return most === 0 ? maxNodeScore : Math.floor(maxNodeScore * (most + least - crowd) / most);
+    });
+  };
+}
+
+/** @param keys labels that a node needs for its pods to count */
+function tallyOf(pod: PodInfo, constraint: Spread, keys: readonly string[], { census }: Snapshot): Tally {
+  const { topologyKey, selector = [], nodeAffinityPolicy = "Honor", nodeTaintsPolicy = "Ignore" } = constraint;
+  const { nodeSelector, affinity } = pod.pod.spec ?? {};
+  const byAffinity = nodeAffinityPolicy === "Honor" && (nodeSelector ?? affinity?.nodeAffinity) !== undefined;
+  const byTaints = nodeTaintsPolicy === "Honor";
+  const includes = ({ node }: NodeInfo) =>
+    keys.every((key) => labelOf(node, key) !== undefined) && (!byAffinity || matchesRequired(pod.affinity, node)) &&
+    (!byTaints || !repels(pod, node));
+  return census.tally({
+    id: JSON.stringify([
+      "spread",
+      topologyKey,
+      pod.namespace,
+      formatSelector(selector),
+      keys,
+      byAffinity,
+      byTaints,
+      pod.signature,
+    ]),
+    topologyKey,
+    // As upstream, an empty selector counts nobody.
+    counts: (other) =>
+      Number(
+        selector.length > 0 && other.namespace === pod.namespace && !other.isTerminating && selects(selector, other),
+      ),
+    ...(keys.length > 1 || byAffinity || byTaints ? { includes } : {}),
+  });
+}
+
+function selects(selector: Selector | undefined, { pod }: PodInfo): boolean {
+  return selector !== undefined && matchesSelector(selector, pod.metadata?.labels);
+}
+
+function hint(pod: PodInfo, event: ClusterEvent): boolean {
+  const mayCount = (other: PodInfo) =>
+    other.namespace === pod.namespace &&
+    (pod.spread.length === 0 || pod.spread.some(({ selector }) => selects(selector, other)));
+  switch (event.kind) {
+    case "AssignedPodAdd":
+    case "AssignedPodDelete":
+      return mayCount(event.pod);
+    case "AssignedPodUpdate":
+      return event.old.likeness !== event.pod.likeness && (mayCount(event.old) || mayCount(event.pod));
+    default:
+      return event.kind !== "StorageChange" && event.kind !== "NamespaceUpdate";
+  }
+}

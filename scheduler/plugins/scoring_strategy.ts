@@ -1,0 +1,59 @@
+import type { NodeInfo, PodInfo } from "../core/node_info.ts";
+import { maxNodeScore, type Score } from "../core/plugin.ts";
+import { leastRequested } from "./node_resources_fit.ts";
+
+export const strategyTypes = ["LeastAllocated", "MostAllocated", "RequestedToCapacityRatio"] as const;
+
+/** How NodeResourcesFit scores when it is told to: spreading, packing, or by a curve. */
+export interface ScoringStrategy {
+  readonly type: typeof strategyTypes[number];
+  /** Empty: cpu and memory alike. */
+  readonly resources: readonly { readonly name: string; readonly weight: number }[];
+  /** The curve's corners, by rising utilization in percent; scores from 0 to 10. */
+  readonly shape: readonly { readonly utilization: number; readonly score: number }[];
+}
+
+export function scoreBy({ type, resources, shape }: ScoringStrategy): Score {
+  const weighed = resources.length > 0 ? resources : [{ name: "cpu", weight: 1 }, { name: "memory", weight: 1 }];
+  const byCurve = type === "RequestedToCapacityRatio";
+  function raw(pod: PodInfo, node: NodeInfo): number {
+    let [sum, weights] = [0, 0];
+    for (const { name, weight } of weighed) {
+      const [requested, capacity] = amounts(name, pod, node);
+      if (capacity === 0) continue;
+      const utilization = leastRequested(capacity - Math.min(requested, capacity), capacity);
+      const score = byCurve
+        ? onCurve(shape, utilization)
+        : type === "MostAllocated"
+        ? utilization
+        : leastRequested(requested, capacity);
+      if (byCurve && score === 0) continue;
+      sum += score * weight;
+      weights += weight;
+    }
+    return weights === 0 ? 0 : byCurve ? Math.round(sum / weights) : Math.floor(sum / weights);
+  }
+  return { weight: 1, raw, normalize: "none" };
+}
+
+/** With the pod. An extended resource that it does not ask for is as if the node had none. */
+function amounts(
+  name: string,
+  { request }: PodInfo,
+  { allocatable, used, nonZero }: NodeInfo,
+): [requested: number, capacity: number] {
+  if (name === "cpu") return [nonZero.cpu + request.nonZeroCpu, allocatable.cpu];
+  if (name === "memory") return [nonZero.memory + request.nonZeroMemory, allocatable.memory];
+  if (name === "ephemeral-storage") return [used.ephemeral + request.ephemeral, allocatable.ephemeral];
+  const asked = request.extended.find(([each]) => each === name)?.[1] ?? 0;
+  return asked === 0 ? [0, 0] : [(used.extended.get(name) ?? 0) + asked, allocatable.extended.get(name) ?? 0];
+}
+
+function onCurve(shape: ScoringStrategy["shape"], utilization: number): number {
+  const scale = maxNodeScore / 10;
+  const from = shape.findLast((corner) => corner.utilization < utilization);
+  const to = shape.find((corner) => corner.utilization >= utilization);
+  if (from === undefined || to === undefined) return scale * ((from ?? to)?.score ?? 0);
+  const rise = scale * (to.score - from.score) * (utilization - from.utilization);
+  return scale * from.score + Math.trunc(rise / (to.utilization - from.utilization));
+}

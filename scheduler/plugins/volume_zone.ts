@@ -1,0 +1,36 @@
+import { labelOf } from "../core/node_info.ts";
+import { passes, type Plugin } from "../core/plugin.ts";
+
+const elsewhere = ["node(s) had no available volume zone"];
+
+/** Each label of a volume, and what a node may call it today. */
+const labels = ["zone", "region"].flatMap((level) => {
+  const today = `topology.kubernetes.io/${level}`;
+  return [{ key: today, today }, { key: `failure-domain.beta.kubernetes.io/${level}`, today }];
+});
+
+/** A volume that is labelled with zones or regions is reached there alone, and from nodes that say nothing of theirs. */
+export const volumeZone = {
+  name: "VolumeZone",
+  filter: {
+    prepare({ volumes }) {
+      if (volumes === null) return null;
+      const bounds = volumes.bound.flatMap((volume) =>
+        labels.flatMap((label) => {
+          const values = labelOf(volume, label.key)?.split("__");
+          return values === undefined ? [] : { ...label, values };
+        })
+      );
+      if (bounds.length === 0) return null;
+      return ({ node }) => {
+        if (labels.every(({ key }) => labelOf(node, key) === undefined)) return passes;
+        const isInside = bounds.every(({ key, today, values }) =>
+          values.includes(labelOf(node, key) ?? labelOf(node, today) ?? "")
+        );
+        return isInside ? passes : elsewhere;
+      };
+    },
+    sameWords: true,
+  },
+  hint: (_pod, { kind }) => kind === "NodeAdd" || kind === "NodeUpdate" || kind === "StorageChange",
+} satisfies Plugin;

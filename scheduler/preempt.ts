@@ -1,0 +1,39 @@
+import { pods } from "../api/resources.ts";
+import { formatTime } from "../api/time.ts";
+import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
+import type { Clock } from "../platform/mod.ts";
+import type { PodInfo } from "./core/node_info.ts";
+import { preemptionReason, type Remedy } from "./core/plugin.ts";
+
+/** Tells victims why, and deletes them with their own grace. Rejects when one may still be there. */
+export async function endVictims(
+  preemptor: PodInfo,
+  { node, victims }: Remedy & { kind: "preempt" },
+  { client, recorder, clock }: { readonly client: RestClient; readonly recorder: EventRecorder; readonly clock: Clock },
+): Promise<void> {
+  const condition = {
+    type: "DisruptionTarget",
+    status: "True",
+    reason: preemptionReason,
+    message: `${preemptor.pod.spec?.schedulerName}: preempting to accommodate a higher priority pod`,
+    lastTransitionTime: formatTime(clock.now()),
+  };
+  await Promise.all(
+    victims.filter(({ isTerminating }) => !isTerminating).map(async ({ name, namespace, uid, pod }) => {
+      try {
+        const body = { metadata: { uid }, status: { conditions: [condition] } };
+        await client.patch(pods, { name, namespace, subresource: "status" }, "strategic", body);
+        await client.delete(pods, name, namespace, { preconditions: { uid } });
+        recorder.event(
+          referenceTo(pods, pod),
+          "Normal",
+          "Preempted",
+          `Preempted by pod ${preemptor.uid} on node ${node}`,
+        );
+      } catch (error) {
+        // Gone, or made anew under its name.
+        if (!isNotFound(error) && !isConflict(error)) throw error;
+      }
+    }),
+  );
+}
