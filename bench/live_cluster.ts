@@ -8,6 +8,7 @@ import {
 } from "../cluster/mod.ts";
 import { createRestClient, createTransport } from "../client/mod.ts";
 import type { ClosableTransport, RestClient } from "../client/mod.ts";
+import { askComponent } from "../cluster/component_socket.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { apiServerUrls } from "../cluster/plan.ts";
 import { exitCode } from "../cluster/errors.ts";
@@ -125,7 +126,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       isReady: async (component) =>
         (await askStatus(name, platform))?.components.find((each) => each.name === component)?.ready === true,
       cpu: async () => new Map([...await pids()].map(([component, pid]) => [component, cpuSeconds(pid)])),
-      ask: (component, path) => askSocket(`${dataDirectory(name)}/${layout.run}/${component}.sock`, path),
+      ask: (component, path) => askComponent(name, component, path),
       async [Symbol.asyncDispose]() {
         for (const transport of [...transports, anywhere, balanced]) transport.close();
         try {
@@ -140,26 +141,5 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     else await new Promise(() => {}); // The interrupt's exit ends this process.
     disarm();
     throw error;
-  }
-}
-
-/** One HTTP/1.1 GET over a unix socket, the connection closed after it. */
-async function askSocket(path: string, target: string): Promise<string | null> {
-  try {
-    using connection = await Deno.connect({ transport: "unix", path });
-    const request = `GET ${target} HTTP/1.0\r\nHost: localhost\r\nConnection: close\r\n\r\n`;
-    await connection.write(new TextEncoder().encode(request));
-    const chunks: Uint8Array[] = [];
-    const buffer = new Uint8Array(65_536);
-    for (;;) {
-      const read = await connection.read(buffer);
-      if (read === null) break;
-      chunks.push(buffer.slice(0, read));
-    }
-    const text = await new Blob(chunks as Uint8Array<ArrayBuffer>[]).text();
-    const head = text.indexOf("\r\n\r\n");
-    return text.startsWith("HTTP/1.") && / 200 /.test(text.slice(0, 16)) ? text.slice(head + 4) : null;
-  } catch {
-    return null;
   }
 }

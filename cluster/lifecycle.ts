@@ -1,6 +1,7 @@
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import type { ClusterNetwork } from "../containers/mod.ts";
 import type { Platform } from "../platform/mod.ts";
+import { atSocket } from "./component_socket.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
 import { CliError, exitCode } from "./errors.ts";
 import type { ToldResult } from "./faults/keeper.ts";
@@ -38,26 +39,9 @@ export function toolPlatform(): Platform {
   return createDenoPlatform({ component: "cluster", logLevel: "error" });
 }
 
-/** sockaddr_un.sun_path less the final NUL. */
-const unixPathBytesMax = 107;
-
-/**
- * Asks the cluster's supervisor. Where the home directory is too long for a unix socket's path, this process moves into
- * the data directory for the time of the call.
- */
-async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
-  const directory = dataDirectory(name);
-  const path = `${directory}/${layout.control}`;
-  if (new TextEncoder().encode(path).length <= unixPathBytesMax) {
-    return await callControl(platform.network, `unix:${path}`, request);
-  }
-  const before = Deno.cwd();
-  Deno.chdir(directory);
-  try {
-    return await callControl(platform.network, `unix:${layout.control}`, request);
-  } finally {
-    Deno.chdir(before);
-  }
+/** Asks the cluster's supervisor. */
+function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
+  return atSocket(name, layout.control, (path) => callControl(platform.network, `unix:${path}`, request));
 }
 
 /** How every component stands; null when no supervisor answers. */

@@ -56,6 +56,7 @@ export interface UpRequest {
   /** Absent: the best that works here. */
   readonly proxyMode?: ProxyMode | undefined;
   readonly apiServer?: ApiServerRequest;
+  readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
   /** Of a million requests so many begin a trace. */
   readonly traceSampling?: number | undefined;
   readonly evictionHard?: string | undefined;
@@ -211,10 +212,10 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   const cni = await findCni(request, { runtime, enclosed });
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
-  if (request.proxyMode === "nft" && !hasPodNetwork({ runtime })) {
+  if (request.proxyMode === "nft" && (runtime !== "container" || cni !== undefined)) {
     throw new CliError(
       exitCode.usage,
-      `--proxy-mode nft needs pods with a network of their own: those of ${runtime} have none`,
+      "--proxy-mode nft needs the cluster's own network of pods: --runtime container, without CNI",
     );
   }
   const external = request.store === undefined ? null : await readExternalStore(request.store);
@@ -242,6 +243,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     hollowNodes: request.hollowNodes,
     ...(addOns.length === 0 ? {} : { addOns }),
     ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
+    ...(request.schedulerProfiles === undefined ? {} : { schedulerProfiles: request.schedulerProfiles }),
     timers: request.timers,
     ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
     ...(request.allInOne === true ? { allInOne: true } : {}),

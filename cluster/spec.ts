@@ -1,4 +1,5 @@
 import { labelLike } from "../base/values/mod.ts";
+import type { ProfileSettings } from "../scheduler/mod.ts";
 import type { ApiServerOptions } from "./api_server_options.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
@@ -73,6 +74,8 @@ export interface ClusterSpec {
   readonly storeOnly?: boolean;
   /** What the apiservers were told beyond the default. */
   readonly apiServer?: ApiServerOptions;
+  /** What the schedulers were told; absent: the default profile alone. */
+  readonly schedulerProfiles?: readonly ProfileSettings[];
   /** Of a million requests so many begin a trace; absent: none does by itself. */
   readonly traceSamplingPerMillion?: number;
   /** Below what its workers evict pods; absent: when the machine itself is nearly full. */

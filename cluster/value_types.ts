@@ -73,7 +73,8 @@ export function readValue({ value, choices, parse }: Readable, text: string, bef
   return value === undefined ? values.truth(text) : text;
 }
 
-function choiceOf<T extends string>(choices: readonly T[], text: string): T {
+/** @throws {ValueError} with what was meant */
+export function choiceOf<T extends string>(choices: readonly T[], text: string): T {
   const wanted = values.plain(text);
   const found = choices.find((each) => each === wanted) ??
     choices.find((each) => each.toLowerCase() === wanted.toLowerCase());

@@ -7,6 +7,7 @@ import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
 import { kindFormat, readKind } from "./kind_format.ts";
 import { kwokFormat, readKwok } from "./kwok_format.ts";
 import { ownFormat, readOwn } from "./own_format.ts";
+import type { Reading } from "./reading.ts";
 import type { Configuration, Fields } from "./types.ts";
 
 interface Format {
@@ -55,16 +56,19 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Field
     if (!(error instanceof TextFileError || error instanceof DocumentError)) throw error;
     draft.problems.push(error.message);
   }
-  const problems = [...new Set(draft.problems)];
-  if (problems.length === 0) return draft.finish();
+  if (draft.problems.length > 0) throw refusalOf(file, draft, "docs/configuration.md");
+  return draft.finish();
+}
+
+/** @param page that describes the format */
+export function refusalOf(file: string, reading: Reading, page: string): CliError {
+  const problems = [...new Set(reading.problems)];
   const more = problems.length > toldMax ? [`and ${problems.length - toldMax} more`] : [];
   const lines = [...problems.slice(0, toldMax), ...more];
-  throw new CliError(
+  return new CliError(
     exitCode.usage,
     `Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`,
-    {
-      hint: "docs/configuration.md has the fields",
-    },
+    { hint: `${page} has the fields` },
   );
 }
 

@@ -22,6 +22,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
   const scheduler = startScheduler({
     identity: plan.name,
     schedulerName: "default-scheduler",
+    profiles: entry.spec.schedulerProfiles,
     seed: platform.random.int(2 ** 31),
     timers: timers.leaderElection,
     onScheduled: timings.add,
@@ -39,7 +40,8 @@ export async function scheduler(entry: Entry): Promise<Component> {
   const server = Deno.serve({ path: socket, onListen: () => {} }, (request) => {
     const url = new URL(request.url);
     if (url.pathname === "/timings") return Response.json(timings.after(Number(url.searchParams.get("after") ?? 0)));
-    return new Response("not found", { status: 404 });
+    const why = url.pathname === "/why" ? scheduler.why(url.searchParams.get("pod") ?? "") : null;
+    return why === null ? new Response("not found", { status: 404 }) : Response.json(why);
   });
   const component = {
     ready: scheduler.ready,

@@ -2,4 +2,5 @@
 export { scaleControlPlanes } from "./control_planes.ts";
 export { drainNodes, removeWorkers, scaleHollowNodes, scaleWorkers } from "./nodes.ts";
 export { reshape } from "./reshaping.ts";
+export { configureSchedulers } from "./schedulers.ts";
 export { upgrade } from "./upgrade.ts";

@@ -12,6 +12,7 @@ import { chaosPause } from "./chaos/pause.ts";
 import { chaosResume } from "./chaos/resume.ts";
 import { chaosRun } from "./chaos/run.ts";
 import { completion } from "./completion.ts";
+import { configScheduler } from "./config/scheduler.ts";
 import { configSchema } from "./config/schema.ts";
 import { configView } from "./config/view.ts";
 import { containerCommit } from "./container/commit.ts";
@@ -57,6 +58,7 @@ import { trace } from "./trace.ts";
 import { up } from "./up.ts";
 import { upgrade } from "./upgrade.ts";
 import { version } from "./version.ts";
+import { why } from "./why.ts";
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
 const asOwnRoot: VerbGroup["elsewhere"] = async (args) =>
@@ -82,7 +84,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   {
     name: "config",
     summary: "what a cluster is configured with, and the format of its file",
-    verbs: [configView, configSchema],
+    verbs: [configView, configSchema, configScheduler],
   },
   kubeconfig,
   kubectl,
@@ -90,6 +92,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   dns,
   logs,
   events,
+  why,
   trace,
   {
     name: "image",

@@ -120,6 +120,7 @@ export const configurable = withVariables({
   },
   disableAdmissionPlugins: { value: "<names>", help: "by commas", parse: names },
 
+  schedulerConfig: { value: "<file>", help: "a KubeSchedulerConfiguration: profiles, weights, arguments", parse: path },
   traceSampling: {
     value: "<n>",
     help: "of a million requests n begin a trace: logs/traces-COMPONENT.jsonl (OTLP)",
@@ -150,6 +151,9 @@ export const up = verb({
     const given = record.values as typeof flags;
     await up({
       ...requestOf(given),
+      schedulerProfiles: given.schedulerConfig === undefined
+        ? undefined
+        : await (await import("../scheduler_config.ts")).readProfiles(given.schedulerConfig),
       waitMs: given.wait,
       output: given.output,
       retain: given.retain,

@@ -1,0 +1,14 @@
+import { objectName, outputFlag } from "../flags.ts";
+import { clusterVerb } from "../verb.ts";
+
+export const why = clusterVerb({
+  name: "why",
+  summary: "why a pod is on its node, or on none: every filter's verdict, every score",
+  takes: { pod: { help: "its name", parse: (text: string) => objectName(text.replace(/^pods?\//, "")) } },
+  flags: {
+    namespace: { value: "<namespace>", short: "-n", help: "of the pod", parse: objectName, default: "default" },
+    output: outputFlag,
+  },
+  examples: ["deno task cluster why web-0 -o json    # all nodes"],
+  run: async (cluster, given) => (await import("../why.ts")).why(cluster, given),
+});

@@ -1,0 +1,18 @@
+import type { ProfileSettings } from "../../scheduler/mod.ts";
+import { askReplace } from "../lifecycle.ts";
+import { planOf } from "../plan.ts";
+import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
+
+/** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
+export async function configureSchedulers(
+  reshaping: Reshaping,
+  schedulerProfiles: readonly ProfileSettings[],
+): Promise<void> {
+  const { spec, platform, waitMs, tell } = reshaping;
+  await requireReshapable(reshaping);
+  await takeShape(reshaping, { schedulerProfiles });
+  for (const { name, kind } of planOf(spec)) {
+    if (kind === "scheduler") await askReplace(spec.name, name, waitMs, platform);
+  }
+  tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
+}

@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { TestHome } from "./harness.ts";
+
+function deployment(name: string, replicas: number, more: string): string {
+  return `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${name} }
+spec:
+  replicas: ${replicas}
+  selector: { matchLabels: { app: ${name} } }
+  template:
+    metadata: { labels: { app: ${name} } }
+    spec: { containers: [{ name: c, image: nginx, resources: { requests: { cpu: 1 } } }], ${more} }`;
+}
+
+function affinity(kind: string, app: string): string {
+  const term = `{ topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: ${app} } } }`;
+  return `affinity: { ${kind}: { requiredDuringSchedulingIgnoredDuringExecution: [${term}] } }`;
+}
+
+Deno.test("pods keep together and apart, cluster why says why, and a profile packs", async (t) => {
+  await using test = await TestHome.make();
+  await test.clusterOk("up", "--control-planes", "1", "--workers", "0", "--hollow-nodes", "3");
+  const nodesOf = (app: string) => test.podFields(`app=${app}`, ".spec.nodeName");
+
+  await t.step("a pod waits for the one that it wants to be with", async () => {
+    await test.ok("taint", "node", "hollow-3", "reserved=:NoSchedule");
+    await test.apply(deployment("cache", 1, affinity("podAffinity", "db")));
+    await test.until("cache waits", async () =>
+      (await test.podFields("app=cache", ".status.conditions[0].reason")).length > 0);
+    await test.apply(deployment("db", 3, affinity("podAntiAffinity", "db")));
+    await test.ok("rollout", "status", "deployment/cache");
+    await test.until("two of three run", async () => `${await nodesOf("db")}` === "hollow-1,hollow-2");
+  });
+
+  await t.step("why names what stands in the way, and the scores of a decision", async () => {
+    const named = async (selector: string) => (await test.ok("get", "pods", selector, "-o", "name")).trim();
+    await test.until("the third is there", async () => await named("--field-selector=spec.nodeName=") !== "");
+    const pending = await named("--field-selector=spec.nodeName=");
+    const said = await test.clusterOk("why", pending);
+    assert.match(
+      said,
+      /hollow-1, hollow-2 +InterPodAffinity +node\(s\) didn't match pod anti-affinity rules\nhollow-3 +TaintToleration/,
+    );
+    await test.ok("taint", "node", "hollow-3", "reserved-");
+    await test.ok("rollout", "status", "deployment/db");
+    assert.match(await test.clusterOk("why", pending), /went to hollow-3; 1 of 3 [^]*PodTopologySpread +2 +200/);
+    assert.match((await test.cluster(["why", "nobody"])).stderr, /There is no pod nobody in namespace default/);
+  });
+
+  await t.step("pods of a profile wait until it is configured, and a wrong file changes nothing", async () => {
+    await test.apply(deployment("packed", 2, "schedulerName: packing"));
+    assert.equal((await test.cluster(["config", "scheduler", "examples/hello.yaml"])).code, 2);
+    assert.deepEqual(await nodesOf("packed"), []);
+    await test.clusterOk("config", "scheduler", "examples/scheduler.yaml");
+    await test.ok("rollout", "status", "deployment/packed");
+    const [fullest] = await nodesOf("cache");
+    assert.deepEqual(await nodesOf("packed"), [fullest, fullest]);
+  });
+});
