@@ -11,13 +11,12 @@ import { type Attribute, encodeAttributes, encodeMessage, flags } from "./netlin
 const messageTypes = {
   newLink: 16,
   deleteLink: 17,
-  setLink: 19,
   newAddress: 20,
   newRoute: 24,
   deleteRoute: 25,
   setNeighbours: 67,
 } as const;
-const linkAttribute = { address: 1, name: 3, master: 10, info: 18, networkFd: 28 } as const;
+const linkAttribute = { address: 1, name: 3, master: 10, info: 18, families: 26, networkFd: 28 } as const;
 const infoAttribute = { kind: 1, data: 2 } as const;
 const peerInfo = 1;
 const addressAttribute = { address: 1, local: 2, broadcast: 4 } as const;
@@ -46,10 +45,11 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * Two links that are one cable: `outer` at the bridge, `inner` in the sandbox. Fails with EEXIST when either is there: then
+ * Two links that are one cable: `outer` on the machine, `inner` in the sandbox. Fails with EEXIST when either is there: then
  * the address is still somebody's.
  */
-export function cableMessage(outer: Link, inner: Link, bridgeIndex: number): Uint8Array<ArrayBuffer> {
+export function cableMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
+  const master: Attribute[] = bridgeIndex === undefined ? [] : [[linkAttribute.master, bridgeIndex]];
   const peer = concatBytes([
     linkHead(inner.index),
     encodeAttributes([...naming(inner), [linkAttribute.networkFd, sandboxNetworkFd]]),
@@ -58,7 +58,7 @@ export function cableMessage(outer: Link, inner: Link, bridgeIndex: number): Uin
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
     head: linkHead(outer.index),
-    attributes: [...naming(outer), [linkAttribute.master, bridgeIndex], [linkAttribute.info, [
+    attributes: [...naming(outer), ...master, [linkAttribute.info, [
       [infoAttribute.kind, "veth"],
       [infoAttribute.data, [[peerInfo, peer]]],
     ]]],
@@ -74,23 +74,31 @@ export function linkUpMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/**
- * Lets a bridge pass on at once what comes from a port that was switched on. By itself it would do so when the kernel has got
- * round to it, and drop what a quick pod sends first.
- */
-export function openPortMessage(index: number): Uint8Array<ArrayBuffer> {
-  const bridgeFamily = 7;
-  const protocolInformation = 12;
-  const forwarding = 3;
+/** What comes by this link is passed on, also where /proc/sys cannot be written to. */
+export function forwardingMessage(index: number): Uint8Array<ArrayBuffer> {
+  const [settings, forwarding] = [1, 1];
+  return familyMessage(index, [internet, [[settings, [[forwarding, 1]]]]]);
+}
+
+/** The link gives itself no IPv6 address when it is switched on. EAFNOSUPPORT where the kernel has no IPv6. */
+export function noIpv6Message(index: number): Uint8Array<ArrayBuffer> {
+  const [internet6, addressMode, none] = [10, 8, 1];
+  return familyMessage(index, [internet6, [[addressMode, Uint8Array.of(none)]]]);
+}
+
+function familyMessage(index: number, settings: Attribute): Uint8Array<ArrayBuffer> {
   return encodeMessage({
-    type: messageTypes.setLink,
+    type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge,
-    head: linkHead(index).with(0, bridgeFamily),
-    attributes: [[protocolInformation, Uint8Array.of(forwarding)]],
+    head: linkHead(index),
+    attributes: [[linkAttribute.families, [settings]]],
   });
 }
 
-/** Makes a link send at once, whose other end was switched on after it: as above. Changing the length of its queue does. */
+/**
+ * Makes a link send at once, whose other end was switched on after it: changing the length of its queue does. By itself it
+ * would when the kernel has got round to it, and drop what a quick pod sends first.
+ */
 export function startSendingMessage(index: number): Uint8Array<ArrayBuffer> {
   const queueLength = 13;
   return encodeMessage({
@@ -111,8 +119,8 @@ export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** `address` with the range that is reached through the link directly. */
-export function addressMessage(index: number, { address, bits }: Range): Uint8Array<ArrayBuffer> {
+/** `address` with the range that is reached through the link directly. @param peer at the other end of a cable */
+export function addressMessage(index: number, { address, bits }: Range, peer = address): Uint8Array<ArrayBuffer> {
   const head = new Uint8Array(8);
   head[0] = internet;
   head[1] = bits;
@@ -123,9 +131,9 @@ export function addressMessage(index: number, { address, bits }: Range): Uint8Ar
     flags: flags.request | flags.acknowledge | flags.create | flags.replace,
     head,
     attributes: [
-      [addressAttribute.address, address],
+      [addressAttribute.address, peer],
       [addressAttribute.local, address],
-      [addressAttribute.broadcast, broadcast],
+      ...(bits === 32 ? [] : [[addressAttribute.broadcast, broadcast] as const]),
     ],
   });
 }
@@ -150,6 +158,8 @@ export type Route =
   & { readonly to: Range }
   & (
     | { readonly kind: "gateway"; readonly gateway: Uint8Array }
+    /** Directly, by this link. */
+    | { readonly kind: "link"; readonly index: number }
     /** Every address of the range is this machine's own. */
     | { readonly kind: "local" }
     /** Whoever sends there is told so at once. */
@@ -177,9 +187,8 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
   const mainTable = 254;
   const localTable = 255;
   const byAdministrator = 4;
-  const everywhere = 0;
-  const thisHost = 254;
-  const kinds = { gateway: 1, local: 2, unreachable: 7 } as const;
+  const scopes = { gateway: 0, unreachable: 0, link: 253, local: 254 } as const;
+  const kinds = { gateway: 1, link: 1, local: 2, unreachable: 7 } as const;
   const isLocal = route.kind === "local";
   return {
     head: Uint8Array.of(
@@ -189,7 +198,7 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
       0,
       isLocal ? localTable : mainTable,
       byAdministrator,
-      isLocal ? thisHost : everywhere,
+      scopes[route.kind],
       kinds[route.kind],
       0,
       0,
@@ -199,6 +208,7 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
     attributes: [
       ...(route.to.bits === 0 ? [] : [[routeAttribute.destination, route.to.address] as const]),
       ...(route.kind === "gateway" ? [[routeAttribute.gateway, route.gateway] as const] : []),
+      ...(route.kind === "link" ? [[routeAttribute.device, route.index] as const] : []),
       ...(isLocal ? [[routeAttribute.device, loopbackIndex] as const] : []),
     ],
   };

@@ -14,10 +14,11 @@ import {
   bridgeMessage,
   cableMessage,
   deleteLinkMessage,
+  forwardingMessage,
   linkUpMessage,
   loopbackIndex,
   neighbourMessage,
-  openPortMessage,
+  noIpv6Message,
   routeMessage,
   startSendingMessage,
 } from "./links.ts";
@@ -28,11 +29,14 @@ import { hardwareAddress, ownLink } from "./own_links.ts";
 export interface PodNetworkConfig extends ClusterNetworkConfig {
   /** A /24 of the cluster's: `10.64.1.0/24`. The first address is the node's own. */
   readonly podCidr: string;
-  /** Absent: pods are on the node's bridge. */
+  /** Absent: pods have cables to the machine. */
   readonly plugins?: PodPlugins;
 }
 
-/** One worker's pods on a bridge of their own: each has an address that every other pod and the machine reach directly. */
+/**
+ * One worker's pods: each has an address that every other pod and the machine reach without translation, and a cable of its own
+ * to the machine, which routes, and so can filter, even between neighbours. A bridge without ports holds the node's address.
+ */
 export interface PodNetwork {
   /** The node's InternalIP and the pods' gateway. */
   readonly nodeAddress: string;
@@ -61,6 +65,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
   const range = parseRange(config.podCidr);
   const gateway = range.address.with(3, 1);
   const nodeAddress = gateway.join(".");
+  const node = { address: gateway, bits: 32 };
   const bridge = ownLink(gateway);
   return {
     nodeAddress,
@@ -73,15 +78,18 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       const inner = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", address) };
       const everywhere = { address: ipv4Bytes("0.0.0.0"), bits: 0 };
       return [
-        routeCall(`connect eth0 to ${bridge.name}`, cableMessage(outer, inner, bridge.index)),
+        routeCall(`connect eth0 to ${outer.name}`, cableMessage(outer, inner)),
+        routeCall(`pass on what comes by ${outer.name}`, forwardingMessage(outer.index)),
+        // Policies speak of IPv4 alone: a link-local address would be a way around them.
+        { ...routeCall(`keep ${outer.name} to IPv4`, noIpv6Message(outer.index)), unless: ["EAFNOSUPPORT"] },
         routeCall("switch lo on", linkUpMessage(loopbackIndex), "sandbox"),
         routeCall("switch eth0 on", linkUpMessage(innerIndex), "sandbox"),
         routeCall(`switch ${outer.name} on`, linkUpMessage(outer.index)),
-        // A busy kernel may not have noticed yet that the cable is connected. It opens the port by itself when it has.
-        { ...routeCall(`open ${outer.name}`, openPortMessage(outer.index)), unless: ["ENETDOWN"] },
+        routeCall(`lead to ${text}`, addressMessage(outer.index, node, address)),
         routeCall("let eth0 send", startSendingMessage(innerIndex), "sandbox"),
-        routeCall(`give eth0 ${text}`, addressMessage(innerIndex, { address, bits: range.bits }), "sandbox"),
+        routeCall(`give eth0 ${text}`, addressMessage(innerIndex, { address, bits: 32 }), "sandbox"),
         routeCall("find others at eth0 soon", neighbourMessage(innerIndex, neighbourRetryMs), "sandbox"),
+        routeCall("find the node at eth0", routeMessage({ kind: "link", to: node, index: innerIndex }), "sandbox"),
         routeCall("route by eth0", routeMessage({ kind: "gateway", to: everywhere, gateway }), "sandbox"),
       ];
     },

@@ -38,11 +38,10 @@ function hex(calls: readonly NetworkCall[], label: string): string {
 Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
   const calls = network.callsFor("10.64.1.7");
   const parts = [
-    "8c000000 1000 0506 00000000 00000000", // length, RTM_NEWLINK; REQUEST, ACK, EXCL, CREATE
+    "84000000 1000 0506 00000000 00000000", // length, RTM_NEWLINK; REQUEST, ACK, EXCL, CREATE
     "00000000 07014000 00000000 00000000", // ifinfomsg: index 0x400107
     "0e00 0300 73702d36342d312d3700 0000", // IFLA_IFNAME sp-64-1-7
     "0a00 0100 0a580a400107 0000", // IFLA_ADDRESS
-    "0800 0a00 01014000", // IFLA_MASTER: the bridge
     "4800 1200 0900 0100 7665746800 000000", // IFLA_LINKINFO: IFLA_INFO_KIND veth
     "3800 0200 3400 0100", // IFLA_INFO_DATA: VETH_INFO_PEER
     "00000000 64000000 00000000 00000000", // ifinfomsg: index 100
@@ -50,11 +49,11 @@ Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
     "0a00 0100 0e580a400107 0000",
     "0800 1c00 1e000000", // IFLA_NET_NS_FD 30
   ];
-  assert.equal(hex(calls, "connect eth0 to sp-64-1"), parts.join("").replaceAll(" ", ""));
+  assert.equal(hex(calls, "connect eth0 to sp-64-1-7"), parts.join("").replaceAll(" ", ""));
   assert.equal(
     hex(calls, "give eth0 10.64.1.7"),
-    "30000000140005050000000000000000" + "0218000064000000" +
-      "080001000a400107" + "080002000a400107" + "080004000a4001ff",
+    "28000000140005050000000000000000" + "0220000064000000" +
+      "080001000a400107" + "080002000a400107",
   );
   assert.equal(
     hex(calls, "route by eth0"),
