@@ -87,8 +87,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   const range = parseRange(config.clusterCidr);
   const served = [config.serviceCidr, ...config.balancerCidr === undefined ? [] : [config.balancerCidr]];
   const services = served.map(parseRange);
-  const slice = range.address[1] ?? 0;
-  const table = `sauropod-${slice}`;
+  const tables = tablesOf(range);
+  const table = tables.shared;
   const fence: Route = { kind: "unreachable", to: range };
   const local = (cidr: string): Route => ({ kind: "local", to: parseRange(cidr) });
   return {
@@ -117,7 +117,9 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
           .map((route) => removal("forget pods of another machine", deleteRouteMessage(route))),
       ]);
       try {
-        await launcher.changeNetwork([tableCall(`remove table ${table}`, deleteTableMessage(table))]);
+        await launcher.changeNetwork([
+          tableCall(`remove table ${table}`, deleteTableMessage(...Object.values(tables))),
+        ]);
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
       }
@@ -174,8 +176,14 @@ function relayRules(range: Range, relay: ClusterNetworkConfig["relay"]): Rule[] 
   return [redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port)];
 }
 
+/** The cluster's tables: the one made here, and two that proxies write and that outlive them. */
+export function tablesOf({ address }: Range): Record<"shared" | "services" | "policies", string> {
+  const shared = `sauropod-${address[1] ?? 0}`;
+  return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
+}
+
 /** What the names of all the cluster's links begin with. */
-function linksOf({ address }: Range): string {
+export function linksOf({ address }: Range): string {
   return `${linkPrefix}${address[1] ?? 0}-`;
 }
 
@@ -213,9 +221,9 @@ function inboundRules(range: Range, { isRouter }: { readonly isRouter: boolean }
   ];
 }
 
-/** A program that listens at every address of the machine does not answer at a Service's. */
+/** A program that listens at every address of the machine does not answer at a Service's. It may ask one by UDP, though. */
 function serviceRules(services: Range): Rule[] {
-  return refusals("input", [...address("to", "in", services), ...forAnyAddressSocket()]);
+  return refusals("input", [...address("to", "in", services), ...beginsConnection(), ...forAnyAddressSocket()]);
 }
 
 /** For all links whose names begin so. */

@@ -1,4 +1,4 @@
-import { concatBytes, utf8 } from "../../base/bytes.ts";
+import { concatBytes, emptyBytes, utf8 } from "../../base/bytes.ts";
 
 /**
  * Netlink messages as bytes (RFC 3549, linux/netlink.h). Numbers of the kernel's headers are in the machine's own order:
@@ -21,6 +21,8 @@ export const flags = {
   replace: 0x100,
   /** Fails with EEXIST when it is there. */
   exclusive: 0x200,
+  /** Of a question: all that there is. */
+  dump: 0x300,
   create: 0x400,
   /** After the others, not before them. */
   append: 0x800,
@@ -74,6 +76,41 @@ export function u32(value: number, order: "machine" | "network" = "machine"): Ui
   const bytes = new Uint8Array(4);
   new DataView(bytes.buffer).setUint32(0, value, order === "machine");
   return bytes;
+}
+
+/** An answer that cannot be read, or that says no. */
+export class NetlinkError extends Error {
+  override readonly name = "NetlinkError";
+}
+
+/** Each message's type, and what follows its header. @throws {NetlinkError} */
+export function decodeMessages(bytes: Uint8Array): [type: number, body: Uint8Array][] {
+  return split(bytes, messageHeaderBytes, (view, at) => [view.getUint32(at, true), view.getUint16(at + 4, true)]);
+}
+
+/** Values by type, which is without the two bits that tell of nesting and order. @throws {NetlinkError} */
+export function decodeAttributes(bytes: Uint8Array = emptyBytes): Map<number, Uint8Array> {
+  return new Map(
+    split(bytes, attributeHeaderBytes, (view, at) => [view.getUint16(at, true), view.getUint16(at + 2, true) & 0x3fff]),
+  );
+}
+
+function split(
+  bytes: Uint8Array,
+  headerBytes: number,
+  readHeader: (view: DataView, at: number) => [length: number, type: number],
+): [number, Uint8Array][] {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const parts: [number, Uint8Array][] = [];
+  for (let at = 0; at < bytes.length;) {
+    const [length, type] = at + headerBytes > bytes.length ? [0, 0] : readHeader(view, at);
+    if (length < headerBytes || at + length > bytes.length) {
+      throw new NetlinkError(`Cannot read the kernel's answer: a wrong length at byte ${at} of ${bytes.length}`);
+    }
+    parts.push([type, bytes.subarray(at + headerBytes, at + length)]);
+    at += aligned(length);
+  }
+  return parts;
 }
 
 function aligned(length: number): number {

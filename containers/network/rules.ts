@@ -8,12 +8,24 @@ import { type Attribute, encodeMessage, flags, u32 } from "./netlink.ts";
  */
 
 const subsystem = 10;
-const messageTypes = { newTable: 0, deleteTable: 2, newChain: 3, newRule: 6 } as const;
+export const messageTypes = {
+  newTable: 0,
+  deleteTable: 2,
+  newChain: 3,
+  deleteChain: 5,
+  newRule: 6,
+  getRules: 7,
+  deleteRules: 8,
+  newSet: 9,
+  deleteSet: 11,
+  newElements: 12,
+  deleteElements: 14,
+} as const;
 const batch = { begin: 0x10, end: 0x11 } as const;
 const internet = 2;
 
 /** The hooks of netfilter by number, and at which priority a chain of this kind belongs there. */
-const hooks = {
+export const hooks = {
   /** Where addresses and ports of receivers are translated: of what comes in, and of what begins here. */
   prerouting: { number: 0, priority: -100, type: "nat" },
   output: { number: 3, priority: -100, type: "nat" },
@@ -50,13 +62,13 @@ export function replaceTableMessage(table: string, rules: readonly Rule[]): Uint
 }
 
 /** Also when there is none. */
-export function deleteTableMessage(table: string): Uint8Array<ArrayBuffer> {
-  return transaction(dropTable(table));
+export function deleteTableMessage(...tables: string[]): Uint8Array<ArrayBuffer> {
+  return transaction(tables.flatMap(dropTable));
 }
 
-type Change = readonly [type: number, attributes: readonly Attribute[]];
+export type Change = readonly [type: number, attributes: readonly Attribute[]];
 
-function dropTable(table: string): Change[] {
+export function dropTable(table: string): Change[] {
   return [[messageTypes.newTable, [[1, table]]], [messageTypes.deleteTable, [[1, table]]]];
 }
 
@@ -65,35 +77,38 @@ function dropTable(table: string): Change[] {
  * changes: so the first answer is that of the whole.
  */
 function transaction(changes: readonly Change[]): Uint8Array<ArrayBuffer> {
+  return batchOf(changes.map((change, i) => encodeChange(change, i === changes.length - 1 ? flags.acknowledge : 0)));
+}
+
+/** Encoded changes as one transaction. */
+export function batchOf(changes: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const edge = (type: number) =>
     encodeMessage({ type, flags: flags.request, head: Uint8Array.of(0, 0, 0, subsystem), attributes: [] });
-  return concatBytes([
-    edge(batch.begin),
-    ...changes.map(([type, attributes], i) =>
-      encodeMessage({
-        type: subsystem << 8 | type,
-        flags: flags.request | flags.create | flags.append | (i === changes.length - 1 ? flags.acknowledge : 0),
-        head: Uint8Array.of(internet, 0, 0, 0),
-        attributes,
-        order: "network",
-      })
-    ),
-    edge(batch.end),
-  ]);
+  return concatBytes([edge(batch.begin), ...changes, edge(batch.end)]);
+}
+
+export function encodeChange([type, attributes]: Change, moreFlags = 0): Uint8Array<ArrayBuffer> {
+  return encodeMessage({
+    type: subsystem << 8 | type,
+    flags: flags.request | flags.create | flags.append | moreFlags,
+    head: Uint8Array.of(internet, 0, 0, 0),
+    attributes,
+    order: "network",
+  });
 }
 
 // Expressions, which a rule evaluates one after the other until one does not hold. Values pass through register 1.
 
-const register = 1;
+export const register = 1;
 
-function expression(name: string, data: readonly Attribute[]): Attribute {
+export function expression(name: string, data: readonly Attribute[]): Attribute {
   return [1, [[1, name], [2, data]]];
 }
 
-const equal = 0;
+export const equal = 0;
 const different = 1;
 
-function compare(operator: number, value: Uint8Array): Attribute {
+export function compare(operator: number, value: Uint8Array): Attribute {
   return expression("cmp", [[1, register], [2, operator], [3, [[1, value]]]]);
 }
 
@@ -111,15 +126,30 @@ export function address(side: "from" | "to", is: "in" | "outside", range: Range)
 
 /** The packet begins a connection. */
 export function beginsConnection(): Attribute[] {
-  const stateKey = 0;
-  const isNew = 8;
+  const [state, isNew] = [0, 8];
+  return connectionHas(state, isNew);
+}
+
+/** The packet belongs to a connection that has been answered, or tells of an error of one. */
+export function continuesConnection(): Attribute[] {
+  const [state, established, related] = [0, 2, 4];
+  return connectionHas(state, established | related);
+}
+
+/** The connection was given another receiver than it asked for. */
+export function wasRedirected(): Attribute[] {
+  const [status, receiverTranslated] = [2, 0x20];
+  return connectionHas(status, receiverTranslated);
+}
+
+function connectionHas(key: number, anyOfBits: number): Attribute[] {
   return [
-    expression("ct", [[1, register], [2, stateKey]]),
+    expression("ct", [[1, register], [2, key]]),
     expression("bitwise", [
       [1, register],
       [2, register],
       [3, 4],
-      [4, [[1, u32(isNew)]]],
+      [4, [[1, u32(anyOfBits)]]],
       [5, [[1, u32(0)]]],
     ]),
     compare(different, u32(0)),
@@ -136,6 +166,12 @@ export function forAnyAddressSocket(): Attribute[] {
 export function fromOtherLinks(prefix: string): Attribute[] {
   const incomingName = 6;
   return [expression("meta", [[1, register], [2, incomingName]]), compare(different, utf8(prefix))];
+}
+
+/** The packet came, or leaves, by a link whose name begins so. */
+export function byLinks(side: "from" | "to", prefix: string): Attribute[] {
+  const nameKey = side === "from" ? 6 : 7;
+  return [expression("meta", [[1, register], [2, nameKey]]), compare(equal, utf8(prefix))];
 }
 
 /** The sender is told at once that nobody listens: by TCP's own means, because ICMP is sent once a second only. */
@@ -158,17 +194,23 @@ export function accept(): Attribute[] {
   return verdict(1);
 }
 
-function verdict(code: number): Attribute[] {
-  const verdictRegister = 0;
-  return [expression("immediate", [[1, verdictRegister], [2, [[2, [[1, code]]]]]])];
+/** That chain is asked, and then the next rule of this one. */
+export function jump(chain: string): Attribute[] {
+  return verdict(-3, [2, chain]);
 }
 
-function ofProtocol(protocol: "TCP" | "UDP"): Attribute[] {
+function verdict(code: number, ...more: Attribute[]): Attribute[] {
+  const verdictRegister = 0;
+  return [expression("immediate", [[1, verdictRegister], [2, [[2, [[1, code], ...more]]]]])];
+}
+
+export const protocolNumbers = { TCP: 6, UDP: 17, SCTP: 132 } as const;
+
+export function ofProtocol(protocol: keyof typeof protocolNumbers): Attribute[] {
   const protocolKey = 16;
-  const numbers = { TCP: 6, UDP: 17 };
   return [
     expression("meta", [[1, register], [2, protocolKey]]),
-    compare(equal, Uint8Array.of(numbers[protocol])),
+    compare(equal, Uint8Array.of(protocolNumbers[protocol])),
   ];
 }
 

@@ -3,6 +3,7 @@ import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
 import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, UpgradeHttps } from "../mod.ts";
+import type { NetfilterSocket } from "../netfilter.ts";
 import { createClock, createTimers } from "./clock.ts";
 import { createDatagrams } from "./datagrams.ts";
 import { directDisk } from "./direct_disk.ts";
@@ -140,4 +141,9 @@ export async function loadArchives(): Promise<Archives> {
 /** Encryption at rest, loaded where it is configured. */
 export async function loadCiphers(): Promise<Ciphers> {
   return (await import("./ciphers.ts")).ciphers;
+}
+
+/** Linux's packet filter, loaded where pods have a network of their own. */
+export async function openNetfilter(): Promise<NetfilterSocket> {
+  return (await import("./netfilter.ts")).openNetfilter();
 }

@@ -1,0 +1,110 @@
+import type { Attribute } from "../netlink.ts";
+import { type Change, dropTable, hooks, messageTypes } from "../rules.ts";
+import type { Field } from "./fields.ts";
+
+/** Changes of a table that stays, where `../rules.ts` makes one anew. */
+
+/** All of a table but the elements of its sets. A set keeps its fields, and a chain its hook, for as long as its name. */
+export interface Layout {
+  readonly sets: ReadonlyMap<string, SetShape>;
+  readonly chains: ReadonlyMap<string, Chain>;
+}
+
+export interface SetShape {
+  readonly key: readonly Field[];
+  /** Of a map. */
+  readonly value?: readonly Field[];
+}
+
+export interface Chain {
+  /** Absent: other chains jump to it. */
+  readonly at?: { readonly hook: keyof typeof hooks; readonly type: "nat" | "filter"; readonly priority: number };
+  readonly rules: readonly (readonly Attribute[])[];
+}
+
+export const emptyLayout: Layout = { sets: new Map(), chains: new Map() };
+
+/** Whatever was there before. */
+export function emptyTable(table: string): Change[] {
+  return [...dropTable(table), [messageTypes.newTable, [[1, table]]]];
+}
+
+/**
+ * From one layout to the next. Chains that stay are not taken off their hooks, so no packet passes between old and new rules.
+ * @param elements changes of sets, made when the new ones are there and before any rule uses them
+ */
+export function changeLayout(table: string, old: Layout, next: Layout, elements: readonly Change[]): Change[] {
+  const onlyIn = <T>(these: ReadonlyMap<string, T>, those: ReadonlyMap<string, T>) =>
+    [...these].filter(([name]) => !those.has(name));
+  const clear = (chain: string): Change => [messageTypes.deleteRules, [[1, table], [2, chain]]];
+  const goneChains = onlyIn(old.chains, next.chains).map(([name]) => name);
+  return [
+    ...onlyIn(next.sets, old.sets).map(([name, shape], i) => newSet(table, name, shape, i)),
+    ...elements,
+    ...onlyIn(next.chains, old.chains).map(([name, chain]) => newChain(table, name, chain)),
+    ...[...next.chains].flatMap(([name, { rules }]) => [
+      clear(name),
+      ...rules.map((rule): Change => [messageTypes.newRule, [[1, table], [2, name], [4, rule]]]),
+    ]),
+    ...goneChains.map(clear),
+    ...goneChains.map((name): Change => [messageTypes.deleteChain, [[1, table], [3, name]]]),
+    ...onlyIn(old.sets, next.sets).map(([name]): Change => [messageTypes.deleteSet, [[1, table], [2, name]]]),
+  ];
+}
+
+function newChain(table: string, name: string, { at }: Chain): Change {
+  const hook: Attribute[] = at === undefined ? [] : [[4, [[1, hooks[at.hook].number], [2, at.priority]]], [7, at.type]];
+  return [messageTypes.newChain, [[1, table], [3, name], ...hook]];
+}
+
+function newSet(table: string, name: string, { key, value }: SetShape, id: number): Change {
+  const typeOf = (fields: readonly Field[]) => fields.reduce((all, { type }) => all << 6 | type, 0);
+  const isMap = 8;
+  const ofMap: Attribute[] = value === undefined ? [] : [[3, isMap], [6, typeOf(value)], [7, 4 * value.length]];
+  return [messageTypes.newSet, [[1, table], [2, name], [4, typeOf(key)], [5, 4 * key.length], [10, id], ...ofMap]];
+}
+
+/** Made of `value` in fields.ts. */
+export interface Element {
+  readonly set: string;
+  readonly key: string;
+  /** In a map. */
+  readonly value?: string;
+}
+
+/** The length of an attribute has 16 bits. */
+const elementsPerMessage = 1_000;
+
+export function changeElements(table: string, how: "add" | "delete", elements: readonly Element[]): Change[] {
+  const type = how === "add" ? messageTypes.newElements : messageTypes.deleteElements;
+  const changes: Change[] = [];
+  for (const [set, all] of Map.groupBy(elements, (each) => each.set)) {
+    for (let at = 0; at < all.length; at += elementsPerMessage) {
+      changes.push([type, [[1, table], [2, set], [3, encodeElements(all.slice(at, at + elementsPerMessage))]]]);
+    }
+  }
+  return changes;
+}
+
+/** `[1, [[1, [[1, key]]], [2, [[1, value]]]]]` for each, in place: `encodeAttributes` would make ten buffers an element. */
+function encodeElements(elements: readonly Element[]): Uint8Array {
+  const dataBytes = (data?: string) => data === undefined ? 0 : 8 + 2 * data.length;
+  const bytesOf = ({ key, value }: Element) => 4 + dataBytes(key) + dataBytes(value);
+  const view = new DataView(new ArrayBuffer(elements.reduce((sum, each) => sum + bytesOf(each), 0)));
+  let at = 0;
+  const header = (type: number, length: number) => {
+    view.setUint32(at, type << 16 | length, true);
+    at += 4;
+  };
+  const write = (type: number, data: string) => {
+    header(type, dataBytes(data));
+    header(1, dataBytes(data) - 4);
+    for (let i = 0; i < data.length; i++, at += 2) view.setUint16(at, data.charCodeAt(i));
+  };
+  for (const element of elements) {
+    header(1, bytesOf(element));
+    write(1, element.key);
+    if (element.value !== undefined) write(2, element.value);
+  }
+  return new Uint8Array(view.buffer);
+}

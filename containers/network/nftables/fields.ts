@@ -1,0 +1,96 @@
+import { type Attribute, u32 } from "../netlink.ts";
+import { compare, equal, expression, register } from "../rules.ts";
+
+/** What rules read of a packet, and look up in sets. Each field takes four bytes of a key. */
+export interface Field {
+  /** The number of its type in the program `nft`, which shows elements by it. The kernel does not care. */
+  readonly type: number;
+  readonly bytes: number;
+  load(into: number): Attribute[];
+}
+
+const types = { address: 7, protocol: 12, port: 13, number: 19 } as const;
+const headers = { network: 1, transport: 2 } as const;
+/** The first of the registers of four bytes, which lie side by side. */
+const firstWord = 8;
+
+function ofHeader(type: number, header: number, offset: number, bytes: number): Field {
+  return { type, bytes, load: (into) => [expression("payload", [[1, into], [2, header], [3, offset], [4, bytes]])] };
+}
+
+export const sender: Field = ofHeader(types.address, headers.network, 12, 4);
+export const receiver: Field = ofHeader(types.address, headers.network, 16, 4);
+export const port: Field = ofHeader(types.port, headers.transport, 2, 2);
+export const protocol: Field = {
+  type: types.protocol,
+  bytes: 1,
+  load: (into) => [expression("meta", [[1, into], [2, 16]])],
+};
+
+/** The receiver that the connection asked for, before any translation. */
+export const dialled: Field = {
+  ...receiver,
+  load: (into) => [expression("ct", [[1, into], [2, 20], [3, Uint8Array.of(0)]])],
+};
+
+/** The first address of the sender's /24. */
+export const senderBlock: Field = {
+  ...sender,
+  load: (into) => [
+    ...sender.load(into),
+    expression("bitwise", [[1, into], [2, into], [3, 4], [4, [[1, 0xffffff00]]], [5, [[1, 0]]]]),
+  ],
+};
+
+/** A random number from 0 to `count - 1`. */
+export function lot(count: number): Field {
+  const random = 1;
+  return { type: types.number, bytes: 4, load: (into) => [expression("numgen", [[1, into], [2, count], [3, random]])] };
+}
+
+/** Values of fields as elements have them: two bytes a character, joined by `+`, and so cheap keys of a Map. */
+export const value = {
+  address: (number: number): string => String.fromCharCode(number >>> 16, number & 0xffff),
+  protocol: (number: number): string => String.fromCharCode(number << 8, 0),
+  port: (number: number): string => String.fromCharCode(number, 0),
+  /** In the machine's order. */
+  lot: (number: number): string => String.fromCharCode(swapped(number & 0xffff), swapped(number >>> 16)),
+} as const;
+
+function swapped(twoBytes: number): number {
+  return (twoBytes & 0xff) << 8 | twoBytes >> 8;
+}
+
+export function inSpan(
+  field: Field,
+  is: "in" | "outside",
+  { first, last }: Record<"first" | "last", number>,
+): Attribute[] {
+  const end = (number: number): Attribute[] => [[1, u32(number, "network").subarray(4 - field.bytes)]];
+  const range = expression("range", [[1, register], [2, is === "in" ? 0 : 1], [3, end(first)], [4, end(last)]]);
+  return [...field.load(register), range];
+}
+
+export function inSet(key: readonly Field[], is: "in" | "outside", set: string): Attribute[] {
+  return [...loadAll(key), expression("lookup", [[1, set], [2, firstWord], [5, is === "in" ? 0 : 1]])];
+}
+
+/** The connection goes to the address and port that the map has for it; if it has none, the next rule is asked. */
+export function redirectBy(key: readonly Field[], map: string): Attribute[] {
+  const [toReceiver, internet] = [1, 2];
+  return [
+    ...loadAll(key),
+    expression("lookup", [[1, map], [2, firstWord], [3, firstWord]]),
+    expression("nat", [[1, toReceiver], [2, internet], [3, firstWord], [5, firstWord + 1]]),
+  ];
+}
+
+/** An answer would not leave by the link that the packet came by. */
+export function hasForgedSender(): Attribute[] {
+  const [link, ofSender, byIncomingLink] = [1, 1, 8];
+  return [expression("fib", [[1, register], [2, link], [3, ofSender | byIncomingLink]]), compare(equal, u32(0))];
+}
+
+function loadAll(key: readonly Field[]): Attribute[] {
+  return key.flatMap((field, i) => field.load(firstWord + i));
+}

@@ -1,0 +1,51 @@
+import { type Attribute, decodeAttributes, encodeMessage, flags, u32 } from "../netlink.ts";
+import { protocolNumbers } from "../rules.ts";
+import { ask, type Session } from "./session.ts";
+
+/** What the kernel remembers of UDP clients (linux/netfilter/nfnetlink_conntrack.h). */
+
+/** Both `ip:port`. */
+export interface TrackedFlow {
+  readonly dialled: string;
+  readonly answeredBy: string;
+}
+
+const types = { get: 0x101, delete: 0x102 } as const;
+const attribute = { original: 1, reply: 2, id: 12, filter: 25 } as const;
+const nested = 0x8000;
+
+/**
+ * UDP has no end: a client that keeps its port is sent to the same endpoint for as long as it sends, whatever has become of
+ * that. The next datagram of a flow that was forgotten meets the rules again.
+ * @throws {NetlinkError}
+ */
+export function forgetUdpFlows(session: Session, isStale: (flow: TrackedFlow) => boolean): void {
+  const byProtocol = 8;
+  const question = message(types.get, flags.dump, [
+    [attribute.original | nested, [[2 | nested, [[1, Uint8Array.of(protocolNumbers.UDP)]]]]],
+    [attribute.filter | nested, [[1, u32(byProtocol)]]],
+  ]);
+  for (const answer of ask(session, question)) {
+    const flow = decodeAttributes(answer);
+    const [original, id] = [flow.get(attribute.original), flow.get(attribute.id)];
+    const [dialled, answeredBy] = [endOf(original, "to"), endOf(flow.get(attribute.reply), "from")];
+    if (original === undefined || id === undefined || dialled === null || answeredBy === null) continue;
+    if (!isStale({ dialled, answeredBy })) continue;
+    ask(session, message(types.delete, 0, [[attribute.original | nested, original], [attribute.id, id]]), "ENOENT");
+  }
+}
+
+/** Null for other protocols: kernels before 5.8 do not filter. */
+function endOf(tuple: Uint8Array | undefined, side: "from" | "to"): string | null {
+  const parts = decodeAttributes(tuple);
+  const transport = decodeAttributes(parts.get(2));
+  const address = decodeAttributes(parts.get(1)).get(side === "from" ? 1 : 2);
+  if (transport.get(1)?.[0] !== protocolNumbers.UDP || address === undefined) return null;
+  const [high = 0, low = 0] = transport.get(side === "from" ? 2 : 3) ?? [];
+  return `${address.join(".")}:${high << 8 | low}`;
+}
+
+function message(type: number, moreFlags: number, attributes: readonly Attribute[]): Uint8Array {
+  const internet = 2;
+  return encodeMessage({ type, flags: flags.request | moreFlags, head: Uint8Array.of(internet, 0, 0, 0), attributes });
+}

@@ -1,0 +1,23 @@
+/** For whoever keeps tables of their own beside the cluster's, through one socket that stays open. */
+export { parseRange } from "../addresses.ts";
+export { linksOf, tablesOf } from "../cluster_network.ts";
+export { type Attribute, NetlinkError } from "../netlink.ts";
+export {
+  accept,
+  address,
+  beginsConnection,
+  byLinks,
+  type Change,
+  continuesConnection,
+  drop,
+  dropTable,
+  jump,
+  masquerade,
+  ofProtocol,
+  protocolNumbers,
+  wasRedirected,
+} from "../rules.ts";
+export * from "./changes.ts";
+export * from "./fields.ts";
+export * from "./flows.ts";
+export { commit, hasRules, type Session } from "./session.ts";

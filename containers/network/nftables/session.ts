@@ -1,0 +1,48 @@
+import type { NetfilterSocket } from "../../../platform/netfilter.ts";
+import { errorName } from "../../syscalls/errors.ts";
+import { decodeMessages, flags, NetlinkError } from "../netlink.ts";
+import { batchOf, type Change, encodeChange, messageTypes } from "../rules.ts";
+
+export type Session = Pick<NetfilterSocket, "exchange" | "maxBytes">;
+
+const answerTypes = { error: 2, done: 3 } as const;
+const emptyBatchBytes = batchOf([]).length;
+
+/**
+ * In force when it returns. All or nothing, unless it is more than the socket takes at once: then in parts, in order.
+ * @throws {NetlinkError}
+ */
+export function commit(session: Session, changes: readonly Change[]): void {
+  let part: Uint8Array[] = [];
+  let bytes = emptyBatchBytes;
+  for (const change of changes) {
+    const encoded = encodeChange(change);
+    if (bytes + encoded.length > session.maxBytes) {
+      ask(session, batchOf(part));
+      [part, bytes] = [[], emptyBatchBytes];
+    }
+    part.push(encoded);
+    bytes += encoded.length;
+  }
+  if (part.length > 0) ask(session, batchOf(part));
+}
+
+/** False also when there is no such table. */
+export function hasRules(session: Session, table: string, chain: string): boolean {
+  return ask(session, encodeChange([messageTypes.getRules, [[1, table], [2, chain]]], flags.dump)).length > 0;
+}
+
+/**
+ * The attributes of each thing that is answered.
+ * @param unless an error that is none
+ * @throws {NetlinkError}
+ */
+export function ask(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {
+  return decodeMessages(session.exchange(messages)).flatMap(([type, body]) => {
+    if (body.length < 4) throw new NetlinkError("Cannot read the kernel's answer: a message has no head");
+    if (type !== answerTypes.error && type !== answerTypes.done) return [body.subarray(4)];
+    const errno = -new DataView(body.buffer, body.byteOffset).getInt32(0, true);
+    if (errno <= 0 || errorName(errno) === unless) return [];
+    throw new NetlinkError(`The kernel's packet filter refuses: ${errorName(errno)}`);
+  });
+}
