@@ -1,8 +1,19 @@
 import type { ClusterNetwork, ClusterNetworkConfig, Launcher, PodNetwork } from "../containers/mod.ts";
 import type { Platform } from "../platform/mod.ts";
+import type { Machine, PodRanges } from "../proxy/types.ts";
 import { relayOf } from "./enclosed/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "./home.ts";
-import { clusterCidr, hasOtherMachines, hasPodNetwork, loadBalancerCidr, podCidr, serviceCidr } from "./plan.ts";
+import {
+  clusterCidr,
+  componentsOf,
+  hasOtherMachines,
+  hasPodNetwork,
+  indexOf,
+  loadBalancerCidr,
+  nodeAddress,
+  podCidr,
+  serviceCidr,
+} from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 /**
@@ -46,15 +57,38 @@ export async function workerNetworkOf(
 /** What everybody says who makes the cluster's rules: each replaces what another has made. */
 async function sharedBy(spec: ClusterSpec): Promise<ClusterNetworkConfig> {
   const relay = await relayOf(spec);
-  const peers = `${dataDirectory(spec.name)}/${layout.peers}`;
   return {
     clusterCidr: clusterCidr(spec),
     serviceCidr: serviceCidr(spec),
     balancerCidr: loadBalancerCidr(spec),
     ...(relay === undefined ? {} : { relay }),
-    // As whoever keeps the cluster's machines has written it.
-    ...(hasOtherMachines(spec) ? { peers: async () => JSON.parse(await readTextIfPresent(peers) ?? "[]") } : {}),
+    ...(hasOtherMachines(spec) ? { peers: () => readPeers(spec) } : {}),
   };
+}
+
+/** As whoever keeps the cluster's machines has written them: a /32 for each machine, a /24 for its pods. */
+async function readPeers({ name }: ClusterSpec): Promise<string[]> {
+  return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.peers}`) ?? "[]");
+}
+
+/** Whether CNI plug-ins connect the pods, the cluster's or a CRI runtime's. */
+export function hasForeignNetwork({ cni, runtime }: Pick<ClusterSpec, "cni" | "runtime">): boolean {
+  return cni !== undefined || runtime === "cri";
+}
+
+export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
+  const { relay, clusterCidr, serviceCidr } = await sharedBy(spec);
+  return { clusterCidr, serviceCidr, balancerCidr: loadBalancerCidr(spec), hasRelay: relay !== undefined };
+}
+
+/** The workers that share this machine's kernel, and who else belongs to the cluster. */
+export async function readMachine(spec: ClusterSpec): Promise<Machine> {
+  const nodes = componentsOf(spec).filter(({ kind }) => kind === "proxy").map(({ name, node }) => {
+    const index = indexOf(name) - 1;
+    return { name: node ?? "", address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
+  });
+  const peers = hasOtherMachines(spec) ? await readPeers(spec) : [];
+  return { nodes, others: peers.map((range) => range.replace(/\/32$/, "").replace(/0\/24$/, "1")) };
 }
 
 /**

@@ -30,3 +30,17 @@ export const maxQuestions = 2;
 export const maxEarlyDatagrams = 16;
 /** Between tries to bind a UDP address that another proxy has: how long a dead proxy's addresses stay unserved. */
 export const electionRetryMs = 500;
+/** A TCP client that policies keep from all endpoints is judged once more after this, as its repeated SYN would be. */
+export const deniedRetryMs = 1_000;
+/** So many wait for that at once; more are closed, and take no room from clients that are let through. */
+export const maxDeniedWaiting = 1_000;
+/** Changes of policies, pods and namespaces that come within this time make one new set of rules. */
+export const policyCoalesceMs = 10;
+/** Between looks whether the kernel's tables have lost their writer, or their rules. */
+export const kernelCheckMs = 500;
+/** Between tries to write tables that the kernel has refused. */
+export const kernelRetryMs = 5_000;
+/** Between looks which workers and machines there are. */
+export const machineCheckMs = 1_000;
+/** Empty maps that the kernel keeps, a lookup each: a rolling update goes back and forth between a few sizes. */
+export const maxUnusedMaps = 8;

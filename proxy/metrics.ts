@@ -14,8 +14,8 @@ export interface ProxyMetrics {
 const family = { ip_family: "IPv4" };
 
 /**
- * kube-proxy's metrics, by its names, labels and bounds, as far as they are true of a proxy that has no rules in a
- * kernel. network_programming_duration_seconds is not there: no controller says when the change that it counts from was.
+ * kube-proxy's metrics, by its names, labels and bounds, as far as they are true of every
+ * mode. network_programming_duration_seconds is not there: no controller says when the change that it counts from was.
  */
 export function proxyMetrics(metrics: Metrics, clock: Clock): ProxyMetrics {
   const name = (rest: string) => `kubeproxy_sync_proxy_rules_${rest}`;

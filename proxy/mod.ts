@@ -1,2 +1,2 @@
 export { inRanges } from "./core/addresses.ts";
-export { type ProxyConfig, type ProxyDeps, startProxy } from "./proxy.ts";
+export { type Kernel, type ProxyConfig, type ProxyDeps, startProxy } from "./proxy.ts";

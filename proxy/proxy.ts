@@ -1,15 +1,27 @@
+import type { Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
-import type { EndpointSlice, Pod, Service } from "../api/gen/types.ts";
-import { endpointSlices, pods, services } from "../api/resources.ts";
+import { pods } from "../api/resources.ts";
 import { createInformer, type RestClient } from "../client/mod.ts";
+import type { Informer } from "../client/types.ts";
 import type { Component, Platform, Timer } from "../platform/mod.ts";
+import type { NetfilterSocket } from "../platform/netfilter.ts";
+import { inRanges } from "./core/addresses.ts";
+import { type HealthCheck, healthCheckOf } from "./core/health.ts";
 import { hostPortRoutes } from "./core/host_ports.ts";
 import { loopbackNetwork, type NodeNetwork } from "./core/listeners.ts";
-import { buildTable } from "./core/table.ts";
-import { createDatagramDataplane } from "./dataplane/datagrams.ts";
-import { createUserspaceDataplane } from "./dataplane/userspace.ts";
+import { type Permits, permitsBy } from "./core/permits.ts";
+import { type Place, type Route, routesOf, tableOf } from "./core/table.ts";
+import { sharing } from "./core/targets.ts";
+import { createDatagramDataplane, type DatagramDataplane } from "./dataplane/datagrams.ts";
+import { createUserspaceDataplane, type Dataplane } from "./dataplane/userspace.ts";
+import { HealthPorts } from "./health_ports.ts";
+import type { KernelWriter } from "./kernel/writer.ts";
 import * as limits from "./limits.ts";
-import { proxyMetrics } from "./metrics.ts";
+import { type ProxyMetrics, proxyMetrics } from "./metrics.ts";
+import { PolicyView } from "./policy_view.ts";
+import { type ServiceChange, ServiceView } from "./service_view.ts";
+import type { Machine, PodRanges } from "./types.ts";
+import { onChange } from "./watching.ts";
 
 export interface ProxyConfig {
   readonly nodeName: string;
@@ -17,6 +29,8 @@ export interface ProxyConfig {
   readonly nodeAddress?: string;
   /** Absent: all is on the loopback. */
   readonly network?: NodeNetwork;
+  /** Addresses of simulated pods: nothing is sent there. */
+  readonly simulatedCidr?: string;
   readonly timers: { readonly coalesceMs?: number };
 }
 
@@ -26,81 +40,179 @@ export type ProxyDeps =
     readonly client: RestClient;
     /** Reads the node's own pods, whose `hostPort`s are served then. Absent: none are. */
     readonly podClient?: RestClient;
+    /** Absent: no NetworkPolicy is enforced, and the proxy carries all connections itself. */
+    readonly kernel?: Kernel;
   };
 
-/** Makes Services reachable: watches them and their EndpointSlices, and keeps the data plane at the newest table. */
-export function startProxy(config: ProxyConfig, deps: ProxyDeps): Component {
-  const { client, clock, timers, network, log, metrics } = deps;
-  const serviceInformer = createInformer<Service & KubeObject>(client, services, {}, deps);
-  const sliceInformer = createInformer<EndpointSlice & KubeObject>(client, endpointSlices, {}, deps);
-  const nodeAddress = config.nodeAddress ?? null;
-  const podInformer = deps.podClient === undefined || nodeAddress === null ? null : createInformer<Pod & KubeObject>(
-    deps.podClient,
-    pods,
-    { fieldSelector: `spec.nodeName=${config.nodeName}` },
-    deps,
-  );
-  const node = config.network ?? loopbackNetwork;
-  const dataplanes = [
-    createUserspaceDataplane(nodeAddress, { ...deps, node, streams: network.streams }),
-    createDatagramDataplane(nodeAddress, { ...deps, node, datagrams: network.datagrams }),
-  ];
-  const informers = [serviceInformer, sliceInformer, ...(podInformer === null ? [] : [podInformer])];
-  const shown = proxyMetrics(metrics, clock);
-  const size = metrics.gauge("sauropod_proxy_routes", "Service ports in the table.");
-  let timer: Timer | null = null;
-  let stopped = false;
+/** The kernel that routes the packets of this machine's pods. */
+export interface Kernel {
+  /** Who carries connections to Services. */
+  readonly mode: "nft" | "userspace";
+  readonly ranges: PodRanges;
+  readonly open: () => Promise<NetfilterSocket>;
+  readonly readMachine: () => Promise<Machine>;
+  /** What does not work, for people; "": all does again. */
+  readonly report: (problem: string) => void;
+}
 
-  async function sync(): Promise<void> {
-    if (stopped) return;
-    const done = shown.syncs();
-    let all = serviceInformer.list();
-    if (all.length > limits.maxServices) {
-      log.warn("too many services", { count: all.length, bound: limits.maxServices });
-      all = all.slice(0, limits.maxServices);
+/** Makes Services reachable, and pods as reachable as NetworkPolicies say. What it wrote into the kernel stays when it stops. */
+export function startProxy(config: ProxyConfig, deps: ProxyDeps): Component {
+  const proxy = new ServiceProxy(config, deps);
+  return { ready: proxy.start(), stop: () => proxy.stop() };
+}
+
+class ServiceProxy {
+  readonly #config: ProxyConfig;
+  readonly #deps: ProxyDeps;
+  readonly #shown: ProxyMetrics;
+  readonly #services: ServiceView;
+  readonly #policies: PolicyView | null;
+  readonly #ownPods: Informer<Pod & KubeObject> | null;
+  readonly #dataplanes: readonly (Dataplane | DatagramDataplane)[];
+  readonly #healthPorts: HealthPorts | null;
+  readonly #share: ReturnType<typeof sharing> | null;
+  /** These three by Service. */
+  readonly #routeCounts = new Map<string, number>();
+  readonly #carried = new Map<string, readonly Route[]>();
+  readonly #checks = new Map<string, HealthCheck>();
+  readonly #stale = { carried: true, checks: false };
+  #hostPorts: [string, Route][] = [];
+  #place: Place;
+  #machine: Machine = { nodes: [], others: [] };
+  #permits: Permits | null = null;
+  #writer: KernelWriter | null = null;
+  #syncTimer: Timer | null = null;
+  #machineTimer: Timer | null = null;
+  #state: "starting" | "idle" | "queued" | "stopped" = "starting";
+
+  constructor(config: ProxyConfig, deps: ProxyDeps) {
+    const { kernel, network, podClient, metrics } = deps;
+    const { nodeName, nodeAddress, simulatedCidr, network: node = loopbackNetwork } = config;
+    const changed = () => this.#changed();
+    const isSimulated = inRanges(simulatedCidr === undefined ? [] : [simulatedCidr]);
+    this.#config = config;
+    this.#deps = deps;
+    this.#place = { zones: new Map(), isSimulated, isGivenOut: (ip) => node.listenPort(ip, 0) !== null };
+    this.#shown = proxyMetrics(metrics, deps.clock);
+    this.#services = new ServiceView(changed, this.#shown, deps);
+    this.#policies = kernel === undefined ? null : new PolicyView(isSimulated, changed, deps);
+    this.#share = kernel?.mode === "nft" ? sharing(kernel.ranges) : null;
+    const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
+    const permits: Permits = (connection) => this.#permits?.(connection) ?? true;
+    this.#dataplanes = [
+      createUserspaceDataplane(own, { ...deps, node, permits, streams: network.streams }),
+      createDatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
+    ];
+    this.#healthPorts = own === null ? null : new HealthPorts(own.address, deps);
+    this.#ownPods = podClient === undefined || own === null
+      ? null
+      : createInformer(podClient, pods, { fieldSelector: `spec.nodeName=${nodeName}` }, deps);
+    if (this.#ownPods !== null) {
+      onChange(this.#ownPods, (pod) => {
+        if (hostPortRoutes([pod], "").length === 0) return;
+        this.#stale.carried = true;
+        changed();
+      });
     }
-    const ofServices = buildTable(all, sliceInformer.list(), config.nodeName);
-    const ofPods = podInformer === null || nodeAddress === null ? [] : hostPortRoutes(podInformer.list(), nodeAddress);
-    const table = new Map([...ofServices, ...ofPods]);
-    size.set(table.size);
-    await Promise.all(dataplanes.map((each) => each.apply(table)));
-    done();
+    const size = metrics.gauge("sauropod_proxy_routes", "Service ports in the table.");
+    metrics.onCollect(() => size.set(this.#routeCounts.values().reduce((a, b) => a + b, this.#hostPorts.length)));
   }
 
-  function changed(): void {
-    if (timer !== null || stopped || !informers.every((each) => each.hasSynced)) return;
-    shown.queued();
-    timer = timers.schedule(config.timers.coalesceMs ?? limits.coalesceMs, () => {
-      timer = null;
-      sync().catch((error) => log.error("table not applied", { error: String(error) }));
+  async start(): Promise<void> {
+    this.#ownPods?.start();
+    // A table made of half the facts would send connections nowhere, or where they may not go: the first one waits for all.
+    await Promise.all([this.#services.start(), this.#policies?.start(), this.#ownPods?.synced, this.#openKernel()]);
+    await this.#sync();
+  }
+
+  async stop(): Promise<void> {
+    if (this.#state === "stopped") return;
+    this.#state = "stopped";
+    this.#syncTimer?.cancel();
+    this.#machineTimer?.cancel();
+    const parts = [this.#services, this.#policies, this.#ownPods, this.#writer, this.#healthPorts, ...this.#dataplanes];
+    await Promise.all(parts.map((each) => each?.stop()));
+  }
+
+  async #openKernel(): Promise<void> {
+    const { kernel } = this.#deps;
+    if (kernel === undefined) return;
+    // Loaded when needed: it is Linux's alone.
+    const { KernelWriter } = await import("./kernel/writer.ts");
+    this.#machine = await kernel.readMachine();
+    const socket = await kernel.open().catch((error) => error instanceof Error ? error : new Error(String(error)));
+    const deps = { ...this.#deps, socket, report: kernel.report };
+    this.#writer = new KernelWriter(kernel.ranges, { hasServices: kernel.mode === "nft" }, deps);
+    if (this.#state === "stopped") this.#writer.stop();
+    this.#followMachine(kernel);
+  }
+
+  #followMachine(kernel: Kernel): void {
+    if (this.#state === "stopped") return;
+    this.#machineTimer = this.#deps.timers.schedule(limits.machineCheckMs, () => {
+      kernel.readMachine().then((machine) => {
+        if (JSON.stringify(machine) === JSON.stringify(this.#machine)) return;
+        this.#machine = machine;
+        this.#changed();
+      }, (error) => this.#deps.log.warn("cannot read which workers there are", { error: String(error) }))
+        .finally(() => this.#followMachine(kernel));
     });
   }
 
-  async function start(): Promise<void> {
-    const noting = (note: () => void) => {
-      const handler = () => {
-        note();
-        changed();
-      };
-      return { added: handler, updated: handler, deleted: handler };
-    };
-    serviceInformer.subscribe(noting(shown.serviceChanged));
-    sliceInformer.subscribe(noting(shown.endpointsChanged));
-    podInformer?.subscribe(noting(() => {}));
-    for (const informer of informers) informer.start();
-    // A table made of half the facts would send connections nowhere: the first one waits for all.
-    await Promise.all(informers.map((each) => each.synced));
-    await sync();
+  #changed(): void {
+    if (this.#state !== "idle") return;
+    this.#state = "queued";
+    this.#shown.queued();
+    // The kernel is told of differences alone: there is little to save by waiting for more.
+    const waitMs = this.#config.timers.coalesceMs ?? (this.#share === null ? limits.coalesceMs : 0);
+    this.#syncTimer = this.#deps.timers.schedule(waitMs, () => {
+      this.#sync().catch((error) => this.#deps.log.error("table not applied", { error: String(error) }));
+    });
   }
 
-  return {
-    ready: start(),
-    async stop() {
-      if (stopped) return;
-      stopped = true;
-      timer?.cancel();
-      for (const informer of informers) informer.stop();
-      await Promise.all(dataplanes.map((each) => each.stop()));
-    },
-  };
+  async #sync(): Promise<void> {
+    if (this.#state === "stopped") return;
+    this.#state = "idle";
+    const done = this.#shown.syncs();
+    const { kernel } = this.#deps;
+    const names = [this.#config.nodeName, ...this.#machine.nodes.map(({ name }) => name)];
+    const zones = new Map(names.map((name) => [name, this.#services.zoneOf(name)]));
+    const all = String([...zones]) !== String([...this.#place.zones]);
+    this.#place = { ...this.#place, zones };
+    for (const change of this.#services.take({ all })) this.#take(change);
+    const policies = this.#policies?.current ?? null;
+    this.#permits = policies === null || kernel === undefined
+      ? null
+      : permitsBy(policies, this.#machine, kernel.ranges);
+    this.#writer?.write(this.#machine, policies);
+    const { carried, checks } = this.#stale;
+    this.#stale.carried = this.#stale.checks = false;
+    await Promise.all([carried && this.#listen(), checks && this.#healthPorts?.apply(this.#checks.values())]);
+    done();
+  }
+
+  #take({ key, service, slices }: ServiceChange): void {
+    const routes = service === undefined ? [] : routesOf(service, slices, this.#place);
+    const { targets, carried } = this.#share?.(routes, this.#machine.nodes) ?? { targets: [], carried: routes };
+    const check = service === undefined || routes.length === 0
+      ? null
+      : healthCheckOf(service, slices, this.#config.nodeName);
+    this.#writer?.setTargets(key, targets);
+    keep(this.#routeCounts, key, routes.length === 0 ? null : routes.length);
+    if (keep(this.#carried, key, carried.length === 0 ? null : carried)) this.#stale.carried = true;
+    if (keep(this.#checks, key, check)) this.#stale.checks = true;
+  }
+
+  async #listen(): Promise<void> {
+    this.#hostPorts = hostPortRoutes(this.#ownPods?.list() ?? [], this.#config.nodeAddress ?? "");
+    const table = new Map([...tableOf([...this.#carried.values()].flat()), ...this.#hostPorts]);
+    await Promise.all(this.#dataplanes.map((each) => each.apply(table)));
+  }
+}
+
+/** Null takes it out. @returns whether the map was touched */
+function keep<T>(map: Map<string, T>, key: string, value: T | null): boolean {
+  if (value === null) return map.delete(key);
+  map.set(key, value);
+  return true;
 }

@@ -56,7 +56,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   controllers: ["base", "platform", "api", "client"],
   containers: ["base", "platform"],
   kubelet: ["base", "platform", "api", "client", "containers"],
-  proxy: ["base", "platform", "api", "client"],
+  proxy: ["base", "platform", "api", "client", "containers"],
   addons: ["base", "platform", "api", "client"],
 };
 

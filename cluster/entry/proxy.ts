@@ -1,19 +1,22 @@
+import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
-import { inRanges, startProxy } from "../../proxy/mod.ts";
-import { workerNetworkOf } from "../network.ts";
-import { apiServerUrls, loadBalancerCidr, nodeAddress, nodeOfPod, serviceCidr } from "../plan.ts";
+import { createRestClient, type RestClient } from "../../client/mod.ts";
+import { inRanges, type Kernel, startProxy } from "../../proxy/mod.ts";
+import { hasForeignNetwork, podRangesOf, readMachine, workerNetworkOf } from "../network.ts";
+import { loadBalancerCidr, nodeAddress, nodeOfPod, serviceCidr } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
 export async function proxy(entry: Entry): Promise<Component> {
   const { spec, plan, index, platform, dataDirectory } = entry;
   const clientOf = (identity: string): RestClient => {
-    const tls = readIdentity(identity);
-    const transport = createTransport({ endpoints: apiServerUrls(spec), tls, http2: true }, platform);
+    const transport = apiTransport(entry, { tls: readIdentity(identity), http2: true });
     return createRestClient(transport, { encoding: "msgpack", userAgent: "sauropod-proxy" });
   };
-  const config = { nodeName: plan.node ?? "", nodeAddress: nodeAddress(spec, index - 1), timers: {} };
+  // Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range.
+  const simulated = hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
+  const config = { nodeName: plan.node ?? "", nodeAddress: nodeAddress(spec, index - 1), ...simulated, timers: {} };
   const deps = { client: clientOf("proxy"), ...platform };
   // It listens at the node's address, whichever of kubelet and proxy starts first; the kubelet keeps it.
   const network = await workerNetworkOf(spec, index - 1, `${dataDirectory}/data/${plan.name}/network`, platform);
@@ -24,9 +27,22 @@ export async function proxy(entry: Entry): Promise<Component> {
     nodeOf: (address: string) => isServed(address) ? null : nodeOfPod(spec, address),
     listenPort: (address: string, port: number) => isServed(address) ? listenPort(port) : null,
   };
-  // Proxies may not read pods. Nodes may read their own, and this is one node's.
-  const podClient = clientOf(config.nodeName);
-  return await withMetrics(entry, startProxy({ ...config, network: node }, { ...deps, podClient }));
+  const more = { podClient: deps.client, ...await kernelOf(entry) };
+  return await withMetrics(entry, startProxy({ ...config, network: node }, { ...deps, ...more }));
+}
+
+/** None where somebody else connects pods: their packets, and so their policies, are that one's business. */
+async function kernelOf({ spec, currentSpec, reportRole }: Entry): Promise<{ kernel?: Kernel }> {
+  if (hasForeignNetwork(spec)) return {};
+  return {
+    kernel: {
+      mode: spec.proxyMode ?? "userspace", // ADR 41
+      ranges: await podRangesOf(spec),
+      open: openNetfilter,
+      readMachine: () => readMachine(currentSpec()),
+      report: (problem) => reportRole("", problem),
+    },
+  };
 }
 
 if (import.meta.main) await runEntry(proxy);

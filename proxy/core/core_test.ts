@@ -4,7 +4,13 @@ import type { EndpointConditions, EndpointSlice, Pod, Service, ServiceSpec } fro
 import { choose, createAffinityMap, endpointKey } from "./choose.ts";
 import { hostPortRoutes } from "./host_ports.ts";
 import { bindingsOf, endpointsFor, loopbackNetwork, portsFor } from "./listeners.ts";
-import { buildTable, type Route } from "./table.ts";
+import { type Place, type Route, routesOf, serviceOf, tableOf } from "./table.ts";
+
+function buildTable(services: Service[], slices: EndpointSlice[], node: string, place: Partial<Place> = {}) {
+  const whole = { zones: new Map([[node, ""]]), isSimulated: () => false, isGivenOut: () => false, ...place };
+  const slicesOf = ({ metadata }: Service) => slices.filter((each) => serviceOf(each) === `ns/${metadata?.name}`);
+  return tableOf(services.flatMap((each) => routesOf(each, slicesOf(each), whole)));
+}
 
 function service(name: string, spec: Partial<ServiceSpec> = {}): Service {
   return {
@@ -43,7 +49,7 @@ function onlyRoute(services: Service[], slices: EndpointSlice[], node = "n1"): R
 const dying: EndpointConditions = { ready: false, serving: true, terminating: true };
 const dead: EndpointConditions = { ready: false, serving: false, terminating: true };
 
-Deno.test("buildTable() joins a service's slices, sorted, each endpoint once", () => {
+Deno.test("routesOf() joins a service's slices, sorted, each endpoint once", () => {
   const route = onlyRoute([service("web")], [
     slice("web", [["127.9.2.2"], ["127.9.1.1"]]),
     slice("web", [["127.9.1.1", { ready: false }], ["127.9.1.3", { ready: false }]]),
@@ -53,7 +59,7 @@ Deno.test("buildTable() joins a service's slices, sorted, each endpoint once", (
   assert.deepEqual(route.endpoints.map(endpointKey), ["127.9.1.1:8080", "127.9.2.2:8080"]);
 });
 
-Deno.test("buildTable() falls back on endpoints that serve while they terminate only when none is ready", () => {
+Deno.test("routesOf() falls back on endpoints that serve while they terminate only when none is ready", () => {
   const some = onlyRoute([service("web")], [slice("web", [["127.9.1.1", dying], ["127.9.1.2"]])]);
   assert.deepEqual(some.endpoints.map((each) => each.ip), ["127.9.1.2"]);
   const none = onlyRoute([service("web")], [slice("web", [["127.9.1.1", dying], ["127.9.1.2", dead]])]);
@@ -64,7 +70,7 @@ Deno.test("buildTable() falls back on endpoints that serve while they terminate 
   assert.deepEqual(unready.endpoints.map((each) => each.ip), ["127.9.1.1"]);
 });
 
-Deno.test("buildTable() leaves out headless and external services, and picks local endpoints by policy", () => {
+Deno.test("routesOf() leaves out headless and external services, and picks local endpoints by policy", () => {
   const table = buildTable(
     [
       service("headless", { clusterIP: "None" }),
@@ -83,7 +89,7 @@ Deno.test("buildTable() leaves out headless and external services, and picks loc
   const servedFrom = (node: string | null) => endpointsFor(route, binding, node).map((each) => each.ip);
   assert.deepEqual([servedFrom("n1"), servedFrom("n2"), servedFrom("n3")], [["127.9.1.1"], ["127.9.1.2"], []]);
   assert.equal(servedFrom(null).length, 2, "whoever is no pod is as near to every node");
-  assert.equal(route.externalLocal, null);
+  assert.equal(route.externalByNode, null);
   assert.equal(route.endpoints.length, 2);
 });
 
@@ -93,9 +99,12 @@ Deno.test("bindingsOf() lists one protocol's addresses and node ports", () => {
     ports: [{ name: "http", port: 1 }, { name: "dns", port: 2, protocol: "UDP" }],
   });
   const table = buildTable([service("web", { type: "NodePort", ports })], [backends], "n1");
-  assert.deepEqual([...bindingsOf(table, "127.9.1.1", "TCP").keys()], ["127.9.240.5:80", "127.9.1.1:30080"]);
+  assert.deepEqual([...bindingsOf(table, { name: "n1", address: "127.9.1.1" }, "TCP").keys()], [
+    "127.9.240.5:80",
+    "127.9.1.1:30080",
+  ]);
   assert.deepEqual([...bindingsOf(table, null, "TCP").keys()], ["127.9.240.5:80"]);
-  assert.deepEqual([...bindingsOf(table, "127.9.1.1", "UDP").keys()], ["127.9.240.5:53"]);
+  assert.deepEqual([...bindingsOf(table, { name: "n1", address: "127.9.1.1" }, "UDP").keys()], ["127.9.240.5:53"]);
 });
 
 Deno.test("bindingsOf() has nothing for who has no endpoints, and external addresses that are nobody else's", () => {
@@ -132,7 +141,10 @@ Deno.test("hostPortRoutes() leads from the node's address to the pod that has it
   });
   const routes = (pods: Pod[]) => {
     const table = new Map(hostPortRoutes(pods, "10.9.1.1"));
-    return [...bindingsOf(table, "10.9.1.1", "TCP").values(), ...bindingsOf(table, null, "UDP").values()].map(
+    return [
+      ...bindingsOf(table, { name: "n1", address: "10.9.1.1" }, "TCP").values(),
+      ...bindingsOf(table, null, "UDP").values(),
+    ].map(
       (each) => {
         const endpoints = table.get(each.route)?.endpoints ?? [];
         return `${each.ip}:${portsFor(each, loopbackNetwork)[0]} ${endpoints.map(endpointKey)}`;

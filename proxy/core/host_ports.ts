@@ -44,7 +44,7 @@ function routeToOne(
     nodePort: 0,
     endpoints: [endpoint],
     internalByNode: null,
-    externalLocal: null,
+    externalByNode: null,
     affinityMs: 0,
   };
 }

@@ -1,4 +1,5 @@
 import { lowPortOffset } from "../limits.ts";
+import type { Permits } from "./permits.ts";
 import type { Endpoint, Route, RouteTable } from "./table.ts";
 
 /** An address to be listened on, and which route it leads to. */
@@ -9,8 +10,16 @@ export interface Binding {
   readonly route: string;
   /** Whose address it is: the Service's own, the node's, or the machine's, where every node of it is. */
   readonly at: "service" | "node" | "machine";
+  /** The name of that node. */
+  readonly node?: string;
   /** One proxy serves all its clients, because only who saw a client before knows where it went. */
   readonly exclusive: boolean;
+}
+
+/** Where a proxy serves node ports. */
+export interface OwnNode {
+  readonly name: string;
+  readonly address: string;
 }
 
 /**
@@ -19,7 +28,7 @@ export interface Binding {
  */
 export function bindingsOf(
   table: RouteTable,
-  nodeAddress: string | null,
+  own: OwnNode | null,
   wanted: "TCP" | "UDP",
 ): Map<string, Binding> {
   const bindings = new Map<string, Binding>();
@@ -31,9 +40,9 @@ export function bindingsOf(
   for (const [route, { clusterIP, port, affinityMs }] of served) {
     if (clusterIP !== "") add({ ip: clusterIP, port, route, at: "service", exclusive: affinityMs > 0 });
   }
-  for (const [route, { nodePort, externalLocal, affinityMs }] of served) {
-    if (nodePort === 0 || nodeAddress === null || externalLocal?.length === 0) continue;
-    add({ ip: nodeAddress, port: nodePort, route, at: "node", exclusive: affinityMs > 0 });
+  for (const [route, { nodePort, externalByNode, affinityMs }] of served) {
+    if (nodePort === 0 || own === null || externalByNode?.get(own.name)?.length === 0) continue;
+    add({ ip: own.address, port: nodePort, route, at: "node", node: own.name, exclusive: affinityMs > 0 });
   }
   // Last, for these are words of a Service's author: they take nobody else's address.
   for (const [route, { externalIPs, port, affinityMs }] of served) {
@@ -60,17 +69,28 @@ export function portsFor({ ip, port }: Binding, { listenPort }: NodeNetwork): nu
   return port < 1024 ? [port, port + lowPortOffset] : [port];
 }
 
+/** Those of `endpoints` that NetworkPolicies let this client reach. */
+export function permitted(
+  endpoints: readonly Endpoint[],
+  { route: { protocol }, binding, clientIP }: { route: Route; binding: Binding; clientIP: string },
+  permits: Permits,
+): readonly Endpoint[] {
+  // Only the machine itself has the address that it dials.
+  if (clientIP === binding.ip) return endpoints;
+  return endpoints.filter(({ ip, port }) => permits({ from: clientIP, to: ip, protocol, port }));
+}
+
 /**
  * Who may serve a client that came by `binding`.
  * @param clientNode null: the client is no pod, and every node of this machine is as near to it
  */
-export function endpointsFor(route: Route, { at }: Binding, clientNode: string | null): readonly Endpoint[] {
+export function endpointsFor(route: Route, { at, node = "" }: Binding, clientNode: string | null): readonly Endpoint[] {
   switch (at) {
     case "service":
       if (route.internalByNode === null || clientNode === null) return route.endpoints;
       return route.internalByNode.get(clientNode) ?? [];
     case "node":
-      return route.externalLocal ?? route.endpoints;
+      return route.externalByNode?.get(node) ?? route.endpoints;
     case "machine":
       return route.endpoints;
   }

@@ -1,4 +1,5 @@
-import type { EndpointSlice, Service } from "../../api/gen/types.ts";
+import type { EndpointHints, EndpointSlice, Service } from "../../api/gen/types.ts";
+import type { Protocol } from "../types.ts";
 
 /** Where a connection may go. */
 export interface Endpoint {
@@ -12,7 +13,7 @@ export interface Endpoint {
 export interface Route {
   /** `namespace/name:port`, for logs. */
   readonly name: string;
-  readonly protocol: "TCP" | "UDP" | "SCTP";
+  readonly protocol: Protocol;
   /** "" when it has none. */
   readonly clusterIP: string;
   /** Addresses of the machine itself at which the port is served too: `externalIPs`, and what a load balancer gave. */
@@ -22,12 +23,25 @@ export interface Route {
   readonly nodePort: number;
   /** Sorted by ip, then port. Ready ones; when none is ready, those that serve while they terminate. */
   readonly endpoints: readonly Endpoint[];
-  /** When `internalTrafficPolicy` is Local: who serves clients of which node. Any proxy may get any node's clients. */
-  readonly internalByNode: ReadonlyMap<string, readonly Endpoint[]> | null;
-  /** When `externalTrafficPolicy` is Local: those of the node that the table was made for. */
-  readonly externalLocal: readonly Endpoint[] | null;
+  /** Who serves the pods of which node, by `internalTrafficPolicy` or hints; null: all. Any proxy may get any node's clients. */
+  readonly internalByNode: ByNode | null;
+  /** Who serves the node port of which node, by `externalTrafficPolicy` or hints; null: all. */
+  readonly externalByNode: ByNode | null;
   /** 0: no affinity. */
   readonly affinityMs: number;
+}
+
+/** Has every node of {@linkcode Place.zones}. */
+type ByNode = ReadonlyMap<string, readonly Endpoint[]>;
+
+/** What routes are made for. */
+export interface Place {
+  /** The nodes of this machine, each with its zone or "". */
+  readonly zones: ReadonlyMap<string, string>;
+  /** Such endpoints of a node are left out: their addresses may be somebody else's on a real network. */
+  readonly isSimulated: (address: string) => boolean;
+  /** The cluster gives this address to Services: none takes it by `externalIPs`. */
+  readonly isGivenOut: (address: string) => boolean;
 }
 
 /** Routes by `clusterIP:port/protocol`, in that order. Never changed: a new one takes its place. */
@@ -42,38 +56,28 @@ interface Candidate extends Endpoint {
   readonly ready: boolean;
   readonly serving: boolean;
   readonly terminating: boolean;
+  readonly hints: EndpointHints | undefined;
 }
 
 export function routeKey(clusterIP: string, port: number, protocol: string): string {
   return `${clusterIP}:${port}/${protocol}`;
 }
 
-/** @param node whose local endpoints the traffic policies speak of */
-export function buildTable(
-  services: readonly Readonly<Service>[],
-  slices: readonly Readonly<EndpointSlice>[],
-  node: string,
-): RouteTable {
-  const byService = new Map<string, Readonly<EndpointSlice>[]>();
-  for (const slice of slices) {
-    const name = slice.metadata?.labels?.[serviceLabel];
-    if (name === undefined || slice.addressType !== "IPv4") continue;
-    const key = `${slice.metadata?.namespace}/${name}`;
-    const list = byService.get(key);
-    if (list === undefined) byService.set(key, [slice]);
-    else list.push(slice);
-  }
-  const routes: [string, Route][] = [];
-  for (const service of services) {
-    if (!isProxied(service)) continue;
-    const key = `${service.metadata?.namespace}/${service.metadata?.name}`;
-    for (const route of routesOf(service, byService.get(key) ?? [], node)) {
-      routes.push([routeKey(route.clusterIP, route.port, route.protocol), route]);
-    }
-  }
+export function protocolOf(given: string | undefined): Protocol {
+  return given === "UDP" || given === "SCTP" ? given : "TCP";
+}
+
+/** The `namespace/name` of the Service that a slice belongs to. */
+export function serviceOf({ metadata }: Readonly<EndpointSlice>): string {
+  return `${metadata?.namespace}/${metadata?.labels?.[serviceLabel] ?? ""}`;
+}
+
+export function tableOf(routes: readonly Route[]): RouteTable {
+  const keyed = routes.map((route) =>
+    [routeKey(route.clusterIP || route.name, route.port, route.protocol), route] as const
+  );
   // Maps keep the order of insertion: sorted, so that it does not depend on who came first.
-  routes.sort(([a], [b]) => a < b ? -1 : a > b ? 1 : 0);
-  return new Map(routes);
+  return new Map(keyed.sort(([a], [b]) => a < b ? -1 : a > b ? 1 : 0));
 }
 
 function isProxied(service: Readonly<Service>): boolean {
@@ -84,17 +88,28 @@ function isProxied(service: Readonly<Service>): boolean {
     labels[headlessLabel] === undefined;
 }
 
-function routesOf(service: Readonly<Service>, slices: readonly Readonly<EndpointSlice>[], node: string): Route[] {
+/** @param slices its own */
+export function routesOf(
+  service: Readonly<Service>,
+  slices: readonly Readonly<EndpointSlice>[],
+  place: Place,
+): Route[] {
+  if (!isProxied(service)) return [];
   const spec = service.spec ?? {};
   const affinity = spec.sessionAffinity === "ClientIP"
     ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? defaultAffinitySeconds
     : 0;
   const ingress = service.status?.loadBalancer?.ingress ?? [];
-  const given = [...spec.externalIPs ?? [], ...ingress.flatMap((each) => each.ip ?? [])];
+  // A balancer of `ipMode: Proxy` wants to see the connections itself.
+  const balancers = ingress.flatMap(({ ip, ipMode }) => ipMode === "Proxy" ? [] : ip ?? []);
+  const given = [...spec.externalIPs?.filter((ip) => !place.isGivenOut(ip)) ?? [], ...balancers];
   const externalIPs = [...new Set(given.filter((ip) => /^[0-9.]+$/.test(ip)))];
   return (spec.ports ?? []).map((port) => {
-    const protocol = port.protocol === "UDP" || port.protocol === "SCTP" ? port.protocol : "TCP";
-    const candidates = candidatesOf(slices, port.name ?? "", protocol, spec.publishNotReadyAddresses ?? false);
+    const protocol = protocolOf(port.protocol);
+    const candidates = candidatesOf(slices, port.name ?? "", protocol, spec.publishNotReadyAddresses ?? false)
+      .filter(({ ip, node }) => node === "" || !place.isSimulated(ip));
+    const endpoints = usable(candidates);
+    const hinted = hintedByNode(candidates, endpoints, place);
     return {
       name: `${service.metadata?.namespace}/${service.metadata?.name}:${port.name ?? port.port}`,
       protocol,
@@ -102,11 +117,9 @@ function routesOf(service: Readonly<Service>, slices: readonly Readonly<Endpoint
       externalIPs,
       port: port.port,
       nodePort: port.nodePort ?? 0,
-      endpoints: usable(candidates),
-      internalByNode: spec.internalTrafficPolicy === "Local" ? usableByNode(candidates) : null,
-      externalLocal: spec.externalTrafficPolicy === "Local"
-        ? usable(candidates.filter((each) => each.node === node))
-        : null,
+      endpoints,
+      internalByNode: spec.internalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
+      externalByNode: spec.externalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
       affinityMs: affinity * 1000,
     };
   });
@@ -122,7 +135,7 @@ function candidatesOf(
   for (const slice of slices) {
     const port = slice.ports?.find((each) => (each.name ?? "") === portName && (each.protocol ?? "TCP") === protocol)
       ?.port;
-    if (port === undefined) continue;
+    if (port === undefined || slice.addressType !== "IPv4") continue;
     for (const endpoint of slice.endpoints ?? []) {
       const { ready, serving, terminating } = endpoint.conditions ?? {};
       // All addresses of an endpoint are one backend: the first stands for it.
@@ -135,6 +148,7 @@ function candidatesOf(
         ready: publishNotReady || (ready ?? true),
         serving: serving ?? ready ?? true,
         terminating: terminating ?? false,
+        hints: endpoint.hints,
       };
       // An endpoint that moves between slices is in two of them for a moment: the readier statement counts.
       const old = found.get(`${ip}:${port}`);
@@ -144,9 +158,26 @@ function candidatesOf(
   return [...found.values()].sort((a, b) => a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : a.port - b.port);
 }
 
-function usableByNode(candidates: readonly Candidate[]): Map<string, Endpoint[]> {
-  const nodes = new Set(candidates.map((each) => each.node));
-  return new Map([...nodes].map((node) => [node, usable(candidates.filter((each) => each.node === node))]));
+function localByNode(candidates: readonly Candidate[], { zones }: Place): ByNode {
+  const byNode = Map.groupBy(candidates, (each) => each.node);
+  return new Map([...zones.keys(), ...byNode.keys()].map((node) => [node, usable(byNode.get(node) ?? [])]));
+}
+
+/**
+ * KEP-2433 and KEP-3015: hints of a kind count when every ready endpoint has them, and some are for this node, or else for
+ * its zone. Null: none count.
+ */
+function hintedByNode(candidates: readonly Candidate[], all: readonly Endpoint[], { zones }: Place): ByNode | null {
+  if (!candidates.some((each) => each.hints !== undefined)) return null;
+  const ready = candidates.filter((each) => each.ready);
+  const hintedFor = (kind: keyof EndpointHints, wanted: string) => {
+    if (!ready.every(({ hints }) => (hints?.[kind]?.length ?? 0) > 0)) return null;
+    const found = ready.filter(({ hints }) => hints?.[kind]?.some(({ name }) => name === wanted));
+    return found.length === 0 ? null : usable(found);
+  };
+  return new Map(
+    [...zones].map(([node, zone]) => [node, hintedFor("forNodes", node) ?? hintedFor("forZones", zone) ?? all]),
+  );
 }
 
 /** KEP-1669: without a ready endpoint, those that still serve while they terminate. */

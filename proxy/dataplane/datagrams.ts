@@ -14,7 +14,16 @@ import type {
 import { NetworkError } from "../../platform/mod.ts";
 import { type AffinityMap, choose, createAffinityMap, endpointKey } from "../core/choose.ts";
 import { type Flow, FlowTable } from "../core/flows.ts";
-import { type Binding, bindingsOf, endpointsFor, type NodeNetwork, portsFor } from "../core/listeners.ts";
+import {
+  type Binding,
+  bindingsOf,
+  endpointsFor,
+  type NodeNetwork,
+  type OwnNode,
+  permitted,
+  portsFor,
+} from "../core/listeners.ts";
+import type { Permits } from "../core/permits.ts";
 import type { Endpoint, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
@@ -26,6 +35,7 @@ export interface DatagramDataplaneDeps {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly node: NodeNetwork;
+  readonly permits: Permits;
 }
 
 export interface DatagramDataplane {
@@ -56,14 +66,14 @@ interface ClientFlow extends Flow {
  * cluster; the others try again from time to time and so take over when it dies. Each client of a service port has a
  * flow: an endpoint, and a socket of its own for that endpoint's answers. A flow ends when it has been idle, when its
  * endpoint has gone, or when it is the oldest of too many. Questions that an endpoint took with it are asked again.
- * @param nodeAddress where node ports are served; null: nowhere
+ * @param own where node ports are served; null: nowhere
  */
-export function createDatagramDataplane(nodeAddress: string | null, deps: DatagramDataplaneDeps): DatagramDataplane {
-  return new DatagramPlane(nodeAddress, deps);
+export function createDatagramDataplane(own: OwnNode | null, deps: DatagramDataplaneDeps): DatagramDataplane {
+  return new DatagramPlane(own, deps);
 }
 
 class DatagramPlane implements DatagramDataplane {
-  readonly #nodeAddress: string | null;
+  readonly #own: OwnNode | null;
   readonly #deps: DatagramDataplaneDeps;
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
   readonly #bound = new Map<string, Bound>();
@@ -76,8 +86,8 @@ class DatagramPlane implements DatagramDataplane {
   #sweep: Timer | null = null;
   #stopped = false;
 
-  constructor(nodeAddress: string | null, deps: DatagramDataplaneDeps) {
-    this.#nodeAddress = nodeAddress;
+  constructor(own: OwnNode | null, deps: DatagramDataplaneDeps) {
+    this.#own = own;
     this.#deps = deps;
     this.#datagramsTotal = deps.metrics.counter("sauropod_proxy_datagrams_total", "Service datagrams by outcome.");
     this.#flowCount = deps.metrics.gauge("sauropod_proxy_flows", "UDP clients that are being served.");
@@ -120,7 +130,7 @@ class DatagramPlane implements DatagramDataplane {
 
   async #bindAll(): Promise<void> {
     if (this.#stopped) return;
-    const wanted = bindingsOf(this.#table, this.#nodeAddress, "UDP");
+    const wanted = bindingsOf(this.#table, this.#own, "UDP");
     for (const [key, bound] of [...this.#bound]) {
       const binding = wanted.get(key);
       if (binding !== undefined) {
@@ -177,16 +187,17 @@ class DatagramPlane implements DatagramDataplane {
     else if (flow.early.length < limits.maxEarlyDatagrams) flow.early.push(datagram);
   }
 
-  /** Null when no endpoint is ready. */
+  /** Null when no endpoint is ready, or open to this client. */
   #open(key: string, client: DatagramAddress): ClientFlow | null {
-    const { clock, random, node } = this.#deps;
+    const { clock, random, node, permits } = this.#deps;
     const bound = this.#bound.get(key);
     const route = bound === undefined ? undefined : this.#table.get(bound.binding.route);
     if (bound === undefined || route === undefined) return null;
     const now = clock.monotonic();
+    const all = endpointsFor(route, bound.binding, node.nodeOf(client.host));
     const choice = {
       route,
-      endpoints: endpointsFor(route, bound.binding, node.nodeOf(client.host)),
+      endpoints: permitted(all, { route, binding: bound.binding, clientIP: client.host }, permits),
       clientIP: client.host,
       tried: new Set<string>(),
     };
@@ -213,11 +224,14 @@ class DatagramPlane implements DatagramDataplane {
 
   /** Gives the flow its socket, and sends what has waited for it. */
   async #connect(flow: ClientFlow, bound: Bound): Promise<void> {
-    const { datagrams, clock, log } = this.#deps;
+    const { datagrams, clock, log, node } = this.#deps;
     const wanted = endpointKey(flow.endpoint);
+    // Every machine of the cluster has a Service's address for its own: answers of another's pods would stay there.
+    const { ip, port } = bound.binding;
+    const host = node.listenPort(ip, port) === null ? ip : this.#own?.address ?? ip;
     let socket: DatagramSocket;
     try {
-      socket = await datagrams.bind({ host: bound.binding.ip, port: 0 }, (datagram, { host, port }) => {
+      socket = await datagrams.bind({ host, port: 0 }, (datagram, { host, port }) => {
         // Anybody can send to this socket; only the endpoint may answer.
         if (flow.dropped || `${host}:${port}` !== wanted) return;
         flow.questions = null;

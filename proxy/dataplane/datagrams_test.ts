@@ -20,14 +20,19 @@ function table(endpoints: readonly Endpoint[]): RouteTable {
     endpoints,
     externalIPs: [],
     internalByNode: null,
-    externalLocal: null,
+    externalByNode: null,
     affinityMs: 0,
   };
   return new Map([[routeKey(clusterIP, service.port, "UDP"), route]]);
 }
 
 function planeOf(platform: Platform): DatagramDataplane {
-  return createDatagramDataplane(null, { ...platform, node: loopbackNetwork, datagrams: platform.network.datagrams });
+  return createDatagramDataplane(null, {
+    ...platform,
+    node: loopbackNetwork,
+    permits: () => true,
+    datagrams: platform.network.datagrams,
+  });
 }
 
 /** Answers each datagram with its own address, the sender's port, and the text. */

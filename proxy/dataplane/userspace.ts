@@ -13,7 +13,16 @@ import type {
 } from "../../platform/mod.ts";
 import { NetworkError, splice } from "../../platform/mod.ts";
 import { type AffinityMap, choose, createAffinityMap, endpointKey } from "../core/choose.ts";
-import { type Binding, bindingsOf, endpointsFor, type NodeNetwork, portsFor } from "../core/listeners.ts";
+import {
+  type Binding,
+  bindingsOf,
+  endpointsFor,
+  type NodeNetwork,
+  type OwnNode,
+  permitted,
+  portsFor,
+} from "../core/listeners.ts";
+import type { Permits } from "../core/permits.ts";
 import type { Endpoint, Route, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
@@ -25,6 +34,7 @@ export interface DataplaneDeps {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly node: NodeNetwork;
+  readonly permits: Permits;
 }
 
 export interface Dataplane {
@@ -44,15 +54,15 @@ interface Bound {
  * TCP by userspace: every proxy of the cluster listens on each ClusterIP:port (SO_REUSEPORT: the kernel spreads the
  * connections), picks an endpoint and copies bytes. Where clients are to stay with their endpoint one proxy has the address
  * alone, and another takes over when it dies. A new table concerns new connections; those that are open keep theirs.
- * @param nodeAddress where node ports are served; null: nowhere
+ * @param own where node ports are served; null: nowhere
  */
-export function createUserspaceDataplane(nodeAddress: string | null, deps: DataplaneDeps): Dataplane {
-  return new Userspace(nodeAddress, deps);
+export function createUserspaceDataplane(own: OwnNode | null, deps: DataplaneDeps): Dataplane {
+  return new Userspace(own, deps);
 }
 
 class Userspace implements Dataplane {
   readonly mapped = new Map<string, number>();
-  readonly #nodeAddress: string | null;
+  readonly #own: OwnNode | null;
   readonly #deps: DataplaneDeps;
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
   readonly #bound = new Map<string, Bound>();
@@ -60,13 +70,16 @@ class Userspace implements Dataplane {
   readonly #connections: Counter;
   /** Addresses that could not be had, so that each is told of once. */
   readonly #refused = new Set<string>();
+  readonly #ending = new AbortController();
+  /** Clients that wait to be judged again. */
+  #denied = 0;
   #table: RouteTable = new Map();
   #applying: Promise<void> = Promise.resolve();
   #retry: Timer | null = null;
   #stopped = false;
 
-  constructor(nodeAddress: string | null, deps: DataplaneDeps) {
-    this.#nodeAddress = nodeAddress;
+  constructor(own: OwnNode | null, deps: DataplaneDeps) {
+    this.#own = own;
     this.#deps = deps;
     this.#connections = deps.metrics.counter("sauropod_proxy_connections_total", "Service connections by outcome.");
   }
@@ -80,6 +93,7 @@ class Userspace implements Dataplane {
 
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#ending.abort();
     this.#retry?.cancel();
     await this.#applying;
     for (const { listener } of this.#bound.values()) await listener.close();
@@ -90,7 +104,7 @@ class Userspace implements Dataplane {
   /** Opens what is missing, closes what nobody wants any more. */
   async #listen(): Promise<void> {
     if (this.#stopped) return;
-    const wanted = bindingsOf(this.#table, this.#nodeAddress, "TCP");
+    const wanted = bindingsOf(this.#table, this.#own, "TCP");
     for (const [key, bound] of [...this.#bound]) {
       const binding = wanted.get(key);
       if (binding !== undefined && binding.exclusive === bound.binding.exclusive) {
@@ -157,7 +171,10 @@ class Userspace implements Dataplane {
     if (route === undefined || this.#open.size >= limits.maxConnections) return client.close();
     this.#open.add(client);
     try {
-      const backend = await this.#dial(route, binding, hostOf(client.remote));
+      const clientIP = hostOf(client.remote);
+      const endpoints = await this.#endpointsFor(route, binding, clientIP);
+      if (endpoints === "denied") return this.#connections.add(1, { outcome: "denied" });
+      const backend = await this.#dial(route, endpoints, clientIP);
       if (backend === null) {
         this.#connections.add(1, { outcome: "no_endpoint" });
         return;
@@ -176,10 +193,23 @@ class Userspace implements Dataplane {
     }
   }
 
+  async #endpointsFor(route: Route, binding: Binding, clientIP: string): Promise<readonly Endpoint[] | "denied"> {
+    const { node, permits, timers } = this.#deps;
+    const all = endpointsFor(route, binding, node.nodeOf(clientIP));
+    let open = permitted(all, { route, binding, clientIP }, permits);
+    if (open.length > 0 || all.length === 0) return open;
+    // The client may be a pod that has just started, and of which policies have not heard yet.
+    if (this.#denied >= limits.maxDeniedWaiting) return "denied";
+    this.#denied++;
+    await timers.sleep(limits.deniedRetryMs, this.#ending.signal).catch(() => {});
+    this.#denied--;
+    open = permitted(all, { route, binding, clientIP }, permits);
+    return open.length > 0 ? open : "denied";
+  }
+
   /** An endpoint that does not take the connection is passed over for another; nothing has been sent to it. */
-  async #dial(route: Route, binding: Binding, clientIP: string): Promise<ByteConnection | null> {
+  async #dial(route: Route, endpoints: readonly Endpoint[], clientIP: string): Promise<ByteConnection | null> {
     const { clock, random, timers, streams, log } = this.#deps;
-    const endpoints = endpointsFor(route, binding, this.#deps.node.nodeOf(clientIP));
     const tried = new Set<string>();
     for (let i = 0; i < limits.maxDialTries && !this.#stopped; i++) {
       const endpoint: Endpoint | null = choose(

@@ -20,7 +20,7 @@ function table(endpoints: readonly Endpoint[], over: Partial<Route> = {}): Route
     endpoints,
     externalIPs: [],
     internalByNode: null,
-    externalLocal: null,
+    externalByNode: null,
     affinityMs: 0,
     ...over,
   };
@@ -69,7 +69,8 @@ async function withDataplane(
   body: (dataplane: Dataplane) => Promise<void>,
   nodeAddress: string | null = null,
 ): Promise<void> {
-  const dataplane = createUserspaceDataplane(nodeAddress, { ...platform, node: loopbackNetwork, streams });
+  const own = nodeAddress === null ? null : { name: "n1", address: nodeAddress };
+  const dataplane = createUserspaceDataplane(own, { ...platform, node: loopbackNetwork, permits: () => true, streams });
   try {
     await body(dataplane);
   } finally {

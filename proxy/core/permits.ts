@@ -1,0 +1,49 @@
+import type { Connection, LocalNode, Machine, PodRanges } from "../types.ts";
+import { addressNumber, inRanges, isInSpan, type Span } from "./addresses.ts";
+import type { Direction, Policies, Ports } from "./policies.ts";
+
+export type Permits = (connection: Connection) => boolean;
+
+/** Judges what a proxy carries itself, where the kernel sees two connections. `kernel/policy_table.ts` says the same in rules. */
+export function permitsBy(policies: Policies, machine: Machine, ranges: PodRanges): Permits {
+  const nodes = new Set(machine.nodes.map((node) => node.address));
+  const others = new Set(machine.others);
+  // Who dials an address of the machine from the machine is given that address.
+  const isOwn = inRanges(["127.0.0.0/8", ranges.serviceCidr, ranges.balancerCidr]);
+  const podSpans = machine.nodes.map(podSpanOf);
+  const isIn = (group: number, address: string) => policies.groups[group]?.has(address) === true;
+
+  function lets(direction: Direction, connection: Connection): boolean {
+    const all = policies.rules[direction];
+    if (all === null) return true;
+    const [pod, peer] = direction === "egress" ? [connection.from, connection.to] : [connection.to, connection.from];
+    // A pod runs before the API shows its address. Until then nobody knows which policies are its own.
+    if (!policies.known.has(pod)) return !podSpans.some((span) => isInSpan(addressNumber(pod), span));
+    const own = all.filter(({ group }) => isIn(group, pod));
+    return own.length === 0 ||
+      own.flatMap(({ allows }) => allows).some(({ peers, ports }) =>
+        (peers?.some((each) => "group" in each ? isIn(each.group, peer) : isInSpan(addressNumber(peer), each)) ??
+          true) &&
+        (ports?.some((each) => hasPort(each, connection)) ?? true)
+      );
+  }
+
+  function hasPort(ports: Ports, { to, protocol, port }: Connection): boolean {
+    if (ports.protocol !== protocol) return false;
+    return "named" in ports
+      ? policies.namedPorts[ports.named]?.get(to)?.includes(port) === true
+      : isInSpan(port, ports);
+  }
+
+  return (connection) => {
+    const { from, to } = connection;
+    if (from === to || nodes.has(from) || nodes.has(to) || others.has(from) || isOwn(from)) return true;
+    return lets("egress", connection) && lets("ingress", connection);
+  };
+}
+
+/** The addresses that a node gives to pods. */
+export function podSpanOf({ podCidr }: LocalNode): Span {
+  const block = addressNumber(podCidr.split("/")[0] ?? "");
+  return { first: block + 2, last: block + 254 };
+}

@@ -1,0 +1,163 @@
+import type {
+  LabelSelector,
+  Namespace,
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+  Pod,
+} from "../../api/gen/types.ts";
+import { type Labels, matchesSelector, SelectorError, selectorFromObject } from "../../api/labels.ts";
+import { isPodTerminal, isSidecar } from "../../api/pods.ts";
+import type { Protocol } from "../types.ts";
+import { addressNumber, type Span, spanOf, spansWithout } from "./addresses.ts";
+import { protocolOf } from "./table.ts";
+
+export interface PolicyObjects {
+  readonly policies: readonly Readonly<NetworkPolicy>[];
+  readonly pods: readonly Readonly<Pod>[];
+  readonly namespaces: readonly Readonly<Namespace>[];
+}
+
+export type Direction = "ingress" | "egress";
+export const directions: readonly Direction[] = ["egress", "ingress"];
+
+/**
+ * NetworkPolicies with addresses in the place of selectors. Rules name groups by their index, so that pods that come and go
+ * change groups alone.
+ */
+export interface Policies {
+  /** Null: no policy speaks of that direction. */
+  readonly rules: Readonly<Record<Direction, readonly Policy[] | null>>;
+  /** Addresses of the pods that one selector picks. */
+  readonly groups: readonly ReadonlySet<string>[];
+  /** For one name and protocol of a port: its numbers, by the address of the pod. */
+  readonly namedPorts: readonly ReadonlyMap<string, readonly number[]>[];
+  /** Addresses of all pods. */
+  readonly known: ReadonlySet<string>;
+}
+
+/** Isolates a group in one direction, but for what it allows. */
+export interface Policy {
+  readonly group: number;
+  readonly allows: readonly Allowance[];
+}
+
+/** Any of the peers with any of the ports; null: all. */
+export interface Allowance {
+  readonly peers: readonly (Span | { readonly group: number })[] | null;
+  readonly ports: readonly Ports[] | null;
+}
+
+export type Ports = { readonly protocol: Protocol } & (Span | { readonly named: number });
+
+/** Null: there are none. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
+export function compilePolicies(objects: PolicyObjects): Policies | null {
+  if (objects.policies.length === 0) return null;
+  const index = new PodIndex(objects);
+  const rules: Record<Direction, Policy[] | null> = { ingress: null, egress: null };
+  for (const { metadata, spec = {} } of objects.policies) {
+    const namespace = metadata?.namespace ?? "";
+    const group = index.group(namespace, spec.podSelector ?? {});
+    const allow = (peers: readonly NetworkPolicyPeer[] = [], ports: readonly NetworkPolicyPort[] = []) => ({
+      peers: peers.length === 0 ? null : peers.flatMap((peer) => peersOf(peer, namespace, index)),
+      ports: ports.length === 0 ? null : ports.map((port) => portsOf(port, index)),
+    });
+    // The API fills `policyTypes` in.
+    if (spec.policyTypes?.includes("Ingress")) {
+      (rules.ingress ??= []).push({ group, allows: (spec.ingress ?? []).map(({ from, ports }) => allow(from, ports)) });
+    }
+    if (spec.policyTypes?.includes("Egress")) {
+      (rules.egress ??= []).push({ group, allows: (spec.egress ?? []).map(({ to, ports }) => allow(to, ports)) });
+    }
+  }
+  return { rules, groups: index.groups, namedPorts: index.namedPorts, known: new Set(index.pods.keys()) };
+}
+
+function peersOf(peer: NetworkPolicyPeer, namespace: string, index: PodIndex): NonNullable<Allowance["peers"]> {
+  const { ipBlock, namespaceSelector, podSelector = {} } = peer;
+  if (ipBlock === undefined) return [{ group: index.group(namespaceSelector ?? namespace, podSelector) }];
+  const whole = spanOf(ipBlock.cidr);
+  return whole === null ? [] : spansWithout(whole, (ipBlock.except ?? []).flatMap((cidr) => spanOf(cidr) ?? []));
+}
+
+function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: PodIndex): Ports {
+  const protocol = protocolOf(given);
+  if (typeof port === "string") return { protocol, named: index.namedPort(port, protocol) };
+  return { protocol, first: port ?? 0, last: endPort ?? port ?? 0xffff };
+}
+
+/** Answers each question once, however many policies ask it. */
+class PodIndex {
+  readonly groups: Set<string>[] = [];
+  readonly namedPorts: Map<string, number[]>[] = [];
+  /** By address. */
+  readonly pods = new Map<string, Readonly<Pod>>();
+  readonly #namespaces: PolicyObjects["namespaces"];
+  /** Addresses by `namespace`, and by `namespace label=value`. */
+  readonly #addresses = new Map<string, string[]>();
+  readonly #answers = new Map<string, number>();
+
+  constructor({ pods, namespaces }: PolicyObjects) {
+    this.#namespaces = namespaces;
+    // The API may still show a pod whose address has gone to another.
+    const claim = ({ metadata }: Pod) => `${metadata?.deletionTimestamp ? 0 : 1} ${metadata?.creationTimestamp}`;
+    for (const pod of pods) {
+      const ip = pod.status?.podIP ?? "";
+      if (Number.isNaN(addressNumber(ip)) || pod.spec?.hostNetwork === true || isPodTerminal(pod)) continue;
+      const other = this.pods.get(ip);
+      if (other === undefined || claim(pod) > claim(other)) this.pods.set(ip, pod);
+    }
+    for (const [ip, { metadata }] of this.pods) {
+      for (const key of indexKeys(metadata?.namespace ?? "", metadata?.labels)) {
+        this.#addresses.getOrInsert(key, []).push(ip);
+      }
+    }
+  }
+
+  /** @param where the name of a namespace, or which */
+  group(where: string | LabelSelector, selector: LabelSelector): number {
+    return this.#answers.getOrInsertComputed(JSON.stringify([where, selector]), () => {
+      const isPicked = picks(selector);
+      const members = this.#namespacesOf(where).flatMap((namespace) =>
+        indexKeys(namespace, selector.matchLabels).map((key) => this.#addresses.get(key) ?? [])
+          .reduce((fewest, each) => each.length < fewest.length ? each : fewest)
+          .filter((ip) => isPicked(this.pods.get(ip)?.metadata?.labels))
+      );
+      return this.groups.push(new Set(members)) - 1;
+    });
+  }
+
+  namedPort(name: string, protocol: Protocol): number {
+    return this.#answers.getOrInsertComputed(`${name}/${protocol}`, () => {
+      const found = new Map<string, number[]>();
+      for (const [ip, { spec }] of this.pods) {
+        for (const container of [...spec?.containers ?? [], ...spec?.initContainers?.filter(isSidecar) ?? []]) {
+          const port = container.ports?.find((each) => each.name === name && protocolOf(each.protocol) === protocol);
+          if (port !== undefined) found.getOrInsert(ip, []).push(port.containerPort);
+        }
+      }
+      return this.namedPorts.push(found) - 1;
+    });
+  }
+
+  #namespacesOf(where: string | LabelSelector): string[] {
+    if (typeof where === "string") return [where];
+    const isPicked = picks(where);
+    return this.#namespaces.flatMap(({ metadata }) => isPicked(metadata?.labels) ? metadata?.name ?? [] : []);
+  }
+}
+
+function indexKeys(namespace: string, labels: Labels = {}): string[] {
+  return [namespace, ...Object.entries(labels).map(([label, value]) => `${namespace} ${label}=${value}`)];
+}
+
+/** One that cannot be read picks nothing, and keeps no other policy from being enforced. */
+function picks(object: LabelSelector): (labels: Labels | undefined) => boolean {
+  try {
+    const selector = selectorFromObject(object) ?? [];
+    return (labels) => matchesSelector(selector, labels);
+  } catch (error) {
+    if (error instanceof SelectorError) return () => false;
+    throw error;
+  }
+}

@@ -1,0 +1,81 @@
+import type { LocalNode, PodRanges, Protocol } from "../types.ts";
+import { inRanges } from "./addresses.ts";
+import type { Endpoint, Route } from "./table.ts";
+
+/** An address at which the kernel leads connections to endpoints. */
+export interface Target {
+  readonly ip: string;
+  readonly port: number;
+  readonly protocol: Protocol;
+  readonly endpoints: readonly Endpoint[];
+  /** For pods of these nodes, in the place of `endpoints`. */
+  readonly byNode: ReadonlyMap<string, readonly Endpoint[]> | null;
+}
+
+export interface Shares {
+  readonly targets: readonly Target[];
+  /** What proxies still listen for. */
+  readonly carried: readonly Route[];
+}
+
+/**
+ * Shares a Service's routes between the kernel and the proxies. Those keep what needs a memory of clients; endpoints on the
+ * loopback, to which the kernel routes nothing of a pod's; and addresses outside the cluster for all but pods, so that no
+ * Service can take the machine's own connections with the world.
+ */
+export function sharing(ranges: PodRanges): (routes: readonly Route[], nodes: readonly LocalNode[]) => Shares {
+  const [isInside, isBalancer] = [inRanges([ranges.clusterCidr]), inRanges([ranges.balancerCidr])];
+  return (routes, nodes) => {
+    const targets: Target[] = [];
+    const carried: Route[] = [];
+    for (const route of routes) {
+      const { port, protocol, endpoints } = route;
+      if (route.affinityMs > 0 || endpoints.some(({ ip }) => ip.startsWith("127."))) {
+        carried.push(route);
+        continue;
+      }
+      const common = { port, protocol, endpoints, byNode: null };
+      targets.push({ ...common, ip: route.clusterIP, byNode: route.internalByNode });
+      for (const { name, address } of route.nodePort === 0 ? [] : nodes) {
+        const near = route.externalByNode?.get(name) ?? endpoints;
+        targets.push({ ...common, ip: address, port: route.nodePort, endpoints: near });
+      }
+      for (const ip of route.externalIPs) if (isBalancer(ip) || !isInside(ip)) targets.push({ ...common, ip });
+      const externalIPs = route.externalIPs.filter((ip) => !isBalancer(ip));
+      if (externalIPs.length > 0) carried.push({ ...route, clusterIP: "", nodePort: 0, externalIPs });
+    }
+    return { targets, carried };
+  };
+}
+
+/** Which Service has which address. One that several claim is the first one's by name, whoever came first. */
+export class Claims {
+  readonly #byService = new Map<string, readonly string[]>();
+  readonly #byAddress = new Map<string, { readonly service: string; readonly target: Target }[]>();
+
+  /** @returns the addresses that may lead elsewhere now, as `ip:port/protocol` */
+  set(service: string, targets: readonly Target[]): string[] {
+    const old = this.#byService.get(service) ?? [];
+    for (const address of old) {
+      const others = this.#byAddress.get(address)?.filter((claim) => claim.service !== service) ?? [];
+      if (others.length === 0) this.#byAddress.delete(address);
+      else this.#byAddress.set(address, others);
+    }
+    const addresses = targets.map((target) => {
+      const address = `${target.ip}:${target.port}/${target.protocol}`;
+      this.#byAddress.getOrInsert(address, []).push({ service, target });
+      return address;
+    });
+    if (addresses.length === 0) this.#byService.delete(service);
+    else this.#byService.set(service, addresses);
+    return [...old, ...addresses];
+  }
+
+  get(address: string): Target | undefined {
+    return this.#byAddress.get(address)?.reduce((first, each) => each.service < first.service ? each : first).target;
+  }
+
+  addresses(): Iterable<string> {
+    return this.#byAddress.keys();
+  }
+}

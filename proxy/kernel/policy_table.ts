@@ -1,0 +1,150 @@
+import * as nft from "../../containers/network/nftables/mod.ts";
+import { addressNumber } from "../core/addresses.ts";
+import { podSpanOf } from "../core/permits.ts";
+import { type Direction, directions, type Policies, type Policy, type Ports } from "../core/policies.ts";
+import type { Machine, PodRanges } from "../types.ts";
+
+const { accept, inSet, receiver, sender, value } = nft;
+
+/** Sets by name, with the keys of their elements. */
+type Sets = Map<string, nft.SetShape & { readonly keys: ReadonlySet<string> }>;
+
+/**
+ * NetworkPolicies in the kernel (ADR 40). Rules follow the policies, elements of sets the pods; without a policy there is no
+ * table. One instance knows what it has written. After an error, another begins anew.
+ */
+export class PolicyTable {
+  readonly #session: nft.Session;
+  readonly #ranges: PodRanges;
+  readonly #machine: Machine;
+  readonly #name: string;
+  #written: { readonly rules: string; readonly layout: nft.Layout; readonly sets: Sets } | null = null;
+
+  constructor(session: nft.Session, ranges: PodRanges, machine: Machine) {
+    this.#session = session;
+    this.#ranges = ranges;
+    this.#machine = machine;
+    this.#name = nft.tablesOf(nft.parseRange(ranges.clusterCidr)).policies;
+  }
+
+  isIntact(): boolean {
+    return this.#written === null || nft.hasRules(this.#session, this.#name, "senders");
+  }
+
+  write(policies: Policies | null): void {
+    const [table, old] = [this.#name, this.#written];
+    if (policies === null) {
+      this.#written = null;
+      return nft.commit(this.#session, nft.dropTable(table));
+    }
+    const sets = setsOf(policies, this.#machine);
+    const elements = [
+      ...nft.changeElements(table, "add", onlyIn(sets, old?.sets)),
+      ...nft.changeElements(table, "delete", onlyIn(old?.sets, sets)),
+    ];
+    const rules = JSON.stringify([policies.rules, sets.size]);
+    if (old?.rules === rules) {
+      this.#written = { ...old, sets };
+      return nft.commit(this.#session, elements);
+    }
+    const layout = { sets, chains: chainsOf(policies, this.#ranges, this.#machine) };
+    this.#written = { rules, layout, sets };
+    const changes = nft.changeLayout(table, old?.layout ?? nft.emptyLayout, layout, elements);
+    nft.commit(this.#session, old === null ? [...nft.emptyTable(table), ...changes] : changes);
+  }
+}
+
+function onlyIn(these: Sets = new Map(), those: Sets = new Map()): nft.Element[] {
+  return [...these].flatMap(([set, { keys }]) =>
+    Array.from(keys.difference(those.get(set)?.keys ?? new Set()), (key) => ({ set, key }))
+  );
+}
+
+function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Machine): Sets {
+  const keyOf = (ip: string) => value.address(addressNumber(ip));
+  const addresses = (ips: Iterable<string>) => ({ key: [sender], keys: new Set(Array.from(ips, keyOf)) });
+  const sets: Sets = new Map([
+    ["machines", addresses(others)],
+    // Each twice: rules cannot compare two fields, but can look both up.
+    ["known", { key: [sender, receiver], keys: new Set(Array.from(known, (ip) => keyOf(ip).repeat(2))) }],
+  ]);
+  for (const direction of directions) {
+    const isolated = new Set(rules[direction]?.map(({ group }) => group));
+    sets.set(`isolated-${direction}`, addresses([...isolated].flatMap((group) => [...groups[group] ?? []])));
+  }
+  groups.forEach((members, i) => sets.set(`group-${i}`, addresses(members)));
+  namedPorts.forEach((byPod, i) => {
+    const keys = [...byPod].flatMap(([ip, ports]) => ports.map((port) => keyOf(ip) + value.port(port)));
+    sets.set(`named-${i}`, { key: [receiver, nft.port], keys: new Set(keys) });
+  });
+  return sets;
+}
+
+/** Each direction has a hook of its own: `accept` ends one, and the packet still meets the other. */
+function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<string, nft.Chain> {
+  const cluster = nft.parseRange(ranges.clusterCidr);
+  const chains = new Map<string, nft.Chain>();
+  const hook = (name: string, hook: "prerouting" | "input" | "forward", priority: number, rule: nft.Attribute[]) =>
+    chains.set(name, { at: { hook, type: "filter", priority }, rules: [rule] });
+  const fromPod = nft.byLinks("from", nft.linksOf(cluster));
+  // Before connections are tracked: addresses are all that policies know of pods.
+  hook("senders", "prerouting", -300, [...fromPod, ...nft.hasForgedSender(), ...nft.drop()]);
+  for (const direction of directions) {
+    const rules = policies.rules[direction];
+    if (rules === null) continue;
+    for (const [name, chain] of directionChains(direction, rules, machine)) chains.set(name, chain);
+    hook(`forward-${direction}`, "forward", -10, nft.jump(direction));
+  }
+  if (policies.rules.egress !== null) {
+    // The machine's addresses inside the cluster are nodes, which pods always reach, and proxies, which judge by themselves.
+    const leaving = [...fromPod, ...nft.address("to", "outside", cluster), ...nft.jump("egress")];
+    hook("to-machine", "input", -10, leaving);
+    // Before the relay's address takes the place of the one that was dialled.
+    if (ranges.hasRelay) hook("to-relay", "prerouting", -150, leaving);
+  }
+  return chains;
+}
+
+function directionChains(
+  direction: Direction,
+  policies: readonly Policy[],
+  { nodes }: Machine,
+): Map<string, nft.Chain> {
+  const [pod, peer] = direction === "egress" ? [sender, receiver] : [receiver, sender];
+  const chains = new Map<string, nft.Chain>();
+  const portChains = new Map<string, string>();
+  const acceptAt = (ports: readonly Ports[]) =>
+    nft.jump(portChains.getOrInsertComputed(JSON.stringify(ports), () => {
+      const name = `${direction}-ports-${chains.size}`;
+      chains.set(name, { rules: ports.map(portRule) });
+      return name;
+    }));
+  const allowed = policies.flatMap(({ group, allows }) =>
+    allows.flatMap(({ peers, ports }) => {
+      const verdict = ports === null ? accept() : acceptAt(ports);
+      const tests = peers?.map((each) =>
+        "group" in each ? inSet([peer], "in", `group-${each.group}`) : nft.inSpan(peer, "in", each)
+      );
+      return (tests ?? [[]]).map((test) => [...inSet([pod], "in", `group-${group}`), ...test, ...verdict]);
+    })
+  );
+  const unknown = inSet([pod, pod], "outside", "known");
+  return chains.set(direction, {
+    rules: [
+      [...nft.continuesConnection(), ...accept()],
+      [...inSet([sender], "in", "machines"), ...accept()],
+      [...inSet([sender, receiver], "in", "known"), ...accept()], // itself, by a Service
+      ...nodes.map((node) => [...nft.inSpan(pod, "in", podSpanOf(node)), ...unknown, ...nft.drop()]),
+      [...inSet([pod], "outside", `isolated-${direction}`), ...accept()],
+      ...allowed,
+      nft.drop(),
+    ],
+  });
+}
+
+function portRule(ports: Ports): nft.Attribute[] {
+  const test = "named" in ports
+    ? inSet([receiver, nft.port], "in", `named-${ports.named}`)
+    : nft.inSpan(nft.port, "in", ports);
+  return [...nft.ofProtocol(ports.protocol), ...test, ...accept()];
+}

@@ -1,0 +1,188 @@
+import * as nft from "../../containers/network/nftables/mod.ts";
+import { addressNumber, spanOf } from "../core/addresses.ts";
+import { endpointKey } from "../core/choose.ts";
+import { podSpanOf } from "../core/permits.ts";
+import type { Endpoint } from "../core/table.ts";
+import type { Claims, Target } from "../core/targets.ts";
+import { maxUnusedMaps } from "../limits.ts";
+import type { LocalNode, PodRanges } from "../types.ts";
+
+const { receiver, sender, value } = nft;
+
+/** Whose connections a map is asked for: everybody's; or pods' by their node, and those of whoever is no pod of this machine. */
+type Clients = "all" | "pods" | "others";
+
+/**
+ * Services in the kernel (ADR 41). All targets with N endpoints share one map, `address . protocol . port . lot` to
+ * `address . port`, and one rule that draws a lot below N. So an endpoint is one element, and rules change only with the first
+ * and last target of a size. What no map has goes on to the machine itself, where a proxy listens or it is refused.
+ *
+ * One instance knows what it has written. After an error, another begins anew.
+ */
+export class ServiceTable {
+  readonly #session: nft.Session;
+  readonly #ranges: PodRanges;
+  readonly #nodes: readonly LocalNode[];
+  readonly #name: string;
+  /** By the address of their target. */
+  readonly #written = new Map<string, readonly nft.Element[]>();
+  readonly #maps = new Map<string, MapUse>();
+  #layout = nft.emptyLayout;
+
+  constructor(session: nft.Session, ranges: PodRanges, nodes: readonly LocalNode[]) {
+    this.#session = session;
+    this.#ranges = ranges;
+    this.#nodes = nodes;
+    this.#name = nft.tablesOf(nft.parseRange(ranges.clusterCidr)).services;
+  }
+
+  isIntact(): boolean {
+    return nft.hasRules(this.#session, this.#name, "output");
+  }
+
+  /** @param changed addresses; the first call writes all */
+  write(claims: Claims, changed: Iterable<string>): void {
+    const isFirst = this.#layout === nft.emptyLayout;
+    const mapsBefore = this.#maps.size;
+    const difference: Difference = { added: isFirst ? podElements(this.#nodes) : [], replaced: [], gone: [] };
+    const udp = new Map<string, Set<string>>();
+    for (const address of isFirst ? claims.addresses() : changed) {
+      const target = claims.get(address);
+      if (this.#replace(address, target, difference) && address.endsWith("/UDP")) udp.set(address, answerers(target));
+    }
+    // A target that changes its size is in the new map before it leaves the old one: a packet that is between their two
+    // rules at that moment would miss both.
+    const making = [
+      ...nft.changeElements(this.#name, "delete", difference.replaced),
+      ...nft.changeElements(this.#name, "add", difference.added),
+    ];
+    const made = isFirst || this.#maps.size > mapsBefore ? this.#layOut(making) : making;
+    nft.commit(this.#session, isFirst ? [...nft.emptyTable(this.#name), ...made] : made);
+    const breaking = nft.changeElements(this.#name, "delete", difference.gone);
+    const unused = [...this.#maps].filter(([, { elements }]) => elements === 0);
+    const isCrowded = unused.length > maxUnusedMaps;
+    if (isCrowded) { for (const [name] of unused) this.#maps.delete(name); }
+    nft.commit(this.#session, isCrowded ? this.#layOut(breaking) : breaking);
+    if (udp.size === 0) return;
+    nft.forgetUdpFlows(this.#session, (flow) => udp.get(`${flow.dialled}/UDP`)?.has(flow.answeredBy) === false);
+  }
+
+  /** @returns whether the address leads elsewhere now, or nowhere */
+  #replace(address: string, target: Target | undefined, { added, replaced, gone }: Difference): boolean {
+    const before = added.length + gone.length;
+    const old = new Map(this.#written.get(address)?.map((each) => [each.key + each.set, each]));
+    const next = target === undefined ? [] : this.#elementsOf(target);
+    for (const { set } of old.values()) {
+      const use = this.#maps.get(set);
+      if (use !== undefined) use.elements--;
+    }
+    for (const element of next) {
+      const same = old.size === 0 ? undefined : old.get(element.key + element.set);
+      if (same !== undefined) old.delete(same.key + same.set);
+      if (same?.value === element.value) continue;
+      if (same !== undefined) replaced.push(same);
+      added.push(element);
+    }
+    for (const element of old.values()) gone.push(element);
+    if (next.length === 0) this.#written.delete(address);
+    else this.#written.set(address, next);
+    return next.length === 0 || added.length + gone.length > before;
+  }
+
+  /** Counts them as uses of their maps. */
+  #elementsOf({ ip, protocol, port, endpoints, byNode }: Target): nft.Element[] {
+    const dialled = value.address(addressNumber(ip)) + value.protocol(nft.protocolNumbers[protocol]) + value.port(port);
+    const lots = (clients: Clients, prefix: string, among: readonly Endpoint[]) => {
+      const size = among.length;
+      const set = `${clients}-${size}`;
+      if (size > 0) this.#maps.getOrInsert(set, { clients, size, elements: 0 }).elements += size;
+      return among.map((endpoint, lot) => ({
+        set,
+        key: prefix + dialled + value.lot(lot),
+        value: value.address(addressNumber(endpoint.ip)) + value.port(endpoint.port),
+      }));
+    };
+    if (byNode === null) return lots("all", "", endpoints);
+    const ofPods = this.#nodes.flatMap(({ name, podCidr }) =>
+      lots("pods", value.address(spanOf(podCidr)?.first ?? 0), byNode.get(name) ?? [])
+    );
+    return [...ofPods, ...lots("others", "", endpoints)];
+  }
+
+  #layOut(elements: readonly nft.Change[]): nft.Change[] {
+    const old = this.#layout;
+    this.#layout = layoutOf(this.#maps, this.#ranges);
+    return nft.changeLayout(this.#name, old, this.#layout, elements);
+  }
+}
+
+interface MapUse {
+  readonly clients: Clients;
+  readonly size: number;
+  elements: number;
+}
+
+type Difference = Record<"added" | "replaced" | "gone", nft.Element[]>;
+
+function answerers(target: Target | undefined): Set<string> {
+  return new Set([target?.endpoints ?? [], ...target?.byNode?.values() ?? []].flat().map(endpointKey));
+}
+
+/** Each address that a pod of this machine can have, twice: rules cannot compare two fields, but can look both up. */
+function podElements(nodes: readonly LocalNode[]): nft.Element[] {
+  return nodes.map(podSpanOf).flatMap(({ first, last }) =>
+    Array.from({ length: last - first + 1 }, (_, i) => ({ set: "pods", key: value.address(first + i).repeat(2) }))
+  );
+}
+
+/** Before the cluster's shared table, which is at -100. */
+const priority = -110;
+
+function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Layout {
+  const cluster = nft.parseRange(ranges.clusterCidr);
+  const links = nft.linksOf(cluster);
+  const fromPod = (is: "in" | "outside") => nft.inSet([sender, sender], is, "pods");
+  const sets = new Map<string, nft.SetShape>([["pods", { key: [sender, receiver] }]]);
+  const picks = [...maps].map(([name, { clients, size }]) => {
+    const key = [...clients === "pods" ? [nft.senderBlock] : [], receiver, nft.protocol, nft.port, nft.lot(size)];
+    sets.set(name, { key, value: [receiver, nft.port] });
+    return [...clients === "all" ? [] : fromPod(clients === "pods" ? "in" : "outside"), ...nft.redirectBy(key, name)];
+  });
+  const toCluster = [...nft.address("to", "in", cluster), ...nft.jump("pick")];
+  const toOutside = nft.address("to", "outside", cluster);
+  const ours = [...nft.wasRedirected(), ...nft.inSpan(nft.dialled, "in", spanOf(ranges.clusterCidr) ?? nowhere)];
+  const chains = new Map<string, nft.Chain>([
+    ["pick", { rules: picks }],
+    ["prerouting", {
+      at: { hook: "prerouting", type: "nat", priority },
+      rules: [toCluster, [...toOutside, ...nft.byLinks("from", links), ...nft.jump("pick")]],
+    }],
+    ["output", { at: { hook: "output", type: "nat", priority }, rules: [toCluster] }],
+    // The shared table keeps strangers from pods. This keeps them from endpoints that are none.
+    ["forward", {
+      at: { hook: "forward", type: "filter", priority: 0 },
+      rules: [[
+        ...nft.beginsConnection(),
+        ...ours,
+        ...nft.address("from", "outside", cluster),
+        ...toOutside,
+        ...nft.drop(),
+      ]],
+    }],
+    // Clients keep their address, unless answers to it would not come back this way.
+    ["postrouting", {
+      at: { hook: "postrouting", type: "nat", priority: 90 },
+      rules: [
+        [...nft.inSet([sender, receiver], "in", "pods"), ...nft.masquerade()],
+        [...nft.byLinks("to", "lo\0"), ...nft.accept()],
+        ...[ranges.serviceCidr, ranges.balancerCidr].map(nft.parseRange)
+          .map((own) => [...ours, ...nft.address("from", "in", own), ...nft.masquerade()]),
+        [...nft.byLinks("to", links), ...nft.accept()],
+        [...ours, ...fromPod("outside"), ...nft.masquerade()],
+      ],
+    }],
+  ]);
+  return { sets, chains };
+}
+
+const nowhere = { first: 0, last: 0 };

@@ -1,0 +1,97 @@
+import type { Container, Namespace, NetworkPolicy, Pod } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { isPodTerminal } from "../api/pods.ts";
+import { namespaces, networkPolicies, pods } from "../api/resources.ts";
+import { createInformer } from "../client/mod.ts";
+import type { Informer } from "../client/types.ts";
+import type { Timer } from "../platform/mod.ts";
+import { compilePolicies, type Policies } from "./core/policies.ts";
+import * as limits from "./limits.ts";
+import { onChange, slimMetadata, type ViewDeps } from "./watching.ts";
+
+/** The cluster's NetworkPolicies, compiled. Pods and namespaces are watched from the first policy on: most clusters have none. */
+export class PolicyView {
+  /** Null: there are none. */
+  current: Policies | null = null;
+  readonly #policies: Informer<NetworkPolicy & KubeObject>;
+  readonly #pods: Informer<Pod & KubeObject>;
+  readonly #namespaces: Informer<Namespace & KubeObject>;
+  readonly #isSimulated: (address: string) => boolean;
+  #subjectsSynced: Promise<unknown> | null = null;
+  #timer: Timer | null = null;
+
+  constructor(isSimulated: (address: string) => boolean, changed: () => void, deps: ViewDeps) {
+    this.#isSimulated = isSimulated;
+    this.#policies = createInformer(deps.client, networkPolicies, {}, deps);
+    this.#pods = createInformer<Pod & KubeObject>(deps.client, pods, { transform: slimPod }, deps);
+    this.#namespaces = createInformer(deps.client, namespaces, {}, deps);
+    const soon = () => {
+      this.#timer ??= deps.timers.schedule(limits.policyCoalesceMs, () => {
+        this.#timer = null;
+        this.#compile().then(changed, (error) => deps.log.error("policies not compiled", { error: String(error) }));
+      });
+    };
+    onChange(this.#policies, soon, (policy) => policy.spec);
+    onChange(this.#namespaces, soon, (namespace) => namespace.metadata?.labels);
+    onChange(
+      this.#pods,
+      (pod) => this.#counts(pod) && soon(),
+      (
+        pod,
+      ) => [
+        pod.metadata?.uid,
+        pod.metadata?.labels,
+        pod.metadata?.deletionTimestamp,
+        pod.status?.podIP,
+        isPodTerminal(pod),
+      ],
+    );
+  }
+
+  /** Resolves when `current` is made of all facts. */
+  async start(): Promise<void> {
+    this.#policies.start();
+    await this.#policies.synced;
+    await this.#compile();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    for (const informer of [this.#policies, this.#pods, this.#namespaces]) informer.stop();
+  }
+
+  #counts({ status }: Readonly<Pod>): boolean {
+    return status?.podIP !== undefined && !this.#isSimulated(status.podIP);
+  }
+
+  async #compile(): Promise<void> {
+    if (this.#policies.list().length > 0) {
+      await (this.#subjectsSynced ??= Promise.all([this.#pods, this.#namespaces].map((informer) => {
+        informer.start();
+        return informer.synced;
+      })));
+    }
+    this.current = compilePolicies({
+      policies: this.#policies.list(),
+      pods: this.#pods.list().filter((pod) => this.#counts(pod)),
+      namespaces: this.#namespaces.list(),
+    });
+  }
+}
+
+/** What policies can speak of: every proxy holds every pod. */
+function slimPod({ metadata, spec, status }: Pod): Pod & KubeObject {
+  const withPorts = (containers: readonly Container[] = []) =>
+    containers.flatMap(({ name, ports, restartPolicy = "" }) =>
+      ports === undefined ? [] : { name, ports, restartPolicy }
+    );
+  return {
+    metadata: slimMetadata(metadata),
+    spec: {
+      hostNetwork: spec?.hostNetwork ?? false,
+      containers: withPorts(spec?.containers),
+      initContainers: withPorts(spec?.initContainers),
+    },
+    status: { phase: status?.phase ?? "", ...(status?.podIP === undefined ? {} : { podIP: status.podIP }) },
+  };
+}

@@ -1,0 +1,96 @@
+/// <reference lib="deno.unstable" />
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+
+const symbols = {
+  open: { parameters: ["buffer", "i32"], result: "i32" },
+  setns: { parameters: ["i32", "i32"], result: "i32" },
+  close: { parameters: ["i32"], result: "i32" },
+} as const;
+
+export interface Answer {
+  /** The address of who answered; or "refused", "closed", "silent". */
+  readonly by: string;
+  /** The client's address as that one saw it. */
+  readonly saw?: string;
+}
+
+/** A pod, or the machine. A socket stays in the network that it was made in, so one process can be all of them. */
+export class Host {
+  readonly ip: string;
+  readonly node: string;
+  /** Of a process in its network; null: this one's. */
+  readonly pid: number | null;
+  readonly #servers: { close(): void }[] = [];
+  #sockets = 0;
+
+  constructor(ip: string, node: string, pid: number | null) {
+    this.ip = ip;
+    this.node = node;
+    this.pid = pid;
+  }
+
+  /** Sockets that `make` opens before it first waits are this host's. */
+  within<T>(make: () => T): T {
+    if (this.pid === null) return make();
+    const library = Deno.dlopen("libc.so.6", symbols);
+    const c = library.symbols;
+    const [home = -1, there = -1] = ["thread-self", this.pid].map((of) => c.open(utf8(`/proc/${of}/ns/net\0`), 0));
+    try {
+      if (c.setns(there, 0) !== 0) throw new Error(`Cannot enter the network of ${this.ip}`);
+      return make();
+    } finally {
+      c.setns(home, 0);
+      c.close(home);
+      c.close(there);
+      library.close();
+    }
+  }
+
+  /** Tells TCP and UDP clients its own address and theirs. */
+  serve(port: number): void {
+    const says = (to: Deno.Addr) => utf8(`${this.ip} ${"hostname" in to ? to.hostname : ""}`);
+    const tcp = this.within(() => Deno.listen({ hostname: this.ip, port }));
+    const udp = this.udpSocket(this.ip, port);
+    this.#servers.push(tcp, udp);
+    void Array.fromAsync(
+      tcp,
+      (client) => client.write(says(client.remoteAddr)).catch(() => 0).finally(() => client.close()),
+    );
+    void Array.fromAsync(udp, ([, from]) => udp.send(says(from), from).catch(() => 0));
+  }
+
+  stopServing(): void {
+    for (const server of this.#servers.splice(0)) server.close();
+  }
+
+  /** Not port 0: Deno sets SO_REUSEADDR, with which the kernel may give two sockets the same. */
+  udpSocket(hostname = "0.0.0.0", port = 10_000 + this.#sockets++ % 20_000): Deno.DatagramConn {
+    return this.within(() => Deno.listenDatagram({ transport: "udp", hostname, port }));
+  }
+
+  /** @param signal ends the waiting */
+  async ask(hostname: string, port = 80, protocol = "TCP", signal = AbortSignal.timeout(5_000)): Promise<Answer> {
+    using open = new DisposableStack();
+    signal.addEventListener("abort", () => open.dispose());
+    try {
+      if (protocol === "UDP") {
+        const socket = open.adopt(this.udpSocket(), (each) => each.close());
+        await socket.send(utf8("?"), { transport: "udp", hostname, port });
+        return answerOf((await socket.receive())[0]);
+      }
+      using connection = await this.within(() => Deno.connect({ hostname, port, signal }));
+      const bytes = new Uint8Array(64);
+      return answerOf(bytes.subarray(0, await open.use(connection).read(bytes) ?? 0));
+    } catch (error) {
+      if (signal.aborted) return { by: "silent" };
+      if (error instanceof Deno.errors.ConnectionRefused) return { by: "refused" };
+      if (error instanceof Deno.errors.ConnectionReset) return { by: "closed" };
+      throw error;
+    }
+  }
+}
+
+export function answerOf(bytes: Uint8Array): Answer {
+  const [by = "", saw] = fromUtf8(bytes).split(" ");
+  return saw === undefined ? { by: "closed" } : { by, saw };
+}

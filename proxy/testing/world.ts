@@ -1,0 +1,130 @@
+import { deepEqual } from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import type { Endpoint, ServiceSpec } from "../../api/gen/types.ts";
+import { endpointSlices, services } from "../../api/resources.ts";
+import { openLauncher, sandboxSpec } from "../../containers/launch/testing.ts";
+import { createClusterNetwork, createPodNetwork } from "../../containers/network/mod.ts";
+import { createDenoPlatform, createMetrics, openNetfilter } from "../../platform/deno/mod.ts";
+import type { Component } from "../../platform/mod.ts";
+import { inRanges, type Kernel, startProxy } from "../mod.ts";
+import type { LocalNode, PodRanges } from "../types.ts";
+import { Host } from "./hosts.ts";
+import { Objects, serviceAt, sliceAt } from "./objects.ts";
+
+export type Plane = Kernel["mode"] | "loopback";
+
+const platform = createDenoPlatform({ component: "test", logLevel: "error" });
+
+/** Two workers' real pod networks and real proxies, without a control plane. For a network namespace of one's own. */
+export class World {
+  readonly objects: Objects = new Objects();
+  readonly machine: Host = new Host("127.0.0.1", "", null);
+  readonly plane: Plane;
+  readonly ranges: PodRanges;
+  readonly nodes: readonly LocalNode[];
+  /** What proxies have reported. */
+  readonly problems: string[] = [];
+  readonly #slice: number;
+  readonly #directory = Deno.makeTempDirSync({ prefix: "proxy-" });
+  readonly #deps = { launcher: openLauncher(this.#directory), disk: platform.disk };
+  readonly #ends = new AsyncDisposableStack();
+  #listenPort = (port: number) => port;
+  #services = 0;
+
+  private constructor(plane: Plane, slice: number) {
+    this.plane = plane;
+    this.#slice = slice;
+    // More Services than a cluster's own /20 holds, for benchmarks.
+    const [clusterCidr, serviceCidr, balancerCidr] = [this.at("0.0/16"), this.at("192.0/18"), this.at("0.0/24")];
+    this.ranges = { clusterCidr, serviceCidr, balancerCidr, hasRelay: false };
+    this.nodes = [1, 2].map((n) => ({ name: `n${n}`, address: this.at(`${n}.1`), podCidr: this.at(`${n}.0/24`) }));
+    this.#ends.defer(() => Deno.remove(this.#directory, { recursive: true }));
+  }
+
+  /** @param slice another one for each world of a namespace: the kernel remembers connections */
+  static async make(plane: Plane, slice: number): Promise<World> {
+    const world = new World(plane, slice);
+    if (plane === "loopback") return world;
+    world.#ends.defer(() => createClusterNetwork(world.ranges, world.#deps).tearDown());
+    for (const { podCidr } of world.nodes) {
+      world.#listenPort = (await createPodNetwork({ ...world.ranges, podCidr }, world.#deps).setUp()).listenPort;
+    }
+    return world;
+  }
+
+  /** The cluster's address that ends so: `1.7`. */
+  at(end: string): string {
+    return `${this.plane === "loopback" ? 127 : 10}.${this.#slice}.${end}`;
+  }
+
+  /** It answers at 8080. */
+  async addPod(worker: number, number: number): Promise<Host> {
+    const ip = this.at(`${worker}.${number}`);
+    const pod = new Host(ip, `n${worker}`, this.plane === "loopback" ? null : await this.#runSandbox(worker, ip));
+    pod.serve(8080);
+    this.#ends.defer(() => pod.stopServing());
+    return pod;
+  }
+
+  async startProxy(worker: number, open: Kernel["open"] = openNetfilter): Promise<Component> {
+    const { plane: mode, ranges, nodes } = this;
+    const isServed = inRanges([ranges.serviceCidr, ranges.balancerCidr]);
+    const network = {
+      nodeOf: (ip: string) =>
+        nodes.find(({ address, podCidr }) => ip !== address && inRanges([podCidr])(ip))?.name ?? null,
+      listenPort: (ip: string, port: number) => isServed(ip) ? this.#listenPort(port) : null,
+    };
+    const config = { nodeName: `n${worker}`, nodeAddress: this.at(`${worker}.1`), timers: {} };
+    const deps = { ...platform, metrics: createMetrics(), client: this.objects.client };
+    const readMachine = async () => ({ nodes, others: [] });
+    const report = (problem: string) => void this.problems.push(problem);
+    const proxy = mode === "loopback"
+      ? startProxy(config, deps)
+      : startProxy({ ...config, network }, { ...deps, kernel: { mode, ranges, open, readMachine, report } });
+    this.#ends.defer(() => proxy.stop());
+    await proxy.ready;
+    return proxy;
+  }
+
+  /** @returns its ClusterIP */
+  addService(endpoints: readonly (Host | Endpoint)[], spec: ServiceSpec = {}, nodePort = 0): string {
+    const number = ++this.#services;
+    const ip = this.at(`${192 + (number >> 8)}.${number & 255}`);
+    this.objects.put(services, serviceAt(ip, spec, nodePort));
+    this.setEndpoints(ip, endpoints);
+    return ip;
+  }
+
+  setEndpoints(clusterIP: string, endpoints: readonly (Host | Endpoint)[]): void {
+    this.objects.put(
+      endpointSlices,
+      sliceAt(clusterIP, endpoints.map((each) => each instanceof Host ? endpointOf(each) : each)),
+    );
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#ends.disposeAsync();
+  }
+
+  async #runSandbox(worker: number, ip: string): Promise<number> {
+    const { launcher } = this.#deps;
+    const network = createPodNetwork({ ...this.ranges, podCidr: this.at(`${worker}.0/24`) }, this.#deps).callsFor(ip);
+    const { pid, ended } = await launcher.runSandbox(sandboxSpec(`${this.#directory}/${ip}`, { network }));
+    this.#ends.defer(() => launcher.signal([pid], "SIGKILL").then(() => ended));
+    return pid;
+  }
+}
+
+export function endpointOf({ ip, node }: Host, more: Partial<Endpoint> = {}): Endpoint {
+  return { addresses: [ip], nodeName: node, ...more };
+}
+
+/** Looks until it sees what is expected; the time only bounds that. */
+export async function becomes<T>(look: () => Promise<T> | T, expected: T): Promise<void> {
+  const deadline = performance.now() + 15_000;
+  for (;;) {
+    await platform.timers.sleep(15);
+    const seen = await look();
+    if (isDeepStrictEqual(seen, expected) || performance.now() > deadline) return deepEqual(seen, expected);
+  }
+}

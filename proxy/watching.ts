@@ -1,0 +1,33 @@
+import type { KubeObject, ObjectMeta } from "../api/meta.ts";
+import type { Informer, RestClient } from "../client/types.ts";
+import type { Platform } from "../platform/mod.ts";
+
+export type ViewDeps = Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> & {
+  readonly client: RestClient;
+};
+
+/**
+ * Tells of every object that came or went, and of both versions of one that changed.
+ * @param matters an update that leaves this as it was is none
+ */
+export function onChange<T extends KubeObject>(
+  informer: Informer<T>,
+  changed: (object: Readonly<T>) => void,
+  matters?: (object: Readonly<T>) => unknown,
+): void {
+  informer.subscribe({
+    added: changed,
+    deleted: changed,
+    updated(old, object) {
+      if (matters !== undefined && JSON.stringify(matters(old)) === JSON.stringify(matters(object))) return;
+      changed(old);
+      changed(object);
+    },
+  });
+}
+
+/** Without what is large. */
+export function slimMetadata(metadata: ObjectMeta = {}): ObjectMeta {
+  const { managedFields: _fields, annotations: _annotations, ownerReferences: _owners, ...rest } = metadata;
+  return rest;
+}
