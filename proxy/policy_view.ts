@@ -2,6 +2,7 @@ import type { Container, Namespace, NetworkPolicy, Pod } from "../api/gen/types.
 import type { KubeObject } from "../api/meta.ts";
 import { isPodTerminal } from "../api/pods.ts";
 import { namespaces, networkPolicies, pods } from "../api/resources.ts";
+import { ApiError } from "../api/status.ts";
 import { createInformer } from "../client/mod.ts";
 import type { Informer } from "../client/types.ts";
 import type { Timer } from "../platform/mod.ts";
@@ -17,10 +18,12 @@ export class PolicyView {
   readonly #pods: Informer<Pod & KubeObject>;
   readonly #namespaces: Informer<Namespace & KubeObject>;
   readonly #isSimulated: (address: string) => boolean;
+  readonly #deps: ViewDeps;
   #subjectsSynced: Promise<unknown> | null = null;
   #timer: Timer | null = null;
 
   constructor(isSimulated: (address: string) => boolean, changed: () => void, deps: ViewDeps) {
+    this.#deps = deps;
     this.#isSimulated = isSimulated;
     this.#policies = createInformer(deps.client, networkPolicies, {}, deps);
     this.#pods = createInformer<Pod & KubeObject>(deps.client, pods, { transform: slimPod }, deps);
@@ -48,11 +51,22 @@ export class PolicyView {
     );
   }
 
-  /** Resolves when `current` is made of all facts. */
-  async start(): Promise<void> {
+  /** Resolves when `current` is made of all facts; or when they may not be read, which is reported: Services do not wait for that. */
+  async start(report: (problem: string) => void): Promise<void> {
+    const { client, log } = this.#deps;
     this.#policies.start();
-    await this.#policies.synced;
-    await this.#compile();
+    const compiled = this.#policies.synced.then(() => this.#compile());
+    try {
+      await Promise.race([compiled, client.list(networkPolicies, { limit: 1 })]);
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 403) {
+        const problem = `NetworkPolicies are not enforced: ${error.message}`;
+        log.error(problem);
+        report(problem);
+        return void compiled.then(() => report(""));
+      }
+    }
+    await compiled;
   }
 
   stop(): void {

@@ -120,8 +120,9 @@ class ServiceProxy {
 
   async start(): Promise<void> {
     this.#ownPods?.start();
+    const policies = this.#policies?.start((problem) => this.#deps.kernel?.report(problem));
     // A table made of half the facts would send connections nowhere, or where they may not go: the first one waits for all.
-    await Promise.all([this.#services.start(), this.#policies?.start(), this.#ownPods?.synced, this.#openKernel()]);
+    await Promise.all([this.#services.start(), policies, this.#ownPods?.synced, this.#openKernel()]);
     await this.#sync();
   }
 

@@ -1,4 +1,4 @@
-/** IPv4 addresses as numbers, which can be ordered. */
+/** IPv4 addresses as numbers, which can be ordered. Without `api/ip.ts` and its bigints: each connection and endpoint comes by here. */
 
 /** Both ends belong to it. */
 export interface Span {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { prng } from "../../base/prng.ts";
 import type { EndpointConditions, EndpointSlice, Pod, Service, ServiceSpec } from "../../api/gen/types.ts";
+import { inRanges } from "./addresses.ts";
 import { choose, createAffinityMap, endpointKey } from "./choose.ts";
 import { hostPortRoutes } from "./host_ports.ts";
 import { bindingsOf, endpointsFor, loopbackNetwork, portsFor } from "./listeners.ts";
@@ -91,6 +92,16 @@ Deno.test("routesOf() leaves out headless and external services, and picks local
   assert.equal(servedFrom(null).length, 2, "whoever is no pod is as near to every node");
   assert.equal(route.externalByNode, null);
   assert.equal(route.endpoints.length, 2);
+});
+
+Deno.test("routesOf() leaves out simulated pods, and addresses that a Service may not take", () => {
+  const web = service("web", { externalIPs: ["127.9.3.1", "192.0.2.2"] });
+  web.status = { loadBalancer: { ingress: [{ ip: "127.9.3.2" }, { ip: "192.0.2.3", ipMode: "Proxy" }] } };
+  const place = { isSimulated: inRanges(["100.64.0.0/10"]), isGivenOut: inRanges(["127.9.3.0/24"]) };
+  const backends = slice("web", [["100.127.0.2", {}, "hollow-1"], ["127.9.1.1", {}, "n1"]]);
+  const [route] = buildTable([web], [backends], "n1", place).values();
+  assert.deepEqual(route?.endpoints.map(endpointKey), ["127.9.1.1:8080"]);
+  assert.deepEqual(route?.externalIPs, ["192.0.2.2", "127.9.3.2"]);
 });
 
 Deno.test("bindingsOf() lists one protocol's addresses and node ports", () => {

@@ -160,6 +160,14 @@ inOwnNetwork(import.meta.url, () => {
     assert.deepEqual(world.problems, []);
   });
 
+  Deno.test("a proxy that may not read policies says so, and starts all the same", async () => {
+    await using world = await World.make("userspace", 68);
+    world.objects.forbidden.add(networkPolicies);
+    await world.startProxy(1);
+    world.objects.forbidden.clear();
+    await becomes(() => world.problems, ["NetworkPolicies are not enforced: forbidden", ""]);
+  });
+
   Deno.test("a kernel that cannot be written to is reported, but only when a policy needs it", async () => {
     await using world = await World.make("userspace", 67);
     const refuse = () => Promise.reject(new Error("no netlink"));

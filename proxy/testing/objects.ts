@@ -1,6 +1,7 @@
 import type { Endpoint, EndpointSlice, Service, ServiceSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
+import { errorFromBody } from "../../api/status.ts";
 import { createRestClient } from "../../client/mod.ts";
 import type { RestClient, WatchChange, WatchOptions } from "../../client/types.ts";
 
@@ -9,6 +10,8 @@ export class Objects {
   readonly #log: { readonly info: ResourceInfo; readonly type: "MODIFIED" | "DELETED"; readonly object: KubeObject }[] =
     [];
   readonly #current = new Map<ResourceInfo, Map<string, KubeObject>>();
+  /** Lists of these are refused. */
+  readonly forbidden: Set<ResourceInfo> = new Set();
   #grown = Promise.withResolvers<void>();
 
   readonly client: RestClient = {
@@ -16,10 +19,15 @@ export class Objects {
       encoding: "json",
       userAgent: "test",
     }),
-    list: async <T>(info: ResourceInfo) => ({
-      items: [...this.#current.get(info)?.values() ?? []] as T[], // what was put under this resource
-      metadata: { resourceVersion: String(this.#log.length) },
-    }),
+    list: async <T>(info: ResourceInfo) => {
+      if (this.forbidden.has(info)) {
+        throw errorFromBody(403, { kind: "Status", code: 403, reason: "Forbidden", message: "forbidden" });
+      }
+      return {
+        items: [...this.#current.get(info)?.values() ?? []] as T[], // what was put under this resource
+        metadata: { resourceVersion: String(this.#log.length) },
+      };
+    },
     watch: (info, options) => this.#watch(info, options),
   };
 
