@@ -188,6 +188,33 @@ inOwnNetwork(import.meta.url, () => {
         }
       });
 
+      await t.step(
+        "a NetworkPolicy keeps a pod from Services and from other networks, each by its own rule",
+        async () => {
+          await using _ = Deno.serve(
+            { hostname: elsewhere, port: 8081, onListen() {} },
+            () => new Response("elsewhere"),
+          );
+          const dns = await ok("get", "service", "kube-dns", "-n", "kube-system", "-o", "jsonpath={.spec.clusterIP}");
+          const [inside, outside] = [`${dns}:9153`, `${elsewhere}:8081`];
+          const script =
+            `for to in ${inside} ${outside}; do timeout 1 wget -qO/dev/null http://$to/metrics && printf $to & done; wait`;
+          const cases = [[{ namespaceSelector: {} }, inside], [{ ipBlock: { cidr: `${elsewhere}/32` } }, outside]];
+          for (const [peer, answer] of cases) {
+            const spec = { podSelector: {}, policyTypes: ["Egress"], egress: [{ to: [peer] }] };
+            const policy = {
+              apiVersion: "networking.k8s.io/v1",
+              kind: "NetworkPolicy",
+              metadata: { name: "out" },
+              spec,
+            };
+            await Deno.writeTextFile(`${home}/policy.json`, JSON.stringify(policy));
+            await ok("apply", "-f", `${home}/policy.json`);
+            await until(async () => (await as(kubectl, ["exec", "web", "--", "sh", "-c", script])).stdout === answer);
+          }
+        },
+      );
+
       await t.step("after stop and start it is back", async () => {
         await cluster("stop");
         assert.deepEqual(await processesOfUser(), []);

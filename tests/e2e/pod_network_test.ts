@@ -50,7 +50,8 @@ const client = {
 const ask =
   `const options = { caCerts: [Deno.readTextFileSync("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt")] };
 const headers = { accept: "application/json" };
-const answer = await fetch(Deno.args[0], { headers, client: Deno.createHttpClient(options) }).then((r) => r.text(), String);
+const signal = AbortSignal.timeout(10_000);
+const answer = await fetch(Deno.args[0], { headers, signal, client: Deno.createHttpClient(options) }).then((r) => r.text(), String);
 console.log(answer);`;
 
 async function isHealthy(url: string): Promise<boolean> {

@@ -74,6 +74,9 @@ export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client
   assert.match(await ask("away-client", `https://${api}/livez`), /^ok/);
   assert.notEqual(await home.ok("logs", "away"), "");
 
+  const byName = () => ask("away-client", "http://echo/");
+  await home.until("the first machine's DNS answers", async () => /"pod":"echo-/.test(await byName()));
+
   const left = await away.cluster(["leave", "--name", "elsewhere"]);
   assert.equal(left.code, 0, left.stderr);
   await home.until("the node has gone", async () => (await home.kubectl(["get", "node", "away"])).code !== 0);

@@ -45,6 +45,8 @@ import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompEr
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
 import { expand, WordError } from "../../containers/build/dockerfile/words.ts";
 import { BuildError } from "../../containers/build/errors.ts";
+import { forgetUdpFlows, NetlinkError } from "../../containers/network/nftables/mod.ts";
+import { deleteTableMessage } from "../../containers/network/rules.ts";
 import { readState } from "../../containers/launch/state.ts";
 import { LayerWriter } from "../../containers/images/layer_writer.ts";
 import { parseConfig, parseManifest } from "../../containers/images/documents.ts";
@@ -353,6 +355,9 @@ const texts: readonly Target[] = [
     const message = decodeMessage(input);
     equal(decodeMessage(encodeMessage(message)), message);
   }, [MessageError]),
+  target("netlink answers", bytesLike([deleteTableMessage("table")]), (input) => {
+    forgetUdpFlows({ maxBytes: 4096, exchange: () => input }, () => true);
+  }, [NetlinkError]),
   target("Corefile", bytesLike([utf8(defaultCorefile)]), (input) => void readCorefile(fromUtf8(input)), [
     CorefileError,
   ]),
