@@ -2,8 +2,9 @@ import type { Verb } from "../../cluster/cli/verb.ts";
 import { apiserver } from "./apiserver.ts";
 import { containers } from "./containers.ts";
 import { failover } from "./failover.ts";
+import { network } from "./network.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
 
 /** What `deno task bench` measures, in the order of its help. */
-export const benchmarks: readonly Verb[] = [scheduling, failover, store, apiserver, containers];
+export const benchmarks: readonly Verb[] = [scheduling, failover, store, apiserver, containers, network];

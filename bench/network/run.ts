@@ -1,0 +1,42 @@
+import { tableOf as tableOfFigures } from "../apiserver/run.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import { percentile, round } from "../store/compare.ts";
+import { benchDns } from "./dns.ts";
+import { benchPolicies, benchServices } from "./proxies.ts";
+import type { NetworkInput, Note } from "./types.ts";
+
+export interface NetworkResult {
+  readonly benchmark: "network";
+  readonly input: NetworkInput;
+  readonly machine: Machine;
+  readonly figures: readonly { readonly what: string; readonly unit: string; readonly runs: number[] }[];
+}
+
+/** METHOD.md says what each figure means. For a network namespace of its own. */
+export async function benchNetwork(input: NetworkInput, log: (line: string) => void): Promise<NetworkResult> {
+  const machine = await describeMachine();
+  const figures = new Map<string, NetworkResult["figures"][number]>();
+  const note: Note = (what, unit, value) => {
+    if (value !== null) figures.getOrInsert(what, { what, unit, runs: [] }).runs.push(value);
+  };
+  // First: the server runs in this process, and is not to collect the other steps' garbage.
+  if (input.steps.includes("dns")) await benchDns(input, note, log);
+  let slice = 64;
+  for (let run = 0; run < input.runs; run++) {
+    if (input.steps.includes("services")) {
+      for (const plane of ["nft", "userspace"] as const) await benchServices(plane, slice++, input, note);
+    }
+    if (input.steps.includes("policies")) await benchPolicies(slice++, input, note);
+  }
+  return { benchmark: "network", input, machine, figures: [...figures.values()] };
+}
+
+/** The median of the runs, and their range. */
+export function tableOf({ figures, machine }: NetworkResult): string {
+  const rows = figures.map(({ runs, ...figure }) => ({
+    ...figure,
+    value: percentile(runs, 0.5) ?? NaN,
+    goal: `${round(Math.min(...runs))} to ${round(Math.max(...runs))}`,
+  }));
+  return tableOfFigures({ figures: rows, machine });
+}

@@ -1,0 +1,11 @@
+export interface NetworkInput {
+  readonly steps: readonly ("services" | "policies" | "dns")[];
+  readonly services: number;
+  readonly policies: number;
+  readonly samples: number;
+  readonly seconds: number;
+  readonly runs: number;
+}
+
+/** Takes one run's value of a figure; null: it had no samples. */
+export type Note = (what: string, unit: string, value: number | null) => void;
