@@ -10,6 +10,7 @@ import {
   serviceAccounts,
   services,
 } from "../../api/resources.ts";
+import { hollowNodeLabel } from "../../api/simulated.ts";
 
 /** Names within the cluster are never kept: an answer follows a change at once. */
 export const defaultCorefile = `.:53 {
@@ -144,6 +145,11 @@ function deployment({ replicas }: DnsPlace): KubeObject {
             { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },
           ],
           affinity: {
+            nodeAffinity: {
+              requiredDuringSchedulingIgnoredDuringExecution: {
+                nodeSelectorTerms: [{ matchExpressions: [{ key: hollowNodeLabel, operator: "DoesNotExist" }] }],
+              },
+            },
             podAntiAffinity: {
               preferredDuringSchedulingIgnoredDuringExecution: [{
                 weight: 100,
