@@ -7,6 +7,7 @@ import { Latency, type Summary } from "./histograms.ts";
 import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 import { profileCluster } from "./profile.ts";
 import { inParallel } from "./workers.ts";
+import { defaultNode, podOf } from "./workloads/workload.ts";
 import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
 
 /** The question, what is not measured, and every unit: METHOD.md. */
@@ -168,38 +169,13 @@ function emptyLatencies() {
   };
 }
 
-/** scheduler_perf's node-default.yaml: 4 CPUs, 32Gi, 110 pods, Ready. */
 function nodeObject(index: number): Node {
   const name = `scheduler-perf-${String(index).padStart(5, "0")}`;
-  const resources = { cpu: "4", memory: "32Gi", pods: "110" };
-  return {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name, labels: { "kubernetes.io/hostname": name } },
-    status: {
-      capacity: resources,
-      allocatable: resources,
-      conditions: [{ type: "Ready", status: "True", reason: "KubeletReady", message: "posted by the benchmark" }],
-      phase: "Running",
-    },
-  };
+  return { ...defaultNode, metadata: { name, labels: { "kubernetes.io/hostname": name } } };
 }
 
-/** scheduler_perf's pod-default.yaml. */
 function podObject(name: string): Pod {
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name, namespace: "default" },
-    spec: {
-      containers: [{
-        name: "pause",
-        image: "sauropod.dev/pause:1",
-        ports: [{ containerPort: 80 }],
-        resources: { limits: { cpu: "100m", memory: "500Mi" }, requests: { cpu: "100m", memory: "500Mi" } },
-      }],
-    },
-  };
+  return { ...podOf(), metadata: { name, namespace: "default" } };
 }
 
 const headers = { "content-type": "application/json", accept: "application/json", "user-agent": "sauropod-bench" };

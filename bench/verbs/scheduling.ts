@@ -1,11 +1,18 @@
+import { names, path } from "../../cluster/cli/flags.ts";
 import { verb } from "../../cluster/cli/verb.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags, profileFlag } from "./emit.ts";
 
 export const scheduling = verb({
   name: "scheduling",
-  summary: "create -> bound of scheduler_perf's SchedulingBasic",
+  summary: "create -> bound of scheduler_perf's SchedulingBasic, or of many workloads",
   flags: {
-    nodes: { value: "<n>", help: "scheduler_perf's default nodes", parse: count(1, 5_000), default: 100 },
+    nodes: {
+      value: "<n>",
+      help: "scheduler_perf's default nodes",
+      parse: count(1, 5_000),
+      defaultWords: "100; of a suite 500",
+    },
     pods: { value: "<m>", help: "pods that are measured", parse: count(1, 100_000), default: 500 },
     initPods: {
       value: "<n>",
@@ -27,13 +34,40 @@ export const scheduling = verb({
     controlPlanes: controlPlanesFlag,
     profile: profileFlag,
     seed: { value: "<s>", help: "of the pods' names", parse: count(0, Number.MAX_SAFE_INTEGER), default: 1 },
+    suite: {
+      value: "<name>",
+      help: "workloads named after scheduler_perf's, one after the other",
+      choices: ["default"],
+    },
+    full: { help: "the suite at 5,000 nodes" },
+    workload: { value: "<file>", help: "those of a performance-config.yaml of scheduler_perf", parse: path },
+    only: { value: "<names>", help: "of those workloads, by commas: PreemptionBasic, 500Nodes", parse: names },
+    kubeconfig: { value: "<file>", help: "run them on that cluster, whoever schedules there", parse: path },
+    failover: { help: "kill the leading scheduler in the middle of each" },
     ...outputFlags,
   },
   async run({ profile, ...given }) {
+    if ((given.suite ?? given.workload) !== undefined) {
+      const { benchWorkloads } = await import("../workloads/mod.ts");
+      const { result, latencies, text } = await benchWorkloads({
+        ...given,
+        nodes: given.nodes ?? (given.full ? 5_000 : 500),
+        log,
+      });
+      await emit(given, result, () => text, latencies);
+      return result.workloads.some(({ violations }) => violations.length > 0) ? exitCode.violated : exitCode.ok;
+    }
+    if (given.full || given.failover || (given.only ?? given.kubeconfig) !== undefined) {
+      throw new CliError(
+        exitCode.usage,
+        "--full, --only, --kubeconfig and --failover go with --suite default or --workload",
+      );
+    }
     const { benchScheduling } = await import("../scheduling.ts");
     const { result, latencies } = await benchScheduling({
       ...given,
       ...(profile === undefined ? {} : { profile }),
+      nodes: given.nodes ?? 100,
       initPods: given.initPods ?? Math.min(1_000, Math.ceil(given.pods / 2)),
       rate: given.rate ?? null,
       log,
@@ -51,5 +85,6 @@ export const scheduling = verb({
         `load average before: ${result.machine.loadAverage.join(" ")}, commit ${result.machine.commit}`,
       ].join("\n");
     await emit(given, result, text, latencies);
+    return exitCode.ok;
   },
 });

@@ -58,4 +58,21 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     const [fullest] = await nodesOf("cache");
     assert.deepEqual(await nodesOf("packed"), [fullest, fullest]);
   });
+
+  await t.step("a workload of scheduler_perf runs by a kubeconfig, and takes away what it made", async () => {
+    const objects = () => test.ok("get", "nodes,pods,namespaces,priorityclasses", "-A", "-o", "name");
+    const before = await objects();
+    const workload = ["--workload", "bench/workloads/testdata/config.yaml", "--only", "2Nodes"];
+    const said = await test.runs(
+      Deno.execPath(),
+      "task",
+      "bench",
+      "scheduling",
+      ...workload,
+      "--kubeconfig",
+      test.kubeconfig,
+    );
+    assert.match(said, /Turnover\/2Nodes +2 .* ok/);
+    assert.equal(await objects(), before);
+  });
 });

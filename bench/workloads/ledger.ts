@@ -1,0 +1,47 @@
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { podRequests } from "../../api/pods.ts";
+import { milliValue, parseMilli } from "../../api/quantity.ts";
+
+/** Judges a scheduler by the order in which a watch shows pods: no node is over its capacity at any revision, no pod moves. */
+export class Ledger {
+  readonly violations: string[] = [];
+  /** Thousandths, by node and resource. */
+  readonly #free = new Map<string, Map<string, number>>();
+  readonly #placed = new Map<string, Readonly<Pod>>();
+
+  addNode({ metadata, status }: Readonly<Node>): void {
+    const amounts = Object.entries(status?.allocatable ?? status?.capacity ?? {});
+    this.#free.set(metadata?.name ?? "", new Map(amounts.map(([name, text]) => [name, parseMilli(text)])));
+  }
+
+  /** Each version of a pod that has a node. */
+  bound(pod: Readonly<Pod>): void {
+    const { uid = "", name } = pod.metadata ?? {};
+    const before = this.#placed.get(uid);
+    if (before === undefined) {
+      this.#placed.set(uid, pod);
+      this.#book(pod, -1);
+    } else if (before.spec?.nodeName !== pod.spec?.nodeName) {
+      this.violations.push(`${name} was bound to ${before.spec?.nodeName} and to ${pod.spec?.nodeName}`);
+    }
+  }
+
+  deleted({ metadata: { uid = "" } = {} }: Readonly<Pod>): void {
+    const pod = this.#placed.get(uid);
+    if (pod !== undefined) this.#book(pod, 1);
+    this.#placed.delete(uid);
+  }
+
+  #book(pod: Readonly<Pod>, sign: 1 | -1): void {
+    const free = this.#free.get(pod.spec?.nodeName ?? "");
+    if (free === undefined) return; // The cluster had that node before.
+    const amounts = [...podRequests(pod)].map(([name, quantity]) => [name, milliValue(quantity)] as const);
+    for (const [name, amount] of [...amounts, ["pods", 1_000] as const]) {
+      const left = (free.get(name) ?? 0) + sign * amount;
+      free.set(name, left);
+      if (sign < 0 && left < 0) {
+        this.violations.push(`${pod.spec?.nodeName} has too little ${name} for ${pod.metadata?.name}`);
+      }
+    }
+  }
+}

@@ -1,0 +1,89 @@
+import type { Node, Pod, PriorityClass } from "../../api/gen/types.ts";
+import type { Labels } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import {
+  namespaces,
+  nodes,
+  pods,
+  priorityClasses,
+  type ResourceInfo,
+  serviceAccounts,
+  services,
+} from "../../api/resources.ts";
+import { isAlreadyExists, isNotFound, type RestClient } from "../../client/mod.ts";
+import { inParallel } from "../workers.ts";
+
+/** Makes a run's objects from templates. All carry its label: in somebody else's cluster it takes away these and no others. */
+export class Maker {
+  readonly selector: string;
+  readonly #client: RestClient;
+  readonly #id = `bench-${crypto.randomUUID().slice(0, 8)}`;
+  readonly #prerequisites = new Map<string, Promise<void>>();
+  #made = 0;
+
+  constructor(client: RestClient) {
+    this.#client = client;
+    this.selector = `sauropod.dev/bench=${this.#id}`;
+  }
+
+  /** With a name and the label; not sent yet. */
+  named<T extends KubeObject>(
+    template: T,
+    more: { readonly namespace?: string; readonly labels?: Labels | undefined } = {},
+  ): T {
+    const { name = `${this.#id}-${this.#made++}`, labels } = template.metadata ?? {};
+    const host = template.kind === "Node" ? { "kubernetes.io/hostname": name } : {};
+    const all = { ...host, ...labels, ...more.labels, "sauropod.dev/bench": this.#id };
+    return { ...template, metadata: { ...template.metadata, ...more, name, labels: all } };
+  }
+
+  /** Unless it is there; with its account, for a bare apiserver has nobody to make one. */
+  async namespace(name: string, labels?: Labels): Promise<void> {
+    await this.#once(namespaces, this.named({ metadata: { name } }, { labels }));
+    await this.#once(serviceAccounts, { metadata: { name: "default", namespace: name } });
+  }
+
+  /** scheduler_perf runs without admission, which takes a priority from a class alone. */
+  async admissible(pod: Pod): Promise<Pod> {
+    if (!pod.spec?.priority || pod.spec.priorityClassName) return pod;
+    const name = `${this.#id}-priority${pod.spec.priority}`;
+    await this.#once(priorityClasses, this.named<PriorityClass>({ metadata: { name }, value: pod.spec.priority }));
+    return { ...pod, spec: { ...pod.spec, priorityClassName: name } };
+  }
+
+  /** Without the taint that admission gives a new one: there is no kubelet to prove it wrong. */
+  async node(node: Node): Promise<void> {
+    const { metadata: { name = "" } = {}, spec } = await this.#client.create(nodes, node);
+    const taints = node.spec?.taints ?? [];
+    if ((spec?.taints?.length ?? 0) > taints.length) {
+      await this.#client.patch(nodes, { name }, "merge", { spec: { taints } });
+    }
+  }
+
+  async remove(info: ResourceInfo, { metadata: { name = "", namespace } = {} }: KubeObject): Promise<void> {
+    await this.#client.delete(info, name, namespace, { gracePeriodSeconds: 0 }).catch((error) => {
+      if (!isNotFound(error)) throw error;
+    });
+  }
+
+  /** @returns how many were still there: namespaces take their time */
+  async removeAll(width: number): Promise<number> {
+    let found = 0;
+    for (const info of [pods, services, nodes, priorityClasses, namespaces]) {
+      const { items } = await this.#client.list(info, { labelSelector: this.selector });
+      const left = items.filter(({ metadata }) => info === pods || metadata?.deletionTimestamp === undefined);
+      await inParallel(left.length, width, (i) => this.remove(info, left[i] ?? {}));
+      found += items.length;
+    }
+    return found;
+  }
+
+  #once(info: ResourceInfo, object: KubeObject): Promise<void> {
+    const key = `${info.kind} ${object.metadata?.namespace}/${object.metadata?.name}`;
+    const made = this.#prerequisites.get(key) ?? this.#client.create(info, object).then(() => {}, (error) => {
+      if (!isAlreadyExists(error)) throw error;
+    });
+    this.#prerequisites.set(key, made);
+    return made;
+  }
+}

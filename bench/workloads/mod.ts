@@ -1,0 +1,127 @@
+import type { Lease } from "../../api/gen/types.ts";
+import { leases, nodes } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import { createRestClient, createTransport } from "../../client/mod.ts";
+import { readKubeconfig } from "../../client/read_kubeconfig.ts";
+import { table } from "../../cluster/cli/output.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { readUserFile } from "../../cluster/user_file.ts";
+import type { Latency } from "../histograms.ts";
+import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { describeMachine } from "../machine.ts";
+import { Maker } from "./maker.ts";
+import { readPerfConfig } from "./perf_config.ts";
+import { type Outcome, Run } from "./run.ts";
+import { suiteOf } from "./suite.ts";
+import type { Workload } from "./workload.ts";
+
+/** Workloads of scheduler_perf's sort, on our scheduler or anybody's: METHOD.md. */
+export interface WorkloadOptions {
+  /** A file of scheduler_perf's; undefined: our suite, at so many nodes. */
+  readonly workload: string | undefined;
+  readonly nodes: number;
+  /** Names, or their parts between slashes. */
+  readonly only: readonly string[] | undefined;
+  /** Undefined: a new cluster of ours for each workload. */
+  readonly kubeconfig: string | undefined;
+  readonly controlPlanes: number;
+  readonly failover: boolean;
+  readonly concurrency: number;
+  readonly log: (line: string) => void;
+}
+
+/** Looks at what is left in somebody else's cluster, a second apart. */
+const cleanUpLooks = 30;
+
+export async function benchWorkloads(options: WorkloadOptions) {
+  const { only, kubeconfig, failover, concurrency, controlPlanes, log } = options;
+  if (failover && kubeconfig !== undefined) {
+    throw new CliError(
+      exitCode.usage,
+      "--failover kills schedulers of the benchmark's own cluster: leave --kubeconfig out",
+    );
+  }
+  const names: string[] = [];
+  const isWanted = (name: string) => {
+    names.push(name);
+    return only?.some((each) => `/${name}/`.includes(`/${each}/`)) ?? true;
+  };
+  const workloads = options.workload === undefined
+    ? suiteOf(options.nodes).filter(({ name }) => isWanted(name))
+    : await readPerfConfig(options.workload, isWanted);
+  if (workloads.length === 0) {
+    throw new CliError(exitCode.usage, `No such workload: there are ${names.join(", ") || "none"}`);
+  }
+  const machine = await describeMachine();
+  const latencies: Record<string, Latency> = {};
+  const rows = [];
+  for (const workload of workloads) {
+    const { name, threshold = null } = workload;
+    const { measured, elapsedMs, createToBound, violations } = kubeconfig === undefined
+      ? await onOwnCluster(workload, options)
+      : await onAnyCluster(workload, kubeconfig, options);
+    const podsPerSecond = measured === 0 ? 0 : Math.round(measured / elapsedMs * 1_000);
+    log(`${name}: ${podsPerSecond} pods/s`);
+    latencies[name.replace(/\W/g, "-")] = createToBound;
+    rows.push({ name, measured, podsPerSecond, threshold, createToBoundMs: createToBound.summary("ms"), violations });
+  }
+  const text = table(
+    ["WORKLOAD", "PODS", "PODS/S", "UPSTREAM'S FLOOR", "P50 MS", "P99 MS", "VERDICT"],
+    rows.map(({ name, measured, podsPerSecond, threshold, createToBoundMs: { p50, p99 }, violations }) =>
+      [name, measured, podsPerSecond, threshold ?? "-", Math.round(p50), Math.round(p99), violations[0] ?? "ok"].map(
+        String,
+      )
+    ),
+  );
+  const input = {
+    ...options.workload === undefined ? { nodes: options.nodes } : {},
+    ...kubeconfig === undefined ? { controlPlanes, failover } : {},
+    concurrency,
+  };
+  return { result: { benchmark: "workloads", input, machine, workloads: rows }, latencies, text };
+}
+
+async function onOwnCluster(
+  workload: Workload,
+  { controlPlanes, failover, concurrency, log }: WorkloadOptions,
+): Promise<Outcome> {
+  await using cluster = await startLiveCluster({ controlPlanes, hollowNodes: 0, log });
+  const { direct: client, platform } = cluster;
+  const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
+  return await new Run({ client, maker: new Maker(client), platform, concurrency, halfway }).perform(workload);
+}
+
+async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
+  const { spec } = await cluster.direct.get<Lease>(leases, "kube-scheduler", "kube-system");
+  Deno.kill(must((await cluster.pids()).get(spec?.holderIdentity ?? ""), "a scheduler leads"), "SIGKILL");
+}
+
+async function onAnyCluster(
+  workload: Workload,
+  kubeconfig: string,
+  { concurrency, log }: WorkloadOptions,
+): Promise<Outcome> {
+  const platform = toolPlatform();
+  const unusable = (cause: Error): never => {
+    throw cause instanceof CliError
+      ? cause
+      : new CliError(exitCode.usage, `Cannot use ${kubeconfig}: ${cause.message}`, { cause });
+  };
+  const transport = createTransport(
+    await readUserFile(kubeconfig).then((text) => readKubeconfig(text)).catch(unusable),
+    platform,
+  );
+  using _closing = { [Symbol.dispose]: transport.close };
+  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+  await client.list(nodes, { limit: 1 }).catch(unusable);
+  const maker = new Maker(client);
+  log(`all that is made has the label ${maker.selector}`);
+  try {
+    return await new Run({ client, maker, platform, concurrency }).perform(workload);
+  } finally {
+    for (let look = 0; look < cleanUpLooks && await maker.removeAll(concurrency) > 0; look++) {
+      await platform.timers.sleep(1_000);
+    }
+  }
+}

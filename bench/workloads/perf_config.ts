@@ -1,0 +1,171 @@
+import { dirname, resolve } from "node:path";
+import { parseYaml } from "../../api/codec/mod.ts";
+import type { Labels } from "../../api/labels.ts";
+import { dig, items, type Json, record, text, texts } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { duration } from "../../base/values/mod.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { readUserFile } from "../../cluster/user_file.ts";
+import { defaultNode, type Operation, podOf, type Workload } from "./workload.ts";
+
+/** What would make it another workload if it were passed over. */
+const notDone = [
+  "schedulerConfigPath",
+  "steadyState",
+  "persistentVolumeTemplatePath",
+  "persistentVolumeClaimTemplatePath",
+  "nodeAllocatableStrategy",
+  "stageRequirement",
+  "templateParams",
+];
+
+interface Context {
+  readonly params: Json;
+  readonly defaultPod: string;
+  /** For pods that name none: each operation has its own. */
+  readonly namespace: string;
+  readonly template: (path: string) => Promise<KubeObject>;
+}
+
+/**
+ * The workloads of a `performance-config.yaml` of Kubernetes's scheduler_perf, named `TestCase/workload`.
+ * @throws CliError for one of the wanted that cannot be run as it is meant
+ */
+export async function readPerfConfig(file: string, isWanted: (name: string) => boolean): Promise<Workload[]> {
+  const workloads: Workload[] = [];
+  let name = "";
+  async function template(path: string): Promise<KubeObject> {
+    const source = await readUserFile(resolve(dirname(file), path));
+    if (/\{\{\s*[-.$a-z]/i.test(source)) throw new Error(`${path} is a template of Go's, which is not filled in`);
+    return record(parseYaml(source).value);
+  }
+  try {
+    for (const testCase of items(parseYaml(await readUserFile(file)).value).map(record)) {
+      for (const { name: own, params, threshold } of items(testCase.workloads).map(record)) {
+        name = `${text(testCase.name)}/${text(own)}`;
+        if (!isWanted(name)) continue;
+        refuseWhatIsNotDone(testCase);
+        const context = { params: record(params), defaultPod: text(testCase.defaultPodTemplatePath), template };
+        const operations = await Promise.all(
+          items(testCase.workloadTemplate).map((step, i) =>
+            operationsOf(record(step), { ...context, namespace: `namespace-${i}` })
+          ),
+        );
+        workloads.push({
+          name,
+          threshold: typeof threshold === "number" ? threshold : undefined,
+          operations: operations.flat(),
+        });
+      }
+    }
+  } catch (cause) {
+    if (cause instanceof CliError || !(cause instanceof Error)) throw cause;
+    throw new CliError(exitCode.usage, `Cannot run ${name} of ${file}: ${cause.message}`, {
+      hint: "--only chooses workloads",
+      cause,
+    });
+  }
+  return workloads;
+}
+
+function refuseWhatIsNotDone(fields: Json): void {
+  const found = notDone.find((name) => fields[name]);
+  if (found !== undefined) throw new Error(`${found} is not supported`);
+}
+
+async function operationsOf(step: Json, context: Context): Promise<Operation[]> {
+  refuseWhatIsNotDone(step);
+  const { params, template } = context;
+  const given = (field: string) =>
+    step[`${field}Param`] === undefined ? step[field] : params[text(step[`${field}Param`]).slice(1)];
+  const number = (field: string, otherwise?: number) => {
+    const value = given(field) ?? otherwise;
+    if (typeof value === "number" && Number.isSafeInteger(value) && value >= 0) return value;
+    throw new Error(`${field} of ${text(step.opcode)} must be a whole number, or a parameter that is one`);
+  };
+  const namespace = text(step.namespace) || context.namespace;
+  const skipWaitToCompletion = step.skipWaitToCompletion === true;
+  const opcode = text(step.opcode);
+  switch (opcode) {
+    case "createNodes": {
+      const count = number("count");
+      const [shared, unique] = [record(step.labelNodePrepareStrategy), record(step.uniqueNodeLabelStrategy)];
+      const labels = {
+        ...(shared.labelKey ? { [text(shared.labelKey)]: texts(shared.labelValues) } : {}),
+        ...(unique.labelKey
+          ? { [text(unique.labelKey)]: Array.from({ length: count }, () => crypto.randomUUID()) }
+          : {}),
+      };
+      return [{
+        opcode,
+        count,
+        labels,
+        template: step.nodeTemplatePath ? await template(text(step.nodeTemplatePath)) : defaultNode,
+      }];
+    }
+    case "createNamespaces": {
+      const like = step.namespaceTemplatePath ? await template(text(step.namespaceTemplatePath)) : {};
+      return [{
+        opcode,
+        count: number("count"),
+        prefix: text(step.prefix),
+        labels: labelsOf(dig(like, "metadata", "labels")),
+      }];
+    }
+    case "createPods": {
+      const path = text(step.podTemplatePath) || context.defaultPod;
+      const collectMetrics = step.collectMetrics === true;
+      return [{
+        opcode,
+        count: number("count"),
+        namespace,
+        template: path ? await template(path) : podOf(),
+        collectMetrics,
+        skipWaitToCompletion,
+      }];
+    }
+    case "createPodSets": {
+      const inSet = (i: number) => ({
+        ...record(step.createPodsOp),
+        opcode: "createPods",
+        namespace: `${text(step.namespacePrefix)}-${i}`,
+      });
+      return (await Promise.all(Array.from({ length: number("count") }, (_, i) => operationsOf(inSet(i), context))))
+        .flat();
+    }
+    case "churn": {
+      const templates = await Promise.all(texts(step.templatePaths).map(template));
+      const mode = step.mode === "recreate" ? "recreate" : "create";
+      return [{
+        opcode,
+        mode,
+        namespace,
+        templates,
+        number: number("number", 0),
+        intervalMs: number("intervalMilliseconds", 500),
+      }];
+    }
+    case "deletePods":
+      return [{
+        opcode,
+        namespace,
+        labels: labelsOf(step.labelSelector),
+        perSecond: number("deletePodsPerSecond", 0),
+        skipWaitToCompletion,
+      }];
+    case "barrier":
+    case "startCollectingMetrics":
+      if (step.labelSelector) throw new Error(`labelSelector of ${opcode} is not supported`);
+      return [{ opcode, namespaces: texts(step.namespaces) }];
+    case "sleep":
+      return [{ opcode, ms: duration(String(given("duration")), "s") }];
+    case "stopCollectingMetrics":
+      return [{ opcode }];
+    default:
+      throw new Error(`the operation "${opcode}" is not supported`);
+  }
+}
+
+function labelsOf(value: unknown): Labels {
+  return Object.fromEntries(Object.entries(record(value)).map(([key, each]) => [key, String(each)]));
+}

@@ -1,0 +1,113 @@
+import type { Pod, PodAffinityTerm, PodSpec, Service } from "../../api/gen/types.ts";
+import { defaultNode, type Operation, podOf, type Workload } from "./workload.ts";
+
+const host = "kubernetes.io/hostname";
+const zone = "topology.kubernetes.io/zone";
+
+function pod(sort: string, spec: Partial<PodSpec>, cpu?: string): Pod {
+  const plain = podOf(cpu);
+  return { ...plain, metadata: { labels: { sort } }, spec: { ...plain.spec, ...spec } };
+}
+
+/** A pod with one term about its like. */
+function sociable(kind: "podAffinity" | "podAntiAffinity", how: "must" | "rather", where: PodAffinityTerm): Pod {
+  const sort = `${how}-${kind}`;
+  const term = { ...where, labelSelector: { matchLabels: { sort } } };
+  const rules = how === "must"
+    ? { requiredDuringSchedulingIgnoredDuringExecution: [term] }
+    : { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] };
+  return pod(sort, { affinity: { [kind]: rules } });
+}
+
+function spread(whenUnsatisfiable: string): Pod {
+  const labelSelector = { matchLabels: { sort: "spread" } };
+  return pod("spread", {
+    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: zone, whenUnsatisfiable, labelSelector }],
+  });
+}
+
+/** Workloads named and shaped after scheduler_perf's; thresholds are its own, for 5,000 nodes. Counts of pods go by the nodes'. */
+export function suiteOf(nodes: number): Workload[] {
+  const namespace = "bench-0";
+  const before = (share: number, template: Pod, more = {}): Operation => ({
+    opcode: "createPods",
+    count: Math.floor(share * nodes),
+    namespace,
+    template,
+    ...more,
+  });
+  const measured = (share: number, template: Pod) => before(share, template, { collectMetrics: true });
+  const churn = (
+    mode: "create" | "recreate",
+    number: number,
+    intervalMs: number,
+    ...templates: object[]
+  ): Operation => ({ opcode: "churn", mode, number, namespace: "churn", intervalMs, templates });
+  const workload = (name: string, threshold: number | undefined, ...operations: Operation[]): Workload => ({
+    name,
+    threshold,
+    operations: [
+      { opcode: "createNodes", count: nodes, template: defaultNode, labels: { [zone]: ["a", "b", "c"] } },
+      ...operations,
+    ],
+  });
+  const plain = podOf();
+  const together = sociable("podAffinity", "must", { topologyKey: zone });
+  const apart = sociable("podAntiAffinity", "must", { topologyKey: host });
+  const ratherTogether = sociable("podAffinity", "rather", { topologyKey: host });
+  const ratherApart = sociable("podAntiAffinity", "rather", { topologyKey: host });
+  const labels = { team: "bench" };
+  const apartInTeam = sociable("podAntiAffinity", "must", {
+    topologyKey: host,
+    namespaceSelector: { matchLabels: labels },
+  });
+  const tooLarge = pod("large", { priority: 10 }, "9");
+  const service: Service = {
+    apiVersion: "v1",
+    kind: "Service",
+    spec: { clusterIP: "None", selector: { sort: "none" } },
+  };
+  return [
+    workload("SchedulingBasic", 680, before(1, plain), measured(2, plain)),
+    workload("SchedulingPodAffinity", 35, before(1, together), measured(1, together)),
+    workload("SchedulingPodAntiAffinity", 60, before(1, plain), before(0.2, apart), measured(0.8, apart)),
+    workload(
+      "SchedulingRequiredPodAntiAffinityWithNSSelector",
+      24,
+      { opcode: "createNamespaces", count: 2, prefix: "bench", labels },
+      before(1, plain),
+      before(0.2, apartInTeam, { namespace: "bench-1" }),
+      measured(0.8, apartInTeam),
+    ),
+    workload("SchedulingPreferredPodAffinity", 90, before(1, ratherTogether), measured(1, ratherTogether)),
+    workload("SchedulingPreferredPodAntiAffinity", 90, before(1, ratherApart), measured(1, ratherApart)),
+    workload(
+      "MixedSchedulingBasePod",
+      140,
+      ...[plain, together, apart, ratherTogether, ratherApart].map((each) => before(0.4, each)),
+      measured(1, plain),
+    ),
+    workload("TopologySpreading", 460, before(1, plain), measured(1, spread("DoNotSchedule"))),
+    workload("PreferredTopologySpreading", 340, before(1, plain), measured(1, spread("ScheduleAnyway"))),
+    workload("Unschedulable", 590, before(1, plain), churn("create", 0, 200, tooLarge), measured(2, plain)),
+    workload(
+      "SchedulingWithMixedChurn",
+      710,
+      before(1, plain),
+      churn("recreate", 1, 1_000, defaultNode, tooLarge, service),
+      measured(2, plain),
+    ),
+    workload(
+      "SchedulingWhileGated",
+      910,
+      before(2, pod("gated", { schedulingGates: [{ name: "example.com/never" }] }), { skipWaitToCompletion: true }),
+      measured(2, plain),
+    ),
+    workload(
+      "PreemptionBasic",
+      undefined,
+      before(4, pod("weak", { terminationGracePeriodSeconds: 0 }, "900m")),
+      measured(1, pod("strong", { priority: 10 }, "3")),
+    ),
+  ];
+}

@@ -1,0 +1,77 @@
+import type { Node, Pod } from "../../api/gen/types.ts";
+import type { Labels } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
+
+/** What is done to a cluster, step by step: scheduler_perf's operations, with their parameters and templates filled in. */
+export interface Workload {
+  readonly name: string;
+  /** Pods a second below which Kubernetes's own CI fails, on its machines. */
+  readonly threshold?: number | undefined;
+  readonly operations: readonly Operation[];
+}
+
+export type Operation =
+  /** Nodes take the values of each label in turn. */
+  | {
+    readonly opcode: "createNodes";
+    readonly count: number;
+    readonly template: Node;
+    readonly labels?: Readonly<Record<string, readonly string[]>>;
+  }
+  | {
+    readonly opcode: "createNamespaces";
+    readonly count: number;
+    readonly prefix: string;
+    readonly labels?: Labels | undefined;
+  }
+  | {
+    readonly opcode: "createPods";
+    readonly count: number;
+    readonly namespace: string;
+    readonly template: Pod;
+    readonly collectMetrics?: boolean;
+    readonly skipWaitToCompletion?: boolean;
+  }
+  /** Beside what follows, until the end: `create` makes `number` of each (0: ever more), `recreate` deletes and makes those by turns. */
+  | {
+    readonly opcode: "churn";
+    readonly mode: "create" | "recreate";
+    readonly number: number;
+    readonly namespace: string;
+    readonly intervalMs: number;
+    readonly templates: readonly KubeObject[];
+  }
+  /** Until all pods of those namespaces have a node; empty: of all. */
+  | { readonly opcode: "barrier"; readonly namespaces: readonly string[] }
+  | { readonly opcode: "sleep"; readonly ms: number }
+  | {
+    readonly opcode: "deletePods";
+    readonly namespace: string;
+    readonly labels: Labels;
+    readonly perSecond: number;
+    readonly skipWaitToCompletion: boolean;
+  }
+  | { readonly opcode: "startCollectingMetrics"; readonly namespaces: readonly string[] }
+  | { readonly opcode: "stopCollectingMetrics" };
+
+const room = { cpu: "4", memory: "32Gi", pods: "110" };
+
+/** As scheduler_perf's default node, Ready. */
+export const defaultNode: Node = {
+  apiVersion: "v1",
+  kind: "Node",
+  status: {
+    capacity: room,
+    allocatable: room,
+    conditions: [{ type: "Ready", status: "True", reason: "KubeletReady", message: "posted by the benchmark" }],
+    phase: "Running",
+  },
+};
+
+/** With 100m, as scheduler_perf's default pod. */
+export function podOf(cpu = "100m"): Pod & Required<Pick<Pod, "spec">> {
+  const amounts = { cpu, memory: "500Mi" };
+  const resources = { limits: amounts, requests: amounts };
+  const container = { name: "pause", image: "sauropod.dev/pause:1", ports: [{ containerPort: 80 }], resources };
+  return { apiVersion: "v1", kind: "Pod", spec: { containers: [container] } };
+}

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { node, pod } from "../../scheduler/testing.ts";
+import { Ledger } from "./ledger.ts";
+import { readPerfConfig } from "./perf_config.ts";
+
+Deno.test("Ledger finds a node that was too full for a moment, and a pod that moved", () => {
+  const ledger = new Ledger();
+  const on = (name: string, nodeName = "n") => pod(name, { requests: { cpu: "3" }, spec: { nodeName } });
+  ledger.addNode(node("n"));
+  ledger.bound(on("a"));
+  ledger.bound(on("a"));
+  ledger.deleted(on("a"));
+  ledger.bound(on("b"));
+  assert.equal(ledger.violations.length, 0);
+  ledger.bound(on("c"));
+  ledger.deleted(on("b"));
+  ledger.bound(on("c", "m"));
+  assert.deepEqual(ledger.violations, ["n has too little cpu for c", "c was bound to n and to m"]);
+});
+
+Deno.test("readPerfConfig() fills in parameters and templates, and refuses by name what it cannot do", async () => {
+  const read = (wanted: string) =>
+    readPerfConfig(`${import.meta.dirname}/testdata/config.yaml`, (name) => name === wanted);
+  const [workload] = await read("Turnover/2Nodes");
+  const made = workload?.operations.filter((each) => each.opcode === "createPods").map((
+    { count, namespace, template },
+  ) => `${count} ${namespace} ${template.spec?.priority}`);
+  assert.deepEqual([made, workload?.threshold], [["2 old-0 3", "2 old-1 3", "2 new 3"], 5]);
+  await assert.rejects(read("Turnover/Forgetful"), /count of createNodes must be/);
+  await assert.rejects(read("Devices/any"), /Devices\/any .* "createResourceDriver" is not supported/);
+});
