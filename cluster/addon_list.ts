@@ -67,7 +67,15 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   ingress: {
     summary: "Ingress and the Gateway API",
     isUsual: false,
-    objects: () => Promise.reject(new Error("The add-on ingress is not part of this version")),
+    program: {
+      runtimes: ["container", "process"],
+      v8Flags: "--enable-experimental-regexp-engine,--max-semi-space-size=4",
+      substitute: "Traefik or Envoy Gateway",
+    },
+    async objects(_spec, certificateFor) {
+      const { ingressHome, ingressObjects } = await import("../addons/ingress/mod.ts");
+      return ingressObjects(await certificateFor({ secret: ingressHome.secret, host: "ingress.local" }));
+    },
   },
   metrics: {
     summary: "kubectl top, and what autoscalers go by",

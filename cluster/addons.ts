@@ -65,14 +65,23 @@ export function chooseAddOns(request: UpRequest, runtime: WorkerRuntime): readon
 /** Makes what is missing, and changes nothing that is there. Their pods start when they can: nobody waits. */
 export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promise<void> {
   for (const name of spec.addOns ?? []) {
-    for (const [info, object] of await objectsOf(name, spec, client)) {
-      await client.create(info, object).catch(async (error) => {
-        if (isAlreadyExists(error)) return;
-        // A Service that is there is refused for its address before its name is looked at.
-        await client.get(info, object.metadata?.name ?? "", object.metadata?.namespace).catch(() => {
-          throw error;
-        });
-      });
+    for (const manifest of await objectsOf(name, spec, client)) await createIfMissing(manifest, client);
+  }
+}
+
+/** A kind that was only just defined is not served at once. */
+const newKind = { tries: 200, pauseMs: 50 };
+
+async function createIfMissing([info, object]: Manifest, client: RestClient): Promise<void> {
+  const { name = "", namespace } = object.metadata ?? {};
+  for (let tries = 1;; tries++) {
+    try {
+      return void await client.create(info, object);
+    } catch (error) {
+      // A Service that is there is refused for its address before its name is looked at.
+      if (isAlreadyExists(error) || await client.get(info, name, namespace).catch(() => null)) return;
+      if (!isNotFound(error) || tries === newKind.tries) throw error;
+      await new Promise((resolve) => setTimeout(resolve, newKind.pauseMs));
     }
   }
 }

@@ -14,7 +14,7 @@ export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
   const { signal } = call;
   signal.throwIfAborted();
   const url = new URL(call.url);
-  const { socket, flow } = await open(url, call);
+  const { socket, flow } = await openTls(url, call, "http/1.1");
   const onAbort = (): void => void socket.destroy();
   signal.addEventListener("abort", onAbort, { once: true });
   try {
@@ -34,7 +34,11 @@ export async function upgradeHttps(call: HttpsUpgrade): Promise<UpgradeAnswer> {
 }
 
 /** Over a TCP socket of our own: only of such a one can the flow be controlled ({@linkcode takeFlowControl}). */
-function open(url: URL, call: HttpsUpgrade): Promise<{ socket: TLSSocket; flow: FlowControl }> {
+export function openTls(
+  url: URL,
+  call: Omit<HttpsUpgrade, "url" | "method" | "headers">,
+  alpn: string,
+): Promise<{ socket: TLSSocket; flow: FlowControl }> {
   const { signal, ca, identity } = call;
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const port = url.port === "" ? 443 : Number(url.port);
@@ -57,7 +61,7 @@ function open(url: URL, call: HttpsUpgrade): Promise<{ socket: TLSSocket; flow: 
       const socket = connectTls({
         socket: tcp,
         host: hostname, // what the certificate must show; not where it connects
-        ALPNProtocols: ["http/1.1"],
+        ALPNProtocols: [alpn],
         ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
         rejectUnauthorized: call.insecure !== true,
         ...(ca === undefined ? {} : { ca }),

@@ -2,8 +2,8 @@ import { DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from 
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
-import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, UpgradeHttps } from "../mod.ts";
 import type { NetfilterSocket } from "../netfilter.ts";
+import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, TlsStreams, UpgradeHttps } from "../mod.ts";
 import { createClock, createTimers } from "./clock.ts";
 import { createDatagrams } from "./datagrams.ts";
 import { directDisk } from "./direct_disk.ts";
@@ -146,4 +146,9 @@ export async function loadCiphers(): Promise<Ciphers> {
 /** Linux's packet filter, loaded where pods have a network of their own. */
 export async function openNetfilter(): Promise<NetfilterSocket> {
   return (await import("./netfilter.ts")).openNetfilter();
+}
+
+/** TLS for a server of many names, loaded where there is one. */
+export async function loadTlsStreams(): Promise<TlsStreams> {
+  return (await import("./tls_streams.ts")).tlsStreams;
 }

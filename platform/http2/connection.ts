@@ -124,6 +124,7 @@ export class Http2Connection {
   open(fields: readonly Field[], end: boolean): Http2Stream {
     const stream = this.#makeStream(this.#nextStream);
     this.#nextStream += 2;
+    stream.asksForHead = fields.some(([name, value]) => name === ":method" && value === "HEAD");
     stream.sendHeaders(fields, end);
     return stream;
   }
@@ -299,7 +300,9 @@ export class Http2Connection {
     if (informational === true) return;
     known.headersSeen = true;
     known.remoteEnded = end;
-    if (!trailers) known.expectedBytes = contentLength(fields ?? []);
+    // These announce the length of a body that they do not have (RFC 9113 8.1.1).
+    const isBodiless = known.asksForHead || fields?.[0]?.[1] === "304";
+    if (!trailers) known.expectedBytes = isBodiless ? 0 : contentLength(fields ?? []);
     if (end) this.#checkLength(known, true);
     known.onHeaders(fields ?? [], end);
     if (end) this.#done(known);

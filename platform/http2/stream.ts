@@ -59,6 +59,8 @@ export class Http2Stream {
   expectedBytes: number | undefined;
   receivedBytes = 0;
   headersSeen = false;
+  /** A client's HEAD. */
+  asksForHead = false;
   /** In the connection's list of streams with something to send. */
   queued = false;
 

@@ -1,0 +1,176 @@
+import type { EndpointSlice, Ingress, IngressClass, Namespace, Secret, Service } from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import * as kinds from "../../api/resources.ts";
+import { createInformer, isNotFound, keyOf } from "../../client/mod.ts";
+import type { Informer, InformerDeps, InformerOptions, RestClient } from "../../client/mod.ts";
+import type { TlsStreams } from "../../platform/mod.ts";
+import { planGateways } from "./core/gateway/gateways.ts";
+import type { GatewayLookup } from "./core/gateway/grants.ts";
+import * as api from "./core/gateway/objects.ts";
+import { gatewayLabel } from "./core/gateway/services.ts";
+import { planIngresses } from "./core/ingresses.ts";
+import { emptyPlan, type Plan } from "./core/plan.ts";
+import type { Certificate } from "./core/site.ts";
+
+/** Where the controller itself is. */
+export interface Home {
+  readonly namespace: string;
+  /** In front of its pods. */
+  readonly service: string;
+  /** With the default certificate. */
+  readonly secret: string;
+}
+
+export interface ViewDeps extends InformerDeps {
+  readonly client: RestClient;
+  readonly tls: TlsStreams;
+  /** Authors of routes write the expressions and clients the texts: matching has to take linear time. @throws SyntaxError */
+  readonly compile: (expression: string) => RegExp;
+}
+
+export interface ViewListeners {
+  /** The next plan may differ from the last. */
+  changed(): void;
+  endpointsChanged(service: string): void;
+  /** Of an object that {@linkcode ClusterView.find} knows. */
+  statusChanged(uid: string): void;
+}
+
+export interface ClusterView {
+  readonly synced: Promise<void>;
+  plan(): Plan;
+  slicesOf(service: string): readonly Readonly<EndpointSlice>[];
+  /** An Ingress or an object of the Gateway API. */
+  find(uid: string): readonly [kinds.ResourceInfo, Readonly<KubeObject>] | undefined;
+  /** Those that were made for Gateways; none while it is not known which Gateways there are. */
+  gatewayServices(): readonly Readonly<Service>[];
+  service(key: string): Readonly<Service> | undefined;
+  stop(): void;
+}
+
+/** Watches all that routing depends on. Of the many Services and Secrets, only those that the last plan read count. */
+export function watchCluster(home: Home, tell: ViewListeners, deps: ViewDeps): ClusterView {
+  const informers = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
+  const routing = new Map<kinds.ResourceInfo, Informer<KubeObject>>();
+  const read = new Set<string>();
+  const certificates = new WeakMap<Secret, Certificate | string>();
+
+  function watch<T extends KubeObject>(
+    info: kinds.ResourceInfo,
+    options: InformerOptions<T>,
+    on: (object: T, old?: T) => void,
+  ) {
+    const informer = createInformer<T>(deps.client, info, { ...options, transform: slim }, deps);
+    informer.subscribe({ added: on, updated: (old, object) => on(object, old), deleted: on });
+    informers.set(info, informer);
+    informer.start();
+    return informer;
+  }
+  function watchRouting<T extends KubeObject>(info: kinds.ResourceInfo): Informer<T> {
+    const wishes = ({ metadata }: T) => [metadata?.uid, metadata?.generation, metadata?.annotations];
+    const indexers = { uid: (it: T) => [it.metadata?.uid ?? ""], namespace: (it: T) => [it.metadata?.namespace ?? ""] };
+    const informer = watch<T>(info, { indexers }, (object, old) => {
+      if (old !== undefined && equalJson(wishes(old), wishes(object))) tell.statusChanged(object.metadata?.uid ?? "");
+      else tell.changed();
+    });
+    routing.set(info, informer);
+    return informer;
+  }
+  const ifRead = (object: KubeObject) => void (read.has(keyOf(object)) && tell.changed());
+  const isOfGateway = ({ metadata }: Service) =>
+    metadata?.namespace === home.namespace && metadata.labels?.[gatewayLabel];
+
+  const classes = watchRouting<IngressClass>(kinds.ingressClasses);
+  const ingresses = watchRouting<Ingress>(kinds.ingresses);
+  const gatewayClasses = watchRouting<api.GatewayClass>(api.gatewayClasses);
+  const gateways = watchRouting<api.Gateway>(api.gateways);
+  const httpRoutes = watchRouting<api.Route>(api.httpRoutes);
+  const grpcRoutes = watchRouting<api.Route>(api.grpcRoutes);
+  const grants = watchRouting<api.ReferenceGrant>(api.referenceGrants);
+  const namespaces = watch<Namespace>(kinds.namespaces, {}, ifRead);
+  const secrets = watch<Secret>(kinds.secrets, { fieldSelector: "type=kubernetes.io/tls" }, ifRead);
+  const services = watch<Service>(
+    kinds.services,
+    { indexers: { ofGateway: (it) => isOfGateway(it) ? [""] : [] } },
+    (it) => {
+      if (isOfGateway(it)) tell.changed();
+      else ifRead(it);
+    },
+  );
+  const slices = watch<EndpointSlice>(
+    kinds.endpointSlices,
+    { indexers: { service: (it) => [serviceOf(it)] } },
+    (it, old) => {
+      for (const service of new Set([it, old ?? it].map(serviceOf))) tell.endpointsChanged(service);
+    },
+  );
+  const knowsGateways = () => routing.values().every(({ hasSynced }) => hasSynced);
+  const gatewayServices = () => knowsGateways() ? services.byIndex("ofGateway", "") : [];
+
+  function get<T extends KubeObject>(informer: Informer<T>, key: string): Readonly<T> | undefined {
+    read.add(key);
+    return informer.get(key);
+  }
+
+  function plan(): Plan {
+    read.clear();
+    const lookup: GatewayLookup = {
+      service: (key) => get(services, key),
+      certificate(key) {
+        const secret = get(secrets, key);
+        if (secret === undefined) return `Secret "${key}" of type kubernetes.io/tls not found`;
+        return certificates.getOrInsertComputed(secret, () => certificateOf(secret, deps.tls));
+      },
+      namespaceLabels: (name) => get(namespaces, name)?.metadata?.labels,
+      grantsIn: (namespace) => grants.byIndex("namespace", namespace),
+      compile: deps.compile,
+      own: get(services, `${home.namespace}/${home.service}`),
+      nowMs: deps.clock.now(),
+    };
+    const made = emptyPlan();
+    const defaultCertificate = `${home.namespace}/${home.secret}`;
+    planIngresses({ classes: classes.list(), ingresses: ingresses.list(), defaultCertificate }, lookup, made);
+    const routes = { httpRoutes: httpRoutes.list(), grpcRoutes: grpcRoutes.list(), services: gatewayServices() };
+    if (knowsGateways()) {
+      planGateways({ classes: gatewayClasses.list(), gateways: gateways.list(), ...routes }, lookup, made);
+    }
+    return made;
+  }
+
+  /** Ingresses do not wait for kinds that the cluster lacks. */
+  async function synced([info, informer]: [kinds.ResourceInfo, Informer<KubeObject>]): Promise<void> {
+    const isMissing = info.group === api.group &&
+      await deps.client.list(info, { limit: 1 }).then(() => false, isNotFound);
+    if (isMissing) void informer.synced.then(tell.changed);
+    else await informer.synced;
+  }
+
+  return {
+    synced: Promise.all([...informers].map(synced)).then(() => {}),
+    plan,
+    slicesOf: (service) => slices.byIndex("service", service),
+    find: (uid) => [...routing].flatMap(([info, each]) => each.byIndex("uid", uid).map((it) => [info, it] as const))[0],
+    gatewayServices,
+    service: (key) => services.get(key),
+    stop: () => informers.forEach((each) => each.stop()),
+  };
+}
+
+function slim<T extends KubeObject>(object: T): T {
+  const { managedFields: _, ...metadata } = object.metadata ?? {};
+  return { ...object, metadata };
+}
+
+function serviceOf({ metadata }: Readonly<EndpointSlice>): string {
+  return `${metadata?.namespace}/${metadata?.labels?.["kubernetes.io/service-name"] ?? ""}`;
+}
+
+function certificateOf(secret: Readonly<Secret>, tls: TlsStreams): Certificate | string {
+  try {
+    const pair = { cert: atob(secret.data?.["tls.crt"] ?? ""), key: atob(secret.data?.["tls.key"] ?? "") };
+    return { ...pair, ...tls.inspect(pair) };
+  } catch (error) {
+    return `Secret "${keyOf(secret)}": ${error instanceof Error ? error.message : String(error)}`;
+  }
+}

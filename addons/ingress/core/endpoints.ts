@@ -1,0 +1,33 @@
+import type { EndpointSlice } from "../../../api/gen/types.ts";
+
+/**
+ * `host:port` of the pods behind a Service's port: those that are ready or, when none is, those that still serve while
+ * they end. Of a Service with both families, IPv4.
+ */
+export function endpointsOf(
+  slices: readonly Readonly<EndpointSlice>[],
+  portName: string,
+  mayDial: (address: string) => boolean,
+): string[] {
+  for (const family of ["IPv4", "IPv6"]) {
+    const [ready, ending] = [new Set<string>(), new Set<string>()];
+    for (const { addressType, ports, endpoints } of slices) {
+      const port = ports?.find(({ name = "", protocol = "TCP" }) => name === portName && protocol === "TCP")?.port;
+      if (addressType !== family || !port) continue;
+      for (const { addresses: [address], conditions } of endpoints ?? []) {
+        if (address === undefined || !mayDial(address)) continue;
+        const place = `${family === "IPv6" ? `[${address}]` : address}:${port}`;
+        if (conditions?.ready !== false) ready.add(place);
+        else if (conditions.serving && conditions.terminating) ending.add(place);
+      }
+    }
+    if (ready.size + ending.size > 0) return [...ready.size > 0 ? ready : ending];
+  }
+  return [];
+}
+
+/** 100.64.0.0/10, where simulated pods have theirs. On a real network it is somebody else's. */
+export function isSimulatedAddress(address: string): boolean {
+  const [first, second = 0] = address.split(".").map(Number);
+  return first === 100 && second >= 64 && second < 128;
+}

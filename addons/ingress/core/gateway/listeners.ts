@@ -1,0 +1,96 @@
+import { matchesLabelSelector, validateLabelSelector } from "../../../../api/labels.ts";
+import type { Rule, Source } from "../rule.ts";
+import type { Certificate } from "../site.ts";
+import { type Fault, type Verdict, verdict } from "./conditions.ts";
+import { follow, type GatewayLookup } from "./grants.ts";
+import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
+
+/** A listener of a Gateway, and what has attached to it so far. */
+export interface ListenerState {
+  readonly spec: Listener;
+  readonly gateway: Source;
+  readonly kinds: readonly GroupKind[];
+  readonly certificates: readonly Certificate[];
+  readonly conflict: Fault | undefined;
+  readonly refusal: Fault | undefined;
+  readonly unresolved: Fault | undefined;
+  /** What keeps it from serving. */
+  readonly invalid: Fault | undefined;
+  readonly routes: Set<Source>;
+  /** By the routes' host names. */
+  readonly rules: Map<string, Rule[]>;
+}
+
+const protocols = ["HTTP", "HTTPS"];
+const routeKinds = [{ group, kind: "HTTPRoute" }, { group, kind: "GRPCRoute" }];
+
+export function judgeListeners(all: readonly Listener[], gateway: Source, lookup: GatewayLookup): ListenerState[] {
+  return all.map((spec) => {
+    const isKnown = protocols.includes(spec.protocol);
+    const conflict = isKnown ? conflictOf(spec, all) : undefined;
+    const refusal = isKnown
+      ? conflict
+      : { reason: "UnsupportedProtocol", message: `${spec.protocol} is not HTTP or HTTPS` };
+    const possible = isKnown ? routeKinds : [];
+    const asked = spec.allowedRoutes.kinds?.length ? spec.allowedRoutes.kinds : possible;
+    const kinds = asked.filter((each) => each.group === group && possible.some(({ kind }) => kind === each.kind));
+    const strange = asked.find((each) => !kinds.includes(each));
+    const ofKinds = strange && { reason: "InvalidRouteKinds", message: `${strange.kind} is not supported here` };
+    const references = spec.tls?.certificateRefs?.length ? spec.tls.certificateRefs : [undefined];
+    const found = spec.protocol === "HTTPS" ? references.map((each) => certificateOf(each, gateway, lookup)) : [];
+    const ofCertificates = found.find((each) => "reason" in each);
+    return {
+      spec,
+      gateway,
+      kinds,
+      certificates: found.filter((each) => "cert" in each),
+      conflict,
+      refusal,
+      unresolved: ofCertificates ?? ofKinds,
+      invalid: refusal ?? ofCertificates ?? (kinds.length === 0 ? ofKinds : undefined),
+      routes: new Set(),
+      rules: new Map(),
+    };
+  });
+}
+
+/** Neither of two wins. Equal host names the API server has refused already. */
+function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): Fault | undefined {
+  const other = all.find((each) =>
+    each.port === port && each.protocol !== protocol && protocols.includes(each.protocol)
+  );
+  return other &&
+    { reason: "ProtocolConflict", message: `listener "${other.name}" has ${other.protocol} at port ${port}` };
+}
+
+function certificateOf(reference: Reference | undefined, gateway: Source, lookup: GatewayLookup): Certificate | Fault {
+  const reason = "InvalidCertificateRef";
+  if (reference === undefined) return { reason, message: "HTTPS needs tls.certificateRefs" };
+  const key = follow(reference, gateway, lookup);
+  if (typeof key !== "string") return key;
+  if (reference.group !== "" || reference.kind !== "Secret") {
+    return { reason, message: `"${key}" is not a core Secret` };
+  }
+  const found = lookup.certificate(key);
+  return typeof found === "string" ? { reason, message: found } : found;
+}
+
+export function allows({ spec, gateway, kinds }: ListenerState, route: Source, lookup: GatewayLookup): boolean {
+  const { from, selector } = spec.allowedRoutes.namespaces;
+  if (!kinds.some(({ kind }) => kind === route.kind)) return false;
+  if (from !== "Selector") return from === "All" || route.namespace === gateway.namespace;
+  // The kind's schema takes any operator.
+  return validateLabelSelector(selector, "").length === 0 &&
+    matchesLabelSelector(selector, lookup.namespaceLabels(route.namespace));
+}
+
+/** @param waiting why a valid one does not serve yet */
+export function listenerVerdicts(listener: ListenerState, waiting: Fault | undefined): Verdict[] {
+  const { conflict, refusal, unresolved, invalid } = listener;
+  return [
+    verdict("Accepted", refusal),
+    verdict("Programmed", invalid ? { ...invalid, reason: "Invalid" } : waiting && { ...waiting, reason: "Pending" }),
+    verdict("ResolvedRefs", unresolved),
+    { type: "Conflicted", status: conflict ? "True" : "False", ...conflict ?? { reason: "NoConflicts", message: "" } },
+  ];
+}

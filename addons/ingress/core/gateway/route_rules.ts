@@ -1,0 +1,150 @@
+import { toLatin1, utf8 } from "../../../../base/bytes.ts";
+import { goDurationMs } from "../../../../base/go_duration.ts";
+import { routeSilenceMs } from "../../limits.ts";
+import { type Field, hopFields } from "../message.ts";
+import { escaped, pathMatch } from "../paths.ts";
+import { compile, findPort, speaksHttp2 } from "../plan.ts";
+import type { Filter, HeaderChange, Match, PathChange, PathMatch, Rule, Source, Target, Test } from "../rule.ts";
+import { UnsupportedError } from "../rule.ts";
+import type { Fault } from "./conditions.ts";
+import { follow, type GatewayLookup } from "./grants.ts";
+import type * as api from "./objects.ts";
+
+export interface RouteRules {
+  readonly rules: readonly Rule[];
+  /** The first reference that leads nowhere. */
+  readonly unresolved: Fault | undefined;
+  /** Why rules were left out. */
+  readonly dropped: Fault | undefined;
+}
+
+interface Reading {
+  readonly source: Source;
+  readonly lookup: GatewayLookup;
+  readonly unresolved: Fault[];
+}
+
+/** One rule for each match of an HTTPRoute or a GRPCRoute, in its order. */
+export function readRules(route: Readonly<api.Route>, source: Source, lookup: GatewayLookup): RouteRules {
+  const reading: Reading = { source, lookup, unresolved: [] };
+  const dropped: string[] = [];
+  const rules = (route.spec.rules ?? []).flatMap((rule, at) => {
+    try {
+      return rulesOf(rule, reading);
+    } catch (error) {
+      if (!(error instanceof UnsupportedError)) throw error;
+      // The specification prescribes the first two words.
+      dropped.push(`Dropped Rule ${at}: ${error.message.slice(-500)}`);
+      return [];
+    }
+  });
+  const fault = dropped.length === 0 ? undefined : { reason: "UnsupportedValue", message: dropped.join("; ") };
+  return { rules, unresolved: reading.unresolved[0], dropped: fault };
+}
+
+function rulesOf(rule: api.RouteRule, reading: Reading): Rule[] {
+  const filtersOf = ({ filters = [] }: Pick<api.RouteRule, "filters">) =>
+    filters.flatMap((it) => filterOf(it, reading));
+  // What has timed out is not tried again, so the shorter one decides. Zero is no limit.
+  const timeouts = Object.values(rule.timeouts ?? {}).map((text) => goDurationMs(text) || Infinity);
+  const action = {
+    filters: filtersOf(rule),
+    backends: (rule.backendRefs ?? []).map((each) => {
+      return { weight: each.weight, target: targetOf(each, reading), filters: filtersOf(each) };
+    }),
+    invalidStatus: 500,
+    timeoutMs: Math.min(...timeouts),
+    silenceMs: Math.max(routeSilenceMs, ...timeouts),
+    bodyBytesMax: Infinity,
+  };
+  const { source, lookup } = reading;
+  return (rule.matches?.length ? rule.matches : [{}]).map((each) => ({ source, match: matchOf(each, lookup), action }));
+}
+
+function matchOf(match: api.RouteMatch, lookup: GatewayLookup): Match {
+  const test = ({ type, name, value }: api.ValueMatch): Test => [
+    name,
+    type === "Exact" ? toLatin1(utf8(value)) : compile(lookup, value, "whole"),
+  ];
+  // Of names that differ in case alone, the first counts.
+  const headers = new Map(match.headers?.toReversed().map((each) => test({ ...each, name: each.name.toLowerCase() })));
+  return {
+    path: pathOf(match, lookup),
+    method: typeof match.method === "string" ? match.method : undefined,
+    headers: [...headers],
+    query: match.queryParams?.map(test) ?? [],
+  };
+}
+
+function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): PathMatch {
+  const pattern = (value: string): PathMatch => ({ type: "pattern", value, pattern: compile(lookup, value, "whole") });
+  if (typeof call === "object") {
+    const { type, service, method } = call;
+    const part = (text = "[^/]+") => `(?:${text.replace(/^\^|\$$/g, "")})`;
+    if (type !== "Exact" || !service) return pattern(`/${part(service)}/${part(method)}`);
+    return pathMatch(method ? "exact" : "prefix", `/${service.replace(/^\./, "")}/${method ?? ""}`);
+  }
+  if (path?.type === "RegularExpression") return pattern(path.value);
+  return pathMatch(path?.type === "Exact" ? "exact" : "prefix", path?.value ?? "/");
+}
+
+function targetOf(reference: api.Reference, { source, lookup, unresolved }: Reading): Target | null {
+  function fail(reason: string, message: string): null {
+    unresolved.push({ reason, message });
+    return null;
+  }
+  const { group, kind } = reference;
+  if (group !== "" || kind !== "Service") return fail("InvalidKind", `${kind} of group "${group}" is not a Service`);
+  const service = follow(reference, source, lookup);
+  if (typeof service !== "string") return fail(service.reason, service.message);
+  const port = findPort(lookup, service, reference.port);
+  if (typeof port === "string") return fail("BackendNotFound", port);
+  if (port.appProtocol === "https" || port.appProtocol === "kubernetes.io/wss") {
+    return fail(
+      "UnsupportedProtocol",
+      `Service "${service}" speaks ${port.appProtocol}, and routes use no TLS to backends`,
+    );
+  }
+  return {
+    service,
+    portName: port.name ?? "",
+    isHttp2: source.kind === "GRPCRoute" || speaksHttp2(port),
+    isTls: false,
+  };
+}
+
+function filterOf(filter: api.RouteFilter, reading: Reading): Filter[] {
+  const { requestHeaderModifier, responseHeaderModifier, requestRedirect, urlRewrite, requestMirror } = filter;
+  if (requestHeaderModifier) return [{ type: "requestHeaders", ...headerChangeOf(requestHeaderModifier) }];
+  if (responseHeaderModifier) return [{ type: "responseHeaders", ...headerChangeOf(responseHeaderModifier) }];
+  if (urlRewrite) return [{ type: "rewrite", host: urlRewrite.hostname, path: pathChangeOf(urlRewrite.path) }];
+  if (requestRedirect) {
+    const { statusCode: status, scheme, hostname: host, port, path } = requestRedirect;
+    return [{ type: "redirect", status, scheme, host, port, path: pathChangeOf(path) }];
+  }
+  if (requestMirror) {
+    const { backendRef, percent = 100, fraction = { numerator: percent, denominator: 100 } } = requestMirror;
+    const target = targetOf(backendRef, reading);
+    return target === null ? [] : [{ type: "mirror", target, share: fraction.numerator / fraction.denominator }];
+  }
+  const message = `the filter ${filter.extensionRef?.kind ?? filter.type} is not supported`;
+  reading.unresolved.push({ reason: "InvalidKind", message });
+  return [{ type: "invalid" }];
+}
+
+function headerChangeOf({ set = [], add = [], remove = [] }: api.HeaderModifier): HeaderChange {
+  return {
+    remove: new Set([...remove, ...set.map(({ name }) => name)].map((name) => name.toLowerCase())),
+    add: [...set, ...add].map(({ name, value }): Field => {
+      if (hopFields.has(name.toLowerCase())) throw new UnsupportedError(`the header ${name} cannot be modified`);
+      if (/[^\t -~\x80-\uffff]/.test(value)) throw new UnsupportedError(`the value of ${name} has a control character`);
+      return [name.toLowerCase(), toLatin1(utf8(value.trim()))];
+    }),
+  };
+}
+
+function pathChangeOf(path: api.PathModifier | undefined): PathChange | undefined {
+  if (path === undefined) return undefined;
+  const { replaceFullPath: full, replacePrefixMatch: prefix = "" } = path;
+  return { type: full === undefined ? "prefix" : "full", value: escaped(full ?? prefix) };
+}

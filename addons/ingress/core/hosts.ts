@@ -1,0 +1,36 @@
+/** Values by host name, by wildcard (`*.example.org`), and for every host (""). */
+export type ByHost<T> = ReadonlyMap<string, T>;
+
+/** What a wildcard stands for: one label in Ingresses and certificates, any number in the Gateway API. */
+export type Wildcards = "oneLabel" | "anyLabels";
+
+/** The first result of `pick` among the entries that cover a host, the most specific first. */
+export function findByHost<T, R>(
+  entries: ByHost<T>,
+  host: string,
+  wildcards: Wildcards,
+  pick: (entry: T) => R | undefined,
+): R | undefined {
+  let dot = 0;
+  for (let name = entries.size === 1 && entries.has("") ? "" : host;;) {
+    const entry = entries.get(name);
+    const found = entry === undefined ? undefined : pick(entry);
+    if (found !== undefined || name === "") return found;
+    dot = dot > 0 && wildcards === "oneLabel" ? -1 : host.indexOf(".", dot + 1);
+    name = dot < 0 ? "" : `*${host.slice(dot)}`;
+  }
+}
+
+/** @param host may be a wildcard itself */
+export function covers(pattern: string, host: string, wildcards: Wildcards): boolean {
+  if (pattern === "" || pattern === host) return true;
+  if (!pattern.startsWith("*.") || !host.endsWith(pattern.slice(1))) return false;
+  return wildcards === "anyLabels" || host.indexOf(".") === host.length - pattern.length + 1;
+}
+
+/** Without port and final dot, in lower case. */
+export function hostOf(authority: string): string {
+  const colon = authority.endsWith("]") ? -1 : authority.lastIndexOf(":");
+  const host = (colon < 0 ? authority : authority.slice(0, colon)).toLowerCase();
+  return host.endsWith(".") ? host.slice(0, -1) : host;
+}

@@ -1,0 +1,68 @@
+import { type RequestHead, valueOf } from "./message.ts";
+import type { Match, Rule, Test } from "./rule.ts";
+
+/**
+ * The rules of one host, by the Gateway API's precedence, of which that of Ingresses is a part: exact path, pattern
+ * (longer first), longest prefix; then method, number of headers, number of query parameters; then the order given.
+ */
+export class RuleTable {
+  /** Rules that never apply, since one of another object has the same match. */
+  readonly hidden: { readonly rule: Rule; readonly by: Rule }[] = [];
+  readonly #exact = new Map<string, Rule[]>();
+  readonly #prefixes = new Map<string, Rule[]>();
+  readonly #patterns: (readonly [RegExp, Rule])[] = [];
+  #rest: Rule | undefined;
+  #longestPrefix = 0;
+
+  constructor(rules: readonly Rule[]) {
+    const first = new Map<string, Rule>();
+    for (const rule of rules.toSorted((a, b) => precedence(a.match, b.match))) {
+      const { path, method, headers, query } = rule.match;
+      const key = JSON.stringify([path.type, path.value, method, headers.map(String).sort(), query.map(String).sort()]);
+      const by = first.getOrInsert(key, rule);
+      if (by !== rule) {
+        if (by.source !== rule.source) this.hidden.push({ rule, by });
+      } else if (path.type === "pattern") this.#patterns.push([path.pattern, rule]);
+      else if (path.type === "rest") this.#rest = rule;
+      else (path.type === "exact" ? this.#exact : this.#prefixes).getOrInsert(path.value, []).push(rule);
+      if (path.type === "prefix") this.#longestPrefix = Math.max(this.#longestPrefix, path.value.length);
+    }
+  }
+
+  /** @param query with its question mark, or "" */
+  find(head: RequestHead, path: string, query: string): Rule | undefined {
+    let parameters: Map<string, string> | undefined;
+    const fits = ({ match }: Rule) =>
+      (match.method === undefined || match.method === head.method) &&
+      match.headers.every((test) => passes(test, valueOf(head.fields, test[0]))) &&
+      match.query.every((test) => passes(test, (parameters ??= readQuery(query)).get(test[0])));
+    let found = this.#exact.get(path)?.find(fits) ??
+      this.#patterns.find(([pattern, rule]) => pattern.test(path) && fits(rule))?.[1];
+    let end = path.length <= this.#longestPrefix ? path.length : path.lastIndexOf("/", this.#longestPrefix);
+    for (; found === undefined && end >= 0; end = end === 0 ? -1 : path.lastIndexOf("/", end - 1)) {
+      found = this.#prefixes.get(path.slice(0, end))?.find(fits);
+    }
+    return found ?? this.#rest;
+  }
+}
+
+function precedence(a: Match, b: Match): number {
+  return b.path.value.length - a.path.value.length || Number(b.method !== undefined) - Number(a.method !== undefined) ||
+    b.headers.length - a.headers.length || b.query.length - a.query.length;
+}
+
+function passes([, wanted]: Test, value: string | undefined): boolean {
+  return value !== undefined && (typeof wanted === "string" ? wanted === value : wanted.test(value));
+}
+
+/** The first value of each name, as bytes. */
+function readQuery(query: string): Map<string, string> {
+  const decoded = (text: string) =>
+    text.replaceAll("+", " ").replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+  const found = new Map<string, string>();
+  for (const pair of query.slice(1).split("&")) {
+    const [name = "", ...value] = pair.split("=");
+    found.getOrInsert(decoded(name), decoded(value.join("=")));
+  }
+  return found;
+}

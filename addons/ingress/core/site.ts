@@ -1,0 +1,170 @@
+import { type ByHost, covers, findByHost, hostOf, type Wildcards } from "./hosts.ts";
+import type { Field, RequestHead } from "./message.ts";
+import { changedPath, isAmbiguous, normalPath } from "./paths.ts";
+import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
+import type { RuleTable } from "./rule_table.ts";
+
+/** All that is served at one port of the pod. */
+export interface Site {
+  /** As clients know it. */
+  readonly port: number;
+  readonly isTls: boolean;
+  readonly wildcards: Wildcards;
+  /** A request belongs to the one listener that fits its host best, and there to any host that has a rule for it. */
+  readonly listeners: ByHost<ByHost<RuleTable>>;
+  readonly certificates: ByHost<readonly Certificate[]>;
+}
+
+export interface Certificate {
+  /** PEM. */
+  readonly cert: string;
+  readonly key: string;
+  readonly names: readonly string[];
+  /** Milliseconds since the epoch. */
+  readonly notAfter: number;
+}
+
+export interface Client {
+  readonly address: string;
+  /** What it asked for in the TLS handshake, or "". */
+  readonly serverName: string;
+}
+
+export interface Forward {
+  readonly rule: Rule;
+  readonly target: Target;
+  readonly head: RequestHead;
+  readonly mirrors: readonly Target[];
+  readonly responseChanges: readonly HeaderChange[];
+}
+
+/** What we answer ourselves. */
+export interface Reply {
+  readonly rule?: Rule;
+  readonly status: number;
+  readonly message: string;
+  readonly fields?: readonly Field[];
+}
+
+export function isValidFor({ names }: Certificate, host: string): boolean {
+  return names.some((name) => covers(name, host, "oneLabel"));
+}
+
+export function certificateFor({ certificates, wildcards }: Site, serverName: string): Certificate | undefined {
+  return findByHost(
+    certificates,
+    serverName,
+    wildcards,
+    (all) => all.find((it) => isValidFor(it, serverName)) ?? all[0],
+  );
+}
+
+/** What becomes of a request. @param random gives numbers in [0, 1) */
+export function decide(site: Site, head: RequestHead, client: Client, random: () => number): Forward | Reply {
+  const mark = head.target.indexOf("?");
+  const written = mark < 0 ? head.target : head.target.slice(0, mark);
+  if (isAmbiguous(written)) return { status: 400, message: "the path can be read in two ways" };
+  const query = head.target.slice(written.length);
+  const path = normalPath(written);
+  // Most servers read two slashes as one, and some need both: they count as one here, and are sent as they came.
+  const matched = path.includes("//") ? path.replace(/\/+/g, "/") : path;
+  const host = hostOf(head.authority);
+  const listener = listenerOf(site, host);
+  if (listener !== undefined && site.isTls && listener !== listenerOf(site, client.serverName)) {
+    return { status: 421, message: "this connection is for another host" };
+  }
+  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, matched, query));
+  if (rule === undefined) return { status: 404, message: "no route for this host and path" };
+
+  const { action, match } = rule;
+  const backend = byWeight(action.backends, random);
+  const { method, length, upgrade } = head;
+  const sent = {
+    method,
+    authority: head.authority,
+    target: path + query,
+    fields: told(site, head, client),
+    length,
+    upgrade,
+  };
+  const mirrors: Target[] = [];
+  const responseChanges: HeaderChange[] = [];
+  let redirect: Redirect | undefined;
+  for (const filter of backend?.filters.length ? [...action.filters, ...backend.filters] : action.filters) {
+    switch (filter.type) {
+      case "requestHeaders":
+        sent.fields = changedFields(sent.fields, filter);
+        break;
+      case "responseHeaders":
+        responseChanges.push(filter);
+        break;
+      case "rewrite":
+        sent.authority = filter.host ?? sent.authority;
+        if (filter.path !== undefined) sent.target = withQuery(changedPath(matched, match.path, filter.path), query);
+        // A group can begin within a segment: `/files../secret`.
+        if (/^[^?]*\/\.\.(?:$|[/?\\;%])/.test(sent.target)) {
+          return { rule, status: 400, message: "the path leads upwards" };
+        }
+        break;
+      case "mirror":
+        if (random() < filter.share) mirrors.push(filter.target);
+        break;
+      case "redirect":
+        redirect ??= filter;
+        break;
+      case "invalid":
+        return { rule, status: action.invalidStatus, message: "the route asks for something that is not supported" };
+    }
+  }
+  if (redirect !== undefined) {
+    const to = redirect.path === undefined ? path : changedPath(matched, match.path, redirect.path);
+    const location: Field = ["location", redirect.location ?? originOf(redirect, site, host) + withQuery(to, query)];
+    return {
+      rule,
+      status: redirect.status,
+      message: "moved",
+      fields: responseChanges.reduce(changedFields, [location]),
+    };
+  }
+  if (!backend?.target) return { rule, status: action.invalidStatus, message: "the route has no valid backend" };
+  if ((length ?? 0) > action.bodyBytesMax) return { rule, status: 413, message: "the body is too large" };
+  return { rule, target: backend.target, head: sent, mirrors, responseChanges };
+}
+
+export function changedFields(fields: readonly Field[], { remove, add }: HeaderChange): readonly Field[] {
+  return [...fields.filter(([name]) => !remove.has(name)), ...add];
+}
+
+function listenerOf({ listeners, wildcards }: Site, host: string): ByHost<RuleTable> | undefined {
+  return findByHost(listeners, host, wildcards, (listener) => listener);
+}
+
+function withQuery(path: string, query: string): string {
+  return query !== "" && path.includes("?") ? `${path}&${query.slice(1)}` : path + query;
+}
+
+function byWeight(backends: readonly Backend[], random: () => number): Backend | undefined {
+  let left = backends.length === 1 ? 0 : random() * backends.reduce((sum, { weight }) => sum + weight, 0);
+  return backends.find(({ weight }) => (left -= weight) < 0);
+}
+
+/** Backends believe these, so a client's own are dropped; CGI and its heirs read `_` as `-`. */
+const aboutClient = /^(?:x[-_]forwarded[-_](?:for|host|port|proto|scheme)|x[-_]real[-_]ip|forwarded|proxy)$/;
+
+function told(site: Site, head: RequestHead, { address }: Client): readonly Field[] {
+  const fields = head.fields.filter(([name]) => !aboutClient.test(name));
+  fields.push(
+    ["x-forwarded-for", address],
+    ["x-forwarded-host", head.authority],
+    ["x-forwarded-proto", site.isTls ? "https" : "http"],
+    ["x-real-ip", address],
+  );
+  return fields;
+}
+
+function originOf(redirect: Redirect, site: Site, host: string): string {
+  const scheme = redirect.scheme ?? (site.isTls ? "https" : "http");
+  const usual = scheme === "https" ? 443 : 80;
+  const port = redirect.port ?? (redirect.scheme === undefined ? site.port : usual);
+  return `${scheme}://${redirect.host ?? host}${port === usual ? "" : `:${port}`}`;
+}

@@ -1,0 +1,112 @@
+import { group } from "../core/gateway/objects.ts";
+import * as s from "./schema.ts";
+
+/** A status whose conditions say, until a controller writes it, that none has. */
+function pending(types: readonly string[], fields: Record<string, s.Schema>): s.Schema {
+  const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
+  const conditions = types.map((type) => ({ type, ...waiting, lastTransitionTime: "1970-01-01T00:00:00Z" }));
+  return s.usually({ conditions }, s.object({ conditions: s.usually(conditions, s.conditions), ...fields }));
+}
+
+function texts(maxProperties: number, maxLength: number): s.Schema {
+  return { type: "object", maxProperties, additionalProperties: s.orEmpty(s.text(maxLength)) };
+}
+
+export const gatewayClass = s.object({
+  "spec!": s.object({
+    "controllerName!": s.checked(s.controller, ["self == oldSelf", "Value is immutable"]),
+    description: s.orEmpty(s.text(64)),
+    parametersRef: s.object({ ...s.localReference, namespace: s.namespace }),
+  }),
+  status: pending(["Accepted"], { supportedFeatures: s.list(s.object({ "name!": s.string }), 64, "name") }),
+});
+
+const routeKinds = s.list(s.object({ group: s.usually(group, s.apiGroup), "kind!": s.kind }), 8);
+const requirement = s.object({ "key!": s.string, "operator!": s.string, values: { type: "array", items: s.string } });
+const selector = s.object({
+  matchLabels: { type: "object", additionalProperties: s.string },
+  matchExpressions: { type: "array", items: requirement },
+});
+const namespaces = s.object({
+  from: s.usually("Same", s.oneOf("All", "Selector", "Same")),
+  selector: { ...selector, "x-kubernetes-map-type": "atomic" },
+});
+const allowedRoutes = s.object({ kinds: routeKinds, namespaces: s.usually({ from: "Same" }, namespaces) });
+
+const tls = s.object({
+  mode: s.usually("Terminate", s.oneOf("Terminate", "Passthrough")),
+  certificateRefs: s.list(s.object(s.referenceTo({ group: "", kind: "Secret" })), 64),
+  options: texts(16, 4096),
+}, [
+  "self.mode != 'Terminate' || has(self.certificateRefs) && size(self.certificateRefs) > 0 || has(self.options)",
+  "certificateRefs or options must be specified when mode is Terminate",
+]);
+
+const listener = s.object(
+  {
+    "name!": s.about("What routes name as their sectionName.", s.domain),
+    "port!": s.port,
+    "protocol!": s.about("HTTP or HTTPS; other controllers may know more.", s.text(255)),
+    hostname: s.about("The requests that are this listener's. Absent: all that no other has.", s.hostname),
+    tls: s.about("Certificates of an HTTPS listener.", tls),
+    allowedRoutes: s.about("Which routes may attach.", s.usually({ namespaces: { from: "Same" } }, allowedRoutes)),
+  },
+  [
+    "!has(self.tls) || !(self.protocol in ['HTTP', 'TCP', 'UDP'])",
+    "tls must not be specified for protocols ['HTTP', 'TCP', 'UDP']",
+  ],
+  [
+    "!has(self.tls) || self.protocol != 'HTTPS' || self.tls.mode == 'Terminate'",
+    "tls mode must be Terminate for protocol HTTPS",
+  ],
+  [
+    "!has(self.hostname) || !(self.protocol in ['TCP', 'UDP'])",
+    "hostname must not be specified for protocols ['TCP', 'UDP']",
+  ],
+);
+
+const alike = `a.port == b.port && a.protocol == b.protocol && ${s.optional("a.hostname")} == ${
+  s.optional("b.hostname")
+}`;
+const addressType = s.usually("IPAddress", s.text(253));
+const wantedAddress = s.object({ type: addressType, value: s.orEmpty(s.text(253)) }, [
+  "self.type != 'IPAddress' || !has(self.value) || isIP(self.value)",
+  "value must be an IP address",
+]);
+const listenerStatus = s.object({
+  "name!": s.domain,
+  "supportedKinds!": routeKinds,
+  "attachedRoutes!": s.integer(0),
+  "conditions!": s.conditions,
+});
+
+export const gateway = s.object({
+  "spec!": s.object({
+    "gatewayClassName!": s.name,
+    "listeners!": s.checked({ ...s.list(listener, 64, "name"), minItems: 1 }, [
+      `self.all(a, self.exists_one(b, ${alike}))`,
+      "Combination of port, protocol and hostname must be unique for each listener",
+    ]),
+    addresses: s.about("Where it should answer. Absent: the controller chooses.", s.list(wantedAddress, 16)),
+    infrastructure: s.object({
+      labels: texts(8, 63),
+      annotations: texts(8, 4096),
+      parametersRef: s.object(s.localReference),
+    }),
+  }),
+  status: pending(["Accepted", "Programmed"], {
+    addresses: s.list(s.object({ type: addressType, "value!": s.name }), 16),
+    listeners: s.list(listenerStatus, 64, "name"),
+  }),
+});
+
+function kindsWith(more: Record<string, s.Schema>): s.Schema {
+  return { ...s.list(s.object({ "group!": s.apiGroup, "kind!": s.kind, ...more }), 16), minItems: 1 };
+}
+
+export const referenceGrant = s.object({
+  spec: s.object({
+    "from!": s.about("Who may refer.", kindsWith({ "namespace!": s.namespace })),
+    "to!": s.about("To what of this namespace; without a name, to all of that kind.", kindsWith({ name: s.name })),
+  }),
+});

@@ -1,0 +1,88 @@
+import { emptyBytes } from "../../../base/bytes.ts";
+import { errorCode, type Http2Connection, http2Limits, type Http2Stream } from "../../../platform/http2/mod.ts";
+import { hasNoBody, type RequestHead, valueOf } from "../core/message.ts";
+import { backendIdleMs } from "../limits.ts";
+import { type Answer, type Body, type Call, UnansweredError } from "./call.ts";
+import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
+import type { Watchdog } from "./watchdog.ts";
+import type { Wire } from "./wire.ts";
+
+/** So few that all their windows fit into what a connection may hold: slow clients then cost no other its stream. */
+const callsMax = Math.floor(http2Limits.heldBytesMax / http2Limits.streamWindowBytes);
+
+interface Link {
+  readonly wire: Wire;
+  readonly connection: Http2Connection;
+  calls: number;
+}
+
+/** The HTTP/2 connections to one endpoint. */
+export class Http2Pool {
+  readonly #links = new Set<Link>();
+  readonly #dial: () => Promise<Wire>;
+  readonly #scheme: string;
+  readonly #watchdog: Watchdog;
+  #opening: Promise<Link> | null = null;
+
+  constructor(dial: () => Promise<Wire>, scheme: string, watchdog: Watchdog) {
+    this.#dial = dial;
+    this.#scheme = scheme;
+    this.#watchdog = watchdog;
+  }
+
+  /** Resolves at the answer's head. */
+  async ask(head: RequestHead, body: Body, call: Call): Promise<Answer> {
+    let found = this.#links.values().find((it) => it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed);
+    while (found === undefined || found.calls >= callsMax) {
+      found = await (this.#opening ??= this.#open().finally(() => this.#opening = null));
+    }
+    const link = found;
+    if (call.isOver || !link.connection.canOpen) throw new UnansweredError("unreached", "it takes no streams");
+    link.calls++;
+    link.wire.closeIn(Infinity);
+    const stream = link.connection.open([
+      [":method", head.method],
+      [":scheme", this.#scheme],
+      [":authority", head.authority],
+      [":path", head.target],
+      ["te", "trailers"],
+      ...fieldsOf(head),
+    ], isEmpty(body));
+    const answer = answerOn(stream, head.method, call);
+    call.onEnd(() => {
+      stream.reset();
+      if (--link.calls === 0) link.wire.closeIn(backendIdleMs);
+    });
+    if (!isEmpty(body)) sendData(stream, body, call).catch(() => stream.reset());
+    return await answer;
+  }
+
+  async #open(): Promise<Link> {
+    const wire = await this.#dial();
+    wire.closeIn(backendIdleMs);
+    const link = { wire, connection: http2Over(wire, { role: "client", now: () => this.#watchdog.now }), calls: 0 };
+    this.#links.add(link);
+    void feed(wire, link.connection).then(() => this.#links.delete(link));
+    return link;
+  }
+}
+
+function answerOn(stream: Http2Stream, method: string, call: Call): Promise<Answer> {
+  return new Promise((resolve, reject) => {
+    stream.onReset = (code, why) =>
+      reject(new UnansweredError(code === errorCode.refusedStream ? "refused" : "lost", why));
+    stream.onHeaders = (fields, ended) => {
+      try {
+        const status = Number(/^[2-9]\d\d$/.exec(valueOf(fields, ":status") ?? "")?.[0]);
+        if (Number.isNaN(status)) throw new Error("its status is no number");
+        const head = { status, ...headOf(fields) };
+        if (ended || hasNoBody(method, status)) return resolve({ head, body: emptyBytes });
+        const body = new Http2Body(stream, call);
+        stream.onReset = () => body.breakOff();
+        resolve({ head, body });
+      } catch (error) {
+        reject(error);
+      }
+    };
+  });
+}

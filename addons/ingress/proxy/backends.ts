@@ -1,0 +1,133 @@
+import type { Log, Platform, TlsStreams } from "../../../platform/mod.ts";
+import { HttpError, type RequestHead } from "../core/message.ts";
+import type { Target } from "../core/rule.ts";
+import * as limits from "../limits.ts";
+import { Http1Pool } from "./ask_http1.ts";
+import { Http2Pool } from "./ask_http2.ts";
+import { type Answer, type Body, type Call, UnansweredError } from "./call.ts";
+import type { Watchdog } from "./watchdog.ts";
+import { Wire } from "./wire.ts";
+
+export interface BackendDeps extends Pick<Platform, "timers" | "network"> {
+  readonly tls: TlsStreams;
+  readonly log: Log;
+  /** `host:port` of each. Asked again only after {@linkcode Backends.changed}. */
+  readonly endpointsOf: (target: Target) => readonly string[];
+}
+
+interface Endpoint {
+  readonly place: string;
+  readonly pool: Http1Pool | Http2Pool;
+  shunnedUntil: number;
+  quietUntil: number;
+}
+
+/** The endpoints of one target, which take turns. */
+interface Group {
+  readonly target: Target;
+  endpoints: readonly Endpoint[];
+  turn: number;
+}
+
+/** RFC 9110 9.2.2. */
+const idempotent: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
+
+/** Takes requests to the pods of Services. */
+export class Backends {
+  /** By Service; only of those that were asked for and have endpoints. */
+  readonly #groups = new Map<string, Group[]>();
+  readonly #deps: BackendDeps;
+  readonly #watchdog: Watchdog;
+
+  constructor(watchdog: Watchdog, deps: BackendDeps) {
+    this.#deps = deps;
+    this.#watchdog = watchdog;
+  }
+
+  /** The next request follows. Those under way keep their endpoint, and idle connections run out. */
+  changed(service: string): void {
+    const groups = (this.#groups.get(service) ?? []).filter((group) => {
+      const known = new Map(group.endpoints.map((each) => [each.place, each]));
+      group.endpoints = this.#deps.endpointsOf(group.target).map((at) =>
+        known.get(at) ?? this.#endpoint(at, group.target)
+      );
+      return group.endpoints.length > 0;
+    });
+    if (groups.length > 0) this.#groups.set(service, groups);
+    else this.#groups.delete(service);
+  }
+
+  /** Tries another endpoint only where the request cannot have had an effect, or may have it twice. @throws HttpError */
+  async ask(target: Target, head: RequestHead, body: Body, call: Call): Promise<Answer> {
+    for (const tried: Endpoint[] = [];;) {
+      const endpoint = this.#choose(target, tried);
+      if (endpoint === undefined) throw new HttpError(503, "the backend has no ready endpoints");
+      try {
+        return await endpoint.pool.ask(head, body, call, tried.length > 0);
+      } catch (error) {
+        if (call.failure !== undefined) throw call.failure;
+        const kind = error instanceof UnansweredError ? error.kind : null;
+        const isHarmless = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
+        const isSafe = kind === "unreached" || (isHarmless && body instanceof Uint8Array);
+        if (tried.push(endpoint) < limits.attemptsMax && isSafe) continue;
+        this.#complain(endpoint, target, error);
+        throw new HttpError(502, kind === null ? "the backend's answer is invalid" : "the backend did not answer");
+      }
+    }
+  }
+
+  /** Once in a while, not once a request. */
+  #complain(endpoint: Endpoint, { service }: Target, error: unknown): void {
+    if (endpoint.quietUntil > this.#watchdog.now) return;
+    endpoint.quietUntil = this.#watchdog.now + limits.shunMs;
+    this.#deps.log.warn("a backend fails", { service, endpoint: endpoint.place, error: String(error) });
+  }
+
+  #choose(target: Target, tried: readonly Endpoint[]): Endpoint | undefined {
+    const group = this.#groupOf(target);
+    const { endpoints } = group;
+    let shunned: Endpoint | undefined;
+    for (let left = endpoints.length; left > 0; left--) {
+      const endpoint = endpoints[group.turn = (group.turn + 1) % endpoints.length];
+      if (endpoint === undefined || tried.includes(endpoint)) continue;
+      if (endpoint.shunnedUntil <= this.#watchdog.now) return endpoint;
+      shunned ??= endpoint;
+    }
+    return shunned ?? endpoints[group.turn];
+  }
+
+  #groupOf(target: Target): Group {
+    const { service, portName, isHttp2, isTls } = target;
+    const known = this.#groups.get(service)
+      ?.find(({ target: it }) => it.portName === portName && it.isHttp2 === isHttp2 && it.isTls === isTls);
+    if (known !== undefined) return known;
+    const group = { target, endpoints: [], turn: 0 };
+    this.#groups.getOrInsert(service, []).push(group);
+    this.changed(service);
+    return group;
+  }
+
+  #endpoint(place: string, { isHttp2, isTls }: Target): Endpoint {
+    const { network, tls, timers } = this.#deps;
+    const watchdog = this.#watchdog;
+    async function dial(): Promise<Wire> {
+      const attempt = new AbortController();
+      const timer = timers.schedule(limits.connectMs, () => attempt.abort(new Error("no connection in time")));
+      const [address, options] = [`tcp:${place}`, { signal: attempt.signal, alpn: isHttp2 ? "h2" : "http/1.1" }];
+      try {
+        return new Wire(
+          await (isTls ? tls.dialUnverified(address, options) : network.streams.dial(address, options)),
+          watchdog,
+        );
+      } catch (error) {
+        endpoint.shunnedUntil = watchdog.now + limits.shunMs;
+        throw new UnansweredError("unreached", String(error));
+      } finally {
+        timer.cancel();
+      }
+    }
+    const pool = isHttp2 ? new Http2Pool(dial, isTls ? "https" : "http", watchdog) : new Http1Pool(dial);
+    const endpoint = { place, pool, shunnedUntil: 0, quietUntil: 0 };
+    return endpoint;
+  }
+}

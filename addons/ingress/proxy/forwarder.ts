@@ -1,0 +1,117 @@
+import { concatBytes } from "../../../base/bytes.ts";
+import type { Counter, Platform } from "../../../platform/mod.ts";
+import { HttpError, type RequestHead } from "../core/message.ts";
+import type { Source, Target } from "../core/rule.ts";
+import { changedFields, type Client, decide, type Forward, type Reply, type Site } from "../core/site.ts";
+import * as limits from "../limits.ts";
+import type { Backends } from "./backends.ts";
+import { type Answer, type Body, type BodyStream, Call, clientGone } from "./call.ts";
+import { answerOf } from "./reply.ts";
+import type { Watchdog } from "./watchdog.ts";
+
+type ForwarderDeps = Pick<Platform, "timers" | "random" | "metrics">;
+
+const nobody: Source = { apiVersion: "", kind: "", namespace: "", name: "", uid: "" };
+const tooMany: Reply = { status: 503, message: "too many requests are under way" };
+/** Timers take no more: a longer one would fire at once. */
+const timerMsMax = 2 ** 31 - 1;
+
+/** Carries out what is decided for each request, whichever HTTP it came by. */
+export class Forwarder {
+  underWay = 0;
+  #mirrors = 0;
+  readonly #backends: Backends;
+  readonly #watchdog: Watchdog;
+  readonly #deps: ForwarderDeps;
+  readonly #requests: Counter;
+  readonly #series = new WeakMap<Source, Map<number, Pick<Counter, "add">>>();
+  readonly #random = () => this.#deps.random.next();
+  readonly #leave = () => void this.underWay--;
+
+  constructor(backends: Backends, watchdog: Watchdog, deps: ForwarderDeps) {
+    this.#backends = backends;
+    this.#watchdog = watchdog;
+    this.#deps = deps;
+    this.#requests = deps.metrics.counter(
+      "ingress_requests_total",
+      "Requests by the object that routed them, and status",
+    );
+  }
+
+  async handle(site: Site, client: Client, head: RequestHead, body: Body, call: Call): Promise<Answer> {
+    const decision = ++this.underWay > limits.callsMax ? tooMany : decide(site, head, client, this.#random);
+    call.onEnd(this.#leave);
+    if ("status" in decision) return this.#reply(decision, head);
+    const { rule, target, responseChanges } = decision;
+    const { timeoutMs, silenceMs } = rule.action;
+    call.silenceMs = silenceMs;
+    call.touch();
+    const timer = timeoutMs > timerMsMax ? null : this.#deps.timers.schedule(timeoutMs, () => call.expire());
+    if (timer !== null) call.onEnd(() => timer.cancel());
+    if (body instanceof Uint8Array) this.#mirror(decision, body);
+    try {
+      const sent = body instanceof Uint8Array ? body : this.#watched(body, decision, call);
+      const answer = await this.#backends.ask(target, decision.head, sent, call);
+      if (call.failure !== undefined) throw call.failure;
+      if (answer.tunnel !== undefined) timer?.cancel();
+      call.touch();
+      this.#count(rule.source, answer.head.status);
+      if (responseChanges.length === 0) return answer;
+      return { ...answer, head: { ...answer.head, fields: responseChanges.reduce(changedFields, answer.head.fields) } };
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error;
+      return this.#reply({ rule, status: error.status, message: error.message }, head);
+    }
+  }
+
+  #reply(reply: Reply, to: RequestHead): Answer {
+    this.#count(reply.rule?.source ?? nobody, reply.status);
+    return answerOf(reply, to);
+  }
+
+  #count(source: Source, status: number): void {
+    const { kind, namespace, name } = source;
+    this.#series.getOrInsertComputed(source, () => new Map())
+      .getOrInsertComputed(status, () => this.#requests.with({ kind, namespace, name, code: String(status) })).add();
+  }
+
+  /** A body on its way: one that is malformed or too large ends the call, and mirrors get a copy of a small one. */
+  #watched(body: BodyStream, forward: Forward, call: Call): BodyStream {
+    let copy: Uint8Array[] | null = forward.mirrors.length > 0 ? [] : null;
+    let length = 0;
+    return {
+      get trailers() {
+        return body.trailers;
+      },
+      read: async () => {
+        try {
+          const bytes = await body.read();
+          length += bytes?.length ?? 0;
+          if (length > forward.rule.action.bodyBytesMax) throw new HttpError(413, "the body is too large");
+          if (length > limits.mirrorBytesMax || (copy?.length ?? 0) > limits.mirrorPiecesMax) copy = null;
+          if (bytes !== null) copy?.push(bytes);
+          else if (copy !== null) this.#mirror({ ...forward, head: { ...forward.head, length } }, concatBytes(copy));
+          return bytes;
+        } catch (error) {
+          call.end(error instanceof HttpError ? error : clientGone);
+          throw error;
+        }
+      },
+    };
+  }
+
+  #mirror({ mirrors, head }: Forward, body: Uint8Array): void {
+    for (const target of mirrors) {
+      if (this.#mirrors < limits.mirrorsMax && head.upgrade === "") void this.#askMirror(target, head, body);
+    }
+  }
+
+  async #askMirror(target: Target, head: RequestHead, body: Uint8Array): Promise<void> {
+    const call = new Call(this.#watchdog);
+    this.#mirrors++;
+    // Nobody waits for it, and the backends have logged what went wrong.
+    await this.#backends.ask(target, head, body, call).catch(() => {});
+    this.#mirrors--;
+    call.end();
+  }
+}

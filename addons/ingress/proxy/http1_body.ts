@@ -1,0 +1,83 @@
+import { fieldsText, readChunkSize, readFields } from "../core/http1.ts";
+import { type Field, HttpError } from "../core/message.ts";
+import { chunkLineBytesMax, headBytesMax } from "../limits.ts";
+import type { BodyStream, Call } from "./call.ts";
+import type { Wire } from "./wire.ts";
+
+/** A body that is read from its connection as fast as it is taken. */
+export class Http1Body implements BodyStream {
+  trailers: readonly Field[] = [];
+  isComplete = false;
+  /** Before the first read. */
+  onStart: (() => Promise<void>) | null = null;
+  /** As soon as its last byte has been taken from the connection. */
+  onComplete: () => void = () => {};
+  readonly #wire: Wire;
+  readonly #isChunked: boolean;
+  /** Of the body, or of the chunk. */
+  #left: number;
+  #hadChunk = false;
+
+  /** @param length above zero; Infinity: until the connection ends */
+  constructor(wire: Wire, length: number | "chunked") {
+    this.#wire = wire;
+    this.#isChunked = length === "chunked";
+    this.#left = length === "chunked" ? 0 : length;
+  }
+
+  async read(): Promise<Uint8Array | null> {
+    if (this.onStart !== null) await this.onStart();
+    this.onStart = null;
+    if (!this.isComplete && this.#left === 0) await this.#nextChunk();
+    if (this.isComplete) return null;
+    const wire = this.#wire;
+    while (wire.buffered === 0) {
+      if (await wire.fill()) continue;
+      if (this.#left === Infinity && !wire.isClosed && !wire.isBroken) return null;
+      throw brokenOff();
+    }
+    const bytes = wire.take(this.#left);
+    this.#left -= bytes.length;
+    if (this.#left === 0 && !this.#isChunked) this.#complete();
+    return bytes;
+  }
+
+  async #nextChunk(): Promise<void> {
+    if (this.#hadChunk && await this.#line(chunkLineBytesMax) !== "\r\n") {
+      throw new HttpError(400, "a chunk is longer than it says");
+    }
+    this.#hadChunk = true;
+    this.#left = readChunkSize(await this.#line(chunkLineBytesMax));
+    if (this.#left > 0) return;
+    let text = "";
+    for (let line = ""; line !== "\r\n"; text += line) line = await this.#line(headBytesMax - text.length);
+    this.trailers = readFields(text, false).fields;
+    this.#complete();
+  }
+
+  async #line(bytesMax: number): Promise<string> {
+    for (;;) {
+      const line = this.#wire.takeText("line", bytesMax);
+      if (line !== null) return line;
+      if (!await this.#wire.fill()) throw brokenOff();
+    }
+  }
+
+  #complete(): void {
+    this.isComplete = true;
+    this.onComplete();
+  }
+}
+
+function brokenOff(): HttpError {
+  return new HttpError(400, "the body breaks off");
+}
+
+/** One that breaks off gets no last chunk, so that its reader does not take it for whole. */
+export async function sendBody(wire: Wire, body: BodyStream, isChunked: boolean, call: Call): Promise<void> {
+  for (let bytes = await body.read(); bytes !== null; bytes = await body.read()) {
+    await (isChunked ? wire.send(`${bytes.length.toString(16)}\r\n`, bytes, "\r\n") : wire.send("", bytes));
+    call.touch();
+  }
+  if (isChunked) await wire.send(`0\r\n${fieldsText(body.trailers)}`);
+}

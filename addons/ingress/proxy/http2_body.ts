@@ -1,0 +1,114 @@
+import { Deque } from "../../../base/deque.ts";
+import { Http2Connection, type Http2Options, type Http2Stream } from "../../../platform/http2/mod.ts";
+import { type Field, type Head, hopFields, HttpError, valueOf } from "../core/message.ts";
+import { bufferBytes } from "../limits.ts";
+import type { Body, BodyStream, Call } from "./call.ts";
+import type { Wire } from "./wire.ts";
+
+/** What is the same at both ends of HTTP/2. */
+
+export function http2Over(wire: Wire, options: Omit<Http2Options, "write" | "end">): Http2Connection {
+  return new Http2Connection({ ...options, write: (bytes) => wire.connection.write(bytes), end: () => wire.close() });
+}
+
+/** Until the connection ends. */
+export async function feed(wire: Wire, connection: Http2Connection): Promise<void> {
+  do connection.receive(wire.take(Infinity)); while (await wire.fill());
+  connection.ended();
+}
+
+/** @throws HttpError */
+export function headOf(all: readonly Field[]): Head {
+  const length = valueOf(all, "content-length");
+  if (length !== undefined && !/^\d{1,15}$/.test(length)) throw new HttpError(400, "invalid Content-Length");
+  return { fields: endToEnd(all), length: length === undefined ? null : Number(length), upgrade: "" };
+}
+
+function endToEnd(all: readonly Field[]): Field[] {
+  const fields = all.filter(([name]) => name[0] !== ":" && name !== "cookie" && !hopFields.has(name));
+  // HTTP/2 may split it, HTTP/1.1 may not (RFC 9113 8.2.3).
+  const cookie = valueOf(all, "cookie", "; ");
+  return cookie === undefined ? fields : [...fields, ["cookie", cookie]];
+}
+
+export function fieldsOf({ fields, length }: Head): readonly Field[] {
+  return length === null ? fields : [...fields, ["content-length", String(length)]];
+}
+
+export function isEmpty(body: Body): boolean {
+  return body instanceof Uint8Array && body.length === 0;
+}
+
+/** What follows a stream's head. The peer's window opens as it is read, which bounds what waits here. */
+export class Http2Body implements BodyStream {
+  trailers: readonly Field[] = [];
+  readonly #stream: Http2Stream;
+  readonly #pieces = new Deque<{ readonly bytes: Uint8Array; length: number }>();
+  /** Still queued. Tiny frames share it: each by itself would cost a hundred times its size. */
+  #last: { readonly bytes: Uint8Array; length: number } | undefined;
+  #state: "open" | "complete" | "broken" = "open";
+  #wake: () => void = () => {};
+
+  constructor(stream: Http2Stream, call: Call) {
+    this.#stream = stream;
+    stream.onData = (bytes, ended) => {
+      if (bytes.length > 0) this.#keep(bytes);
+      this.#become(ended ? "complete" : "open");
+    };
+    stream.onHeaders = (fields) => {
+      this.trailers = endToEnd(fields);
+      this.#become("complete");
+    };
+    call.onEnd(() => this.breakOff());
+  }
+
+  /** A body that is complete stays so: a server resets the stream of a request that it need not read on. */
+  breakOff(): void {
+    this.#become("broken");
+  }
+
+  async read(): Promise<Uint8Array | null> {
+    for (;;) {
+      const piece = this.#pieces.shift();
+      if (piece !== undefined) {
+        if (piece === this.#last) this.#last = undefined;
+        if (!this.#stream.closed) this.#stream.taken(piece.length);
+        return piece.bytes.subarray(0, piece.length);
+      }
+      if (this.#state === "complete") return null;
+      if (this.#state === "broken") throw new HttpError(400, "the body breaks off");
+      await new Promise<void>((resolve) => this.#wake = resolve);
+    }
+  }
+
+  #keep(bytes: Uint8Array): void {
+    let last = this.#last;
+    if (last === undefined || last.length + bytes.length > last.bytes.length) {
+      last = { bytes: new Uint8Array(Math.max(bytes.length, last === undefined ? 0 : bufferBytes)), length: 0 };
+      this.#pieces.push(this.#last = last);
+    }
+    last.bytes.set(bytes, last.length);
+    last.length += bytes.length;
+  }
+
+  #become(state: "open" | "complete" | "broken"): void {
+    if (this.#state === "open") this.#state = state;
+    this.#wake();
+  }
+}
+
+/** Sends a body that is not empty, at the pace of the peer's window, and ends the stream. */
+export async function sendData(stream: Http2Stream, body: Body, call: Call): Promise<void> {
+  if (body instanceof Uint8Array) return stream.sendData(body, true);
+  let wake = () => {};
+  stream.onDrained = () => wake();
+  call.onEnd(() => wake());
+  for (let bytes = await body.read(); bytes !== null; bytes = await body.read()) {
+    stream.sendData(bytes);
+    while (stream.bufferedBytes > 0 && !call.isOver) await new Promise<void>((resolve) => wake = resolve);
+    if (call.isOver || stream.closed) return;
+    call.touch();
+  }
+  if (body.trailers.length > 0) stream.sendTrailers(body.trailers);
+  else stream.sendParts([], true);
+}

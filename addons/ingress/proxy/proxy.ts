@@ -1,0 +1,111 @@
+import { tcpAddress } from "../../../platform/address.ts";
+import { type ByteConnection, NetworkError, type Platform, type StreamListener } from "../../../platform/mod.ts";
+import { HttpError } from "../core/message.ts";
+import { certificateFor, type Site } from "../core/site.ts";
+import * as limits from "../limits.ts";
+import { type BackendDeps, Backends } from "./backends.ts";
+import { Forwarder } from "./forwarder.ts";
+import { serveClient } from "./serve_http1.ts";
+import { Watchdog } from "./watchdog.ts";
+import { Wire } from "./wire.ts";
+
+export type ProxyDeps = BackendDeps & Pick<Platform, "clock" | "random" | "metrics">;
+
+/** One port that is listened at. Its connections read the site at each request, so they outlive any change of it. */
+interface Door {
+  site: Site;
+  isClosed: boolean;
+  listener?: StreamListener;
+}
+
+/** Serves sites; knows nothing of the API. */
+export class HttpProxy {
+  readonly backends: Backends;
+  readonly #host: string;
+  readonly #deps: ProxyDeps;
+  readonly #watchdog: Watchdog;
+  readonly #forwarder: Forwarder;
+  readonly #doors = new Map<number, Door>();
+  #connections = 0;
+  #isEnding = false;
+
+  constructor(host: string, deps: ProxyDeps) {
+    this.#host = host;
+    this.#deps = deps;
+    this.#watchdog = new Watchdog(deps);
+    this.backends = new Backends(this.#watchdog, deps);
+    this.#forwarder = new Forwarder(this.backends, this.#watchdog, deps);
+    const { metrics } = deps;
+    metrics.onCollect(() => {
+      metrics.gauge("ingress_connections", "Open connections of clients").set(this.#connections);
+      metrics.gauge("ingress_requests_in_flight", "Requests under way").set(this.#forwarder.underWay);
+    });
+  }
+
+  /** One call at a time. @param sites by port @return false: a port could not be had; the others are served */
+  async serve(sites: ReadonlyMap<number, Site>): Promise<boolean> {
+    for (const [port, door] of this.#doors) {
+      const site = sites.get(port);
+      door.isClosed = site?.isTls !== door.site.isTls;
+      door.site = site === undefined || door.isClosed ? { ...door.site, listeners: new Map() } : site;
+      if (door.isClosed && this.#doors.delete(port)) await door.listener?.stopAccepting();
+    }
+    for (const [port, site] of sites) {
+      if (this.#doors.has(port)) continue;
+      await this.#open(port, site).catch((error) =>
+        this.#deps.log.error("cannot listen", { port, error: String(error) })
+      );
+    }
+    return this.#doors.size === sites.size;
+  }
+
+  /** Sends clients elsewhere while it still serves them, then waits for the requests under way. */
+  async drain(): Promise<void> {
+    const { clock, timers } = this.#deps;
+    this.#isEnding = true;
+    await timers.sleep(limits.lameduckMs);
+    await Promise.all(this.#doors.values().map(({ listener }) => listener?.stopAccepting()));
+    const deadline = clock.monotonic() + limits.drainMs;
+    while (this.#forwarder.underWay > 0 && clock.monotonic() < deadline) await timers.sleep(limits.sweepMs);
+  }
+
+  async close(): Promise<void> {
+    this.#watchdog.stop();
+    for (const each of this.#watchdog.watched) each.expire();
+    await Promise.all(this.#doors.values().map(({ listener }) => listener?.close()));
+  }
+
+  async #open(port: number, site: Site): Promise<void> {
+    const { network, tls } = this.#deps;
+    const door: Door = { site, isClosed: false };
+    const address = tcpAddress(this.#host, port);
+    const accept = (connection: ByteConnection, serverName = "") => void this.#serveOne(door, connection, serverName);
+    const options = { alpn: ["h2", "http/1.1"], certificateFor: (name: string) => certificateFor(door.site, name) };
+    door.listener =
+      await (site.isTls ? tls.listen(address, options, accept) : network.streams.listen(address, {}, accept));
+    this.#doors.set(port, door);
+  }
+
+  async #serveOne(door: Door, connection: ByteConnection, serverName: string): Promise<void> {
+    if (this.#connections >= limits.connectionsMax) return connection.close();
+    this.#connections++;
+    const client = { address: connection.remote.replace(/^tcp:\[?|\]?:\d+$/g, ""), serverName };
+    const wire = new Wire(connection, this.#watchdog);
+    try {
+      await serveClient(wire, {
+        watchdog: this.#watchdog,
+        isEnding: () => this.#isEnding || door.isClosed,
+        handle: (head, body, call) => this.#forwarder.handle(door.site, client, head, body, call),
+      });
+    } catch (error) {
+      // Clients leave and bodies break off all day. Anything else is our mistake, but not one to end all others for.
+      const isUsual = error instanceof NetworkError || error instanceof HttpError;
+      if (!isUsual) {
+        this.#deps.log.error("a connection failed", { error: error instanceof Error ? error.stack : error });
+      }
+    } finally {
+      wire.close();
+      this.#connections--;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+import { fromLatin1 } from "../../../base/bytes.ts";
+import { splice } from "../../../platform/mod.ts";
+import { type Http1Request, readRequest, responseText } from "../core/http1.ts";
+import { hasNoBody, HttpError } from "../core/message.ts";
+import * as limits from "../limits.ts";
+import { type Answer, Call, clientGone, type Serving } from "./call.ts";
+import { Http1Body, sendBody } from "./http1_body.ts";
+import { answerOf } from "./reply.ts";
+import { serveHttp2 } from "./serve_http2.ts";
+import type { Wire } from "./wire.ts";
+
+/** How a client of HTTP/2 begins, with TLS or without. */
+const http2Preface = "PRI * HTTP/2.0\r\n\r\n";
+const goOn = fromLatin1("HTTP/1.1 100 Continue\r\n\r\n");
+
+/** Serves a client's requests one after the other; the caller closes the connection afterwards. @throws NetworkError */
+export async function serveClient(wire: Wire, serving: Serving): Promise<void> {
+  for (let isFirst = true;; isFirst = false) {
+    wire.closeIn(limits.clientIdleMs);
+    let head: Http1Request;
+    try {
+      let text: string | null;
+      while ((text = wire.takeText("head", limits.headBytesMax)) === null) if (!await wire.fill()) return;
+      if (isFirst && text === http2Preface) return await serveHttp2(wire, fromLatin1(text), serving);
+      head = readRequest(text);
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error;
+      const refusal = answerOf(error);
+      await wire.send(responseText(refusal.head, false, "close"), refusal.body);
+      break;
+    }
+    wire.closeIn(Infinity);
+    if (!await serveRequest(wire, head, serving)) break;
+  }
+  if (wire.isClosed) return;
+  wire.closeIn(limits.lingerMs);
+  await wire.connection.closeWrite();
+  do wire.take(Infinity); while (await wire.fill());
+}
+
+/** @return whether another may follow */
+async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): Promise<boolean> {
+  const call = new Call(serving.watchdog);
+  const length = head.isChunked ? "chunked" : head.length ?? 0;
+  const body = length !== "chunked" && length <= wire.buffered ? wire.take(length) : new Http1Body(wire, length);
+  let answer: Answer | undefined;
+  function watchClient(): void {
+    if (wire.buffered === 0) void wire.fill().then((isThere) => isThere || answer?.tunnel || call.end(clientGone));
+  }
+  if (body instanceof Http1Body) {
+    body.onComplete = watchClient;
+    if (head.expectsContinue) body.onStart = async () => void (answer ?? await wire.connection.write(goOn));
+  } else watchClient();
+
+  try {
+    answer = await serving.handle(head, body, call);
+    if (call.failure === clientGone) return false;
+    // From here on a failure can only be told by breaking off.
+    if (call.isOver) wire.closeIn(limits.lingerMs);
+    else call.onEnd(() => call.failure && wire.close());
+    if (answer.tunnel !== undefined) {
+      await wire.send(responseText(answer.head, false, ""));
+      call.silenceMs = Math.max(call.silenceMs, limits.tunnelSilenceMs);
+      call.touch();
+      await splice(wire.rest(() => call.touch()), answer.tunnel, {
+        bufferBytes: limits.bufferBytes * 4,
+        until: "either",
+      });
+      return false;
+    }
+    const isOpenEnded = answer.head.length === null && !hasNoBody(head.method, answer.head.status);
+    const isChunked = isOpenEnded && !head.isOld;
+    const isUnread = body instanceof Http1Body && !body.isComplete;
+    const goesOn = head.keepsAlive && isOpenEnded === isChunked && !isUnread && !serving.isEnding();
+    const text = responseText(answer.head, isChunked, !goesOn ? "close" : head.isOld ? "keep-alive" : "");
+    // A whole body without a length is an empty one, of HTTP/2.
+    if (answer.body instanceof Uint8Array) await wire.send(text, answer.body, isChunked ? "0\r\n\r\n" : "");
+    else {
+      await wire.send(text);
+      await sendBody(wire, answer.body, isChunked, call);
+    }
+    return goesOn;
+  } finally {
+    call.end();
+  }
+}

@@ -1,0 +1,67 @@
+import { emptyBytes } from "../../../base/bytes.ts";
+import { errorCode, type Http2Stream } from "../../../platform/http2/mod.ts";
+import { checkRequest, type Field, HttpError, type RequestHead, valueOf } from "../core/message.ts";
+import { clientIdleMs, streamsMax } from "../limits.ts";
+import { type Answer, type Body, Call, clientGone, type Serving } from "./call.ts";
+import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
+import { answerOf } from "./reply.ts";
+import type { Wire } from "./wire.ts";
+
+/** Serves a client of HTTP/2 until its connection ends. @param begun what has been taken from it already */
+export async function serveHttp2(wire: Wire, begun: Uint8Array, serving: Serving): Promise<void> {
+  let underWay = 0;
+  const connection = http2Over(wire, {
+    role: "server",
+    now: () => serving.watchdog.now,
+    concurrentStreamsMax: streamsMax,
+    async onStream(stream, fields, ended) {
+      underWay++;
+      wire.closeIn(Infinity);
+      if (serving.isEnding()) connection.drain();
+      await serveStream(stream, fields, ended, serving);
+      if (--underWay === 0) wire.closeIn(clientIdleMs);
+    },
+  });
+  connection.receive(begun);
+  await feed(wire, connection);
+}
+
+async function serveStream(
+  stream: Http2Stream,
+  fields: readonly Field[],
+  ended: boolean,
+  serving: Serving,
+): Promise<void> {
+  const call = new Call(serving.watchdog);
+  stream.onReset = () => call.end(clientGone);
+  try {
+    const { head, body } = await answerTo(fields, ended ? emptyBytes : new Http2Body(stream, call), call, serving);
+    if (!call.isOver) call.onEnd(() => call.failure && stream.reset(errorCode.internalError));
+    stream.sendHeaders([[":status", String(head.status)], ...fieldsOf(head)], isEmpty(body));
+    if (!isEmpty(body)) await sendData(stream, body, call);
+  } catch {
+    // The backend's body broke off, and so does ours.
+    stream.reset(errorCode.internalError);
+  } finally {
+    call.end();
+  }
+}
+
+function answerTo(all: readonly Field[], body: Body, call: Call, serving: Serving): Answer | Promise<Answer> {
+  try {
+    const { fields, length } = headOf(all);
+    const head: RequestHead = {
+      method: valueOf(all, ":method") ?? "",
+      authority: valueOf(all, ":authority") ?? valueOf(all, "host") ?? "",
+      target: valueOf(all, ":path") ?? "",
+      fields,
+      length,
+      upgrade: "",
+    };
+    checkRequest(head);
+    return serving.handle(head, body, call);
+  } catch (error) {
+    if (error instanceof HttpError) return answerOf(error);
+    throw error;
+  }
+}

@@ -1,0 +1,130 @@
+import { emptyBytes, toLatin1 } from "../../../base/bytes.ts";
+import type { ByteConnection } from "../../../platform/mod.ts";
+import { HttpError } from "../core/message.ts";
+import { bufferBytes, headBytesMax } from "../limits.ts";
+import type { Watchdog } from "./watchdog.ts";
+
+/** A connection with a buffer in each direction. It is closed at its deadline. */
+export class Wire {
+  deadline = Infinity;
+  isClosed = false;
+  readonly connection: ByteConnection;
+  readonly #watchdog: Watchdog;
+  #in = new Uint8Array(bufferBytes);
+  #out = new Uint8Array(bufferBytes);
+  #start = 0;
+  #end = 0;
+  /** Of what is buffered, so many bytes hold no end: a head that comes byte by byte is searched once. */
+  #searched = 0;
+  #filling: Promise<boolean> | null = null;
+
+  constructor(connection: ByteConnection, watchdog: Watchdog) {
+    this.connection = connection;
+    this.#watchdog = watchdog;
+    watchdog.watched.add(this);
+  }
+
+  get buffered(): number {
+    return this.#end - this.#start;
+  }
+
+  closeIn(delayMs: number): void {
+    this.deadline = this.#watchdog.now + delayMs;
+  }
+
+  /**
+   * Reads more; false when the connection has ended or broken. All who wait share one read, so the one that notices a
+   * silent peer's leaving is also the one that brings its next message.
+   */
+  fill(): Promise<boolean> {
+    if (this.#filling !== null) return this.#filling;
+    const { buffered } = this;
+    if (this.#end === this.#in.length && this.#in.length < headBytesMax) {
+      const larger = new Uint8Array(this.#in.length * 4);
+      larger.set(this.#in.subarray(this.#start));
+      this.#in = larger;
+    } else if (buffered > 0 && this.#start > 0) this.#in.copyWithin(0, this.#start, this.#end);
+    this.#start = 0;
+    this.#end = buffered;
+    const room = buffered === 0 ? this.#in : this.#in.subarray(buffered);
+    return this.#filling = this.connection.read(room).then(this.#filled, this.#broken);
+  }
+
+  readonly #filled = (count: number | null): boolean => {
+    if (count === null) return false;
+    this.#filling = null;
+    this.#end += count;
+    return true;
+  };
+
+  /** It did not end in order. */
+  isBroken = false;
+
+  readonly #broken = (): boolean => {
+    this.isBroken = true;
+    return false;
+  };
+
+  /** A copy of what is buffered, `bytesMax` at most. */
+  take(bytesMax: number): Uint8Array {
+    const count = Math.min(bytesMax, this.buffered);
+    this.#searched = 0;
+    return count === 0 ? emptyBytes : this.#in.slice(this.#start, this.#start += count);
+  }
+
+  /** One line, or all lines up to an empty one, with their ends; null: not all there. @throws HttpError */
+  takeText(what: "line" | "head", bytesMax: number): string | null {
+    const [bytes, start] = [this.#in, this.#start];
+    const end = Math.min(this.#end, start + bytesMax);
+    for (let at = start + this.#searched; at < end; at++) {
+      if (bytes[at] !== 10) continue;
+      if (at === start || bytes[at - 1] !== 13) throw new HttpError(400, "a line does not end with CRLF");
+      if (what === "head" && (at - 2 < start || bytes[at - 2] !== 10)) continue;
+      this.#searched = 0;
+      return toLatin1(bytes.subarray(start, this.#start = at + 1));
+    }
+    this.#searched = end - start;
+    if (this.#searched >= bytesMax) throw new HttpError(431, `the ${what} is too long`);
+    return null;
+  }
+
+  /** One write; wait for it before the next. */
+  send(before: string, bytes: Uint8Array = emptyBytes, after = ""): Promise<void> {
+    if (before === "") return this.connection.write(bytes);
+    const length = before.length + bytes.length + after.length;
+    if (length > this.#out.length) this.#out = new Uint8Array(length + bufferBytes);
+    const out = this.#out;
+    for (let at = 0; at < before.length; at++) out[at] = before.charCodeAt(at);
+    out.set(bytes, before.length);
+    for (let at = 0; at < after.length; at++) out[length - after.length + at] = after.charCodeAt(at);
+    return this.connection.write(out.subarray(0, length));
+  }
+
+  /** The connection from here on, beginning with what is buffered. */
+  rest(onRead: () => void): ByteConnection {
+    const { connection } = this;
+    return {
+      remote: connection.remote,
+      read: async (into) => {
+        if (this.buffered === 0 && !await this.fill()) return null;
+        const bytes = this.take(into.length);
+        into.set(bytes);
+        onRead();
+        return bytes.length;
+      },
+      write: (bytes) => connection.write(bytes),
+      closeWrite: () => connection.closeWrite(),
+      close: () => this.close(),
+    };
+  }
+
+  expire(): void {
+    this.close();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.#watchdog.watched.delete(this);
+    this.connection.close();
+  }
+}

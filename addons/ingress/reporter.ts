@@ -1,0 +1,88 @@
+import type { Service } from "../../api/gen/types.ts";
+import { dig, equalJson } from "../../api/json_value.ts";
+import { services } from "../../api/resources.ts";
+import {
+  createEventRecorder,
+  createWorkQueue,
+  isAlreadyExists,
+  isConflict,
+  isNotFound,
+  runWorkers,
+} from "../../client/mod.ts";
+import type { EventRecorderDeps } from "../../client/mod.ts";
+import type { ClusterView } from "./cluster_view.ts";
+import { emptyPlan, type Plan } from "./core/plan.ts";
+import { statusWriters } from "./limits.ts";
+
+export interface Reporter {
+  report(plan: Plan): void;
+  /** Somebody has written this object's status. */
+  check(uid: string): void;
+}
+
+/** All that the controller writes: statuses, events and the Gateways' Services. One pod does, while it leads. */
+export function startReporter(
+  view: ClusterView,
+  namespace: string,
+  leadership: AbortSignal,
+  deps: EventRecorderDeps,
+): Reporter {
+  const { client, clock, log } = deps;
+  const events = createEventRecorder({ component: "ingress" }, deps);
+  const uids = createWorkQueue<string>(deps);
+  const serviceNames = createWorkQueue<string>(deps);
+  let plan = emptyPlan();
+  let told = new Set<string>();
+
+  async function writeStatus(uid: string): Promise<void> {
+    const [change, found] = [plan.statuses.get(uid), view.find(uid)];
+    if (change === undefined || found === undefined) return;
+    const [info, object] = found;
+    const status = change(dig(object, "status"), clock.now());
+    if (!equalJson(status, dig(object, "status"))) await client.update(info, { ...object, status }, "status");
+  }
+
+  async function writeService(name: string): Promise<void> {
+    const [wanted, present] = [plan.services.get(name), view.service(`${namespace}/${name}`)];
+    if (present === undefined) return void (wanted && await client.create(services, wanted));
+    const resourceVersion = present.metadata?.resourceVersion ?? "";
+    if (wanted === undefined) {
+      return await client.delete(services, name, namespace, { preconditions: { resourceVersion } });
+    }
+    const spec = partThatIsOurs(wanted);
+    if (equalJson(spec, partThatIsOurs(present))) return;
+    await client.patch(services, { name, namespace }, "merge", { metadata: { resourceVersion }, spec });
+  }
+
+  for (const [queue, write] of [[uids, writeStatus], [serviceNames, writeService]] as const) {
+    void runWorkers(queue, statusWriters, async (key) => {
+      if (leadership.aborted) return;
+      await write(key).catch((error) => {
+        // The watch is about to bring what we did not know, and the key with it.
+        if (!isConflict(error) && !isNotFound(error) && !isAlreadyExists(error)) throw error;
+      });
+    }, log);
+    leadership.addEventListener("abort", () => queue.shutdown());
+  }
+  leadership.addEventListener("abort", () => events.stop());
+
+  return {
+    check: (uid) => uids.add(uid),
+    report(next) {
+      plan = next;
+      for (const uid of plan.statuses.keys()) uids.add(uid);
+      for (const name of plan.services.keys()) serviceNames.add(name);
+      for (const { metadata } of view.gatewayServices()) serviceNames.add(metadata?.name ?? "");
+      const warnings = new Map(plan.warnings.map((each) => [`${each.about.uid} ${each.message}`, each]));
+      for (const [key, { about, reason, message }] of warnings) {
+        if (!told.has(key)) events.event(about, "Warning", reason, message);
+      }
+      told = new Set(warnings.keys());
+    },
+  };
+}
+
+function partThatIsOurs({ spec }: Readonly<Service>): object {
+  const ports = spec?.ports?.map(({ name, port, targetPort }) => ({ name, port, targetPort }));
+  return { ports, loadBalancerIP: spec?.loadBalancerIP ?? null };
+}

@@ -1,0 +1,91 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { createSecureContext, createServer, type SecureContext, type TLSSocket } from "node:tls";
+import { emptyBytes } from "../../base/bytes.ts";
+import { parseAddress, tcpAddress } from "../address.ts";
+import { handshakeTimeoutMs } from "../limits.ts";
+import { type ByteConnection, type KeyPair, NetworkError, type TlsStreams } from "../mod.ts";
+import { openTls } from "./https_upgrade.ts";
+import { type FlowControl, takeFlowControl } from "./tls_server.ts";
+import { TlsBytes } from "./upgraded.ts";
+
+/** By node:tls: Deno's own listener has one certificate for all its life. */
+export const tlsStreams: TlsStreams = {
+  async listen(address, { alpn, certificateFor }, accept) {
+    const at = parseAddress(address);
+    if (at.kind !== "tcp") throw new NetworkError(`Cannot listen on ${address}: TLS is served over TCP`);
+    const contexts = new WeakMap<KeyPair, SecureContext>();
+    const open = new Set<TLSSocket>();
+    const server = createServer({
+      ALPNProtocols: [...alpn],
+      allowHalfOpen: true,
+      noDelay: true,
+      handshakeTimeout: handshakeTimeoutMs,
+      SNICallback(name, answer) {
+        const pair = certificateFor(name.toLowerCase());
+        if (pair === undefined) return answer(new Error(`No certificate for "${name}"`));
+        answer(null, contexts.getOrInsertComputed(pair, ({ cert, key }) => createSecureContext({ cert, key })));
+      },
+    }, (socket) => {
+      open.add(socket);
+      socket.once("close", () => open.delete(socket));
+      accept(
+        connectionOf(socket, takeFlowControl(socket)),
+        String(Reflect.get(socket, "servername") || "").toLowerCase(),
+      );
+    });
+    server.on("tlsClientError", (_error, socket) => socket.destroy());
+    await once(server.listen(at.port, at.host), "listening").catch((cause) => {
+      throw new NetworkError(`Cannot listen on ${address}: ${String(cause)}`, { cause });
+    });
+    // A failed accept passes.
+    server.on("error", () => {});
+    const bound = server.address();
+    const stopAccepting = async () => void (server.listening && server.close());
+    return {
+      address: tcpAddress(at.host, typeof bound === "object" && bound !== null ? bound.port : at.port),
+      stopAccepting,
+      async close() {
+        await stopAccepting();
+        await Promise.all([...open].map((socket) => new Promise((resolve) => socket.destroy().once("close", resolve))));
+      },
+    };
+  },
+
+  async dialUnverified(address, { alpn, signal }) {
+    const { socket, flow } = await openTls(
+      new URL(address.replace("tcp:", "https://")),
+      { signal, insecure: true },
+      alpn,
+    );
+    return connectionOf(socket, flow);
+  },
+
+  inspect({ cert, key }) {
+    const certificate = attempt("the certificate cannot be read as PEM", () => new X509Certificate(cert));
+    const privateKey = attempt("the key cannot be read as PEM", () => createPrivateKey(key));
+    if (!certificate.checkPrivateKey(privateKey)) throw new Error("the key does not match the certificate");
+    attempt("TLS cannot use this certificate and key", () => createSecureContext({ cert, key }));
+    // Many a certificate that was made by hand has only a common name, and curl takes it.
+    const names = certificate.subjectAltName?.match(/(?<=DNS:)[^,]+/g) ?? certificate.subject?.match(/(?<=^CN=).+/m) ??
+      [];
+    return { names: names.map((name) => name.toLowerCase()), notAfter: Date.parse(certificate.validTo) };
+  },
+};
+
+function connectionOf(socket: TLSSocket, flow: FlowControl): ByteConnection {
+  socket.on("error", () => socket.destroy());
+  socket.setNoDelay(true);
+  const connection = new TlsBytes(socket, flow, emptyBytes);
+  // To wait until all is written could be for ever: who closes during a write has given up on the other end.
+  connection.close = () => void (socket.writableLength > 0 ? socket.destroy() : socket.destroySoon());
+  return connection;
+}
+
+function attempt<T>(failure: string, run: () => T): T {
+  try {
+    return run();
+  } catch (cause) {
+    throw new Error(failure, { cause });
+  }
+}
