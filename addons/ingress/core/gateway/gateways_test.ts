@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { dig, items } from "../../../../api/json_value.ts";
+import { outcome, testLookup } from "../../testing.ts";
+import { controllerName, emptyPlan, type Plan } from "../plan.ts";
+import { planGateways } from "./gateways.ts";
+import { group, type Listener, type ReferenceGrant, type Route, type RouteRule } from "./objects.ts";
+import { GatewayServices } from "./services.ts";
+
+const parent = { group, kind: "Gateway", name: "gateway" };
+const named = (name: string) => ({ metadata: { name, namespace: "default", uid: name, generation: 1 } });
+const service = (name: string, more = {}) => ({ group: "", kind: "Service", name, port: 80, weight: 1, ...more });
+
+function listener(name: string, more: Partial<Listener> = {}): Listener {
+  return { name, port: 80, protocol: "HTTP", allowedRoutes: { namespaces: { from: "Same" } }, ...more };
+}
+
+/** `/NAME` to the Service of that name. */
+function route(name: string, rule: RouteRule = {}, spec: Route["spec"] = {}): Route {
+  const rules = [{
+    matches: [{ path: { type: "PathPrefix", value: `/${name}` } }],
+    backendRefs: [service(name)],
+    ...rule,
+  }];
+  return { ...named(name), spec: { parentRefs: [parent], rules, ...spec } };
+}
+
+/** The second plan: the Services of the first have been made, and given an address. */
+function planned(listeners: Listener[], httpRoutes: Route[], grants: ReferenceGrant[] = []) {
+  const classes = [{ ...named("class"), spec: { controllerName } }];
+  const gateways = [{ ...named("gateway"), spec: { gatewayClassName: "class", listeners } }];
+  function after(before: Plan): Plan {
+    const status = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
+    const services = [...before.services.values()].map((each) => ({ ...each, status }));
+    const plan = emptyPlan();
+    planGateways(
+      { classes, gateways, httpRoutes, grpcRoutes: [], services },
+      { ...testLookup, grantsIn: () => grants },
+      plan,
+    );
+    return plan;
+  }
+  const plan = after(after(emptyPlan()));
+  const status = (name: string, before?: unknown, nowMs = 0) => plan.statuses.get(name)?.(before, nowMs);
+  const reasonsOf = (holder: unknown) => items(dig(holder, "conditions")).map((it) => dig(it, "reason")).join(" ");
+  return {
+    site: plan.sites.values().find(({ port }) => port === 80),
+    status,
+    reasons: (name: string, list?: string) => (list ? items(dig(status(name), list)) : [status(name)]).map(reasonsOf),
+  };
+}
+
+Deno.test("planGateways() says in the specification's words what is wrong with each route, and serves the rest", () => {
+  const twoLines = {
+    type: "RequestHeaderModifier",
+    requestHeaderModifier: { set: [{ name: "a", value: "b\r\nc: d" }] },
+  };
+  const cases: [Route, string, string][] = [
+    [route("good"), "Accepted ResolvedRefs", "good /good"],
+    [route("missing"), "Accepted BackendNotFound", "500"],
+    [route("kind", { backendRefs: [service("a", { kind: "Bucket" })] }), "Accepted InvalidKind", "500"],
+    [route("far", { backendRefs: [service("far", { namespace: "other" })] }), "Accepted RefNotPermitted", "500"],
+    [
+      route("granted", { backendRefs: [service("open", { namespace: "other" })] }),
+      "Accepted ResolvedRefs",
+      "open /granted",
+    ],
+    [route("filter", { filters: [{ type: "ExtensionRef" }] }), "Accepted InvalidKind", "500"],
+    [route("line", { filters: [twoLines] }), "UnsupportedValue ResolvedRefs", "404"],
+    [route("host", {}, { hostnames: ["a.example"] }), "NoMatchingListenerHostname ResolvedRefs", "404"],
+    [route("section", {}, { parentRefs: [{ ...parent, sectionName: "no" }] }), "NoMatchingParent ResolvedRefs", "404"],
+    [route("picky", {}, { parentRefs: [{ ...parent, port: 81 }] }), "NotAllowedByListeners ResolvedRefs", "404"],
+  ];
+  const selector = { matchExpressions: [{ key: "name", operator: "Nonsense" }] };
+  const { site, reasons } = planned(
+    [
+      listener("http", { hostname: "*.test" }),
+      listener("picky", { port: 81, allowedRoutes: { namespaces: { from: "Selector", selector } } }),
+    ],
+    cases.map(([each]) => each),
+    [{ spec: { from: [{ group, kind: "HTTPRoute", namespace: "default" }], to: [service("open")] } }],
+  );
+  for (const [{ metadata: { name = "" } = {} }, ...wanted] of cases) {
+    assert.deepEqual([...reasons(name, "parents"), outcome(site, `a.b.test/${name}`)], wanted, name);
+  }
+});
+
+Deno.test("planGateways() serves a Gateway's valid listeners beside those that are not", () => {
+  const https = { protocol: "HTTPS", tls: { certificateRefs: [{ group: "", kind: "Secret", name: "none" }] } };
+  const { reasons, site } = planned([
+    listener("good"),
+    listener("tcp", { protocol: "TCP" }),
+    listener("secret", { ...https, port: 443 }),
+    listener("plain", { port: 81 }),
+    listener("secure", { ...https, port: 81 }),
+  ], [route("a")]);
+  assert.deepEqual(reasons("gateway"), ["ListenersNotValid Programmed"]);
+  assert.deepEqual(reasons("gateway", "listeners"), [
+    "Accepted Programmed ResolvedRefs NoConflicts",
+    "UnsupportedProtocol Invalid ResolvedRefs NoConflicts",
+    "Accepted Invalid InvalidCertificateRef NoConflicts",
+    "ProtocolConflict Invalid ResolvedRefs ProtocolConflict",
+    "ProtocolConflict Invalid InvalidCertificateRef ProtocolConflict",
+  ]);
+  assert.equal(outcome(site, "/a"), "a /a");
+});
+
+Deno.test("decide() goes by headers before query, by weight, and by one listener alone", () => {
+  const test = [{ type: "Exact", name: "V", value: "a b" }];
+  const path = { replacePrefixMatch: "/" };
+  const { site } = planned([listener("all"), listener("own", { hostname: "own.test" })], [
+    route("by-query", { matches: [{ queryParams: test }] }),
+    route("header", { matches: [{ headers: test }] }),
+    route("split", { backendRefs: [service("never", { weight: 0 }), service("most", { weight: 3 }), service("few")] }),
+    route("strip", { filters: [{ type: "URLRewrite", urlRewrite: { path } }] }, {
+      parentRefs: [{ ...parent, sectionName: "all" }],
+    }),
+    route("moved", { filters: [{ type: "RequestRedirect", requestRedirect: { statusCode: 301, port: 81, path } }] }),
+  ]);
+  assert.equal(outcome(site, "/?V=a+b&V=c"), "by-query /?V=a+b&V=c");
+  assert.equal(outcome(site, "/?V=a%20b", { fields: [["v", "a b"]] }), "header /?V=a%20b");
+  assert.deepEqual([0, 0.74, 0.75].map((random) => outcome(site, "/split", { random })), [
+    "most /split",
+    "most /split",
+    "few /split",
+  ]);
+  assert.deepEqual(["/strip", "/strip/a", "own.test/strip"].map((url) => outcome(site, url)), [
+    "strip /",
+    "strip /a",
+    "404",
+  ]);
+  assert.equal(outcome(site, "a.test/moved/x?y"), "301 http://a.test:81/x?y");
+});
+
+Deno.test("a status that is right is left as it is, with what other controllers wrote", () => {
+  const { status } = planned([listener("http")], [route("a")]);
+  for (const name of ["class", "gateway", "a"]) assert.deepEqual(status(name, status(name), 60_000), status(name));
+  const theirs = { controllerName: "example.org/other" };
+  const ours = items(dig(status("a"), "parents"));
+  assert.deepEqual(status("a", { parents: [theirs] }), { parents: [theirs, ...ours] });
+  assert.deepEqual(status("a", { parents: [...ours, theirs] }), { parents: [...ours, theirs] });
+});
+
+Deno.test("GatewayServices gives no two Gateways one port of the pods, and mends it where two have", () => {
+  const sourceOf = (name: string) => ({ apiVersion: "", kind: "", ...named(name).metadata });
+  const spec = { ports: [{ port: 80, targetPort: 11_000 }] };
+  const services = new GatewayServices(["0", "1"].map((it) => ({ ...named(`gateway-${it}-${it}`), spec })));
+  assert.deepEqual(["0", "1"].map((it) => services.podPort(sourceOf(it), 80)), [11_000, undefined]);
+  const wanted = Array.from({ length: 1000 }, (_, at) => services.wanted(sourceOf(`${at}`), [80], undefined, {}));
+  assert.equal(new Set(wanted.map((each) => each.spec?.ports?.[0]?.targetPort)).size, 1000);
+});

@@ -1,0 +1,111 @@
+import assert from "node:assert/strict";
+import type { PeerIdentity, RequestContext } from "../../platform/mod.ts";
+import { VirtualTime } from "../../platform/testing.ts";
+import { readExposition } from "./core/exposition.ts";
+import { metricsUrlOf, type PodSeries, readSeries } from "./core/pod_series.ts";
+import { type NodeMeters, readMeters } from "./core/usage.ts";
+import { createHandler } from "./handler.ts";
+
+const pod = {
+  metadata: { name: "web", namespace: "shop", uid: "u", labels: { app: "web" } },
+  spec: { nodeName: "n", containers: [] },
+};
+const proxy: PeerIdentity = { commonName: "proxy", organizations: [] };
+const usage = "metrics.k8s.io/v1beta1/namespaces/shop/pods";
+
+/** Ann may read everything, and nobody else anything. */
+function server() {
+  const [meters, series] = [new Map<string, NodeMeters>(), new Map<string, PodSeries>()];
+  const handler = createHandler({
+    view: { nodes: () => [], pods: () => [pod], meters, series },
+    auth: {
+      check: async ({ peer }) =>
+        peer?.commonName === "ann" ? { allowed: true } : { allowed: false, status: 403, message: "no" },
+    },
+    clock: new VirtualTime(),
+    proxyNames: ["proxy"],
+    isReady: () => true,
+  });
+  return {
+    hear(text: string, atMs: number) {
+      meters.set("n", readMeters(readExposition(text, atMs), meters.get("n")));
+      series.set("u", readSeries(readExposition(text, atMs), series.get("u"), atMs));
+    },
+    async get(path: string, by: Partial<RequestContext> = { proxyPeer: proxy }) {
+      const request = new Request(`https://test/apis/${path}`, { headers: { "x-remote-user": "ann" } });
+      return await (await handler(request, {
+        peer: null,
+        remoteAddress: "",
+        upgradeWebSocket: () => assert.fail(),
+        ...by,
+      })).json();
+    },
+  };
+}
+
+function container(name: string, cpuSeconds: number, startedAt = 0): string {
+  return Object.entries({
+    cpu_usage_seconds_total: cpuSeconds,
+    memory_working_set_bytes: 2048,
+    start_time_seconds: startedAt,
+  })
+    .map(([metric, value]) => `container_${metric}{container="${name}",namespace="shop",pod="web"} ${value}\n`).join(
+      "",
+    );
+}
+
+Deno.test("a pod has metrics once each of its containers was read twice in one run", async () => {
+  const { hear, get } = server();
+  hear(container("a", 1), 0);
+  assert.equal((await get(`${usage}/web`)).message, 'podmetrics.metrics.k8s.io "shop/web" not found');
+  for (const _repeated of [1, 2]) hear(container("a", 1.5), 2000);
+  const { window, containers } = await get(`${usage}/web`);
+  assert.deepEqual([window, containers], ["2s", [{ name: "a", usage: { cpu: "250m", memory: "2Ki" } }]]);
+  assert.equal((await get(`${usage}?labelSelector=app=web`)).items.length, 1);
+  assert.equal((await get(`${usage}?labelSelector=app=db`)).items.length, 0);
+  hear(container("a", 2) + container("b", 1), 4000);
+  assert.deepEqual((await get(usage)).items, []);
+  hear(container("a", 3, 5) + container("b", 1), 6000);
+  assert.deepEqual((await get(usage)).items, []);
+});
+
+Deno.test("custom metrics are sums of gauges and rates of counters, also over a counter's new start", async () => {
+  const { hear, get } = server();
+  const value = async (metric: string) => {
+    const { items, code } = await get(`custom.metrics.k8s.io/v1beta2/namespaces/shop/pods/%2A/${metric}`);
+    return code ?? items[0].value;
+  };
+  hear('hits_total{code="200"} 10\nhits_total{code="500"} 9\nqueue 1.5', 0);
+  assert.deepEqual([await value("hits"), await value("queue")], [404, "1500m"]);
+  hear('hits_total{code="200"} 30\nhits_total{code="500"} 5', 5000);
+  assert.deepEqual([await value("hits"), await value("hits?metricLabelSelector=code=500"), await value("queue")], [
+    "5",
+    "1",
+    404,
+  ]);
+});
+
+Deno.test("createHandler() believes X-Remote-User of the front proxy alone, and refuses wrong questions", async () => {
+  const { get } = server();
+  for (const by of [{}, { peer: proxy }, { proxyPeer: { ...proxy, commonName: "other" } }]) {
+    assert.equal((await get(usage, by)).code, 403);
+  }
+  const wrong = {
+    "?labelSelector=a in": 400,
+    "?fieldSelector=a": 400,
+    "?fieldSelector=a=b": 400,
+    "/%ff": 400,
+    "?watch=1": 405,
+    "/web/log": 404,
+  };
+  for (const [rest, code] of Object.entries(wrong)) assert.equal((await get(usage + rest)).code, code, rest);
+});
+
+Deno.test("metricsUrlOf() names the pod's own address, whatever its annotations say", () => {
+  const url = (port: string, path: string) => {
+    const annotations = { "prometheus.io/scrape": "true", "prometheus.io/port": port, "prometheus.io/path": path };
+    return metricsUrlOf({ metadata: { annotations }, status: { phase: "Running", podIP: "10.0.0.1" } });
+  };
+  assert.equal(url("80", "@other.test/"), "http://10.0.0.1:80/@other.test/");
+  assert.equal(url("80@other.test", "/"), null);
+});
