@@ -40,11 +40,14 @@ export function bestNodes(
 ): NodeVerdict[] {
   const best: { index: number; total: number }[] = [];
   const others = count - 1;
-  for (let index = 0; others > 0 && index < snapshot.nodes.length; index++) {
+  const { length } = snapshot.nodes;
+  // What a node must beat to be among them. Where many tie for the best score, the first few end the search.
+  let bar = others > 0 ? -1 : evaluation.best;
+  for (let index = 0; index < length && bar < evaluation.best; index++) {
     const total = evaluation.score(index);
-    if (total < 0 || index === chosen) continue;
-    if (best.length === others && total <= (best[others - 1]?.total ?? -1)) continue;
+    if (total <= bar || index === chosen) continue;
     insert(best, { index, total }, others, (a, b) => a.total > b.total);
+    bar = best[others - 1]?.total ?? -1;
   }
   best.unshift({ index: chosen, total: evaluation.score(chosen) });
   const verdicts: NodeVerdict[] = [];

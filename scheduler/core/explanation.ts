@@ -18,9 +18,10 @@ export interface Explanation {
 }
 
 /** Of a pod that has a node: as if it came once more, and were not there. */
-export function explain(profile: Profile, snapshot: Snapshot, pod: PodInfo): Explanation {
+export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Explanation {
+  const pod = { ...info, pod: { ...info.pod, spec: { containers: [], ...info.pod.spec, nodeName: "" } } };
   const own = snapshot.node(snapshot.placement(pod.uid)?.nodeName ?? "");
-  if (own !== undefined) snapshot.suppose(own, pod, -1);
+  if (own !== undefined) snapshot.suppose(own, info, -1);
   const evaluation = referenceEvaluator(profile).evaluate(snapshot, pod);
   const judge = new Judge(profile, snapshot, pod);
   const nodes = snapshot.nodes.toSorted((a, b) => a.name < b.name ? -1 : 1);
@@ -29,7 +30,7 @@ export function explain(profile: Profile, snapshot: Snapshot, pod: PodInfo): Exp
     name: node.name,
     objections: judge.objections(node),
   }));
-  if (own !== undefined) snapshot.suppose(own, pod, 1);
+  if (own !== undefined) snapshot.suppose(own, info, 1);
   snapshot.census.trim();
   return {
     fitting: nodes.filter(fits).map((node) => ({

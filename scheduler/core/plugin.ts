@@ -117,8 +117,10 @@ export function normalized(raw: number, most: number, mode: Score["normalize"]):
 }
 
 export function extremes(values: readonly number[]): { least: number; most: number } {
-  let [least, most] = [Infinity, -Infinity];
-  for (const value of values) {
+  let least = values[0] ?? 0;
+  let most = least;
+  for (let i = 1; i < values.length; i++) {
+    const value = values[i] ?? 0;
     if (value < least) least = value;
     if (value > most) most = value;
   }

@@ -46,6 +46,7 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     await test.ok("taint", "node", "hollow-3", "reserved-");
     await test.ok("rollout", "status", "deployment/db");
     assert.match(await test.clusterOk("why", pending), /went to hollow-3; 1 of 3 [^]*PodTopologySpread +2 +200/);
+    assert.doesNotMatch(await test.clusterOk("why", pending), /NodeName/, "it is asked as if it had no node");
     assert.match((await test.cluster(["why", "nobody"])).stderr, /There is no pod nobody in namespace default/);
   });
 
