@@ -10,6 +10,7 @@ const pod = {
   metadata: { name: "web", namespace: "shop", uid: "u", labels: { app: "web" } },
   spec: { nodeName: "n", containers: [] },
 };
+const point = { atMs: 0, windowMs: 1, cores: 1, memoryBytes: 1 };
 const proxy: PeerIdentity = { commonName: "proxy", organizations: [] };
 const usage = "metrics.k8s.io/v1beta1/namespaces/shop/pods";
 
@@ -17,7 +18,13 @@ const usage = "metrics.k8s.io/v1beta1/namespaces/shop/pods";
 function server() {
   const [meters, series] = [new Map<string, NodeMeters>(), new Map<string, PodSeries>()];
   const handler = createHandler({
-    view: { nodes: () => [], pods: () => [pod], meters, series },
+    view: {
+      nodes: () => [],
+      pods: () => [pod],
+      metersOf: (node) => meters.get(node),
+      series,
+      history: { of: (key) => key === "shop/web" ? [point] : [] },
+    },
     auth: {
       check: async ({ peer }) =>
         peer?.commonName === "ann" ? { allowed: true } : { allowed: false, status: 403, message: "no" },
@@ -108,4 +115,13 @@ Deno.test("metricsUrlOf() names the pod's own address, whatever its annotations 
   };
   assert.equal(url("80", "@other.test/"), "http://10.0.0.1:80/@other.test/");
   assert.equal(url("80@other.test", "/"), null);
+});
+
+Deno.test("a pod's history is found in its namespace, and not among the nodes'", async () => {
+  const { get } = server();
+  assert.deepEqual((await get(`${usage}/web/history`)).points, [{
+    timestamp: "1970-01-01T00:00:00Z",
+    usage: { cpu: "1", memory: "1" },
+  }]);
+  assert.equal((await get("metrics.k8s.io/v1beta1/nodes/shop%2Fweb/history")).code, 404);
 });

@@ -27,12 +27,15 @@ export function metricsObjects(serving: KeyPair): common.Manifest[] {
       everywhere: [
         rule("list watch", "", "nodes pods"),
         rule("get", "", "nodes/metrics"),
+        rule("create patch update", "", "events"),
         rule("create", "authentication.k8s.io", "tokenreviews"),
         rule("create", "authorization.k8s.io", "subjectaccessreviews"),
       ],
       atHome: [{ ...rule("get", "", "configmaps"), resourceNames: ["extension-apiserver-authentication"] }],
     }),
-    common.partOfRole("view", "system:aggregated-metrics-reader", [rule("get list", "metrics.k8s.io", "nodes pods")]),
+    common.partOfRole("view", "system:aggregated-metrics-reader", [
+      rule("get list", "metrics.k8s.io", "nodes pods nodes/history pods/history"),
+    ]),
     common.tlsSecret(secret, serving),
     manifest(services, { name, labels }, { spec: { selector: labels, ports: [{ name: "https", port }] } }),
     common.workload({

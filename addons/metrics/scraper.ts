@@ -11,7 +11,7 @@ export interface ScraperOptions<State> {
   readonly headers: () => Record<string, string>;
   /** Null: it is no target, or none any more. */
   readonly urlOf: (key: string) => string | null;
-  readonly read: (samples: readonly Sample[], before: State | undefined, nowMs: number) => State;
+  readonly read: (samples: readonly Sample[], before: State | undefined, nowMs: number, key: string) => State;
 }
 
 export interface Scraper<State> {
@@ -43,7 +43,7 @@ export function startScraper<State>(
     try {
       const init = { headers: options.headers(), signal: attempt.signal, redirect: "manual" } as const;
       const text = await textOf(await options.http.fetch(url, init));
-      states.set(key, options.read(readExposition(text, clock.now()), states.get(key), clock.now()));
+      states.set(key, options.read(readExposition(text, clock.now()), states.get(key), clock.now(), key));
       failing.delete(key);
     } catch (error) {
       if (!failing.has(key) && !isStopped) log.warn("cannot read metrics", { url, error: String(error) });

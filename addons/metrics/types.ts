@@ -1,4 +1,5 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
+import type { History } from "./core/history.ts";
 import type { PodSeries } from "./core/pod_series.ts";
 import type { NodeMeters } from "./core/usage.ts";
 
@@ -7,8 +8,8 @@ export interface MetricsView {
   nodes(): readonly Readonly<Node>[];
   /** @param namespace "": of all */
   pods(namespace: string): readonly Readonly<Pod>[];
-  /** By node. */
-  readonly meters: ReadonlyMap<string, NodeMeters>;
+  metersOf(node: string): NodeMeters | undefined;
+  readonly history: Pick<History, "of">;
   /** By the pod's uid. */
   readonly series: ReadonlyMap<string, PodSeries>;
 }

@@ -5,7 +5,7 @@ import { notFound, pathNotFound } from "../../../api/status.ts";
 import { formatTime } from "../../../api/time.ts";
 import type { MetricsView, Question } from "../types.ts";
 import { select } from "./select.ts";
-import type { Usage } from "./usage.ts";
+import { totalOf, type Usage } from "./usage.ts";
 
 /** metrics.k8s.io/v1beta1: what nodes and pods use now. */
 
@@ -27,8 +27,9 @@ interface Measured {
 export function answerUsage(question: Question, view: MetricsView, nowMs: number): object {
   const { resource, namespace, name } = question;
   const served = usageResources.find((each) => each.name === resource);
-  if (served === undefined || question.subresource !== "") throw pathNotFound();
+  if (served === undefined || !["", "history"].includes(question.subresource)) throw pathNotFound();
   if (served.namespaced ? name !== "" && namespace === "" : namespace !== "") throw pathNotFound();
+  if (question.subresource === "history") return answerHistory(question, view, nowMs);
   const measured = served.namespaced
     ? select(view.pods(namespace), question).flatMap((pod) => ofPod(pod, view))
     : select(view.nodes(), question).flatMap((node) => ofNode(node, view));
@@ -43,33 +44,32 @@ export function answerUsage(question: Question, view: MetricsView, nowMs: number
 }
 
 function ofNode(node: Readonly<Node>, view: MetricsView): Measured[] {
-  const total = view.meters.get(node.metadata?.name ?? "")?.node.usage;
+  const total = view.metersOf(node.metadata?.name ?? "")?.node.usage;
   return total === undefined ? [] : [{ of: node, total, fields: { usage: quantities(total) } }];
 }
 
-/** All containers or none: an autoscaler would take a part for the whole. Only the pod's own node is believed. */
+/** Only the pod's own node is believed. */
 function ofPod(pod: Readonly<Pod>, view: MetricsView): Measured[] {
-  const meters = view.meters.get(pod.spec?.nodeName ?? "")?.pods.get(
-    `${pod.metadata?.namespace}/${pod.metadata?.name}`,
-  );
-  const containers = [];
-  let total: Usage | undefined;
-  for (const [name, { usage }] of meters ?? []) {
-    if (usage === undefined) return [];
-    containers.push({ name, usage: quantities(usage) });
-    total = {
-      ...(total ?? usage),
-      cores: (total?.cores ?? 0) + usage.cores,
-      memoryBytes: (total?.memoryBytes ?? 0) + usage.memoryBytes,
-    };
-  }
+  const { metadata, spec } = pod;
+  const meters = view.metersOf(spec?.nodeName ?? "")?.pods.get(`${metadata?.namespace}/${metadata?.name}`);
+  const total = meters && totalOf(meters);
+  const containers = [...meters ?? []].map(([name, { usage }]) => ({ name, usage: usage && quantities(usage) }));
   return total === undefined ? [] : [{ of: pod, total, fields: { containers } }];
+}
+
+/** Ours, and so not in the group's discovery. */
+function answerHistory(question: Question, view: MetricsView, nowMs: number): object {
+  const { namespace, name } = question;
+  // Whoever may read nodes must not get a pod by `namespace%2Fname`.
+  const points = name.includes("/") ? [] : view.history.of(namespace === "" ? name : `${namespace}/${name}`, nowMs);
+  if (points.length === 0) throw notFound(question, name);
+  return { points: points.map((each) => ({ timestamp: formatTime(each.atMs), usage: quantities(each) })) };
 }
 
 function quantities({ cores, memoryBytes }: Usage): { cpu: string; memory: string } {
   return {
     cpu: canonicalQuantity(`${BigInt(Math.round(cores * 1e9))}n`),
-    memory: formatQuantity(quantityFromInteger(Math.round(memoryBytes), "BinarySI")),
+    memory: formatQuantity(quantityFromInteger(BigInt(Math.round(memoryBytes)), "BinarySI")),
   };
 }
 

@@ -52,6 +52,13 @@ export function readMeters(samples: readonly Sample[], before: NodeMeters | unde
   return { node, pods };
 }
 
+/** Of all containers or none: an autoscaler would take a part for the whole. */
+export function totalOf(containers: ReadonlyMap<string, Readonly<Meter>>): Usage | undefined {
+  const all = [...containers.values()].flatMap(({ usage }) => usage ?? []);
+  if (all.length === 0 || all.length < containers.size) return undefined;
+  return all.reduce((a, b) => ({ ...a, cores: a.cores + b.cores, memoryBytes: a.memoryBytes + b.memoryBytes }));
+}
+
 function usageBetween(before: Meter | undefined, now: Meter): Usage | undefined {
   const { atMs, cpuSeconds, memoryBytes } = now;
   if (before?.cpuSeconds === undefined || cpuSeconds === undefined || memoryBytes === undefined) return undefined;

@@ -1,0 +1,73 @@
+import { history as limits } from "../limits.ts";
+import { type NodeMeters, totalOf, type Usage } from "./usage.ts";
+
+/** Rings with a place for each step of the last hour. */
+interface Track {
+  /** The last one that was written, counted from the epoch. */
+  step: number;
+  readonly readings: Uint16Array;
+  /** The sum of a step's readings, and the largest. */
+  readonly cores: Float32Array;
+  readonly memoryBytes: Float32Array;
+}
+
+/** What nodes and pods have used, also those that are gone. Keys are a node's name, or a pod's `namespace/name`. */
+export class History {
+  /** The one that was written longest ago comes first. */
+  readonly #tracks = new Map<string, Track>();
+
+  record(node: string, meters: NodeMeters, nowMs: number): void {
+    const step = Math.floor(nowMs / limits.stepMs);
+    this.#add(node, meters.node.usage, step);
+    for (const [pod, containers] of meters.pods) this.#add(pod, totalOf(containers), step);
+  }
+
+  /** Oldest first: the mean of processors and the peak of memory. Steps without a reading are left out. */
+  of(key: string, nowMs: number): Usage[] {
+    const track = this.#tracks.get(key);
+    if (track === undefined) return [];
+    const points: Usage[] = [];
+    const last = Math.max(track.step, Math.floor(nowMs / limits.stepMs));
+    for (let step = last - limits.steps + 1; step <= track.step; step++) {
+      const [readings, cores = 0, memoryBytes = 0] = ringsOf(track).map((ring) => ring[step % limits.steps]);
+      const atMs = Math.min(nowMs, (step + 1) * limits.stepMs);
+      if (readings) points.push({ atMs, windowMs: limits.stepMs, cores: cores / readings, memoryBytes });
+    }
+    return points;
+  }
+
+  #add(key: string, usage: Usage | undefined, step: number): void {
+    const track = usage && (this.#tracks.get(key) ?? this.#newTrack(step));
+    // The clock may have been set back.
+    if (usage === undefined || track === undefined || step < track.step) return;
+    for (let passed = Math.max(track.step, step - limits.steps) + 1; passed <= step; passed++) {
+      for (const ring of ringsOf(track)) ring[passed % limits.steps] = 0;
+    }
+    const at = (track.step = step) % limits.steps;
+    track.readings[at] = (track.readings[at] ?? 0) + 1;
+    track.cores[at] = (track.cores[at] ?? 0) + usage.cores;
+    track.memoryBytes[at] = Math.max(track.memoryBytes[at] ?? 0, usage.memoryBytes);
+    this.#tracks.delete(key);
+    this.#tracks.set(key, track);
+  }
+
+  /** Only one that has ended gives way: if those in use did, none would ever have more than a point. */
+  #newTrack(step: number): Track | undefined {
+    const [oldest] = this.#tracks;
+    if (oldest !== undefined && this.#tracks.size >= limits.tracksMax) {
+      if (step - oldest[1].step < limits.endedSteps) return undefined;
+      this.#tracks.delete(oldest[0]);
+    }
+    const { steps } = limits;
+    return {
+      step,
+      readings: new Uint16Array(steps),
+      cores: new Float32Array(steps),
+      memoryBytes: new Float32Array(steps),
+    };
+  }
+}
+
+function ringsOf({ readings, cores, memoryBytes }: Track) {
+  return [readings, cores, memoryBytes];
+}

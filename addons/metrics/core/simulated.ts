@@ -1,0 +1,70 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import { milliValue, tryParseQuantity } from "../../../api/quantity.ts";
+import { goDurationMs } from "../../../base/go_duration.ts";
+import { resolutionMs, simulatedAmountMax } from "../limits.ts";
+import type { Meter, NodeMeters } from "./usage.ts";
+
+/** What simulated pods use is what their annotations say, so that autoscaling can be played through without load. */
+
+/** Followed by `cpu` or `memory`: what each pod uses, and what all pods of one owner share evenly on top of that. */
+const usagePrefixes = { each: "sauropod.dev/usage-", shared: "sauropod.dev/shared-usage-" };
+
+/**
+ * `500m`, or steps that repeat: `2 for 1m, 100m for 5m`. They go by the wall clock, so that all pods agree whenever they
+ * began. Undefined: the text is neither.
+ */
+export function amountAt(text: string, nowMs: number): number | undefined {
+  const parts = text.split(",");
+  const steps: { amount: number; untilMs: number }[] = [];
+  let periodMs = 0;
+  for (const part of parts) {
+    const [, written = "", time] = /^(\S{1,30})(?: for ((?:\d{1,6}[hms]){1,3}))?$/.exec(part.trim()) ?? [];
+    const quantity = tryParseQuantity(written);
+    const amount = quantity === undefined ? -1 : milliValue(quantity) / 1000;
+    if (!(amount >= 0 && amount <= simulatedAmountMax) || (time === undefined && parts.length > 1)) return undefined;
+    steps.push({ amount, untilMs: periodMs += goDurationMs(time ?? "1s") });
+  }
+  return steps.find(({ untilMs }) => nowMs % periodMs < untilMs)?.amount;
+}
+
+/** The first annotation that cannot be read, in words. */
+export function usageMistake({ metadata }: Readonly<Pod>): string | undefined {
+  const keys = Object.values(usagePrefixes).flatMap((prefix) => [`${prefix}cpu`, `${prefix}memory`]);
+  const wrong = keys.find((key) => amountAt(metadata?.annotations?.[key] ?? "0", 0) === undefined);
+  return wrong && `${wrong} must be a quantity such as "500m", or steps such as "2 for 1m, 100m for 5m"`;
+}
+
+/** By node. A pod's containers have equal parts; a pod with a mistake has no metrics. @param pods any that run */
+export function simulateMeters(
+  nodes: readonly string[],
+  pods: readonly Readonly<Pod>[],
+  nowMs: number,
+): Map<string, NodeMeters> {
+  const meter = (cores: number, memoryBytes: number) => ({
+    atMs: nowMs,
+    usage: { atMs: nowMs, windowMs: resolutionMs, cores, memoryBytes },
+  });
+  const meters = new Map(
+    nodes.map((name) => [name, { node: meter(0, 0), pods: new Map<string, Map<string, Meter>>() }]),
+  );
+  const amounts = new Map<string, number>();
+  const staying = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  for (const siblings of Map.groupBy(staying, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()) {
+    for (const { metadata, spec } of siblings) {
+      const said = (key: string) =>
+        amounts.getOrInsertComputed(metadata?.annotations?.[key] ?? "0", (text) => amountAt(text, nowMs) ?? NaN);
+      const used = (what: string) =>
+        said(usagePrefixes.each + what) + said(usagePrefixes.shared + what) / siblings.length;
+      const [cores, bytes, onNode] = [used("cpu"), used("memory"), meters.get(spec?.nodeName ?? "")];
+      if (spec === undefined || onNode === undefined || Number.isNaN(cores + bytes)) continue;
+      onNode.node.usage.cores += cores;
+      onNode.node.usage.memoryBytes += bytes;
+      const part = meter(cores / spec.containers.length, bytes / spec.containers.length);
+      onNode.pods.set(
+        `${metadata?.namespace}/${metadata?.name}`,
+        new Map(spec.containers.map(({ name }) => [name, part])),
+      );
+    }
+  }
+  return meters;
+}

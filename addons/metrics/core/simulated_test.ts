@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { amountAt, simulateMeters, usageMistake } from "./simulated.ts";
+
+Deno.test("amountAt() repeats its steps, and takes nothing else", () => {
+  assert.deepEqual([0, 59, 60, 149, 150].map((seconds) => amountAt("2 for 1m, 100m for 1m30s", seconds * 1000)), [
+    2,
+    2,
+    0.1,
+    0.1,
+    2,
+  ]);
+  assert.equal(amountAt("64Gi", 12_345), 2 ** 36);
+  for (const text of ["", "much", "-1", "1, 2", "1 for 0s", "1 for ever", "1e400", "9Ei"]) {
+    assert.equal(amountAt(text, 0), undefined, text);
+  }
+});
+
+Deno.test("simulateMeters() shares a load among the pods of one owner, and sums it by node", () => {
+  const pod = (name: string, owner: string, cpu = "1") => ({
+    metadata: {
+      name,
+      namespace: "a",
+      ownerReferences: [{ apiVersion: "", kind: "", name: "", uid: owner }],
+      annotations: { "sauropod.dev/shared-usage-cpu": "4", "sauropod.dev/usage-cpu": cpu },
+    },
+    spec: { nodeName: "n", containers: [{ name: "x" }, { name: "y" }] },
+  });
+  const wrong = pod("wrong", "3", "much");
+  const meters = simulateMeters(["n"], [pod("one", "1"), pod("two", "1"), pod("alone", "2"), wrong], 0).get("n");
+  assert.deepEqual(["one", "alone", "wrong"].map((name) => meters?.pods.get(`a/${name}`)?.get("x")?.usage?.cores), [
+    1.5,
+    2.5,
+    undefined,
+  ]);
+  assert.equal(meters?.node.usage?.cores, 11);
+  assert.match(usageMistake(wrong) ?? "", /^sauropod.dev\/usage-cpu must be/);
+  assert.equal(usageMistake(pod("one", "1")), undefined);
+});
