@@ -4,6 +4,11 @@ import { readCorefile } from "../../addons/dns/core/configuration.ts";
 import { CorefileError } from "../../addons/dns/core/corefile.ts";
 import { decodeMessage, encodeMessage, MessageError } from "../../addons/dns/core/wire.ts";
 import { defaultCorefile } from "../../addons/dns/manifests.ts";
+import { readRequest, readResponse, requestText } from "../../addons/ingress/core/http1.ts";
+import { HttpError } from "../../addons/ingress/core/message.ts";
+import { isAmbiguous, normalPath } from "../../addons/ingress/core/paths.ts";
+import { readExposition } from "../../addons/metrics/core/exposition.ts";
+import { amountAt } from "../../addons/metrics/core/simulated.ts";
 import { decodeManagers } from "../../api/apply/managers.ts";
 import { BatchError, decodeBatchAnswers, decodeBatchRequests, encodeBatchRequests } from "../../api/batch.ts";
 import { JsonSyntaxError, parseJson } from "../../api/codec/json.ts";
@@ -361,6 +366,27 @@ const texts: readonly Target[] = [
   target("Corefile", bytesLike([utf8(defaultCorefile)]), (input) => void readCorefile(fromUtf8(input)), [
     CorefileError,
   ]),
+  target(
+    "ingress request",
+    bytesLike([utf8("PUT /a?b HTTP/1.1\r\nHost: a\r\nA: b\r\nContent-Length: 1\r\n\r\n")]),
+    (input) => {
+      const written = requestText(readRequest(fromUtf8(input)), false);
+      equal(requestText(readRequest(written), false), written);
+    },
+    [HttpError],
+  ),
+  target("ingress response", bytesLike([utf8("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")]), (input) => {
+    readResponse(fromUtf8(input));
+  }, [HttpError]),
+  target("ingress path", textOf(["/", ".", "%", "%2e", "%2f", "%32", "e", ";"]), (input) => {
+    if (!isAmbiguous(`/${input}`)) equal(normalPath(normalPath(`/${input}`)), normalPath(`/${input}`));
+  }),
+  target("Prometheus text", bytesLike([utf8('# TYPE a counter\na{b="c\\n",d="e"} 1e3 12\n')]), (input) => {
+    ok(readExposition(fromUtf8(input), 0).every(({ value }) => Number.isFinite(value)));
+  }),
+  target("simulated usage", textOf(["1", "0", "m", "e", "Gi", " for ", ",", "-"]), (input) => {
+    ok((amountAt(input, 1) ?? 0) >= 0);
+  }),
   target("image name", textOf(["a", "/", ":", "@", "sha256", ".", "-", "A", "80"]), (input) => void parseImage(input)),
   target("gRPC status message and timeout", textOf(["%", "2", "F", "1", "S", "m", "u", "H"]), (input) => {
     void decodeGrpcMessage(input);
