@@ -25,8 +25,6 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
   }];
 });
 
-export const dnsProgram = addOnPrograms[0] as Program; // the first of `addOns`
-
 export function hasDns({ addOns = [] }: Pick<ClusterSpec, "addOns">): boolean {
   return addOns.includes("dns");
 }
