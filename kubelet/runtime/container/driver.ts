@@ -33,6 +33,7 @@ import { createFilterFinder } from "./filters.ts";
 import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
 import type { MachineMounts, SandboxStats } from "../machine_types.ts";
+import { ProcessUsage } from "../local/process_usage.ts";
 import { mountsOf } from "./mounts.ts";
 import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
@@ -89,6 +90,7 @@ class ContainerDriver implements Driver {
   readonly #deps: ContainerRuntimeDeps;
   readonly #imageHost: ImageHost;
   readonly #programDeps: ProgramDeps;
+  readonly #usage: ProcessUsage;
   readonly #levels: QosLevels;
 
   constructor(config: ContainerRuntimeConfig, deps: ContainerRuntimeDeps) {
@@ -97,6 +99,7 @@ class ContainerDriver implements Driver {
     this.mounts = deps.launcher;
     const { denoPath, dataDirectory, programs = [] } = config;
     this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
+    this.#usage = new ProcessUsage(deps.disk);
     this.#levels = new QosLevels(config, deps.cgroups, deps.log);
     const filters = createFilterFinder(deps.disk, config.processor);
     this.#programDeps = { ...deps, users: createUserFinder(deps.archives), filters, node: config.node };
@@ -341,7 +344,12 @@ class ContainerDriver implements Driver {
       },
       sweep: () => group.kill(),
       updateResources: (resources) => group.update(resources),
-      stats: async () => usageOf(await group.stats()),
+      stats: async () => {
+        const counted = usageOf(await group.stats());
+        // An ordinary user has cgroups only where the machine hands some over.
+        const isComplete = counted.cpuMicros !== undefined && counted.memory !== undefined;
+        return isComplete ? counted : { ...await this.#usage.of([process.first ?? process.pid]), ...counted };
+      },
     };
   }
 

@@ -16,7 +16,7 @@ import {
 } from "../types.ts";
 import { builtInImage, type ImageHost, type Program, unknownImageText } from "./images.ts";
 import { findProgram, inTerminal, type Launch, planLaunch, prepareRoot, wrapped } from "./launch.ts";
-import { GroupUsage } from "./usage.ts";
+import { ProcessUsage } from "../local/process_usage.ts";
 
 export interface ProcessRuntimeConfig {
   /** Absolute. Everything of this runtime lies below. */
@@ -63,14 +63,14 @@ class ProcessDriver implements Driver {
   readonly #used = new Set<string>();
   /** By sandbox, the process group of each of its containers that runs. */
   readonly #groups = new Map<string, Set<number>>();
-  readonly #usage: GroupUsage;
+  readonly #usage: ProcessUsage;
 
   constructor(config: ProcessRuntimeConfig, deps: ProcessRuntimeDeps) {
     this.#owner = config.owner;
     this.#deps = deps;
     const { denoPath, dataDirectory, programs = [] } = config;
     this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
-    this.#usage = new GroupUsage(deps.disk);
+    this.#usage = new ProcessUsage(deps.disk);
   }
 
   async start(): Promise<void> {}

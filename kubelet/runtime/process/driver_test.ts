@@ -245,7 +245,7 @@ Deno.test("the process runtime: stats() counts the processor time of a container
       return id;
     };
     const idle = await start("idle", longCommand);
-    const busy = await start("busy", ["sh", "-c", "(ulimit -t 5; while :; do :; done) & exec sleep 1000"]);
+    const busy = await start("busy", ["sh", "-c", "setsid sh -c 'ulimit -t 5; while :; do :; done' & exec sleep 1000"]);
     const of = async (id: string) => (await runtime.stats?.())?.containers.find((each) => each.id === id);
     for (let tries = 0; ((await of(busy))?.cpuMicros ?? 0) < 200_000; tries++) assert.ok(tries < 5_000);
     assert.ok(((await of(idle))?.cpuMicros ?? Infinity) < 100_000);

@@ -6,8 +6,8 @@ import type { UsageStats } from "../../core/usage_types.ts";
 /** USER_HZ is 100 on every processor that Deno runs on. */
 const tickMicros = 10_000;
 
-/** What process groups use, by /proc: there is no cgroup to ask. */
-export class GroupUsage {
+/** What processes use with their groups and descendants, by /proc: for where there is no cgroup to ask. */
+export class ProcessUsage {
   readonly #disk: Disk;
   /** All containers are asked about at once, and share one walk. */
   #walk: Promise<Map<number, string[]>> | null = null;
@@ -17,9 +17,11 @@ export class GroupUsage {
   }
 
   /** Children that have ended count with whoever waited for them. Memory is without files, which processes share. */
-  async of(groups: readonly number[]): Promise<UsageStats> {
-    const all = await (this.#walk ??= this.#statsByGroup().finally(() => this.#walk = null));
-    const stats = groups.flatMap((group) => all.get(group) ?? []);
+  async of(leaders: readonly number[]): Promise<UsageStats> {
+    const all = await (this.#walk ??= this.#statsByRelative().finally(() => this.#walk = null));
+    const found = new Set(leaders.flatMap((pid) => all.get(pid) ?? []));
+    for (const stat of found) for (const relative of all.get(parseInt(stat)) ?? []) found.add(relative);
+    const stats = [...found];
     if (stats.length === 0) return {};
     const sum = (...fields: number[]) =>
       stats.flatMap((stat) => fields.map((field) => Number(procStatField(stat, field)))).reduce((a, b) => a + b);
@@ -40,12 +42,17 @@ export class GroupUsage {
     };
   }
 
-  async #statsByGroup(): Promise<Map<number, string[]>> {
-    const stats: string[] = [];
+  /** Each process is found under its own number, its parent's and its group's. */
+  async #statsByRelative(): Promise<Map<number, string[]>> {
+    const stats = new Map<number, string[]>();
     for (const name of await this.#disk.list("/proc").catch(() => [])) {
-      if (/^\d+$/.test(name)) stats.push(await this.#read(`${name}/stat`));
+      const stat = /^\d+$/.test(name) ? await this.#read(`${name}/stat`) : "";
+      if (stat === "") continue;
+      for (const pid of [name, procStatField(stat, 4), procStatField(stat, 5)]) {
+        stats.getOrInsert(Number(pid), []).push(stat);
+      }
     }
-    return Map.groupBy(stats, (stat) => Number(procStatField(stat, 5)));
+    return stats;
   }
 
   /** "" of a process that has gone meanwhile. */
