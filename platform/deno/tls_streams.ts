@@ -9,6 +9,9 @@ import { openTls } from "./https_upgrade.ts";
 import { type FlowControl, takeFlowControl } from "./tls_server.ts";
 import { TlsBytes } from "./upgraded.ts";
 
+/** With any other Deno takes the certificate, and then lets every handshake hang. */
+const usableKeys = ["rsa", "ed25519", "prime256v1", "secp384r1", "secp521r1"];
+
 /** By node:tls: Deno's own listener has one certificate for all its life. */
 export const tlsStreams: TlsStreams = {
   async listen(address, { alpn, certificateFor }, accept) {
@@ -64,6 +67,8 @@ export const tlsStreams: TlsStreams = {
   inspect({ cert, key }) {
     const certificate = attempt("the certificate cannot be read as PEM", () => new X509Certificate(cert));
     const privateKey = attempt("the key cannot be read as PEM", () => createPrivateKey(key));
+    const kind = privateKey.asymmetricKeyDetails?.namedCurve ?? privateKey.asymmetricKeyType ?? "";
+    if (!usableKeys.includes(kind)) throw new Error(`TLS cannot use a key of ${kind}`);
     if (!certificate.checkPrivateKey(privateKey)) throw new Error("the key does not match the certificate");
     attempt("TLS cannot use this certificate and key", () => createSecureContext({ cert, key }));
     // Many a certificate that was made by hand has only a common name, and curl takes it.
