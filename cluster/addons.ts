@@ -20,7 +20,8 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
   return program === undefined ? [] : [{
     repository: `sauropod.dev/${name}`,
     module: ownProgram.file(`cluster/entry/${name}.ts`),
-    flags: [`--v8-flags=--expose-gc,${program.v8Flags}`],
+    // With Deno's own datagrams UDP costs half as much.
+    flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`],
     sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),
   }];
 });
