@@ -1,9 +1,10 @@
 import type { Component } from "../../platform/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import { createRestClient } from "../../client/mod.ts";
 import { createLocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { apiServerUrls, loadBalancerCidr } from "../plan.ts";
+import { loadBalancerCidr } from "../plan.ts";
+import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -12,7 +13,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
   const tls = readIdentity("controller-manager");
   const dial = (requestTimeoutMs?: number) => {
     const limit = requestTimeoutMs === undefined ? {} : { requestTimeoutMs };
-    const transport = createTransport({ endpoints: apiServerUrls(spec), tls, ...limit }, platform);
+    const transport = apiTransport(entry, { tls, ...limit });
     return createRestClient(transport, { encoding: "json", userAgent: "sauropod-controller-manager" });
   };
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
