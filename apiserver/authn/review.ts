@@ -1,4 +1,4 @@
-import { pods, type ResourceInfo, serviceAccounts } from "../../api/resources.ts";
+import { nodes, pods, type ResourceInfo, secrets, serviceAccounts } from "../../api/resources.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
@@ -39,11 +39,14 @@ export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
   };
 }
 
-/** Whether the account, and the pod that the token is bound to, still exist. */
+/** Whether the account, and what the token is bound to, still exist. */
 async function stillHolds({ find }: Lookup, claims: TokenClaims): Promise<boolean> {
-  const { namespace, serviceAccount, user: { pod } } = claims;
+  const { namespace, serviceAccount, secret, node, user: { pod } } = claims;
   const uidOf = async (info: ResourceInfo, namespace: string, name: string) =>
     (await find(info, namespace, name))?.metadata?.uid;
   if (await uidOf(serviceAccounts, namespace, serviceAccount.name) !== serviceAccount.uid) return false;
-  return pod === undefined || await uidOf(pods, pod.namespace, pod.name) === pod.uid;
+  if (secret !== undefined) return await uidOf(secrets, namespace, secret.name) === secret.uid;
+  // A pod's token names its node, but is not bound to it.
+  if (pod !== undefined) return await uidOf(pods, pod.namespace, pod.name) === pod.uid;
+  return node === undefined || await uidOf(nodes, "", node.name) === node.uid;
 }

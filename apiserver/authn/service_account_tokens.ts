@@ -20,6 +20,8 @@ export interface TokenRequest {
   /** Seconds since the epoch. */
   readonly issuedAt: number;
   readonly expiresAt: number;
+  /** When a token whose life was extended should have been replaced. */
+  readonly warnAfter?: number;
   /** `jti` */
   readonly id: string;
 }
@@ -27,6 +29,8 @@ export interface TokenRequest {
 /** What a signature proves; whether the account and pod still exist is for the caller to look up. */
 export interface TokenClaims {
   readonly user: User;
+  readonly secret: TokenRequest["secret"];
+  readonly node: TokenRequest["node"];
   readonly namespace: string;
   readonly serviceAccount: { readonly name: string; readonly uid: string };
   readonly audiences: readonly string[];
@@ -61,6 +65,7 @@ export class ServiceAccountTokens {
         ...(request.pod === undefined ? {} : { pod: request.pod }),
         ...(request.node === undefined ? {} : { node: request.node }),
         ...(request.secret === undefined ? {} : { secret: request.secret }),
+        ...(request.warnAfter === undefined ? {} : { warnafter: request.warnAfter }),
       },
     }).setProtectedHeader({ alg: algorithm, kid })
       .setIssuer(this.#keys.issuer)
@@ -118,6 +123,8 @@ function claimsOf(payload: unknown): TokenClaims | null {
     user: serviceAccountUser(namespace, name, uid, binding),
     namespace,
     serviceAccount: { name, uid },
+    secret: referenceOf(dig(bound, "secret")),
+    node,
     audiences: typeof audience === "string" ? [audience] : texts(audience),
   };
 }

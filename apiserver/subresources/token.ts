@@ -19,6 +19,10 @@ type Needs = Objects & { readonly clock: Clock; readonly random: Random; readonl
 
 const type = "io.k8s.api.authentication.v1.TokenRequest";
 const defaultSeconds = 3600;
+/** What the volume asks for that every pod gets. Such a token lasts a year, for programs that read it only once. */
+const mountedSeconds = 3607;
+const extendedSeconds = 365 * 86_400;
+const bindable = { Pod: pods, Secret: secrets, Node: nodes } as const;
 const secondsMin = 600;
 const secondsMax = 2 ** 32;
 
@@ -52,16 +56,16 @@ export async function handleToken(
   checkNodeMayAsk(exchange, request.name, wanted, bound);
   const issuedAt = Math.floor(registry.clock.now() / 1000);
   const expiresAt = issuedAt + seconds;
-  const pair = bound === undefined ? {} : { name: bound.name, uid: bound.uid };
+  const extended = bound?.kind === "Pod" && seconds === mountedSeconds &&
+    audiences.every((it) => it === registry.tokens.issuer);
   const token = writeContext(exchange).dryRun ? "" : await registry.tokens.sign({
     namespace: request.namespace,
     serviceAccount: { name: request.name, uid },
     audiences: audiences.length > 0 ? audiences : [registry.tokens.issuer],
     issuedAt,
-    expiresAt,
+    ...(extended ? { expiresAt: issuedAt + extendedSeconds, warnAfter: expiresAt } : { expiresAt }),
     id: registry.random.uuid(),
-    ...(bound?.kind === "Pod" ? { pod: pair as { name: string; uid: string } } : {}),
-    ...(bound?.kind === "Secret" ? { secret: pair as { name: string; uid: string } } : {}),
+    ...(bound === undefined ? {} : bindingClaims(registry, bound)),
   });
   return respondValue(201, {
     kind: "TokenRequest",
@@ -78,6 +82,13 @@ export async function handleToken(
     },
     status: { token, expirationTimestamp: formatTime(expiresAt * 1000) },
   }, negotiated);
+}
+
+function bindingClaims(registry: Needs, { kind, name, uid, node = "" }: Bound) {
+  if (kind === "Secret") return { secret: { name, uid } };
+  if (kind === "Node") return { node: { name, uid } };
+  const nodeUid = registry.strategy(nodes).cache.get("", node)?.parsed.metadata?.uid ?? "";
+  return { pod: { name, uid }, ...(node === "" ? {} : { node: { name: node, uid: nodeUid } }) };
 }
 
 function checkNames(wanted: KubeObject, request: ResourceRequest): void {
@@ -113,11 +124,11 @@ async function boundTo(
   const name = text(reference["name"]);
   const kind = text(reference["kind"]);
   if (kind === "") return undefined;
-  if (kind !== "Pod" && kind !== "Secret") {
+  if (kind !== "Pod" && kind !== "Secret" && kind !== "Node") {
     throw badRequest(`cannot bind token for serviceaccount "${account}" to object ${kind}`);
   }
-  const info = kind === "Pod" ? pods : secrets;
-  const object = await find(registry, info, namespace, name);
+  const info = bindable[kind];
+  const object = await find(registry, info, info.namespaced ? namespace : "", name);
   const uid = object.metadata?.uid ?? "";
   const asked = text(reference["uid"]);
   if (asked !== "" && asked !== uid) {
