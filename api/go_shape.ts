@@ -1,4 +1,5 @@
 /** What Go's structures say and the schema tables do not: which fields are pointers, which `any` is a union. */
+import { pointerFields } from "./go_pointers.ts";
 
 /**
  * Which optional numbers, booleans and texts are pointers in Go (types.go of each group). Their zero is on the wire only
@@ -117,16 +118,10 @@ const plain: ReadonlySet<string> = new Set([
   "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition.priority",
 ]);
 
-const pointerTexts: ReadonlySet<string> = new Set([
-  "io.k8s.api.coordination.v1.LeaseSpec.holderIdentity",
-  "io.k8s.api.core.v1.PersistentVolumeClaimSpec.storageClassName",
-  "io.k8s.api.core.v1.PersistentVolumeClaimSpec.volumeAttributesClassName",
-  "io.k8s.api.discovery.v1.EndpointPort.name",
-]);
-
 /** Whether a zero of this field on the wire says something. @param type full name of the structure */
 export function zeroCounts(type: string, field: string, zero: unknown): boolean {
-  if (zero === "") return pointerTexts.has(`${type}.${field}`);
+  if (pointerFields.has(`${type}.${field}`)) return true;
+  if (zero === "") return false;
   return pointers.has(field) && !plain.has(`${type}.${field}`);
 }
 

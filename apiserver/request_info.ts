@@ -80,6 +80,9 @@ export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "fi
     ? ["", parts[1] ?? "", parts.slice(2)]
     : [parts[1] ?? "", parts[2] ?? "", parts.slice(3)];
   if (rest.at(-1) === "") rest.pop();
+  // The older spelling of `?watch=true`.
+  const watched = method === "GET" && rest[0] === "watch" ? resourceOf(catalog, group, version, rest.slice(1)) : null;
+  if (watched?.subresource === "") return { kind: "resource", ...common, ...watched, verb: "watch", tail };
   const target = resourceOf(catalog, group, version, rest);
   if (target === null) {
     if (parts[0] === "apis" && catalog.remote(group, version) !== undefined) {

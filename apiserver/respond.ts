@@ -1,3 +1,4 @@
+import { jsonText } from "../api/codec/json.ts";
 import { concatBytes, utf8 } from "../base/bytes.ts";
 import { ApiError, type Status } from "../api/status.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
@@ -24,7 +25,7 @@ function headersOf(contentType: string, length: number): Record<string, string> 
 }
 
 export function respondJson(code: number, value: unknown): Response {
-  return respondBytes(code, "application/json", textBytes(`${JSON.stringify(value)}\n`));
+  return respondBytes(code, "application/json", textBytes(`${jsonText(value)}\n`));
 }
 
 export function respondText(code: number, text: string): Response {

@@ -1,4 +1,5 @@
 import { decodeBase64 } from "../api/base64.ts";
+import { parseExact } from "../api/codec/json.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { limits } from "./limits.ts";
 import type { PostHttps, Timers } from "../platform/mod.ts";
@@ -61,7 +62,7 @@ export async function askWebhook(
     });
     const answer = await readBounded(response);
     if (response.status !== 200) throw new UnreachableError(`the server answered with ${response.status}`);
-    return JSON.parse(answer);
+    return parseExact(answer);
   } catch (error) {
     if (error instanceof UnreachableError) throw error;
     if (abort.signal.aborted) throw fail("context deadline exceeded");

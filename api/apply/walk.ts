@@ -1,3 +1,4 @@
+import { jsonText } from "../codec/json.ts";
 import { equalJson, isRecord, type Json } from "../json_value.ts";
 import type { ApplyType } from "./types.ts";
 import { emptySet, type FieldSet, type FieldsV1, insert } from "./field_set.ts";
@@ -33,13 +34,13 @@ export function isLeaf(type: ApplyType, value: unknown): boolean {
 
 /** How an item of a keyed list or of a set is named in a path. */
 export function itemKey(type: ApplyType & { kind: "list" }, item: unknown): string {
-  if (type.listType !== "map") return `v:${JSON.stringify(item)}`;
+  if (type.listType !== "map") return `v:${jsonText(item)}`;
   const names: Record<string, unknown> = {};
   for (const key of [...type.keys].sort((a, b) => a.name < b.name ? -1 : 1)) {
     const value = (isRecord(item) ? item[key.name] : undefined) ?? key.default;
     if (value !== undefined) names[key.name] = value;
   }
-  return `k:${JSON.stringify(names)}`;
+  return `k:${jsonText(names)}`;
 }
 
 /** What an applied configuration claims: every leaf that it names, every item of a keyed list, every key of a map. */

@@ -42,18 +42,27 @@ export function parseJsonBytes(bytes: Uint8Array): ParsedJson {
   return parseJson(fromUtf8(bytes));
 }
 
+/** As JSON.parse, but that integers which fit 64 bits and no double are bigint. */
+export function parseExact(text: string): unknown {
+  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(text, (key, value, context?: { source?: string }) => {
+    const exact = keepLargeIntegers(key, value, context);
+    return typeof exact === "bigint" && BigInt.asIntN(64, exact) === exact ? exact : value;
+  });
+}
+
 /** JSON text as bytes. */
 export function encodeJson(value: unknown): Uint8Array {
   return utf8(jsonText(value));
 }
 
 /** As JSON.stringify, also of what {@linkcode parseJson} makes of large integers. */
-export function jsonText(value: unknown): string {
+export function jsonText(value: unknown, indent?: number): string {
   try {
-    return JSON.stringify(value);
+    return JSON.stringify(value, null, indent);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return JSON.stringify(value, (_, each) => typeof each === "bigint" ? rawJSON(String(each)) : each);
+    return JSON.stringify(value, (_, each) => typeof each === "bigint" ? rawJSON(String(each)) : each, indent);
   }
 }
 

@@ -9,7 +9,13 @@ export class MsgpackError extends Error {
 
 /** Undefined fields are left out, as JSON.stringify leaves them out. */
 export function encodeMsgpack(value: unknown): Uint8Array<ArrayBuffer> {
-  return new Encoder({ ignoreUndefined: true, maxDepth: codecLimits.depthMax }).encode(value);
+  const options = { ignoreUndefined: true, maxDepth: codecLimits.depthMax };
+  try {
+    return new Encoder(options).encode(value);
+  } catch {
+    // Only where there is a bigint: in this mode every number beyond 32 bits is written as a float.
+    return new Encoder({ ...options, useBigInt64: true }).encode(value);
+  }
 }
 
 /** @throws MsgpackError for broken bytes, trailing bytes, and for binary or extension values */

@@ -20,6 +20,9 @@ export interface TypedObject {
   readonly unknownFields: readonly string[];
 }
 
+/** Without policies it gets the usual ones, with an empty list of them it is refused. */
+const scalingRules = "io.k8s.api.autoscaling.v2.HPAScalingRules";
+
 interface Walk {
   readonly unknownFields: string[];
   /** Field names from the root, without indexes and map keys: what Go's messages show. */
@@ -58,7 +61,7 @@ function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: 
     const decoded = decodeValue(given, field.type, walk);
     walk.fields.pop();
     walk.places.pop();
-    if (!field.required && isEmptyCollection(decoded, field.type)) continue;
+    if (!field.required && isEmptyCollection(decoded, field.type) && schema.name !== scalingRules) continue;
     object[key] = decoded;
   }
   walk.struct = outer;
@@ -90,6 +93,7 @@ function decodeValue(value: unknown, type: FieldType, walk: Walk): unknown {
     case "int64":
       return integer(value, Number.MAX_SAFE_INTEGER, type, walk);
     case "double":
+      if (typeof value === "bigint" && Number.isFinite(Number(value))) return Number(value);
       if (typeof value !== "number") throw mismatch(walk, value, type);
       return value;
     case "bytes":

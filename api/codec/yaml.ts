@@ -1,5 +1,5 @@
 /** YAML, read as Kubernetes reads it: YAML 1.1 scalars (`yes` is true), but times stay text. */
-import { isMap, isPair, isScalar, LineCounter, parseDocument, stringify, visit } from "yaml";
+import { isMap, isPair, isScalar, LineCounter, parseDocument, type Scalar, stringify, visit } from "yaml";
 import { quote } from "../go_text.ts";
 import { codecLimits } from "./limits.ts";
 
@@ -35,7 +35,7 @@ export function parseYaml(text: string): ParsedYaml {
         tags.filter((tag) =>
           typeof tag === "string" || !(foreignTags.has(tag.tag) || ("format" in tag && tag.format === "TIME"))
         ),
-      intAsBigInt: false,
+      intAsBigInt: true,
     });
     const fault = document.errors[0];
     if (fault !== undefined) {
@@ -44,6 +44,7 @@ export function parseYaml(text: string): ParsedYaml {
     const duplicates: string[] = [];
     let depth = 0;
     visit(document, {
+      Scalar: (_key, node) => void (node.value = asGoReads(node)),
       Collection(_key, node, path) {
         depth = Math.max(depth, path.length);
         if (depth > 2 * codecLimits.depthMax) throw new YamlSyntaxError("yaml: exceeded max depth");
@@ -68,6 +69,13 @@ export function parseYaml(text: string): ParsedYaml {
   }
 }
 
+function asGoReads({ value, source = "", type, tag }: Scalar): unknown {
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  // `12e4567` fits no float, and is more likely a commit.
+  if (typeof value === "number" && !Number.isFinite(value) && /\d/.test(source)) return source;
+  return type === "PLAIN" && tag === undefined && /^0o[0-7]{1,17}$/.test(source) ? Number(source) : value;
+}
+
 export function encodeYaml(value: unknown): string {
-  return stringify(value, { version: "1.1", lineWidth: 0, aliasDuplicateObjects: false });
+  return stringify(value, { version: "1.1", compat: "core", lineWidth: 0, aliasDuplicateObjects: false });
 }

@@ -3,7 +3,7 @@ import { type FieldError, invalid, notSupported, required } from "../field_error
 import type { ClusterRole, ClusterRoleBinding, PolicyRule, RbacV1Subject, Role, RoleBinding } from "../gen/types.ts";
 import { dig, equalJson, items, type Json, record, text } from "../json_value.ts";
 import { clusterRoleBindings, clusterRoles, roleBindings, roles } from "../resources.ts";
-import { unset } from "../rules/common.ts";
+import { subdomainAt, unset } from "../rules/common.ts";
 import { pathSegmentName, type SchemaRuleOptions } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
@@ -14,6 +14,7 @@ const rbacGroup = "rbac.authorization.k8s.io";
 const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "r" } as const;
 
 export const role = defineKind<Role>(roles, {
+  createsOnUpdate: true,
   example: { rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }] },
   rules: {
     name: pathSegmentName,
@@ -22,6 +23,7 @@ export const role = defineKind<Role>(roles, {
 });
 
 export const clusterRole = defineKind<ClusterRole>(clusterRoles, {
+  createsOnUpdate: true,
   rules: {
     name: pathSegmentName,
     check: (object) => (object.rules ?? []).flatMap((rule, at) => validateRule(rule, false, `rules[${at}]`)),
@@ -29,12 +31,14 @@ export const clusterRole = defineKind<ClusterRole>(clusterRoles, {
 });
 
 export const roleBinding = defineKind<RoleBinding>(roleBindings, {
+  createsOnUpdate: true,
   example: { roleRef },
   rules: bindingRules(["ClusterRole", "Role"]),
   printer: bindingPrinter(),
 });
 
 export const clusterRoleBinding = defineKind<ClusterRoleBinding>(clusterRoleBindings, {
+  createsOnUpdate: true,
   example: { roleRef },
   rules: bindingRules(["ClusterRole"]),
   printer: bindingPrinter(),
@@ -47,12 +51,14 @@ function bindingRules(kinds: readonly string[]): SchemaRuleOptions<ClusterRoleBi
     setDefaults(binding) {
       if (binding.roleRef !== undefined && unset(binding.roleRef.apiGroup)) binding.roleRef.apiGroup = rbacGroup;
       for (const subject of binding.subjects ?? []) {
-        if (subject.apiGroup === undefined && subject.kind !== "ServiceAccount") subject.apiGroup = rbacGroup;
+        if (unset(subject.apiGroup) && subject.kind !== "ServiceAccount") subject.apiGroup = rbacGroup;
       }
     },
     check(object) {
       const { roleRef, subjects } = object;
-      const errors = (subjects ?? []).flatMap((subject, index) => validateSubject(subject, `subjects[${index}]`));
+      const errors = (subjects ?? []).flatMap((subject, index) =>
+        validateSubject(subject, kinds.includes("Role"), `subjects[${index}]`)
+      );
       if (roleRef === undefined) return errors;
       if (roleRef.apiGroup !== rbacGroup) errors.push(notSupported("roleRef.apiGroup", roleRef.apiGroup, [rbacGroup]));
       if (!unset(roleRef.kind) && !kinds.includes(roleRef.kind)) {
@@ -89,10 +95,11 @@ function bindingPrinter(): Printer {
   };
 }
 
-function validateSubject(subject: RbacV1Subject, path: string): FieldError[] {
+function validateSubject(subject: RbacV1Subject, namespaced: boolean, path: string): FieldError[] {
   switch (subject.kind) {
     case "ServiceAccount": {
-      const errors = unset(subject.namespace) ? [required(`${path}.namespace`)] : [];
+      const errors = unset(subject.name) ? [] : subdomainAt(subject.name, `${path}.name`);
+      if (!namespaced && unset(subject.namespace)) errors.push(required(`${path}.namespace`));
       if (!unset(subject.apiGroup)) errors.push(notSupported(`${path}.apiGroup`, subject.apiGroup, [""]));
       return errors;
     }

@@ -39,6 +39,7 @@ const bindingRules: SchemaRuleOptions<ValidatingAdmissionPolicyBinding> = {
 };
 
 export const validatingAdmissionPolicy = defineKind<ValidatingAdmissionPolicy>(validatingAdmissionPolicies, {
+  updatesUnconditionally: false,
   example: {
     spec: { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: "true" }] },
   },
@@ -49,6 +50,7 @@ export const validatingAdmissionPolicy = defineKind<ValidatingAdmissionPolicy>(v
 export const validatingAdmissionPolicyBinding = defineKind<ValidatingAdmissionPolicyBinding>(
   validatingAdmissionPolicyBindings,
   {
+    updatesUnconditionally: false,
     example: { spec: { policyName: "p", validationActions: ["Deny"] } },
     rules: { ...bindingRules, needs: ["spec.policyName", "spec.validationActions"] },
     printer: bindingPrinter(),
@@ -56,6 +58,7 @@ export const validatingAdmissionPolicyBinding = defineKind<ValidatingAdmissionPo
 );
 
 export const mutatingAdmissionPolicy = defineKind<MutatingAdmissionPolicy>(mutatingAdmissionPolicies, {
+  updatesUnconditionally: false,
   example: {
     spec: {
       matchConstraints: { resourceRules: [rule] },
@@ -92,7 +95,12 @@ export const mutatingAdmissionPolicy = defineKind<MutatingAdmissionPolicy>(mutat
 
 export const mutatingAdmissionPolicyBinding = defineKind<MutatingAdmissionPolicyBinding>(
   mutatingAdmissionPolicyBindings,
-  { example: { spec: { policyName: "p" } }, rules: bindingRules, printer: bindingPrinter() },
+  {
+    updatesUnconditionally: false,
+    example: { spec: { policyName: "p" } },
+    rules: bindingRules,
+    printer: bindingPrinter(),
+  },
 );
 
 function defaultMatch(match: MatchResources | undefined): void {

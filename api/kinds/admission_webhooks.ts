@@ -16,6 +16,7 @@ const webhook = {
 } as const;
 
 export const mutatingWebhookConfiguration = defineKind<MutatingWebhookConfiguration>(mutatingWebhookConfigurations, {
+  updatesUnconditionally: false,
   example: { webhooks: [webhook] },
   rules: webhookRules({ mutating: true }),
   printer: webhookPrinter(),
@@ -23,7 +24,12 @@ export const mutatingWebhookConfiguration = defineKind<MutatingWebhookConfigurat
 
 export const validatingWebhookConfiguration = defineKind<ValidatingWebhookConfiguration>(
   validatingWebhookConfigurations,
-  { example: { webhooks: [webhook] }, rules: webhookRules({ mutating: false }), printer: webhookPrinter() },
+  {
+    updatesUnconditionally: false,
+    example: { webhooks: [webhook] },
+    rules: webhookRules({ mutating: false }),
+    printer: webhookPrinter(),
+  },
 );
 
 /** @param mutating such hooks may be called again */

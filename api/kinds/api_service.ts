@@ -20,6 +20,7 @@ export const localApiServiceCondition = {
 };
 
 export const apiService = defineKind<APIService>(apiServices, {
+  updatesUnconditionally: false,
   example: {
     metadata: { name: "v1.example.com" },
     spec: {

@@ -2,13 +2,17 @@
 import type { CSIDriver, CSIStorageCapacity } from "../gen/types.ts";
 import { dig, items, record, text, texts } from "../json_value.ts";
 import { csiDrivers, csiNodes, csiStorageCapacities, volumeAttachments } from "../resources.ts";
+import { optionalOneOf } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
+import { immutable } from "../rules/meta.ts";
 import { age, firstFew, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { nodeLabelSelectorWarnings } from "../warnings/node_labels.ts";
 import { defineKind } from "./kind.ts";
 
 export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
+  returnsDeleted: true,
+  updatesUnconditionally: false,
   example: { spec: {} },
   rules: {
     generationOf: ["spec"],
@@ -22,6 +26,17 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
       spec.seLinuxMount ??= false;
       if ((spec.volumeLifecycleModes ?? []).length === 0) spec.volumeLifecycleModes = ["Persistent"];
     },
+    check: ({ spec }) => [
+      ...optionalOneOf(spec.fsGroupPolicy, "spec.fsGroupPolicy", ["File", "None", "ReadWriteOnceWithFSType"]),
+      ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
+        optionalOneOf(mode, "spec.volumeLifecycleModes", ["Persistent", "Ephemeral"])
+      ),
+    ],
+    checkUpdate: ({ spec }, old) => [
+      // The path is misspelt upstream.
+      ...immutable(spec.attachRequired, old.spec.attachRequired, "spec.attachedRequired"),
+      ...immutable(spec.volumeLifecycleModes, old.spec.volumeLifecycleModes, "spec.volumeLifecycleModes"),
+    ],
   },
   printer: {
     columns: columns(
@@ -52,6 +67,8 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
 });
 
 export const csiNode = defineKind(csiNodes, {
+  returnsDeleted: true,
+  updatesUnconditionally: false,
   example: { spec: { drivers: [{ name: "d.example.com", nodeID: "n" }] } },
   printer: {
     columns: columns("Name", "Drivers#", "Age"),
@@ -60,6 +77,7 @@ export const csiNode = defineKind(csiNodes, {
 });
 
 export const csiStorageCapacity = defineKind<CSIStorageCapacity>(csiStorageCapacities, {
+  updatesUnconditionally: false,
   example: { storageClassName: "standard" },
   warnings: ({ nodeTopology }) => nodeLabelSelectorWarnings(nodeTopology, "nodeTopology"),
   rules: { fixed: ["storageClassName", "nodeTopology"] },
@@ -70,6 +88,8 @@ export const csiStorageCapacity = defineKind<CSIStorageCapacity>(csiStorageCapac
 });
 
 export const volumeAttachment = defineKind(volumeAttachments, {
+  returnsDeleted: true,
+  updatesUnconditionally: false,
   example: {
     spec: { attacher: "d.example.com", nodeName: "n", source: { persistentVolumeName: "v" } },
   },

@@ -7,6 +7,7 @@ import { defineKind } from "./kind.ts";
 
 /** The apiserver adds what needs CEL: `apiserver/crd/definition_strategy.ts`. */
 export const customResourceDefinition = defineKind<CustomResourceDefinition>(customResourceDefinitions, {
+  updatesUnconditionally: false,
   example: {
     metadata: { name: "widgets.example.com" },
     spec: {
@@ -21,6 +22,8 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
     setDefaults(object) {
       const spec = specOf(object);
       spec.conversion ??= { strategy: "None" };
+      const service = spec.conversion.webhook?.clientConfig?.service;
+      if (service !== undefined) service.port ??= 443;
       const { names } = spec;
       if (names === undefined) return;
       if (unset(names.singular)) names.singular = (names.kind ?? "").toLowerCase();

@@ -11,12 +11,14 @@ const namedPrinter: Printer = {
 };
 
 export const deviceClass = defineKind(deviceClasses, {
+  returnsDeleted: true,
   example: { spec: {} },
   rules: { generationOf: ["spec"] },
   printer: namedPrinter,
 });
 
 export const resourceClaim = defineKind(resourceClaims, {
+  returnsDeleted: true,
   example: { spec: { devices: { requests: [{ name: "r", exactly: { deviceClassName: "c" } }] } } },
   rules: { fixed: ["spec"] },
   printer: {
@@ -34,12 +36,14 @@ export const resourceClaim = defineKind(resourceClaims, {
 });
 
 export const resourceClaimTemplate = defineKind(resourceClaimTemplates, {
+  returnsDeleted: true,
   example: { spec: resourceClaim.example },
   rules: { fixed: ["spec"] },
   printer: namedPrinter,
 });
 
 export const resourceSlice = defineKind(resourceSlices, {
+  returnsDeleted: true,
   example: {
     spec: { driver: "d.example.com", nodeName: "n", pool: { name: "n", generation: 1, resourceSliceCount: 1 } },
   },

@@ -15,6 +15,7 @@ import { defineKind } from "./kind.ts";
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
 export const endpointsKind = defineKind<Endpoints>(endpoints, {
+  createsOnUpdate: true,
   example: { subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 80 }] }] },
   deprecated: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
   rules: {

@@ -192,10 +192,13 @@ const maxInt32 = 2_147_483_647;
 /** A CronJob appends eleven characters to its name. */
 const cronNameMax = 52;
 
-/** A Job that has never run may still be told where to run. */
+/** A suspended Job without pods may be told where to run, and with what. */
 function fixedTemplate(spec: Partial<JobSpec>, old: Job): PodTemplateSpec | undefined {
   const template = spec.template;
-  if (template === undefined || old.spec?.suspend !== true || old.status?.startTime !== undefined) return template;
+  const { startTime, active = 0, conditions = [] } = old.status ?? {};
+  const rests = startTime === undefined ||
+    (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
+  if (template === undefined || old.spec?.suspend !== true || !rests) return template;
   const copy = clone(template);
   delete copy.metadata?.labels;
   delete copy.metadata?.annotations;
@@ -203,6 +206,9 @@ function fixedTemplate(spec: Partial<JobSpec>, old: Job): PodTemplateSpec | unde
   delete copy.spec?.nodeSelector;
   delete copy.spec?.tolerations;
   delete copy.spec?.schedulingGates;
+  for (const container of [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []]) {
+    delete container.resources;
+  }
   return copy;
 }
 

@@ -10,6 +10,7 @@ import { selector } from "./examples.ts";
 import { defineKind } from "./kind.ts";
 
 export const podDisruptionBudget = defineKind<PodDisruptionBudget>(podDisruptionBudgets, {
+  updatesUnconditionally: false,
   example: { spec: { minAvailable: 1, selector } },
   rules: {
     generationOf: ["spec"],

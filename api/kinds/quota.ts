@@ -12,6 +12,7 @@ const itemsOf = (object: LimitRange): LimitRangeItem[] => object.spec?.limits ??
 
 /** @see kubernetes pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem, validation.ValidateLimitRange */
 export const limitRange = defineKind<LimitRange>(limitRanges, {
+  createsOnUpdate: true,
   example: { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } },
   rules: {
     setDefaults(object) {
@@ -34,6 +35,7 @@ export const limitRange = defineKind<LimitRange>(limitRanges, {
 });
 
 export const resourceQuota = defineKind(resourceQuotas, {
+  returnsDeleted: true,
   example: { spec: { hard: { pods: "10" } } },
   printer: {
     columns: columns("Name", "Request", "Limit", "Age"),

@@ -121,8 +121,9 @@ Deno.test("wrong pods are refused in upstream's words", () => {
     [{ containers: [] }, ["spec.containers: Required value"]],
     [{ containers: [{ name: "c" }] }, ["spec.containers[0].image: Required value"]],
     [{ containers: [box(), box()] }, ['spec.containers[1].name: Duplicate value: "c"']],
-    [{ containers: [box({ restartPolicy: "Always" })] }, [
-      "spec.containers[0].restartPolicy: Forbidden: may not be set for non-init containers",
+    [{ containers: [box({ restartPolicyRules: [{ action: "Restart" }] })] }, [
+      "spec.containers[0].restartPolicy: Required value: must specify restartPolicy when restart rules are used",
+      "spec.containers[0].restartPolicyRules[0].exitCodes: Required value: must be specified",
     ]],
     [{ containers: [box()], restartPolicy: "Sometimes" }, [
       'spec.restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "OnFailure", "Never"',
@@ -426,7 +427,10 @@ Deno.test("statefulSets drop what is behind a gate, and check the names that the
   deepEqual(object.status, { replicas: 0, availableReplicas: 0 });
   const mounts = { containers: [box({ volumeMounts: [{ name: "data", mountPath: "/data" }] })] };
   const mounting = { template: { metadata: { labels }, spec: mounts } };
-  const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"] } };
+  const claim = {
+    metadata: { name: "data" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  };
   deepEqual(refusals(resources.statefulSets, set({ ...mounting, volumeClaimTemplates: [claim] })), []);
   deepEqual(refusals(resources.statefulSets, set(mounting)), [
     `spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"`,

@@ -7,6 +7,8 @@ import { oldNodeLabels } from "../warnings/node_labels.ts";
 import { defineKind } from "./kind.ts";
 
 export const runtimeClass = defineKind<RuntimeClass>(runtimeClasses, {
+  updatesUnconditionally: false,
+  createsOnUpdate: true,
   example: { handler: "runc" },
   warnings: ({ scheduling }) =>
     oldNodeLabels(Object.keys(scheduling?.nodeSelector ?? {}), (_, said) => `scheduling.nodeSelector: ${said}`),

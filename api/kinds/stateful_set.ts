@@ -9,7 +9,8 @@ import type {
 } from "../gen/types.ts";
 import { dig, equalJson, whole } from "../json_value.ts";
 import { statefulSets } from "../resources.ts";
-import { labelAt, nonNegative, oneOf, unset } from "../rules/common.ts";
+import { validateClaimSpec } from "../rules/claims.ts";
+import { eachItem, labelAt, nonNegative, oneOf, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { nameRules } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
@@ -45,9 +46,11 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
       const spec = specOf(object);
       if (unset(spec.podManagementPolicy)) spec.podManagementPolicy = "OrderedReady";
       const strategy = spec.updateStrategy ??= {};
-      if (unset(strategy.type)) strategy.type = "RollingUpdate";
-      if (strategy.type === "RollingUpdate") {
+      if (unset(strategy.type)) {
+        strategy.type = "RollingUpdate";
         strategy.rollingUpdate ??= {};
+      }
+      if (strategy.type === "RollingUpdate" && strategy.rollingUpdate !== undefined) {
         strategy.rollingUpdate.partition ??= 0;
         // The gate MaxUnavailableStatefulSet is off in 1.36 (kubernetes#137904), and what is behind a gate is dropped.
         delete strategy.rollingUpdate.maxUnavailable;
@@ -77,6 +80,11 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         ...oneOf(whenScaled, `${retention}.whenScaled`, ["Retain", "Delete"]),
         // Older objects may have any name there: their pods could not be made, but they can be changed.
         ...old === undefined && !unset(serviceName) ? labelAt(serviceName, "spec.serviceName") : [],
+        ...eachItem(
+          spec?.volumeClaimTemplates,
+          "spec.volumeClaimTemplates",
+          (claim, at) => validateClaimSpec(claim.spec ?? {}, `${at}.spec`),
+        ),
         ...nonNegative(spec?.replicas, "spec.replicas"),
         ...nonNegative(spec?.minReadySeconds, "spec.minReadySeconds"),
         ...nonNegative(spec?.revisionHistoryLimit, "spec.revisionHistoryLimit"),

@@ -11,6 +11,7 @@ import { oldNodeLabels } from "../warnings/node_labels.ts";
 import { defineKind } from "./kind.ts";
 
 export const storageClass = defineKind<StorageClass>(storageClasses, {
+  returnsDeleted: true,
   example: { provisioner: "example.com/disk" },
   warnings: ({ allowedTopologies }, old) =>
     (allowedTopologies ?? []).flatMap(({ matchLabelExpressions = [] }, i) =>
@@ -53,6 +54,7 @@ export const storageClass = defineKind<StorageClass>(storageClasses, {
 });
 
 export const volumeAttributesClass = defineKind(volumeAttributesClasses, {
+  returnsDeleted: true,
   example: { driverName: "d.example.com", parameters: { iops: "100" } },
   rules: { fixed: ["driverName", "parameters"] },
   printer: {

@@ -11,6 +11,7 @@ import { isNewGeneration } from "../warnings/common.ts";
 import { defineKind } from "./kind.ts";
 
 export const podTemplate = defineKind<PodTemplate>(podTemplates, {
+  returnsDeleted: true,
   example: { template },
   warnings: (next, old) => isNewGeneration(next, old) ? templateWarnings(next.template, "template") : [],
   rules: {

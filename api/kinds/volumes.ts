@@ -1,5 +1,5 @@
 /** Volumes and who claims them. @see kubernetes pkg/apis/core/v1/defaults.go and validation */
-import { type FieldError, forbidden, required } from "../field_errors.ts";
+import { forbidden, required } from "../field_errors.ts";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -8,6 +8,7 @@ import type {
 } from "../gen/types.ts";
 import { dig, equalJson, record, text, texts } from "../json_value.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../resources.ts";
+import { validateClaimSize, validateClaimSpec, validateVolumeTerms } from "../rules/claims.ts";
 import { oneOf, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
@@ -22,6 +23,7 @@ const classAnnotation = "volume.beta.kubernetes.io/storage-class";
 const oldClass = 'deprecated since v1.8; use "storageClassName" attribute instead';
 
 export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, {
+  returnsDeleted: true,
   example: {
     spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/tmp/v" } },
   },
@@ -35,7 +37,7 @@ export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, 
     },
     check(object) {
       const spec: PersistentVolumeSpec = object.spec ?? {};
-      const errors = validateModes(spec.accessModes);
+      const errors = validateVolumeTerms(spec, "spec");
       if (Object.keys(spec.capacity ?? {}).length === 0) errors.push(required("spec.capacity"));
       else if (spec.capacity?.["storage"] === undefined) errors.push(required("spec.capacity[storage]"));
       const policies = ["Delete", "Recycle", "Retain"];
@@ -91,6 +93,7 @@ export const persistentVolume = defineKind<PersistentVolume>(persistentVolumes, 
 });
 
 export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persistentVolumeClaims, {
+  returnsDeleted: true,
   example: {
     spec: {
       accessModes: ["ReadWriteOnce"],
@@ -103,13 +106,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
       : [],
   rules: {
     setDefaults: (object) => defaultClaimSpec(object.spec ??= {}),
-    check(object) {
-      const spec = object.spec ?? {};
-      const errors = validateModes(spec.accessModes);
-      if (spec.resources?.requests?.["storage"] === undefined) errors.push(required("spec.resources[storage]"));
-      errors.push(...oneOf(spec.volumeMode, "spec.volumeMode", ["Block", "Filesystem"]));
-      return errors;
-    },
+    check: ({ spec = {} }) => validateClaimSpec(spec, "spec"),
     checkUpdate(next, old) {
       const now = next.spec ?? {};
       const before = old.spec ?? {};
@@ -123,7 +120,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
         return { rest, otherResources, ...(bound ? {} : { volumeAttributesClassName, resources }) };
       };
       const binds = unset(before.volumeName) || before.volumeName === now.volumeName;
-      if (binds && equalJson(fixed(now), fixed(before))) return [];
+      if (binds && equalJson(fixed(now), fixed(before))) return validateClaimSize(next, old);
       const text = "spec is immutable after creation except resources.requests and volumeAttributesClassName " +
         "for bound claims";
       return [forbidden("spec", text)];
@@ -172,11 +169,6 @@ function shownModes(modes: unknown): string {
   const given = new Set(texts(modes));
   return ["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany", "ReadWriteOncePod"]
     .filter((mode) => given.has(mode)).map((mode) => shortModes[mode] ?? mode).join(",");
-}
-
-function validateModes(modes: readonly string[] | undefined): FieldError[] {
-  const errors = (modes ?? []).flatMap((mode) => oneOf(mode, "spec.accessModes", Object.keys(shortModes)));
-  return (modes ?? []).length === 0 ? [required("spec.accessModes", "at least 1 access mode is required")] : errors;
 }
 
 export function defaultClaimSpec(spec: PersistentVolumeClaimSpec): void {

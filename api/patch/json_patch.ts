@@ -103,8 +103,10 @@ function tokens(path: string): string[] | undefined {
 }
 
 /** The list position a token names, `-` being the end; negative when it names none. */
-function position(list: readonly unknown[], token: string): number {
+function position(list: readonly unknown[], token: string, inserts = false): number {
   if (token === "-") return list.length;
+  // Beyond RFC 6902, as upstream's library: -1 is the last.
+  if (/^-[1-9][0-9]{0,8}$/.test(token)) return list.length + (inserts ? 1 : 0) + Number(token);
   return /^(0|[1-9][0-9]{0,8})$/.test(token) ? Number(token) : -1;
 }
 
@@ -156,7 +158,7 @@ function put(root: unknown, path: string, value: unknown, op: "add" | "replace" 
   if (path === "") return value;
   const { parent, last } = parentOf(root, path, op);
   if (Array.isArray(parent)) {
-    const at = position(parent, last);
+    const at = position(parent, last, op !== "replace");
     if (at < 0 || at > parent.length) throw missing(op, path);
     parent.splice(at, op === "replace" ? 1 : 0, value);
   } else if (isRecord(parent)) {

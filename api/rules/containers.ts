@@ -1,8 +1,8 @@
 /** Containers, init containers and ephemeral containers of a pod or template. */
-import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported, required } from "../field_errors.ts";
+import { duplicate, type FieldError, forbidden, invalid, notFound, required, tooMany } from "../field_errors.ts";
 import type { Container, ContainerPort, ContainerResizePolicy, PodSpec, Volume } from "../gen/types.ts";
 import { dns1123Label, portName, portNumber } from "../names.ts";
-import { each, oneOf, unset } from "./common.ts";
+import { each, eachItem, oneOf, optionalOneOf, unset } from "./common.ts";
 import { validateEnv, validateEnvFrom } from "./env.ts";
 import { type ProbeKind, validateLifecycle, validateProbe } from "./handlers.ts";
 import { validateRequirements } from "./resource_lists.ts";
@@ -47,10 +47,7 @@ function validateContainers(containers: readonly Container[], around: Surroundin
     for (const kind of probeKinds) {
       errors.push(...validateProbe(container[kind], kind, around.graceSeconds, `${at}.${kind}`));
     }
-    if (container.restartPolicy !== undefined && container.restartPolicyRules === undefined) {
-      // Rules and container-level policies other than a sidecar's are an alpha upstream: refused as with the gate off.
-      errors.push(forbidden(`${at}.restartPolicy`, "may not be set for non-init containers"));
-    }
+    errors.push(...validateRestart(container, at));
   }
   return [...errors, ...hostPortConflicts(containers, path)];
 }
@@ -62,9 +59,7 @@ function validateInitContainers(spec: PodSpec, around: Surroundings, path: strin
     const at = `${path}[${i}]`;
     errors.push(...validateCommon(container, around, at));
     const { restartPolicy } = container;
-    if (restartPolicy !== undefined && restartPolicy !== "Always") {
-      errors.push(notSupported(`${at}.restartPolicy`, restartPolicy, ["Always"]));
-    }
+    errors.push(...validateRestart(container, at));
     if (names.has(container.name)) errors.push(duplicate(`${at}.name`, container.name ?? ""));
     else if (!unset(container.name)) names.add(container.name);
     // Init containers run one by one, so each is checked alone.
@@ -185,4 +180,26 @@ export function validateImages(containers: readonly Container[] | undefined, pat
     if (image === image.trim()) return [];
     return [invalid(`${path}[${i}].image`, image, "must not have leading or trailing whitespace")];
   });
+}
+
+const restartRulesMax = 20;
+const exitCodesMax = 255;
+
+/** A container's own restart policy, and its exceptions by exit code (KEP-5307). */
+function validateRestart({ restartPolicy, restartPolicyRules: rules = [] }: Container, path: string): FieldError[] {
+  const errors = optionalOneOf(restartPolicy, `${path}.restartPolicy`, ["Always", "Never", "OnFailure"]);
+  if (restartPolicy === undefined && rules.length > 0) {
+    errors.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
+  }
+  if (rules.length > restartRulesMax) errors.push(tooMany(`${path}.restartPolicyRules`, rules.length, restartRulesMax));
+  return errors.concat(eachItem(rules, `${path}.restartPolicyRules`, ({ action = "", exitCodes }, at) => {
+    const count = exitCodes?.values?.length ?? 0;
+    return [
+      ...optionalOneOf(action, `${at}.action`, ["Restart", "RestartAllContainers"]),
+      ...(exitCodes === undefined
+        ? [required(`${at}.exitCodes`, "must be specified")]
+        : optionalOneOf(exitCodes.operator ?? "", `${at}.exitCodes.operator`, ["In", "NotIn"])),
+      ...(count > exitCodesMax ? [tooMany(`${at}.exitCodes.values`, count, exitCodesMax)] : []),
+    ];
+  }));
 }

@@ -169,13 +169,38 @@ function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]
   if ((old.schedulingGates ?? []).length > 0) {
     for (const [key, value] of Object.entries(old.nodeSelector ?? {})) {
       if (munged.nodeSelector?.[key] !== value) {
-        errors.push(invalid("spec.nodeSelector", munged.nodeSelector, "only additions are allowed"));
+        const text = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
+        errors.push(invalid("spec.nodeSelector", munged.nodeSelector, text));
         break;
       }
     }
     putBack(munged, old, "nodeSelector");
+    errors.push(...validateOnlyNarrowed(spec, old));
+    const others = ({ affinity }: PodSpec) => ({ ...affinity, nodeAffinity: undefined });
+    if (equalJson(others(spec), others(old))) putBack(munged, old, "affinity");
   }
   return munged;
+}
+
+/** A gated pod may come to fit fewer nodes, never more: each term may gain requirements at its end. */
+function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
+  const path = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms";
+  const [terms = [], before = []] = [next, old].map(({ affinity }) =>
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
+  );
+  if (before.length > 0 && terms.length !== before.length) {
+    return [invalid(path, terms, "no additions/deletions to non-empty NodeSelectorTerms list are allowed")];
+  }
+  const begins = (list: readonly unknown[] = [], start: readonly unknown[] = []) =>
+    equalJson(list.slice(0, start.length), start);
+  return before.flatMap((was, i) => {
+    const term = terms[i] ?? {};
+    // An empty term fits no node at all.
+    const narrows = equalJson(was, {})
+      ? equalJson(term, {})
+      : begins(term.matchExpressions, was.matchExpressions) && begins(term.matchFields, was.matchFields);
+    return narrows ? [] : [invalid(`${path}[${i}]`, term, "only additions are allowed (no mutations or deletions)")];
+  });
 }
 
 function putBack<T extends PodSpec | Container, K extends keyof T>(to: T, from: T | undefined, key: K): void {

@@ -1,5 +1,7 @@
 /** Defaults of pods and pod templates. @see kubernetes pkg/apis/core/v1/defaults.go */
 import type { Container, IntOrString, Lifecycle, Pod, PodSpec, PodTemplateSpec, Probe, Volume } from "../gen/types.ts";
+import { podRequests } from "../pods.ts";
+import { formatQuantity } from "../quantity.ts";
 import { unset } from "./common.ts";
 import { roundToMilli } from "./resource_lists.ts";
 
@@ -44,7 +46,9 @@ export function defaultPod(pod: Pod): void {
   }
   const podLimits = spec.resources?.limits;
   if (podLimits !== undefined && spec.resources !== undefined) {
-    spec.resources.requests = { ...podLimits, ...spec.resources.requests };
+    const asked = [...podRequests({ spec: { ...spec, resources: {}, overhead: {} } })]
+      .filter(([name]) => name === "cpu" || name === "memory").map(([name, sum]) => [name, formatQuantity(sum)]);
+    spec.resources.requests = { ...podLimits, ...Object.fromEntries(asked), ...spec.resources.requests };
   }
   spec.enableServiceLinks ??= true;
   if (spec.hostNetwork === true) {

@@ -63,7 +63,7 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
   }
 }
 
-/** Keeps clusterIP and clusterIPs saying the same, and names the one IP family there is. */
+/** Keeps clusterIP and clusterIPs saying the same, and names the IP families. */
 export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
   if (!needsAddress(spec)) return;
   if (old === undefined) {
@@ -76,8 +76,14 @@ export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefin
   } else if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
     spec.clusterIPs = [spec.clusterIP];
   }
-  spec.ipFamilyPolicy ??= "SingleStack";
-  if ((spec.ipFamilies ?? []).length === 0) spec.ipFamilies = ["IPv4"];
+  // Its endpoints are made by hand, and may be of any family.
+  const isOpen = isHeadless(spec) && Object.keys(spec.selector ?? {}).length === 0;
+  spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isOpen ? "RequireDualStack" : "SingleStack");
+  const [first = "IPv4", second] = spec.ipFamilies ?? [];
+  if (second !== undefined) return;
+  spec.ipFamilies = isOpen && spec.ipFamilyPolicy !== "SingleStack"
+    ? [first, first === "IPv4" ? "IPv6" : "IPv4"]
+    : [first];
 }
 
 /** A change of type leaves behind what only the old type had, where the author did not set it anew. */

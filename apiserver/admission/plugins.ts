@@ -1,4 +1,5 @@
 import { certificateApproval, certificateSigning, certificateSubjects, signingRequests } from "./certificates.ts";
+import { claimResize } from "./claim_resize.ts";
 import { defaultIngressClass, defaultStorageClass } from "./default_classes.ts";
 import { defaultTolerations } from "./default_tolerations.ts";
 import { roleEscalation } from "./escalation.ts";
@@ -8,6 +9,7 @@ import { namespaceLifecycle } from "./namespace_lifecycle.ts";
 import { nodeRestriction } from "./node_restriction.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { podSecurity } from "./pod_security/admit.ts";
+import { podTopologyLabels } from "./pod_topology.ts";
 import { priority } from "./priority.ts";
 import { resourceQuota } from "./resource_quota.ts";
 import { runtimeClass } from "./runtime_class.ts";
@@ -35,11 +37,13 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   defaultTolerations,
   defaultStorageClass,
   storageProtection,
+  claimResize,
   runtimeClass,
   certificateApproval,
   certificateSigning,
   certificateSubjects,
   defaultIngressClass,
+  podTopologyLabels,
   policiesAndWebhooks,
   // Last, so that nothing is charged for what another rule refuses.
   resourceQuota,

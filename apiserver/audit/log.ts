@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Disk, Log, Metrics } from "../../platform/mod.ts";
 import { RotatingFile } from "../../platform/rotating_file.ts";
@@ -55,7 +56,7 @@ export function openAuditFile(
 
   return {
     write(event) {
-      const line = utf8(`${JSON.stringify(event)}\n`);
+      const line = utf8(`${jsonText(event)}\n`);
       if (waiting.length >= limits.auditEvents || waitingBytes + line.length > limits.auditBytes) return lose(1);
       waiting.push(line);
       waitingBytes += line.length;

@@ -1,17 +1,8 @@
 import { isFunction } from "./functions.ts";
+import { loopOf } from "./loops.ts";
 import { childrenOf, type Node } from "./parse.ts";
 import { CelError } from "./values.ts";
 
-const macros: ReadonlySet<string> = new Set([
-  "all",
-  "exists",
-  "exists_one",
-  "existsOne",
-  "filter",
-  "map",
-  "optMap",
-  "optFlatMap",
-]);
 const types: ReadonlySet<string> = new Set(
   ["bool", "bytes", "double", "int", "list", "map", "null_type", "string", "type", "uint"],
 );
@@ -47,9 +38,15 @@ function checkCall({ name, receiver, args }: Node & { op: "call" }, declared: Re
     for (const inner of args) checkNames(inner, declared);
     return;
   }
+  const loop = loopOf(name, args);
+  if (loop !== undefined) {
+    checkNames(receiver, declared);
+    for (const inner of args) checkNames(inner, new Set([...declared, ...loop.variables]));
+    return;
+  }
   const [variable, ...rest] = args;
   const binds = receiver.op === "id" && receiver.name === "cel" && name === "bind";
-  if ((binds || macros.has(name)) && variable?.op === "id") {
+  if ((binds || name === "optMap" || name === "optFlatMap") && variable?.op === "id") {
     if (!binds) checkNames(receiver, declared);
     const inside = new Set([...declared, variable.name]);
     for (const inner of rest) checkNames(inner, inside);

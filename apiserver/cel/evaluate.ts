@@ -1,5 +1,6 @@
 import type { Budget } from "./budget.ts";
 import { callFunction, type Engine } from "./functions.ts";
+import { loopOf, runLoop } from "./loops.ts";
 import type { Node } from "./parse.ts";
 import {
   AuthorizerValue,
@@ -9,6 +10,7 @@ import {
   compare,
   Duration,
   equals,
+  isKey,
   isList,
   isMap,
   type Key,
@@ -60,7 +62,9 @@ class Evaluation {
         return literal(node.value);
       case "id": {
         this.#budget.spend(1);
-        const value = scope.get(node.name) ?? (node.name === "null" ? null : types.get(node.name));
+        const bound = scope.get(node.name);
+        if (bound !== undefined) return bound;
+        const value = node.name === "null" ? null : types.get(node.name);
         if (value === undefined) throw new CelError(`no such attribute(s): ${node.name}`);
         return value;
       }
@@ -213,48 +217,14 @@ class Evaluation {
       return this.run(body, scopeOf({ [variable.name]: this.run(value, scope) }, scope));
     }
     if (name === "optMap" || name === "optFlatMap") return this.#optionalMap(name, receiver, args, scope);
-    if (!macros.has(name) || args[0]?.op !== "id") return undefined;
-    const variable = args[0].name;
-    const target = this.run(receiver, scope);
-    const items: readonly Value[] = isList(target) ? target : isMap(target) ? [...target.keys()] : notIterable();
-    const withItem = (item: Value) => {
-      this.#budget.spend(2);
-      return scopeOf({ [variable]: item }, scope);
-    };
-    const first = args[1];
-    if (first === undefined) throw new CelError("no such overload");
-    switch (name) {
-      case "all":
-        return this.#quantify(items, (item) => this.#bool(first, withItem(item)), false);
-      case "exists":
-        return this.#quantify(items, (item) => this.#bool(first, withItem(item)), true);
-      case "exists_one":
-      case "existsOne":
-        return items.filter((item) => this.#bool(first, withItem(item))).length === 1;
-      case "filter":
-        return items.filter((item) => this.#bool(first, withItem(item)));
-      default: {
-        const transform = args[2];
-        if (transform === undefined) return items.map((item) => this.run(first, withItem(item)));
-        return items.filter((item) => this.#bool(first, withItem(item)))
-          .map((item) => this.run(transform, withItem(item)));
-      }
-    }
-  }
-
-  /** `all` and `exists`: one item that decides makes the errors of others of no account. */
-  #quantify(items: readonly Value[], test: (item: Value) => boolean, decisive: boolean): boolean {
-    let failure: unknown;
-    for (const item of items) {
-      try {
-        if (test(item) === decisive) return decisive;
-      } catch (error) {
-        if (!(error instanceof CelError) || error instanceof BudgetError) throw error;
-        failure ??= error;
-      }
-    }
-    if (failure !== undefined) throw failure;
-    return !decisive;
+    const loop = loopOf(name, args);
+    if (loop === undefined) return undefined;
+    return runLoop(
+      loop,
+      this.run(receiver, scope),
+      this.#budget,
+      (body, values) => this.run(body, scopeOf(values, scope)),
+    );
   }
 
   #optionalMap(name: string, receiver: Node, args: readonly Node[], scope: Scope): Value {
@@ -269,22 +239,12 @@ class Evaluation {
   }
 }
 
-const macros: ReadonlySet<string> = new Set(["all", "exists", "exists_one", "existsOne", "filter", "map"]);
-
-function notIterable(): never {
-  throw new CelError("no such overload");
-}
-
 function literal(value: unknown): Value {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "bigint" || typeof value === "number" || value instanceof Uint8Array) return value;
   const inner: unknown = typeof value === "object" && value !== null ? value.valueOf() : undefined;
   if (typeof inner === "bigint") return new Uint(inner);
   throw new CelError("unsupported literal");
-}
-
-export function isKey(value: Value): value is Key {
-  return typeof value === "string" || typeof value === "bigint" || typeof value === "boolean";
 }
 
 /** Names that are no identifiers are written with escapes: `__dash__`, `__dot__`, `__slash__`, `__namespace__`. */

@@ -59,6 +59,25 @@ Deno.test("evaluate() gives what cel-go gives", () => {
       true,
     ],
     ["type(1) == int && type('a') == string", true],
+    ["quantity('1Gi') == quantity('1024Mi') && quantity('1') != quantity('2')", true],
+    ["[null].all(x, x == null)", true],
+    ["self.list.exists(i, v, i == 2 && v == 2) && !self.labels.all(k, v, v == 'x')", true],
+    ["self.list.transformList(i, v, i > 0, v * 10 + i)", [11, 22]],
+    ["self.labels.transformMap(k, v, k + v)", { app: "appx", "a-b": "a-by" }],
+    ["self.labels.transformMapEntry(k, v, {v: k})", { x: "app", y: "a-b" }],
+    ["lists.range(3).sortBy(i, -i) + [self.list.last().value()]", [2, 1, 0, 2]],
+    ["strings.quote('a')", '"a"'],
+    ["['ok', 'No', 'ok-'].map(s, format.dns1123Label().validate(s).hasValue())", [false, true, true]],
+    ["format.named('dns1123LabelPrefix').value().validate('ok-').hasValue() || format.named('x').hasValue()", false],
+    ["['1.2.3-rc.1+b', 'v1.2.3', '1.2', '1.02.3', '1.2.3-01', '1.2.3+'].filter(s, isSemver(s))", ["1.2.3-rc.1+b"]],
+    ["semver('v1.02', true) == semver('1.2.0+b') && semver('1.2.3').minor() == 2", true],
+    ["['-a', '-a.2', '-a.10', '-a.b', ''].map(s, semver('1.0.0' + s).compareTo(semver('1.0.0-a.10')))", [
+      -1,
+      -1,
+      0,
+      1,
+      1,
+    ]],
     ["cel.bind(x, self.n + 1, x * x)", 16],
     ["optional.of(2).optMap(v, v + 1).value()", 3],
     ["int('42') + int(2.9) == 44 && string(true) == 'true' && double('1.5') == 1.5", true],
@@ -93,6 +112,7 @@ Deno.test("Budget: work that multiplies is stopped, patterns and texts are linea
     () => run(`[${"'x'.replace('x', 'yyyyyyyy'),".repeat(3)}'a'].map(x, x.replace('', 'b'.replace('b', x)))`, 3),
     BudgetError,
   );
+  assert.throws(() => run("lists.range(9999999999)"), BudgetError);
   const begun = performance.now();
   assert.equal(run(`'${"a".repeat(5000)}!'.matches('^(a+)+$')`), false);
   assert.ok(performance.now() - begun < 2000);

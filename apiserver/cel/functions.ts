@@ -1,3 +1,5 @@
+import { formats } from "./functions/formats.ts";
+import { semver } from "./functions/semver.ts";
 import type { Patterns } from "./patterns.ts";
 import type { Budget } from "./budget.ts";
 import { authorizerFunctions } from "./functions/authorizer.ts";
@@ -19,7 +21,9 @@ export type CelFunction = (args: readonly Value[], budget: Budget, engine: Engin
 export type Functions = Readonly<Record<string, CelFunction>>;
 
 const all: ReadonlyMap<string, CelFunction> = new Map(
-  [strings, lists, conversions, kubernetes, authorizerFunctions].flatMap((each) => Object.entries(each)),
+  [strings, lists, conversions, kubernetes, formats, semver, authorizerFunctions].flatMap((each) =>
+    Object.entries(each)
+  ),
 );
 
 export function isFunction(name: string): boolean {

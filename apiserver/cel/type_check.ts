@@ -1,3 +1,4 @@
+import { loopOf } from "./loops.ts";
 import type { Node } from "./parse.ts";
 import { bool, dyn, int, nameOf, text, type Type } from "./types.ts";
 
@@ -116,6 +117,15 @@ class Checking {
     if (receiver === null) {
       for (const inner of args) this.infer(inner, scope);
       return name === "has" ? bool : name === "size" || name === "int" ? int : name === "string" ? text : dyn;
+    }
+    const [key, value] = loopOf(name, args)?.variables ?? [];
+    if (value !== undefined) {
+      const of = this.infer(receiver, scope);
+      const item = of.kind === "list" || of.kind === "map" ? of.of : dyn;
+      for (const inner of args) {
+        this.infer(inner, (wanted) => wanted === value ? item : wanted === key ? dyn : scope(wanted));
+      }
+      return quantifiers.has(name) ? bool : dyn;
     }
     const [variable, body, third] = args;
     if (variable?.op === "id" && body !== undefined && scope(variable.name) === undefined) {

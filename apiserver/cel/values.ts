@@ -48,6 +48,21 @@ export class QuantityValue {
   }
 }
 
+export class SemverValue {
+  /** Major, minor, patch, then the parts of the pre-release. A build says nothing of order or equality. */
+  readonly parts: readonly (bigint | string)[];
+  constructor(parts: readonly (bigint | string)[]) {
+    this.parts = parts;
+  }
+}
+
+export class FormatValue {
+  readonly problems: (text: string) => string[];
+  constructor(problems: (text: string) => string[]) {
+    this.problems = problems;
+  }
+}
+
 export class UrlValue {
   readonly text: string;
   readonly url: URL;
@@ -115,6 +130,8 @@ export type Value =
   | TypeValue
   | QuantityValue
   | UrlValue
+  | SemverValue
+  | FormatValue
   | IpValue
   | CidrValue
   | Message
@@ -164,6 +181,8 @@ export function typeName(value: Value): string {
   if (value instanceof Optional) return "optional_type";
   if (value instanceof TypeValue) return "type";
   if (value instanceof QuantityValue) return "kubernetes.Quantity";
+  if (value instanceof SemverValue) return "kubernetes.Semver";
+  if (value instanceof FormatValue) return "kubernetes.NamedFormat";
   if (value instanceof UrlValue) return "kubernetes.URL";
   if (value instanceof Message) return value.type;
   if (value instanceof AuthorizerValue) return questionTypes[value.question.kind];
@@ -192,7 +211,7 @@ export function toJson(value: Value): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean" || typeof value === "number") {
     return value;
   }
-  if (typeof value === "bigint") return Number(value);
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (value instanceof Uint) return Number(value.value);
   if (isList(value)) return value.map(toJson);
   if (value instanceof Message) return toJson(value.fields);
@@ -230,6 +249,8 @@ export function equals(a: Value, b: Value): boolean {
     return a.value === undefined || b.value === undefined ? a.value === b.value : equals(a.value, b.value);
   }
   if (a instanceof TypeValue && b instanceof TypeValue) return a.name === b.name;
+  if (a instanceof QuantityValue && b instanceof QuantityValue) return a.quantity.nanos === b.quantity.nanos;
+  if (a instanceof SemverValue && b instanceof SemverValue) return equals(a.parts, b.parts);
   if (a instanceof UrlValue && b instanceof UrlValue) return a.text === b.text;
   if (a instanceof IpValue && b instanceof IpValue) return a.bits === b.bits && a.width === b.width;
   if (a instanceof CidrValue && b instanceof CidrValue) return a.prefix === b.prefix && equals(a.address, b.address);
@@ -257,4 +278,8 @@ export function compare(a: Value, b: Value): number {
   const order = compareOrUndefined(a, b);
   if (order === undefined) throw new CelError("no such overload");
   return order;
+}
+
+export function isKey(value: Value): value is Key {
+  return typeof value === "string" || typeof value === "bigint" || typeof value === "boolean";
 }

@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import {
   type Decoded,
   decodeTyped,
@@ -64,7 +65,7 @@ function checkHead(value: Json, info: ResourceInfo): void {
   const { apiVersion = "", kind = "" } = value;
   const wanted = apiVersionOf(info);
   if (kind === "" || apiVersion === "") {
-    throw badRequest(`Object '${kind === "" ? "Kind" : "apiVersion"}' is missing in '${JSON.stringify(value)}'`);
+    throw badRequest(`Object '${kind === "" ? "Kind" : "apiVersion"}' is missing in '${jsonText(value)}'`);
   }
   if (apiVersion !== wanted) {
     throw badRequest(
@@ -116,9 +117,9 @@ function readEmbedded(value: unknown, schema: Schema, info: ResourceInfo, path: 
   }
 }
 
-/** Whole numbers beyond 2^53 - 1 would be rounded in silence; everything after this may recurse. */
+/** Whole numbers beyond 64 bits would be rounded in silence; everything after this may recurse. */
 function checkBounds(value: unknown, depth = 0): void {
-  if (typeof value === "bigint") {
+  if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) {
     throw badRequest(`json: cannot unmarshal number ${value} into Go value of type int64`);
   }
   if (typeof value !== "object" || value === null) return;

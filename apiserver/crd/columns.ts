@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import type { CustomResourceColumnDefinition } from "../../api/gen/types.ts";
 import { dig, type Json, text } from "../../api/json_value.ts";
 import type { Cell, Column, Printer } from "../../api/table/columns.ts";
@@ -45,9 +46,10 @@ function cellOf(object: Json, type: string, path: JsonPath, now: number): Cell {
   const found = findAll(path, object);
   const first = found[0];
   if (first === undefined || first === null) return null;
+  if (typeof first === "bigint" && (type === "integer" || type === "number")) return first;
   switch (type) {
     case "string":
-      return found.map((it) => typeof it === "string" ? it : JSON.stringify(it)).join(" ");
+      return found.map((it) => typeof it === "string" ? it : jsonText(it)).join(" ");
     case "integer":
       return typeof first === "number" ? Math.trunc(first) : null;
     case "number":

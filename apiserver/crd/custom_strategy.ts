@@ -1,3 +1,4 @@
+import { invalidNull } from "../../api/field_errors.ts";
 import type { CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
 import { versionInfo } from "../../api/custom_resources.ts";
 import { clone, equalJson, type Json } from "../../api/json_value.ts";
@@ -41,9 +42,15 @@ export function customStrategy(parts: VersionParts): Strategy {
   const check = (object: KubeObject, old?: KubeObject) => {
     const { schema, rules } = compiled();
     const errors = validateValue(object, schema, "", old);
-    // Rules are not asked about values whose types are wrong.
-    const tree = errors.length > 0 ? null : rules();
-    return tree === null ? errors : checkRules(tree, object, old, source.engine);
+    const tree = rules();
+    if (tree === null) return errors;
+    // Rules rely on types, and their cost on sizes: they run only where no more than a value is wrong.
+    if (errors.every(({ reason }) => reason === "FieldValueInvalid" || reason === "FieldValueDuplicate")) {
+      return [...errors, ...checkRules(tree, object, old, source.engine)];
+    }
+    const text = "some validation rules were not checked because the object was invalid; " +
+      "correct the existing errors to complete validation";
+    return [...errors, invalidNull("<nil>", text)];
   };
   return {
     info,
@@ -189,5 +196,5 @@ function converterOf(
 
 function fieldText(value: unknown): string {
   if (typeof value === "string") return value;
-  return typeof value === "number" || typeof value === "boolean" ? String(value) : "";
+  return typeof value === "number" || typeof value === "bigint" || typeof value === "boolean" ? String(value) : "";
 }

@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import { duplicate, type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
 import type { ValidationRule } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -110,14 +111,14 @@ function visit(tree: RuleTree, value: unknown, old: unknown, path: string, run: 
 /** Only items of a `map` list can be found again. */
 function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
   if (schema.listType !== "map" || !Array.isArray(old)) return () => undefined;
-  const keyOf = (item: unknown) => JSON.stringify(schema.listKeys.map((key) => isRecord(item) ? item[key] : undefined));
+  const keyOf = (item: unknown) => jsonText(schema.listKeys.map((key) => isRecord(item) ? item[key] : undefined));
   const byKey = new Map(old.map((item) => [keyOf(item), item]));
   return (item) => byKey.get(keyOf(item));
 }
 
 /** Fields that the schema calls numbers are doubles, whole or not. */
 function withDoubles(value: unknown, schema: Schema): Value {
-  if (typeof value === "number" && schema.type === "number") return value;
+  if ((typeof value === "number" || typeof value === "bigint") && schema.type === "number") return Number(value);
   if (Array.isArray(value)) {
     return value.map((item) => schema.items === null ? fromJson(item) : withDoubles(item, schema.items));
   }
@@ -142,12 +143,12 @@ function checkRule(
   if (isTransition && before === undefined && rule.optionalOldSelf !== true) return;
   const oldSelf = rule.optionalOldSelf === true ? new Optional(before) : before;
   const scope = scopeOf({ self, ...(oldSelf === undefined ? {} : { oldSelf }) });
-  const say = (text: string) => run.errors.push(errorFor(rule, schema, path, text));
   const result = attempt(expression, scope, run);
   if (result.error !== undefined) {
-    say(`${result.error} evaluating rule: ${rule.message ?? rule.rule}`);
+    const text = `${result.error} evaluating rule: ${rule.message ?? rule.rule}`;
+    run.errors.push(invalid(path || "<nil>", schema.type, text));
   } else if (result.value !== true) {
-    say(messageOf(compiled, scope, run));
+    run.errors.push(errorFor(rule, self, path, messageOf(compiled, scope, run)));
   }
 }
 
@@ -175,17 +176,20 @@ function attempt(node: Node, scope: ReturnType<typeof scopeOf>, run: Run): { val
   }
 }
 
-function errorFor(rule: ValidationRule, schema: Schema, path: string, text: string): FieldError {
+function errorFor(rule: ValidationRule, value: Value, path: string, text: string): FieldError {
   const field = (path + (rule.fieldPath ?? "")).replace(/^\./, "") || "<nil>";
-  const type = schema.type === "" ? "object" : schema.type;
+  // Objects and lists are too long to show.
+  const shown = typeof value !== "object";
   switch (rule.reason) {
     case "FieldValueForbidden":
       return forbidden(field, text);
     case "FieldValueRequired":
       return required(field, text);
     case "FieldValueDuplicate":
-      return duplicate(field, type);
+      return shown ? duplicate(field, value) : { reason: rule.reason, field, message: "Duplicate value" };
     default:
-      return invalid(field, type, text);
+      return shown
+        ? invalid(field, value, text)
+        : { reason: "FieldValueInvalid", field, message: `Invalid value: ${text}` };
   }
 }

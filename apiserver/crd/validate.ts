@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import {
   duplicate,
   type FieldError,
@@ -10,7 +11,7 @@ import {
 } from "../../api/field_errors.ts";
 import { equalJson, isRecord, type Json } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { hasFormat } from "./formats.ts";
+import { hasFormat } from "../../api/string_formats.ts";
 import { metaFields } from "./prune.ts";
 import type { Schema } from "./schema.ts";
 
@@ -36,7 +37,7 @@ function check(value: unknown, schema: Schema, path: string, old: unknown, error
   checkType(value, schema, path, errors);
   checkBranches(value, schema, path, errors);
   if (typeof value === "string") checkString(value, schema, path, errors);
-  else if (typeof value === "number") checkNumber(value, schema, path, errors);
+  else if (typeof value === "number" || typeof value === "bigint") checkNumber(value, schema, path, errors);
   else if (Array.isArray(value)) checkList(value, schema, path, old, errors);
   else if (isRecord(value)) checkObject(value, schema, path, old, errors);
   const allowed = schema.props.enum;
@@ -52,7 +53,7 @@ function typeError(path: string, wanted: string, found: string): FieldError {
 function typeOf(value: unknown): string {
   if (Array.isArray(value)) return "array";
   if (typeof value === "number") return Number.isInteger(value) ? "integer" : "number";
-  return typeof value;
+  return typeof value === "bigint" ? "integer" : typeof value;
 }
 
 function checkType(value: unknown, schema: Schema, path: string, errors: FieldError[]): void {
@@ -77,13 +78,18 @@ function checkString(value: string, schema: Schema, path: string, errors: FieldE
   if (schema.matches !== null && !schema.matches(value)) {
     errors.push(invalid(path, value, `${path} in body should match '${pattern}'`));
   }
-  if (format !== undefined && schema.type === "string" && !hasFormat(format, value)) {
+  if (format !== undefined && (schema.type === "string" || schema.type === "") && !hasFormat(format, value)) {
     errors.push(typeInvalid(path, value, `${path} in body must be of type ${format}: ${JSON.stringify(value)}`));
   }
 }
 
-function checkNumber(value: number, schema: Schema, path: string, errors: FieldError[]): void {
+function checkNumber(value: number | bigint, schema: Schema, path: string, errors: FieldError[]): void {
   const { maximum, minimum, exclusiveMaximum, exclusiveMinimum, multipleOf } = schema.props;
+  const format = schema.props.format === "int32" ? "int32" : "int64";
+  const bound = format === "int32" ? 2 ** 31 : 2 ** 63;
+  if (schema.type === "integer" && (value >= bound || value < -bound)) {
+    errors.push(invalid("<nil>", "", `Checked value must be of type integer with format ${format} in ${path}`));
+  }
   const say = (text: string) => errors.push(invalid(path, value, `${path} in body should be ${text}`));
   if (multipleOf !== undefined && multipleOf > 0 && !isMultiple(value, multipleOf)) say(`a multiple of ${multipleOf}`);
   if (maximum !== undefined && (exclusiveMaximum === true ? value >= maximum : value > maximum)) {
@@ -94,8 +100,9 @@ function checkNumber(value: number, schema: Schema, path: string, errors: FieldE
   }
 }
 
-function isMultiple(value: number, factor: number): boolean {
-  const quotient = value / factor;
+function isMultiple(value: number | bigint, factor: number): boolean {
+  if (typeof value === "bigint" && Number.isInteger(factor)) return value % BigInt(factor) === 0n;
+  const quotient = Number(value) / factor;
   return Math.abs(quotient - Math.round(quotient)) < 1e-9;
 }
 
@@ -127,7 +134,7 @@ function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
 }
 
 function keyOf(item: unknown, schema: Schema): string {
-  return JSON.stringify(keyFields(item, schema));
+  return jsonText(keyFields(item, schema));
 }
 
 /** A list item's keys, with the defaults that they would have. */
@@ -146,7 +153,7 @@ function checkUnique(value: readonly unknown[], schema: Schema, path: string, er
   const seen = new Set<string>();
   for (const [index, item] of value.entries()) {
     const shown = schema.listType === "map" ? keyFields(item, schema) : item;
-    const key = JSON.stringify(shown);
+    const key = jsonText(shown);
     if (seen.has(key)) errors.push(duplicate(`${path}[${index}]`, shown));
     seen.add(key);
   }

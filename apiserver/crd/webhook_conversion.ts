@@ -1,3 +1,4 @@
+import { jsonText } from "../../api/codec/json.ts";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { validateLabels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -27,7 +28,7 @@ export function webhookConversion(registry: WebhookCaller, definition: CustomRes
       const uid = registry.random.uuid();
       const review = `apiextensions.k8s.io/${version}`;
       const request = { uid, desiredAPIVersion: apiVersion, objects: batch };
-      const body = JSON.stringify({ kind: "ConversionReview", apiVersion: review, request });
+      const body = jsonText({ kind: "ConversionReview", apiVersion: review, request });
       const what = `conversion webhook for ${gvk(batch[0] ?? {})}`;
       const answers = await answered(what, async () => {
         const answer = await askWebhook(registry, place, body, timeoutSeconds);

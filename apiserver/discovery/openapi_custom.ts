@@ -32,7 +32,9 @@ export function customListSchema(info: ResourceInfo, dialect: Dialect): Json {
 
 /** @param schema of a custom resource, in v3's words */
 export function inDialect(schema: Json, dialect: Dialect): Json {
-  return dialect === "v3" ? schema : toV2(schema);
+  if (dialect === "v3") return schema;
+  if (schema["x-kubernetes-preserve-unknown-fields"] !== true) return toV2(schema);
+  return { type: "object", "x-kubernetes-group-version-kind": schema["x-kubernetes-group-version-kind"] };
 }
 
 /** Keywords that OpenAPI v2 does not have. */

@@ -62,7 +62,8 @@ function typeSchema(type: FieldType, dialect: Dialect): Json {
         ? { format: "int-or-string", oneOf: [{ type: "integer" }, { type: "string" }] }
         : { type: "string", format: "int-or-string" };
     case "any":
-      return { type: "object" };
+      // kubectl holds the items of a List against v2 by itself, and a default or an enum may be of any type.
+      return dialect === "v2" ? {} : { type: "object" };
   }
 }
 

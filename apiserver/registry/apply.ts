@@ -12,19 +12,17 @@ import {
   union,
 } from "../../api/apply/mod.ts";
 import type { FieldValidation } from "../../api/codec/mod.ts";
-import { JsonSyntaxError, jsonText, parseJson } from "../../api/codec/json.ts";
+import { JsonSyntaxError, jsonText, parseExact, parseJson } from "../../api/codec/json.ts";
 import { parseYaml, YamlSyntaxError } from "../../api/codec/yaml.ts";
 import { clone, dig, isRecord, items, type Json, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import { ApiError, applyConflict, badRequest, plainFailure } from "../../api/status.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import { attributesOn } from "../authz/attributes.ts";
-import { decideLoaded, denied } from "../authz/loaded.ts";
 import type { Applying, WriteContext, Written } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
-import { change, type UpdateTarget } from "./update.ts";
+import { change, checkMayCreate, type UpdateTarget } from "./update.ts";
 
 export const applyPatchType = "application/apply-patch+yaml";
 
@@ -71,13 +69,6 @@ export async function apply(
     if (!(error instanceof ApiError) || error.status.reason !== "AlreadyExists") throw error;
     return await onExisting();
   }
-}
-
-/** Who may patch may not therefore create. @throws ApiError 403 */
-async function checkMayCreate(registry: Applying, context: WriteContext, target: UpdateTarget): Promise<void> {
-  const attributes = attributesOn("create", target.strategy.info, target.namespace, target.name);
-  const decision = await decideLoaded(registry.authorizer, context.user, attributes);
-  if (!decision.allowed) throw denied(context.user, attributes, decision.reason);
 }
 
 function readConfig(target: UpdateTarget, request: ApplyRequest): KubeObject {
@@ -216,7 +207,7 @@ function ownsByAnnotation(
   if (annotation === undefined) return false;
   let config: unknown;
   try {
-    config = JSON.parse(annotation);
+    config = parseExact(annotation);
   } catch {
     return false;
   }

@@ -4,6 +4,7 @@ import { convertBetween, type Kind } from "../../api/kinds/kind.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { RuleContext } from "../../api/rules/types.ts";
+import { dropZeros, hasZeros } from "../../api/zero_values.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ObjectCodec, Strategy } from "./strategy.ts";
@@ -41,8 +42,15 @@ export function kindStrategy(
     warnings: kind.warnings,
     ...(rules.views === undefined ? {} : { views: rules.views }),
     setDefaults: (object) => rules.setDefaults(object),
-    prepareForCreate: (object) => rules.prepareForCreate(object, context()),
-    prepareForUpdate: (object, old) => rules.prepareForUpdate(object, old, context()),
+    prepareForCreate(object) {
+      dropZeros(object, info.type);
+      rules.prepareForCreate(object, context());
+    },
+    prepareForUpdate(object, old) {
+      // What an earlier release stored with its zeros keeps them: losing them would be a change, and roll out.
+      if (hasZeros(object, info.type) && !hasZeros(old, info.type)) dropZeros(object, info.type);
+      rules.prepareForUpdate(object, old, context());
+    },
     prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
     validateCreate: (object) => rules.validate(object, context()),
     validateUpdate(object, old) {

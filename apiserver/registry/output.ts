@@ -64,7 +64,7 @@ export function respondValue(code: number, value: unknown, negotiated: Negotiate
 function encodeValue(value: unknown, negotiated: Negotiated): Bytes {
   switch (negotiated.encoding) {
     case "json":
-      return textBytes(`${JSON.stringify(value, null, negotiated.pretty ? 2 : undefined)}\n`);
+      return textBytes(`${jsonText(value, negotiated.pretty ? 2 : undefined)}\n`);
     case "yaml":
       return textBytes(encodeYaml(value));
     case "msgpack":

@@ -4,8 +4,10 @@ import type { GroupVersionKind } from "../../api/schema.ts";
 import { badRequest, conflict, invalid, notFound } from "../../api/status.ts";
 import type { Admission } from "../admission/plugin.ts";
 import { clone, dig } from "../../api/json_value.ts";
+import { attributesOn } from "../authz/attributes.ts";
+import { decideLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
-import type { WriteContext, Writing, Written } from "./context.ts";
+import type { Applying, WriteContext, Writing, Written } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
@@ -39,7 +41,7 @@ export interface Face {
 
 /** PUT. `object` is the decoded body. */
 export async function update(
-  registry: Writing,
+  registry: Applying,
   context: WriteContext,
   target: UpdateTarget,
   object: KubeObject,
@@ -57,7 +59,7 @@ export async function update(
 
 /** Null when the object turned out to exist. */
 async function createByUpdate(
-  registry: Writing,
+  registry: Applying,
   context: WriteContext,
   target: UpdateTarget,
   object: KubeObject,
@@ -66,7 +68,16 @@ async function createByUpdate(
   if ((object.metadata?.resourceVersion ?? "") !== "") return null;
   const copy = clone(object);
   const exists = await registry.store.get(new TextEncoder().encode(strategy.cache.keyOf(namespace, name)));
-  return exists === null ? await create(registry, context, strategy, namespace, copy) : null;
+  if (exists !== null) return null;
+  await checkMayCreate(registry, context, target);
+  return await create(registry, context, strategy, namespace, copy);
+}
+
+/** Who may patch or update may not therefore create. @throws ApiError 403 */
+export async function checkMayCreate(registry: Applying, context: WriteContext, target: UpdateTarget): Promise<void> {
+  const attributes = attributesOn("create", target.strategy.info, target.namespace, target.name);
+  const decision = await decideLoaded(registry.authorizer, context.user, attributes);
+  if (!decision.allowed) throw denied(context.user, attributes, decision.reason);
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Reading } from "./context.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
-import { type ApiError, tooManyRequests } from "../../api/status.ts";
+import { ApiError, tooManyRequests } from "../../api/status.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { StoreError, type StoreEvent, type Watch } from "../../store/types.ts";
 import { limits } from "../limits.ts";
@@ -47,15 +47,28 @@ type AnyWatcher = Watcher | ConvertingWatcher;
 
 /**
  * A watch's body. Starts from the state (no revision, "0", sendInitialEvents) or from a revision: out of the cache's
- * ring, or out of the store's history until the ring takes over. @throws ApiError 410 Expired, 504 too large
+ * ring, or out of the store's history until the ring takes over. A revision that is compacted is told in the body, as
+ * an ERROR: clients look for it there. @throws ApiError 504 too large
  */
 export async function startWatch(
   deps: Reading & { timers: Timers; pacers: WatchPacers; counts: WatchCounts },
   request: WatchRequest,
 ): Promise<Pick<Watcher, "body">> {
-  const watcher = await openWatch(deps, request);
-  if (watcher instanceof ConvertingWatcher) await watcher.ready;
-  return watcher;
+  try {
+    const watcher = await openWatch(deps, request);
+    if (watcher instanceof ConvertingWatcher) await watcher.ready;
+    return watcher;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 410) throw error;
+    return {
+      body: new ReadableStream({
+        start(controller) {
+          controller.enqueue(request.format.error(error));
+          controller.close();
+        },
+      }),
+    };
+  }
 }
 
 async function openWatch(

@@ -1,3 +1,5 @@
+import { podTopologyLabels, withTopology } from "../admission/pod_topology.ts";
+import type { ServerConfig } from "../config.ts";
 import { decodeRequest } from "../request_body.ts";
 import { required } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -15,7 +17,7 @@ import { respondValue } from "../registry/output.ts";
 
 /** POST pods/NAME/binding: sets spec.nodeName, once and for all, and says so in the PodScheduled condition. */
 export async function handleBinding(
-  registry: Modifying & { readonly clock: Clock },
+  registry: Modifying & { readonly clock: Clock; readonly config: ServerConfig },
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -38,7 +40,11 @@ export async function handleBinding(
     name: request.name,
     next: ({ object }): Next => {
       if (object === null) throw notFound(pods, request.name);
-      return { kind: "put", object: bound(object, binding, node, formatTime(registry.clock.now())) };
+      const pod = bound(object, binding, node, formatTime(registry.clock.now()));
+      if (registry.config.admissionPlugins?.disable?.includes(podTopologyLabels.name) !== true) {
+        pod.metadata = withTopology(registry, pod.metadata ?? {}, node);
+      }
+      return { kind: "put", object: pod };
     },
   });
   return respondValue(

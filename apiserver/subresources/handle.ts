@@ -1,6 +1,6 @@
 import { invariant } from "../../base/assert.ts";
 import { admitConnect } from "../admission/connect.ts";
-import type { ServerDeps } from "../config.ts";
+import type { ServerConfig, ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { overWebSocket } from "../over_web_socket.ts";
 import type { Applying, Reading } from "../registry/context.ts";
@@ -17,7 +17,10 @@ import { handleLog } from "./log.ts";
 import { handleScale } from "./scale.ts";
 import { handleToken } from "./token.ts";
 
-export type SubresourceNeeds = Applying & Reading & LongRunning & { readonly tokens: ServiceAccountTokens };
+export type SubresourceNeeds = Applying & Reading & LongRunning & {
+  readonly tokens: ServiceAccountTokens;
+  readonly config: ServerConfig;
+};
 
 /** Sub-resources that show and change the object itself. */
 export function isViewOfObject(subresource: string): boolean {

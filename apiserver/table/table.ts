@@ -1,6 +1,7 @@
 import type { CachedObject } from "../watchcache/cached.ts";
 import { isRecord, type Json, record } from "../../api/json_value.ts";
 import type { Cell, Column, Printer, RowCondition } from "../../api/table/columns.ts";
+import { parseObject } from "../watchcache/splice.ts";
 
 export type IncludeObject = "None" | "Metadata" | "Object";
 
@@ -58,6 +59,6 @@ export function table(objects: readonly Json[], listMeta: Json, options: TableOp
 }
 
 export function parseBytes(object: Pick<CachedObject, "bytes">): Json {
-  const parsed: unknown = JSON.parse(new TextDecoder().decode(object.bytes));
+  const parsed: unknown = parseObject(object.bytes);
   return isRecord(parsed) ? parsed : {};
 }

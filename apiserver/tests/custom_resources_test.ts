@@ -422,15 +422,15 @@ Deno.test("x-kubernetes-validations: rules, transitions, messages, places and re
     answer.body.details.causes.map((it: Loose) => `${it.reason} ${it.field}: ${it.message}`);
   const many = await server.post(things, thing("a", { size: 2, replicas: 3, code: "no" }));
   assert.deepEqual(causes(many), [
-    'FieldValueInvalid spec.replicas: Invalid value: "object": too many replicas',
+    "FieldValueInvalid spec.replicas: Invalid value: too many replicas",
     "FieldValueForbidden spec: Forbidden: failed rule: !has(self.code) || self.code != 'no'",
   ]);
   assert.equal((await server.post(things, thing("a", { size: 2, parts: [{ name: "p" }] }))).code, 201);
   assert.deepEqual(causes(await server.patch(`${things}/a`, { spec: { size: 1 } })), [
-    'FieldValueInvalid spec: Invalid value: "object": size was 2',
+    "FieldValueInvalid spec: Invalid value: size was 2",
   ]);
   assert.deepEqual(causes(await server.patch(`${things}/a`, { spec: { parts: [{ name: "p", weight: 8 }] } })), [
-    'FieldValueInvalid spec.parts[0]: Invalid value: "object": failed rule: ' +
+    "FieldValueInvalid spec.parts[0]: Invalid value: failed rule: " +
     "!oldSelf.hasValue() || self.weight == oldSelf.value().weight",
   ]);
   const bad = definition((it) => {

@@ -423,8 +423,9 @@ Deno.test("a watch from before the ring comes out of the store's history; from b
   await first.store.compact(revision);
   await using later = await start({ store: first.store, time: first.time });
   const old = await later.watch(`${configMaps}?watch=1&resourceVersion=${a.metadata.resourceVersion}`);
-  assert.equal(old.response.status, 410);
-  assert.equal((await old.next()).reason, "Expired");
+  assert.equal(old.response.status, 200);
+  const { type, object } = await old.next();
+  assert.deepEqual([type, object.code, object.reason, await old.next()], ["ERROR", 410, "Expired", null]);
 });
 
 Deno.test("a watch served by one server resumes on another at the revision it reached, without a gap or a repeat", async () => {

@@ -1,8 +1,8 @@
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Conversion } from "./conversion.ts";
-import { encodeAtRest, headOf, isCanonical, respliceRevision, spliceRevision } from "./splice.ts";
+import { encodeAtRest, headOf, isCanonical, parseObject, respliceRevision, spliceRevision } from "./splice.ts";
 
 /** What the caches need to know of a resource: where it is stored and what can be selected. */
 export interface StoredResource {
@@ -42,7 +42,7 @@ export function storedResource(
 
 /** Bytes at rest as the object that is served, without resourceVersion. */
 export function readStored(resource: Pick<StoredResource, "form">, stored: Uint8Array): KubeObject {
-  const object = JSON.parse(fromUtf8(stored)) as KubeObject;
+  const object = parseObject(stored) as KubeObject;
   return resource.form === undefined ? object : resource.form.read(object);
 }
 
@@ -208,7 +208,7 @@ export function atRevision(resource: StoredResource, object: CachedObject, revis
 
 /** A fresh parsed copy, for the caller to change. */
 export function parseCached<T extends KubeObject>(object: Pick<CachedObject, "bytes">): T {
-  return JSON.parse(fromUtf8(object.bytes)) as T;
+  return parseObject(object.bytes) as T;
 }
 
 export type ChangeType = "ADDED" | "MODIFIED" | "DELETED";

@@ -1,8 +1,7 @@
-import { fromUtf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { type CachedObject, servedObject, type StoredResource } from "./cached.ts";
 import { Change } from "./change.ts";
-import { encodeAtRest } from "./splice.ts";
+import { encodeAtRest, parseObject } from "./splice.ts";
 
 /** What makes one version of an object of another, where that takes somebody else's word: a conversion webhook's. */
 export interface Converter {
@@ -79,7 +78,7 @@ export class Conversion {
   }
 
   async #convert(resource: StoredResource, foreign: readonly CachedObject[]): Promise<CachedObject[]> {
-    const stored = foreign.map(({ bytes }) => JSON.parse(fromUtf8(bytes)) as KubeObject);
+    const stored = foreign.map(({ bytes }) => parseObject(bytes) as KubeObject);
     const served = await this.#converter.toServed(stored);
     return foreign.map(({ key, revision }, index) => servedObject(resource, key, served[index] ?? {}, revision));
   }

@@ -1,6 +1,8 @@
+import { jsonText, parseExact } from "../../api/codec/json.ts";
+import { dig } from "../../api/json_value.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
+import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
 
 /**
  * Objects at rest are JSON without resourceVersion, and begin with the same bytes for every object of a resource:
@@ -17,7 +19,7 @@ export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array
     string,
     unknown
   >;
-  return utf8(JSON.stringify({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
+  return utf8(jsonText({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
 }
 
 /** `stored` with `"resourceVersion":"N"` as metadata's first field. Bytes in another form are decoded and encoded anew. */
@@ -36,7 +38,7 @@ export function spliceRevision(
     all.set(stored.subarray(head.length), head.length + field.length);
     return all;
   }
-  const object: unknown = JSON.parse(fromUtf8(stored));
+  const object: unknown = parseObject(stored);
   return spliceRevision(info, head, encodeAtRest(info, object as KubeObject), revision);
 }
 
@@ -55,3 +57,12 @@ export function isCanonical(head: Uint8Array, stored: Uint8Array): boolean {
 }
 
 const closingBrace = 0x7d;
+
+const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
+
+/** An object that this server wrote. Only custom resources hold integers beyond a double: the others are not searched. */
+export function parseObject(bytes: Uint8Array): unknown {
+  const text = fromUtf8(bytes);
+  const object: unknown = JSON.parse(text);
+  return builtIn.has(dig(object, "apiVersion")) || !/\d{16}/.test(text) ? object : parseExact(text);
+}

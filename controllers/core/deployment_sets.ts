@@ -1,7 +1,8 @@
-import { equalJson } from "../../api/json_value.ts";
+import { clone, equalJson } from "../../api/json_value.ts";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../api/gen/types.ts";
 import { podTemplateHash } from "../../api/pods.ts";
 import { deployments, replicaSets } from "../../api/resources.ts";
+import { dropZeros, hasZeros } from "../../api/zero_values.ts";
 import { maxRevisionHistoryChars } from "../limits.ts";
 import { type Action, type Announcement, byCreation } from "./action.ts";
 import { controllerReference } from "./claim.ts";
@@ -74,7 +75,13 @@ function withoutHash(template: PodTemplateSpec | undefined): unknown {
   const { [hashLabel]: _, ...labels } = template?.metadata?.labels ?? {};
   // creationTimestamp: null, an old client's habit, says nothing.
   const { creationTimestamp: __, labels: ___, ...metadata } = template?.metadata ?? {};
-  return { ...template, metadata: { ...metadata, labels } };
+  const bare = { ...template, metadata: { ...metadata, labels } };
+  const type = "io.k8s.api.core.v1.PodTemplateSpec";
+  if (!hasZeros(bare, type)) return bare;
+  // A Deployment may have been stored with `hostNetwork: false`, which a new ReplicaSet loses.
+  const copy = clone(bare);
+  dropZeros(copy, type);
+  return copy;
 }
 
 /** The name that the ReplicaSet for the present template has. */

@@ -24,7 +24,7 @@ export const baselineChecks: readonly Check[] = [
   { id: "hostPorts", since: 0, run: hostPorts },
   { id: "hostProbesAndHostLifecycle", since: 34, run: probeHosts },
   { id: "privileged", since: 0, run: privileged },
-  { id: "procMount", since: 0, run: procMount },
+  { id: "procMount", since: 0, hostUsersOnly: true, coveredBy: "procMount_restricted", run: procMount },
   { id: "seLinuxOptions", since: 0, run: seLinux },
   { id: "seccompProfile_baseline", since: 19, coveredBy: "seccompProfile_restricted", run: seccomp },
   { id: "sysctls", since: 0, run: sysctls },
@@ -120,7 +120,7 @@ function privileged({ spec }: Subject): Violation | null {
   return { reason: "privileged", detail: `${containerText(names)} must not set securityContext.privileged=true` };
 }
 
-function procMount({ spec }: Subject): Violation | null {
+export function procMount({ spec }: Subject): Violation | null {
   const typeOf = ({ securityContext }: Container) => securityContext?.procMount ?? "Default";
   const names = badContainers(spec, (container) => typeOf(container) !== "Default");
   if (names.length === 0) return null;

@@ -19,6 +19,8 @@ export interface Check {
   readonly since: number;
   /** Not for pods of Windows, which lack what it is about (from v1.25 on). */
   readonly linuxOnly?: boolean;
+  /** Not for pods with users of their own, whose root is nobody on the node (from v1.35 on). */
+  readonly hostUsersOnly?: boolean;
   /** A rule of the stricter level that says it all. */
   readonly coveredBy?: string;
   readonly id: string;

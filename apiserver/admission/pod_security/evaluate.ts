@@ -5,6 +5,7 @@ import { restrictedChecks } from "./restricted.ts";
 
 /** From this minor on, rules about Linux alone spare pods that say they are Windows. */
 const windowsSince = 25;
+const ownUsersSince = 35;
 
 /** What of the policy the pod violates; empty: nothing. */
 export function violations({ level, minor }: LevelVersion, subject: Subject): Violation[] {
@@ -19,6 +20,7 @@ export function violations({ level, minor }: LevelVersion, subject: Subject): Vi
 
 function applies(check: Check, minor: number, { spec }: Subject): boolean {
   if (check.since > minor) return false;
+  if (check.hostUsersOnly === true && minor >= ownUsersSince && spec.hostUsers === false) return false;
   return check.linuxOnly !== true || minor < windowsSince || spec.os?.name !== "windows";
 }
 

@@ -1,5 +1,5 @@
 import type { Container, Volume } from "../../../api/gen/types.ts";
-import { isGoodSeccomp, seccomp } from "./baseline.ts";
+import { isGoodSeccomp, procMount, seccomp } from "./baseline.ts";
 import {
   badContainers,
   type Check,
@@ -17,9 +17,10 @@ import {
 export const restrictedChecks: readonly Check[] = [
   { id: "allowPrivilegeEscalation", since: 8, linuxOnly: true, run: escalation },
   { id: "capabilities_restricted", since: 22, linuxOnly: true, run: capabilities },
+  { id: "procMount_restricted", since: 35, run: procMount },
   { id: "restrictedVolumes", since: 0, run: volumes },
-  { id: "runAsNonRoot", since: 0, run: runAsNonRoot },
-  { id: "runAsUser", since: 23, run: runAsUser },
+  { id: "runAsNonRoot", since: 0, hostUsersOnly: true, run: runAsNonRoot },
+  { id: "runAsUser", since: 23, hostUsersOnly: true, run: runAsUser },
   { id: "seccompProfile_restricted", since: 19, linuxOnly: true, run: seccompIsSet },
 ];
 

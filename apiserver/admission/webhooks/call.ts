@@ -1,4 +1,5 @@
 import { decodeBase64 } from "../../../api/base64.ts";
+import { jsonText, parseExact } from "../../../api/codec/json.ts";
 import type { MutatingWebhook } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { ApiError, badRequest, internal, type Status } from "../../../api/status.ts";
@@ -78,7 +79,7 @@ export async function callWebhook(
   }
   const apiVersion = `admission.k8s.io/${version}`;
   const review = { kind: "AdmissionReview", apiVersion, request: admissionRequest(it, ask, uid) };
-  return readVerdict(await post(needs, hook, JSON.stringify(review)), apiVersion, uid);
+  return readVerdict(await post(needs, hook, jsonText(review)), apiVersion, uid);
 }
 
 async function post(needs: AdmissionNeeds, hook: MutatingWebhook, body: string): Promise<unknown> {
@@ -107,7 +108,7 @@ function readVerdict(answer: unknown, apiVersion: string, uid: string): Verdict 
   return {
     allowed: response["allowed"] === true,
     status: isRecord(status) ? status : {},
-    patch: typeof patch === "string" ? JSON.parse(fromUtf8(decodeBase64(patch) ?? new Uint8Array(0))) : null,
+    patch: typeof patch === "string" ? parseExact(fromUtf8(decodeBase64(patch) ?? new Uint8Array(0))) : null,
     warnings: texts(response["warnings"]).slice(0, limits.webhookWarnings),
     auditAnnotations: isRecord(auditAnnotations) ? auditAnnotations : {},
   };

@@ -6,9 +6,10 @@ import {
   tryParseQuantity,
 } from "../../../api/quantity.ts";
 import type { Functions } from "../functions.ts";
-import { CelError, CidrValue, IpValue, QuantityValue, UrlValue, type Value } from "../values.ts";
+import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, UrlValue, type Value } from "../values.ts";
 import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../../api/ip.ts";
 import { instanceAt, noOverload, textAt } from "./arguments.ts";
+import { compareSemvers } from "./semver.ts";
 
 const nano = 1_000_000_000n;
 
@@ -17,6 +18,12 @@ function quantity(args: readonly Value[], index = 0): Quantity {
   if (value instanceof QuantityValue) return value.quantity;
   if (typeof value === "bigint") return { nanos: value * nano, format: "DecimalSI" };
   return noOverload();
+}
+
+function order(args: readonly Value[]): number {
+  return args[0] instanceof SemverValue
+    ? compareSemvers(args[0], instanceAt(args, 1, SemverValue))
+    : compareQuantities(quantity(args), quantity(args, 1));
 }
 
 function parseUrl(text: string): UrlValue | undefined {
@@ -75,9 +82,9 @@ export const kubernetes: Functions = {
   "_.asApproximateFloat": (args) => Number(quantity(args).nanos) / 1e9,
   "_.add": (args) => new QuantityValue(addQuantities(quantity(args), quantity(args, 1))),
   "_.sub": (args) => new QuantityValue(subtractQuantities(quantity(args), quantity(args, 1))),
-  "_.isLessThan": (args) => compareQuantities(quantity(args), quantity(args, 1)) < 0,
-  "_.isGreaterThan": (args) => compareQuantities(quantity(args), quantity(args, 1)) > 0,
-  "_.compareTo": (args) => BigInt(compareQuantities(quantity(args), quantity(args, 1))),
+  "_.isLessThan": (args) => order(args) < 0,
+  "_.isGreaterThan": (args) => order(args) > 0,
+  "_.compareTo": (args) => BigInt(order(args)),
   "url": (args) => {
     const text = textAt(args, 0);
     return must(

@@ -1,5 +1,5 @@
 import type { Functions } from "../functions.ts";
-import { CelError, compare, equals, isList, isMap, Uint, type Value } from "../values.ts";
+import { CelError, compare, equals, isList, isMap, Optional, Uint, type Value } from "../values.ts";
 import { intAt, listAt, noOverload } from "./arguments.ts";
 
 function size(value: Value | undefined): bigint {
@@ -74,6 +74,13 @@ export const lists: Functions = {
       throw new CelError(`cannot slice(${from}, ${to}), list is length ${list.length}`);
     }
     return list.slice(from, to);
+  },
+  "_.first": (args) => new Optional(listAt(args, 0)[0]),
+  "_.last": (args) => new Optional(listAt(args, 0).at(-1)),
+  "lists.range": (args, budget) => {
+    const length = Math.max(0, intAt(args, 0));
+    budget.spend(length);
+    return Array.from({ length }, (_, i) => BigInt(i));
   },
   "_.flatten": (args) => flatten(listAt(args, 0), args.length > 1 ? Math.min(intAt(args, 1), 32) : 1),
   "sets.contains": (args, budget) => {

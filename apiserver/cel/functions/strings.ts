@@ -1,3 +1,4 @@
+import { quote } from "../../../api/go_text.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, type Value } from "../values.ts";
 import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";
@@ -88,6 +89,7 @@ function format(args: readonly Value[]): string {
 
 /** cel-go's string extensions, and Kubernetes's regular expressions. */
 export const strings: Functions = {
+  "strings.quote": (args) => quote(textAt(args, 0)),
   "_.contains": (args) => textAt(args, 0).includes(textAt(args, 1)),
   "_.startsWith": (args) => textAt(args, 0).startsWith(textAt(args, 1)),
   "_.endsWith": (args) => textAt(args, 0).endsWith(textAt(args, 1)),

@@ -1,5 +1,5 @@
-import { isIpAddress } from "../../api/names.ts";
-import { parseTimeExact } from "../../api/time.ts";
+import { isIpAddress } from "./names.ts";
+import { parseTimeExact } from "./time.ts";
 
 const base64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 const uuid = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i;

@@ -1,0 +1,27 @@
+import { dig } from "../../api/json_value.ts";
+import { compareQuantities } from "../../api/quantity.ts";
+import { persistentVolumeClaims, storageClasses } from "../../api/resources.ts";
+import { requestedStorage } from "../../api/rules/claims.ts";
+import { forbidden } from "../../api/status.ts";
+import { classOf } from "../../api/volume_binding.ts";
+import type { AdmissionPluginDefinition } from "./plugin.ts";
+
+/** A claim may grow only where its class says that volumes can. */
+export const claimResize: AdmissionPluginDefinition = {
+  name: "PersistentVolumeClaimResize",
+  takesPart: "by default",
+  seesValidOnly: true,
+  make: (objects) => ({
+    validate({ info, subresource, name, object, old }) {
+      if (info !== persistentVolumeClaims || subresource !== "" || object === null || old === null) return;
+      if (compareQuantities(requestedStorage(object), requestedStorage(old)) <= 0) return;
+      const itsClass = objects.strategy(storageClasses).cache.get("", classOf(old) ?? "")?.parsed;
+      if (dig(itsClass, "allowVolumeExpansion") === true) return;
+      throw forbidden(
+        info,
+        name,
+        "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize",
+      );
+    },
+  }),
+};

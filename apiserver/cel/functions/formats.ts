@@ -1,0 +1,45 @@
+import { quote } from "../../../api/go_text.ts";
+import { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "../../../api/names.ts";
+import { hasFormat } from "../../../api/string_formats.ts";
+import type { Functions } from "../functions.ts";
+import { FormatValue, Optional } from "../values.ts";
+import { instanceAt, textAt } from "./arguments.ts";
+
+type Check = FormatValue["problems"];
+
+/** A prefix may end in a dash, since more will follow. */
+function prefixOf(check: Check): Check {
+  return (text) => check(text.replace(/.-$/, "a"));
+}
+
+function openApi(format: string, problem: string): Check {
+  return (text) => hasFormat(format, text) ? [] : [problem];
+}
+
+const checks: Readonly<Record<string, Check>> = {
+  dns1123Label,
+  dns1123Subdomain,
+  dns1035Label,
+  qualifiedName,
+  labelValue,
+  dns1123LabelPrefix: prefixOf(dns1123Label),
+  dns1123SubdomainPrefix: prefixOf(dns1123Subdomain),
+  dns1035LabelPrefix: prefixOf(dns1035Label),
+  uri: (text) =>
+    text.startsWith("/") || hasFormat("uri", text) ? [] : [`parse ${quote(text)}: invalid URI for request`],
+  uuid: openApi("uuid", "does not match the UUID format"),
+  byte: openApi("byte", "invalid base64"),
+  date: openApi("date", "invalid date"),
+  datetime: openApi("datetime", "invalid datetime"),
+};
+const named = new Map(Object.entries(checks).map(([name, check]) => [name, new FormatValue(check)]));
+
+/** `format.dns1123Label().validate(text)`: none, or what is wrong. @see apiserver pkg/cel/library Format */
+export const formats: Functions = {
+  ...Object.fromEntries([...named].map(([name, format]) => [`format.${name}`, () => format])),
+  "format.named": (args) => new Optional(named.get(textAt(args, 0))),
+  "_.validate": (args) => {
+    const problems = instanceAt(args, 0, FormatValue).problems(textAt(args, 1));
+    return new Optional(problems.length === 0 ? undefined : problems);
+  },
+};

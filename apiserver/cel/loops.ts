@@ -1,0 +1,98 @@
+/** The macros that go over a list or a map, with one variable (the item, or key) or two (index or key, and value). */
+import { Budget } from "./budget.ts";
+import { noOverload } from "./functions/arguments.ts";
+import type { Node } from "./parse.ts";
+import { BudgetError, CelError, compare, isList, isMap, type Key, type Value } from "./values.ts";
+
+export interface Loop {
+  readonly name: string;
+  readonly variables: readonly string[];
+  /** Which items take part; undefined: all. */
+  readonly filter: Node | undefined;
+  readonly body: Node;
+}
+
+const quantifiers = ["all", "exists", "exists_one", "existsOne"];
+const ofOne = ["filter", "map", "sortBy"];
+const ofTwo = ["transformList", "transformMap", "transformMapEntry"];
+
+/** Undefined where the method call is no loop. */
+export function loopOf(name: string, args: readonly Node[]): Loop | undefined {
+  const count = quantifiers.includes(name) ? args.length - 1 : ofOne.includes(name) ? 1 : ofTwo.includes(name) ? 2 : 0;
+  if (count < 1 || count > 2) return undefined;
+  const variables = args.slice(0, count).flatMap((it) => it.op === "id" ? [it.name] : []);
+  const [body, filter, surplus] = args.slice(count).reverse();
+  return variables.length < count || body === undefined || surplus !== undefined
+    ? undefined
+    : { name, variables, filter, body };
+}
+
+type Entry = readonly [Key, Value];
+
+/** @param run evaluates an expression with the loop's variables bound */
+export function runLoop(
+  loop: Loop,
+  target: Value,
+  budget: Budget,
+  run: (node: Node, variables: Readonly<Record<string, Value>>) => Value,
+): Value {
+  const { name, variables: [first = "", second], filter, body } = loop;
+  const itemOf = ([key, value]: Entry) => isList(target) ? value : key;
+  function valueOf(entry: Entry, node = body): Value {
+    budget.spend(2);
+    return run(node, second === undefined ? { [first]: itemOf(entry) } : { [first]: entry[0], [second]: entry[1] });
+  }
+  function holds(entry: Entry, node = body): boolean {
+    const value = valueOf(entry, node);
+    return typeof value === "boolean" ? value : noOverload();
+  }
+  // Lazily: a loop that ends early has paid only for the items that it saw.
+  const all = isList(target) ? target.values().map((item, i): Entry => [BigInt(i), item]) : entriesOf(target);
+  const entries = all.filter((entry) => filter === undefined || holds(entry, filter));
+  switch (name) {
+    case "all":
+    case "exists":
+      return quantify(entries, holds, name === "exists");
+    case "exists_one":
+    case "existsOne":
+      return [...entries].filter((entry) => holds(entry)).length === 1;
+    case "filter":
+      return [...entries].filter((entry) => holds(entry)).map(itemOf);
+    case "sortBy":
+      return [...entries].map((entry) => ({ item: itemOf(entry), by: valueOf(entry) })).sort((a, b) =>
+        compare(a.by, b.by)
+      ).map(({ item }) => item);
+    case "transformMap":
+      return new Map(entries.map((entry) => [entry[0], valueOf(entry)]));
+    case "transformMapEntry": {
+      const merged = new Map<Key, Value>();
+      for (const [key, value] of entries.flatMap((entry) => entriesOf(valueOf(entry)))) {
+        budget.spend(1);
+        if (merged.has(key)) throw new CelError(`insert failed: key ${String(key)} already exists`);
+        merged.set(key, value);
+      }
+      return merged;
+    }
+    default:
+      return [...entries].map((entry) => valueOf(entry));
+  }
+}
+
+function entriesOf(value: Value): IteratorObject<Entry, undefined> {
+  return isMap(value) ? value.entries() : noOverload();
+}
+
+/** `all` and `exists`: one item that decides makes the errors of others of no account. */
+function quantify(items: Iterable<Entry>, test: (item: Entry) => boolean, decisive: boolean): boolean {
+  let failure: unknown;
+  for (const item of items) {
+    try {
+      if (test(item) === decisive) return decisive;
+    } catch (error) {
+      if (!(error instanceof CelError) || error instanceof BudgetError) throw error;
+      failure ??= error;
+    }
+  }
+  if (failure !== undefined) throw failure;
+  return !decisive;
+}
