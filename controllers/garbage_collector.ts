@@ -10,6 +10,7 @@ import {
 } from "./core/garbage.ts";
 import { index, type Informers, type Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { type GroupKind, groupOf, isOf } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
 
 /**
@@ -182,8 +183,6 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
   };
 }
 
-type GroupKind = Pick<ResourceInfo, "group" | "kind">;
-
 /** Not the uid alone: that it is absent where a wrong reference looks for it says nothing of where it is. */
 function placeOf(info: ResourceInfo, key: string, uid: string): string {
   return `${info.type} ${key} ${uid}`;
@@ -192,17 +191,6 @@ function placeOf(info: ResourceInfo, key: string, uid: string): string {
 function forgetOldest(memory: Set<string> | Map<string, string>): void {
   const [oldest = ""] = memory.keys();
   if (memory.size > limits.maxAbsentOwners) memory.delete(oldest);
-}
-
-/** Every version of a group shows the same objects, under the same uids. */
-function isOf(info: GroupKind, reference: Readonly<OwnerReference>): boolean {
-  return info.kind === reference.kind && info.group === groupOf(reference.apiVersion);
-}
-
-/** `apps` of `apps/v1`; "" for the core group. */
-function groupOf(apiVersion: string): string {
-  const slash = apiVersion.indexOf("/");
-  return slash < 0 ? "" : apiVersion.slice(0, slash);
 }
 
 function existing(owner: Readonly<KubeObject>): OwnerState {

@@ -25,6 +25,7 @@ import type {
   ServiceAccount,
   StatefulSet,
   StorageClass,
+  V2HorizontalPodAutoscaler,
 } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { controllerOf } from "../api/pods.ts";
@@ -90,6 +91,7 @@ export interface Informers {
   readonly deployments: Informer<Deployment>;
   readonly endpoints: Informer<Endpoints>;
   readonly endpointSlices: Informer<EndpointSlice>;
+  readonly horizontalPodAutoscalers: Informer<V2HorizontalPodAutoscaler>;
   readonly jobs: Informer<Job>;
   readonly leases: Informer<Lease>;
   readonly namespaces: Informer<Namespace>;
@@ -168,6 +170,7 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
         },
       },
     }),
+    horizontalPodAutoscalers: inform<V2HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers),
     jobs: inform<Job>(resources.jobs, { indexers: controlled }),
     leases: inform<Lease>(resources.leases),
     namespaces: inform<Namespace>(resources.namespaces),

@@ -1,5 +1,6 @@
 import type { Component, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
+import { autoscalerController } from "./autoscaler.ts";
 import { bootstrapSigner, tokenCleaner } from "./bootstrap_tokens.ts";
 import { certificateRequestController, type Signing } from "./certificate_requests.ts";
 import { clusterRoleAggregationController } from "./cluster_role_aggregation.ts";
@@ -46,6 +47,8 @@ export interface ControllerManagerTimers {
   readonly nodeMonitorGraceMs: number;
   /** Pods without a toleration of a lost node stay on it this long. */
   readonly podEvictionMs: number;
+  /** Between two rounds of a HorizontalPodAutoscaler; upstream's 15 s when left out. */
+  readonly autoscalerPeriodMs?: number;
 }
 
 export interface ControllerManagerConfig {
@@ -98,9 +101,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     statefulSet: record("statefulset-controller"),
     volumes: record("persistentvolume-controller"),
     service: record("service-controller"),
+    autoscaler: record("horizontal-pod-autoscaler"),
     other: record("kube-controller-manager"),
   };
-  const { nodeMonitorPeriodMs, nodeMonitorGraceMs, podEvictionMs } = config.timers;
+  const { nodeMonitorPeriodMs, nodeMonitorGraceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } = config.timers;
   const base = { client, informers, clock, timers, log, metrics };
   const nodeTimers = { periodMs: nodeMonitorPeriodMs, graceMs: nodeMonitorGraceMs, podEvictionMs };
   const gcTimers = { periodMs: 4 * nodeMonitorPeriodMs, quarantineMs: nodeMonitorGraceMs };
@@ -114,6 +118,10 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(replicaSetController(informers), { ...base, recorder: replicaSet }),
     createRunner(replicationController(informers), { ...base, recorder: recorders.replication }),
     createRunner(statefulSetController(informers), { ...base, recorder: recorders.statefulSet }),
+    createRunner(autoscalerController(informers, client, autoscalerPeriodMs), {
+      ...base,
+      recorder: recorders.autoscaler,
+    }),
     createRunner(namespaceController(informers, client), { ...base, recorder: other }),
     createRunner(serviceAccountController(informers, config.clusterCaPem), { ...base, recorder: other }),
     createRunner(garbageCollector(informers, client, other), { ...base, recorder: other }),

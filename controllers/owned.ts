@@ -1,3 +1,5 @@
+import type { Pod } from "../api/gen/types.ts";
+import { matchesSelector, type Selector } from "../api/labels.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { controllerOf } from "../api/pods.ts";
 import { type Informer, keyOf } from "../client/mod.ts";
@@ -45,4 +47,9 @@ export function ownerWaker<O extends KubeObject>(
     if ((metadata?.labels ?? null) === null) return;
     for (const each of owners.byIndex(index.namespace, namespace)) enqueue(keyOf(each as KubeObject), limits.gatherMs);
   };
+}
+
+/** The pods of a namespace that `selector` picks. */
+export function selected(pods: Informer<Pod>, namespace: string, selector: Selector): Readonly<Pod>[] {
+  return pods.byIndex(index.namespace, namespace).filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
 }

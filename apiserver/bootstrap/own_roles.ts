@@ -43,6 +43,7 @@ export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
       rule("delete deletecollection list patch update watch", "*", "*"),
       // How many pods a disruption budget is to expect.
       rule("get", "*", "*/scale"),
+      rule("get", "custom.metrics.k8s.io", "*"),
       rule("escalate", "rbac.authorization.k8s.io", "clusterroles"),
       rule("approve sign", "certificates.k8s.io", "signers"),
     ]),

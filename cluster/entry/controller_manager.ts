@@ -26,6 +26,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
       podEvictionMs: timers.node.podEvictionMs,
+      ...(spec.timers === "fast" ? { autoscalerPeriodMs: 5_000 } : {}),
     },
     nodeLifecycle: spec.nodeLifecycle ?? true,
     clusterCaPem: tls.ca,

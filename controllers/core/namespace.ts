@@ -1,8 +1,8 @@
 import { equalJson } from "../../api/json_value.ts";
-import type { Namespace, NamespaceCondition } from "../../api/gen/types.ts";
+import type { Namespace } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
-import { formatTime } from "../../api/time.ts";
 import { decide, type Decision } from "./action.ts";
+import { type Verdict, withVerdicts } from "./conditions.ts";
 
 /** What a live look at a Terminating namespace found. */
 export interface NamespaceView {
@@ -26,7 +26,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
   if (remaining.size === 0 && failures.length === 0 && silent.length === 0) return { ...decide([]), finalize: true };
   const left = [...remaining].sort().map(([resource, count]) => `${resource} has ${count} resource instances`);
   const held = [...finalizers].sort().map(([name, count]) => `${name} in ${count} resource instances`);
-  const wanted: Omit<NamespaceCondition, "lastTransitionTime">[] = [
+  const wanted: Verdict[] = [
     silent.length === 0
       ? {
         type: "NamespaceDeletionDiscoveryFailure",
@@ -87,12 +87,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
         message: `Some content in the namespace has finalizers remaining: ${held.join(", ")}`,
       },
   ];
-  const before = namespace.status?.conditions ?? [];
-  const conditions = wanted.map((condition): NamespaceCondition => {
-    const known = before.find((each) => each.type === condition.type);
-    const since = known?.status === condition.status ? known.lastTransitionTime : undefined;
-    return { ...condition, lastTransitionTime: since ?? formatTime(now) };
-  });
+  const conditions = withVerdicts(namespace.status?.conditions, wanted, now);
   const status = { ...namespace.status, conditions };
   if (equalJson(status, namespace.status)) return { ...decide([]), finalize: false };
   const object: Namespace = { ...namespace, status };

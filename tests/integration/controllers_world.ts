@@ -18,6 +18,7 @@ const timers = {
   nodeMonitorPeriodMs: 250,
   nodeMonitorGraceMs: 4_000,
   podEvictionMs: 2_000,
+  autoscalerPeriodMs: 500,
 };
 
 /** Who a controller manager is, so that what its role does not allow fails here, too. */
@@ -34,6 +35,8 @@ export class World implements AsyncDisposable {
   readonly living = new Set<string>();
   /** Directories of volumes that the controllers made. */
   readonly volumes = new Set<string>();
+  /** What GET answers in place of an extension API server, by path and query. */
+  readonly served = new Map<string, unknown>();
   #seed = 0;
 
   private constructor(server: TestServer) {
@@ -52,6 +55,7 @@ export class World implements AsyncDisposable {
     return (path, options) => {
       if (isCut()) return Promise.reject(new Error("cut off"));
       if (options.method !== "GET") writes.push(`${options.method} ${path}`);
+      if (this.served.has(path)) return Promise.resolve(Response.json(this.served.get(path)));
       return call(path, options);
     };
   }

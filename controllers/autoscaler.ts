@@ -1,0 +1,163 @@
+import type {
+  Scale,
+  V2CrossVersionObjectReference,
+  V2HorizontalPodAutoscalerSpec,
+  V2MetricSpec,
+} from "../api/gen/types.ts";
+import { quote } from "../api/go_text.ts";
+import { equalJson } from "../api/json_value.ts";
+import { matchesSelector, parseSelector, type Selector } from "../api/labels.ts";
+import { horizontalPodAutoscalers, pathOf, type ResourceInfo } from "../api/resources.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { announcer, decide } from "./core/action.ts";
+import {
+  afterRescale,
+  type AutoscalerView,
+  type Findings,
+  planRound,
+  reportRound,
+  withoutScale,
+} from "./core/autoscaler.ts";
+import type { ScalingHistory } from "./core/autoscaler_behavior.ts";
+import type { Problem } from "./core/autoscaler_replicas.ts";
+import { index, type Informers } from "./informers.ts";
+import { groupOf, isOf, problemOf, readJson } from "./look_up.ts";
+import { type MetricScope, readMetric } from "./metrics_client.ts";
+import { selected } from "./owned.ts";
+import type { Controller, Turn } from "./runner.ts";
+
+interface Target {
+  readonly info: ResourceInfo;
+  readonly scale: Scale;
+}
+
+/** Sizes what HorizontalPodAutoscalers point at, by its `/scale`. @param periodMs between two rounds of one autoscaler */
+export function autoscalerController(informers: Informers, client: RestClient, periodMs: number): Controller {
+  const { horizontalPodAutoscalers: autoscalers, pods } = informers;
+  /** Both by the autoscaler's key. */
+  const histories = new Map<string, ScalingHistory>();
+  const selectors = new Map<string, Selector>();
+
+  function resourceOf(reference: V2CrossVersionObjectReference): ResourceInfo {
+    const found = informers.all.find(({ info }) => isOf(info, reference));
+    if (found !== undefined) return found.info;
+    throw new Error(
+      `no matches for kind ${quote(reference.kind)} in group ${quote(groupOf(reference.apiVersion ?? ""))}`,
+    );
+  }
+
+  async function targetOf(reference: V2CrossVersionObjectReference, namespace: string): Promise<Target | Problem> {
+    try {
+      const info = resourceOf(reference);
+      if (!info.namespaced) return { problem: `${info.kind} is not namespaced` };
+      return { info, scale: await readJson(client, pathOf(info, namespace, reference.name, "scale")) as Scale };
+    } catch (error) {
+      return { problem: problemOf(error) };
+    }
+  }
+
+  async function measure(
+    key: string,
+    metrics: readonly V2MetricSpec[],
+    scope: MetricScope,
+  ): Promise<AutoscalerView["measured"]> {
+    if (scope.selector === "") return { reason: "SelectorRequired", problem: "selector is required" };
+    let selector: Selector;
+    try {
+      selector = parseSelector(scope.selector);
+    } catch (error) {
+      const problem = `couldn't convert selector into a corresponding internal selector object: ${problemOf(error)}`;
+      return { reason: "InvalidSelector", problem };
+    }
+    selectors.set(key, selector);
+    const own = selected(pods, scope.namespace, selector);
+    const rivals = autoscalers.byIndex(index.namespace, scope.namespace).map(keyOf).filter((other) => {
+      const theirs = selectors.get(other);
+      return theirs !== undefined && own.some(({ metadata }) => matchesSelector(theirs, metadata?.labels));
+    });
+    if (rivals.length > 1) {
+      const problem = `pods by selector ${scope.selector} are controlled by multiple HPAs: [${
+        rivals.sort().join(" ")
+      }]`;
+      return { reason: "AmbiguousSelector", problem };
+    }
+    return { pods: own, readings: await Promise.all(metrics.map((metric) => readMetric(client, metric, scope))) };
+  }
+
+  /** Null when it was done. The size decided on is the precondition: a version would change with every status. */
+  async function rescale({ info, scale }: Target, replicas: number): Promise<string | null> {
+    const { name = "", namespace = "" } = scale.metadata ?? {};
+    const patch = [{ op: "test", path: "/spec/replicas", value: scale.spec?.replicas }, {
+      op: "replace",
+      path: "/spec/replicas",
+      value: replicas,
+    }];
+    return await client.patch(info, { name, namespace, subresource: "scale" }, "json", patch).then(
+      () => null,
+      problemOf,
+    );
+  }
+
+  async function runRound(
+    key: string,
+    spec: V2HorizontalPodAutoscalerSpec,
+    namespace: string,
+    turn: Turn,
+  ): Promise<Findings> {
+    const target = await targetOf(spec.scaleTargetRef, namespace);
+    if ("problem" in target) {
+      selectors.delete(key);
+      return withoutScale(target);
+    }
+    const { selector = "", replicas: presentReplicas = 0 } = target.scale.status ?? {};
+    const replicas = target.scale.spec?.replicas ?? 0;
+    const measured = await measure(key, spec.metrics ?? [], { namespace, selector, resourceOf });
+    let round = planRound(
+      { spec, namespace, replicas, presentReplicas, measured, history: histories.get(key) },
+      turn.now,
+    );
+    if (round.rescale !== undefined && !turn.signal.aborted) {
+      round = afterRescale(round, await rescale(target, round.rescale.to), turn.now);
+    }
+    histories.set(key, round.history);
+    return round;
+  }
+
+  function forget(key: string): void {
+    histories.delete(key);
+    selectors.delete(key);
+  }
+
+  return {
+    name: "horizontalpodautoscaler",
+    keys() {
+      // What was recommended while another led is not known.
+      histories.clear();
+      return autoscalers.list().map(keyOf);
+    },
+    subscribe(enqueue) {
+      autoscalers.subscribe({
+        added: (object) => enqueue(keyOf(object)),
+        // Not for its own status: rounds would follow each other faster than metrics can show their effect.
+        updated: (old, object) => !equalJson(old.spec, object.spec) && enqueue(keyOf(object)),
+        deleted: (object) => forget(keyOf(object)),
+      });
+    },
+    async sync(key, turn) {
+      const autoscaler = autoscalers.get(key);
+      if (autoscaler?.spec === undefined) return forget(key);
+      const findings = await runRound(key, autoscaler.spec, autoscaler.metadata?.namespace ?? "", turn);
+      try {
+        await turn.carryOut(decide(reportRound(autoscaler, findings, turn.now), periodMs));
+      } catch (error) {
+        // No quick retry, for the same reason: the next round writes the status.
+        const event = announcer(horizontalPodAutoscalers, autoscaler)(
+          "Warning",
+          "FailedUpdateStatus",
+          problemOf(error),
+        );
+        await turn.carryOut(decide([{ kind: "announce", event }]));
+      }
+    },
+  };
+}

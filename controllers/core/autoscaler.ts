@@ -1,0 +1,192 @@
+/** One round of a HorizontalPodAutoscaler. @see kubernetes pkg/controller/podautoscaler/horizontal.go */
+import type {
+  Pod,
+  V2HorizontalPodAutoscaler,
+  V2HorizontalPodAutoscalerSpec,
+  V2HorizontalPodAutoscalerStatus,
+  V2HPAScalingRules,
+} from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { parseQuantity } from "../../api/quantity.ts";
+import { horizontalPodAutoscalers } from "../../api/resources.ts";
+import { formatTime } from "../../api/time.ts";
+import { must } from "../../base/assert.ts";
+import { type Action, type Announcement, withoutZeros } from "./action.ts";
+import { moderate, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
+import { type Failure, type Proposal, propose, type Reading } from "./autoscaler_metrics.ts";
+import type { Problem } from "./autoscaler_replicas.ts";
+import { type Verdict, withVerdicts } from "./conditions.ts";
+
+/** --horizontal-pod-autoscaler-tolerance */
+const usualTolerance = "0.1";
+
+export interface AutoscalerView {
+  readonly spec: V2HorizontalPodAutoscalerSpec;
+  readonly namespace: string;
+  /** What the target's scale says in its spec and its status. */
+  readonly replicas: number;
+  readonly presentReplicas: number;
+  /** The target's pods with a reading for each metric, or why its selector is of no use. */
+  readonly measured: { readonly pods: readonly Readonly<Pod>[]; readonly readings: readonly Reading[] } | Refusal;
+  readonly history: ScalingHistory | undefined;
+}
+
+export interface Refusal extends Problem {
+  readonly reason: string;
+}
+
+/** What is to be said of a round. */
+export interface Findings {
+  readonly verdicts: readonly Verdict[];
+  readonly events: readonly Pick<Announcement, "type" | "reason" | "message">[];
+  /** In place of what the status says of these. */
+  readonly figures: Partial<V2HorizontalPodAutoscalerStatus>;
+}
+
+export interface Round extends Findings {
+  readonly history: ScalingHistory;
+  readonly rescale?: { readonly from: number; readonly to: number; readonly why: string };
+}
+
+/** Decides on a size. Where the round has a `rescale`, the shell tries it and tells {@linkcode afterRescale}. */
+export function planRound(view: AutoscalerView, now: number): Round {
+  const { replicas, measured, spec: { minReplicas = 1, maxReplicas } } = view;
+  const round: Round = {
+    verdicts: [able("True", "SucceededGetScale", "able to get the target's current scale")],
+    events: [],
+    figures: { currentReplicas: replicas, currentMetrics: [] },
+    history: view.history ?? { recommendations: [{ at: now, replicas }], changes: [] },
+  };
+  if (replicas === 0) {
+    const message = "scaling is disabled since the replica count of the target is zero";
+    return add(round, { verdicts: [inactive("ScalingDisabled", message)], figures: { desiredReplicas: 0 } });
+  }
+  if (replicas > maxReplicas || replicas < minReplicas) {
+    const [to, where] = replicas > maxReplicas
+      ? [maxReplicas, "above Spec.MaxReplicas"]
+      : [minReplicas, "below Spec.MinReplicas"];
+    return { ...round, rescale: { from: replicas, to, why: `Current number of replicas ${where}` } };
+  }
+  if ("problem" in measured) {
+    const { reason, problem } = measured;
+    const verdict = reason === "SelectorRequired"
+      ? inactive("InvalidSelector", "the HPA target's scale is missing a selector")
+      : inactive(reason, problem);
+    return add(round, {
+      verdicts: [verdict],
+      events: [warning(reason, problem), warning("FailedComputeMetricsReplicas", problem)],
+    });
+  }
+  const { scaleUp, scaleDown } = view.spec.behavior ?? {};
+  const workload = {
+    ...view,
+    pods: measured.pods,
+    tolerance: { up: toleranceOf(scaleUp), down: toleranceOf(scaleDown) },
+  };
+  const outcomes = (view.spec.metrics ?? []).map((metric, i) =>
+    propose(metric, measured.readings[i] ?? [], workload, view.namespace, now)
+  );
+  return weigh(round, view, outcomes, now);
+}
+
+/** The metric that asks for most decides. One that cannot be read might ask for more: then nothing shrinks. */
+function weigh(
+  begun: Round,
+  { spec, replicas: current }: AutoscalerView,
+  outcomes: readonly (Proposal | Failure)[],
+  now: number,
+): Round {
+  const failures = outcomes.filter((each) => "problem" in each);
+  const [best] = outcomes.filter((each) => "replicas" in each).sort((a, b) => b.replicas - a.replicas);
+  const round = add(begun, {
+    events: failures.map(({ reason, problem }) => warning(reason, problem)),
+    // An empty entry keeps the others at their metric's index.
+    figures: { currentMetrics: outcomes.map((each) => "status" in each ? each.status : { type: "" }) },
+  });
+  if (best === undefined || (failures.length > 0 && best.replicas < current)) {
+    const { reason, problem, summary } = must(failures[0], "an autoscaler has at least one metric");
+    const all = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${summary}`;
+    return add(round, {
+      verdicts: [inactive(reason, `the HPA was unable to compute the replica count: ${problem}`)],
+      events: [warning("FailedComputeMetricsReplicas", all)],
+    });
+  }
+  const { replicas, verdicts, history } = moderate(spec, { current, wanted: best.replicas }, round.history, now);
+  const message = `the HPA was able to successfully calculate a replica count from ${best.title}`;
+  const judged = add({ ...round, history }, {
+    verdicts: [{ type: "ScalingActive", status: "True", reason: "ValidMetricFound", message }, ...verdicts],
+  });
+  if (replicas === current) return add(judged, { figures: { desiredReplicas: current } });
+  const why = replicas > current ? `${best.title} above target` : "All metrics below target";
+  return { ...judged, rescale: { from: current, to: replicas, why } };
+}
+
+/** @param problem why the target's scale could not be written; null: it was */
+export function afterRescale(round: Round, problem: string | null, now: number): Round {
+  const { from, to, why } = must(round.rescale, "only a planned rescale is tried");
+  const message = `New size: ${to}; reason: ${why}`;
+  if (problem !== null) {
+    return add(round, {
+      verdicts: [able("False", "FailedUpdateScale", `unable to update the target scale: ${problem}`)],
+      events: [warning("FailedRescale", `${message}; error: ${problem}`)],
+    });
+  }
+  return add({ ...round, history: withChange(round.history, to - from, now) }, {
+    verdicts: [able("True", "SucceededRescale", `able to update the target scale to ${to}`)],
+    events: [{ type: "Normal", reason: "SuccessfulRescale", message }],
+    figures: { desiredReplicas: to, lastScaleTime: formatTime(now) },
+  });
+}
+
+export function withoutScale({ problem }: Problem): Findings {
+  return {
+    verdicts: [able("False", "FailedGetScale", `unable to get the target's current scale: ${problem}`)],
+    events: [warning("FailedGetScale", problem)],
+    figures: {},
+  };
+}
+
+/** The events, and the status where it has changed. */
+export function reportRound(
+  autoscaler: Readonly<V2HorizontalPodAutoscaler>,
+  findings: Findings,
+  now: number,
+): Action[] {
+  const info = horizontalPodAutoscalers;
+  const conditions = withVerdicts(autoscaler.status?.conditions, findings.verdicts, now);
+  const status = withoutZeros({ desiredReplicas: 0, ...autoscaler.status, ...findings.figures, conditions }, [
+    "currentReplicas",
+  ]);
+  if (status.currentMetrics?.length === 0) delete status.currentMetrics;
+  const actions = findings.events.map((event): Action => ({
+    kind: "announce",
+    event: { ...event, info, about: autoscaler },
+  }));
+  const object = { ...autoscaler, status };
+  return equalJson(status, autoscaler.status) ? actions : [...actions, { kind: "updateStatus", info, object }];
+}
+
+function add(round: Round, { verdicts = [], events = [], figures }: Partial<Findings>): Round {
+  return {
+    ...round,
+    verdicts: [...round.verdicts, ...verdicts],
+    events: [...round.events, ...events],
+    figures: { ...round.figures, ...figures },
+  };
+}
+
+function toleranceOf(rules: V2HPAScalingRules | undefined): number {
+  return Number(parseQuantity(rules?.tolerance ?? usualTolerance).nanos) / 1e9;
+}
+
+function able(status: "True" | "False", reason: string, was: string): Verdict {
+  return { type: "AbleToScale", status, reason, message: `the HPA controller was ${was}` };
+}
+
+function inactive(reason: string, message: string): Verdict {
+  return { type: "ScalingActive", status: "False", reason, message };
+}
+
+function warning(reason: string, message: string): Findings["events"][number] {
+  return { type: "Warning", reason, message };
+}

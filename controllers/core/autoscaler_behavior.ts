@@ -1,0 +1,99 @@
+/** From what the metrics ask for to what is done: stabilization windows, rates and bounds (KEP-853). */
+import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from "../../api/gen/types.ts";
+import type { Verdict } from "./conditions.ts";
+
+/** --horizontal-pod-autoscaler-downscale-stabilization */
+const downWindowSeconds = 300;
+/** The longest period that validation lets a policy have. */
+const periodSecondsMax = 1_800;
+
+interface Note {
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly replicas: number;
+}
+
+/** Kept in memory alone, as upstream: a new leader begins as if the present size had just been recommended. */
+export interface ScalingHistory {
+  readonly recommendations: readonly Note[];
+  /** Replicas added, or taken away where negative. */
+  readonly changes: readonly Note[];
+}
+
+const messages = {
+  ReadyForNewScale: "recommended size matches current size",
+  ScaleUpStabilized: "recent recommendations were lower than current one, applying the lowest recent recommendation",
+  ScaleDownStabilized:
+    "recent recommendations were higher than current one, applying the highest recent recommendation",
+  DesiredWithinRange: "the desired count is within the acceptable range",
+  ScaleUpLimit: "the desired replica count is increasing faster than the maximum scale rate",
+  ScaleDownLimit: "the desired replica count is decreasing faster than the maximum scale rate",
+  TooManyReplicas: "the desired replica count is more than the maximum replica count",
+  TooFewReplicas: "the desired replica count is less than the minimum replica count",
+} as const;
+
+/** @param sizes `current` lies within the spec's bounds */
+export function moderate(
+  { behavior, minReplicas = 1, maxReplicas }: V2HorizontalPodAutoscalerSpec,
+  sizes: { readonly current: number; readonly wanted: number },
+  history: ScalingHistory,
+  now: number,
+): { replicas: number; verdicts: Verdict[]; history: ScalingHistory } {
+  const { current, wanted } = sizes;
+  const upSeconds = behavior?.scaleUp?.stabilizationWindowSeconds ?? 0;
+  const downSeconds = behavior?.scaleDown?.stabilizationWindowSeconds ?? downWindowSeconds;
+  const recent = (seconds: number) => within(history.recommendations, seconds, now);
+  const lowest = recent(upSeconds).reduce((least, { replicas }) => Math.min(least, replicas), wanted);
+  const highest = recent(downSeconds).reduce((most, { replicas }) => Math.max(most, replicas), wanted);
+  const stable = behavior === undefined ? highest : Math.min(Math.max(current, lowest), highest);
+
+  const ceiling = behavior === undefined ? Math.max(2 * current, 4) : reach(behavior.scaleUp, 1, current, history, now);
+  const floor = behavior === undefined ? 0 : reach(behavior.scaleDown, -1, current, history, now);
+  const replicas = Math.max(Math.min(stable, ceiling, maxReplicas), floor, minReplicas);
+
+  const able = stable === wanted ? "ReadyForNewScale" : stable < wanted ? "ScaleUpStabilized" : "ScaleDownStabilized";
+  let limit: keyof typeof messages = "DesiredWithinRange";
+  if (replicas < stable) limit = replicas === maxReplicas ? "TooManyReplicas" : "ScaleUpLimit";
+  if (replicas > stable) limit = replicas === minReplicas ? "TooFewReplicas" : "ScaleDownLimit";
+  return {
+    replicas,
+    verdicts: [
+      { type: "AbleToScale", status: "True", reason: able, message: messages[able] },
+      {
+        type: "ScalingLimited",
+        status: replicas === stable ? "False" : "True",
+        reason: limit,
+        message: messages[limit],
+      },
+    ],
+    history: {
+      ...history,
+      recommendations: [...recent(Math.max(upSeconds, downSeconds)), { at: now, replicas: wanted }],
+    },
+  };
+}
+
+export function withChange(history: ScalingHistory, replicas: number, now: number): ScalingHistory {
+  return { ...history, changes: [...within(history.changes, periodSecondsMax, now), { at: now, replicas }] };
+}
+
+/** The farthest size that the policies allow in one direction. Each counts from the size at the start of its period. */
+function reach(
+  rules: V2HPAScalingRules | undefined,
+  direction: 1 | -1,
+  current: number,
+  { changes }: ScalingHistory,
+  now: number,
+): number {
+  if (rules?.selectPolicy === "Disabled") return current;
+  const steps = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
+    const start = within(changes, periodSeconds, now).reduce((size, { replicas }) => size - replicas, current);
+    const end = type === "Pods" ? start + direction * value : start * (1 + direction * value / 100);
+    return direction > 0 ? Math.ceil(end) - current : current - Math.trunc(end);
+  }).sort((a, b) => a - b);
+  return current + direction * Math.max(0, steps.at(rules?.selectPolicy === "Min" ? 0 : -1) ?? Infinity);
+}
+
+function within(notes: readonly Note[], seconds: number, now: number): Note[] {
+  return notes.filter(({ at }) => at > now - seconds * 1000);
+}

@@ -1,0 +1,44 @@
+/** Finding what an object refers to. */
+import type { KubeObject } from "../api/meta.ts";
+import type { ResourceInfo } from "../api/resources.ts";
+import { errorFromBody } from "../api/status.ts";
+import { isNotFound, type RestClient } from "../client/mod.ts";
+
+export type GroupKind = Pick<ResourceInfo, "group" | "kind">;
+
+/** Every version of a group shows the same objects, under the same uids. */
+export function isOf(info: GroupKind, reference: { readonly apiVersion?: string; readonly kind: string }): boolean {
+  return info.kind === reference.kind && info.group === groupOf(reference.apiVersion ?? "");
+}
+
+/** `apps` of `apps/v1`; "" for the core group. */
+export function groupOf(apiVersion: string): string {
+  const slash = apiVersion.indexOf("/");
+  return slash < 0 ? "" : apiVersion.slice(0, slash);
+}
+
+/** The object as it is now, for decisions that a lagging informer must not make; undefined: there is none. */
+export async function lookUp<T extends KubeObject>(
+  client: RestClient,
+  info: ResourceInfo,
+  name: string,
+  namespace?: string,
+): Promise<T | undefined> {
+  try {
+    return await client.get<T>(info, name, namespace);
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
+}
+
+/** GET of any path. @throws ApiError */
+export async function readJson(client: RestClient, path: string): Promise<unknown> {
+  const answer = await client.raw(path);
+  if (answer.ok) return await answer.json();
+  throw errorFromBody(answer.status, await answer.json().catch(() => ""));
+}
+
+export function problemOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,95 @@
+/** Asks metrics.k8s.io, custom.metrics.k8s.io and external.metrics.k8s.io. Their servers may answer anything. */
+import { aggregateText } from "../api/field_errors.ts";
+import type { V2CrossVersionObjectReference, V2MetricSpec } from "../api/gen/types.ts";
+import { dig, items, text } from "../api/json_value.ts";
+import { validateLabelSelector } from "../api/labels.ts";
+import { parseMilli } from "../api/quantity.ts";
+import { namespaces, type ResourceInfo } from "../api/resources.ts";
+import { parseTime } from "../api/time.ts";
+import { goDurationMs } from "../base/go_duration.ts";
+import { isNotFound, type RestClient } from "../client/mod.ts";
+import { type Reading, seriesText } from "./core/autoscaler_metrics.ts";
+import type { Sample } from "./core/autoscaler_replicas.ts";
+import { problemOf, readJson } from "./look_up.ts";
+
+export interface MetricScope {
+  readonly namespace: string;
+  /** Selects the target's pods. */
+  readonly selector: string;
+  /** @throws where no such kind is served */
+  resourceOf(reference: V2CrossVersionObjectReference): ResourceInfo;
+}
+
+/** Never rejects: what went wrong is the reading. */
+export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: MetricScope): Promise<Reading> {
+  const resource = (spec.resource ?? spec.containerResource)?.name;
+  const api = `${
+    resource !== undefined ? "resource" : spec.external !== undefined ? "external" : "custom"
+  } metrics API`;
+  try {
+    const found = items(dig(await ask(client, spec, scope), "items"));
+    if (found.length === 0) return { problem: `no metrics returned from ${api}` };
+    if (resource !== undefined) {
+      return found.flatMap((pod) => usageOf(pod, resource, spec.containerResource?.container));
+    }
+    return found.map((item) => ({
+      name: text(dig(item, "describedObject", "name")),
+      milli: milliOf(dig(item, "value")),
+      since: 0,
+    }));
+  } catch (error) {
+    return { problem: `unable to fetch metrics from ${api}: ${problemOf(error)}` };
+  }
+}
+
+async function ask(client: RestClient, { pods, object, external }: V2MetricSpec, scope: MetricScope): Promise<unknown> {
+  function get(groupVersion: string, segments: readonly string[], query: Record<string, string>): Promise<unknown> {
+    const path = [scope.namespace, ...segments].map(encodeURIComponent).join("/");
+    const given = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== ""));
+    return readJson(client, `/apis/${groupVersion}/namespaces/${path}${given.size === 0 ? "" : `?${given}`}`);
+  }
+  const metric = (pods ?? object ?? external)?.metric;
+  if (metric === undefined) return await get("metrics.k8s.io/v1beta1", ["pods"], { labelSelector: scope.selector });
+  const faults = validateLabelSelector(metric.selector, "selector");
+  if (faults.length > 0) throw new Error(aggregateText(faults));
+  const series = seriesText(metric) ?? "";
+  if (external !== undefined) {
+    return await get("external.metrics.k8s.io/v1beta1", [metric.name], { labelSelector: series });
+  }
+  const segments = [...(object === undefined ? ["pods", "*"] : placeOf(object.describedObject, scope)), metric.name];
+  const query = { labelSelector: object === undefined ? scope.selector : "", metricLabelSelector: series };
+  try {
+    return await get("custom.metrics.k8s.io/v1beta2", segments, query);
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    // Many adapters serve only the older version, which is the same in all that is read here.
+    return await get("custom.metrics.k8s.io/v1beta1", segments, query).catch((older) =>
+      Promise.reject(isNotFound(older) ? error : older)
+    );
+  }
+}
+
+/** A Namespace is always the autoscaler's own, whichever it names. */
+function placeOf(reference: V2CrossVersionObjectReference, scope: MetricScope): string[] {
+  const info = scope.resourceOf(reference);
+  if (info === namespaces) return ["metrics"];
+  return [info.group === "" ? info.resource : `${info.resource}.${info.group}`, reference.name];
+}
+
+/** Nothing for a pod of which some container is not measured. */
+function usageOf(pod: unknown, resource: string, container: string | undefined): Sample[] {
+  const usages = items(dig(pod, "containers")).filter((each) =>
+    container === undefined || dig(each, "name") === container
+  ).map((each) => dig(each, "usage", resource));
+  if (usages.length === 0 || usages.includes(undefined)) return [];
+  return [{
+    name: text(dig(pod, "metadata", "name")),
+    milli: usages.map(milliOf).reduce((a, b) => a + b),
+    since: (parseTime(text(dig(pod, "timestamp"))) ?? 0) - goDurationMs(text(dig(pod, "window")) || "0s"),
+  }];
+}
+
+/** Held within 64 bits, as upstream's are. @throws QuantityError */
+function milliOf(quantity: unknown): number {
+  return Math.max(-(2 ** 63), Math.min(parseMilli(String(quantity)), 2 ** 63));
+}
