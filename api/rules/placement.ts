@@ -12,7 +12,8 @@ import type {
 import { equalJson } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { dns1123Label, labelValue } from "../names.ts";
-import { each, oneOf, qualifiedAt, subdomainAt, unset } from "./common.ts";
+import { each, oneOf, optionalOneOf, qualifiedAt, subdomainAt, unset } from "./common.ts";
+import { validateLabelKeys } from "./label_keys.ts";
 
 export const taintEffects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
@@ -118,6 +119,7 @@ function validatePodTerm(term: PodAffinityTerm | undefined, path: string): Field
   const errors = [
     ...validateLabelSelector(term?.labelSelector, `${path}.labelSelector`),
     ...validateLabelSelector(term?.namespaceSelector, `${path}.namespaceSelector`),
+    ...validateLabelKeys(term ?? {}, path),
   ];
   for (const name of term?.namespaces ?? []) errors.push(...each(dns1123Label(name), `${path}.namespace`, name));
   const key = term?.topologyKey ?? "";
@@ -217,6 +219,10 @@ export function validateSpread(
         errors.push(invalid(`${at}.minDomains`, constraint.minDomains, text));
       }
     }
+    for (const policy of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
+      errors.push(...optionalOneOf(constraint[policy], `${at}.${policy}`, ["Honor", "Ignore"]));
+    }
+    errors.push(...validateLabelKeys(constraint, at));
     errors.push(...validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`));
   }
   return errors;

@@ -7,6 +7,7 @@ import { podQosClass } from "../qos.ts";
 import { formatTime } from "../time.ts";
 import { ipAt, qualifiedAt, subdomainAt } from "./common.ts";
 import { validateImages } from "./containers.ts";
+import { mergeLabelKeys } from "./label_keys.ts";
 import { immutable, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
 import { validateOnlyAdded } from "./placement.ts";
 import { defaultPod } from "./pod_defaults.ts";
@@ -28,6 +29,7 @@ export const podRules: Rules<Pod> = {
 
 function prepareForCreate(pod: Pod, context: RuleContext): void {
   pod.metadata = { ...pod.metadata, generation: 1 };
+  mergeLabelKeys(pod);
   pod.status = { phase: "Pending", qosClass: podQosClass(pod) };
   if ((pod.spec?.schedulingGates ?? []).length > 0) {
     pod.status.conditions = [{

@@ -71,7 +71,7 @@ function bound(pod: KubeObject, binding: KubeObject, node: string, now: string):
   if (items(spec["schedulingGates"]).length > 0) {
     throw conflict(bindings, name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
-  const status = record(dig(pod, "status"));
+  const { nominatedNodeName: _, ...status } = record(dig(pod, "status"));
   // Shallow: nothing of the present object is changed.
   return {
     ...pod,

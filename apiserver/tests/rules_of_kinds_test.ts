@@ -218,3 +218,21 @@ Deno.test("custom resources keep 64-bit integers exactly, and are held to their 
   assert.match(await change({ small: 3e9, large: 1 }), /format int32 in small.*large: Invalid value: 1: rounded/);
   assert.match(await change({ address: "nowhere" }), /must be of type ipv4.*rules were not checked/);
 });
+
+Deno.test("a new pod's label keys become requirements of its selectors; a binding ends its nomination", async () => {
+  await using server = await start();
+  const term = { topologyKey: "zone", labelSelector: {}, matchLabelKeys: ["app", "absent"] };
+  const pod = (more: object) => ({
+    metadata: { name: "x", labels: { app: "a" } },
+    spec: {
+      containers: [box],
+      topologySpreadConstraints: [{ ...term, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", ...more }],
+    },
+  });
+  const [{ labelSelector }] = (await make(server, r.pods, pod({}))).spec.topologySpreadConstraints;
+  assert.deepEqual(labelSelector.matchExpressions, [{ key: "app", operator: "In", values: ["a"] }]);
+  assert.match((await server.post(at(r.pods), pod({ labelSelector: selector }))).body.message, /exists in both/);
+  await server.patch(at(r.pods, "x", "status"), { status: { nominatedNodeName: "n" } });
+  await server.post(at(r.pods, "x", "binding"), { target: { name: "n" } });
+  assert.equal((await server.get(at(r.pods, "x"))).body.status.nominatedNodeName, undefined);
+});

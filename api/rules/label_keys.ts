@@ -1,0 +1,51 @@
+/** `matchLabelKeys` and `mismatchLabelKeys`: selectors that take their values from the pod's own labels (KEP-3633). */
+import { type FieldError, forbidden, invalid } from "../field_errors.ts";
+import type { Pod, PodAffinityTerm } from "../gen/types.ts";
+import { dig } from "../json_value.ts";
+import { eachItem, qualifiedAt } from "./common.ts";
+
+type Term = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
+
+/** Once, when the pod is made: labels that change later move nothing. */
+export function mergeLabelKeys({ metadata, spec }: Pod): void {
+  const terms: (Term | undefined)[] = [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((it) => [
+    ...it?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    ...it?.preferredDuringSchedulingIgnoredDuringExecution?.map(({ podAffinityTerm }) => podAffinityTerm) ?? [],
+  ]);
+  for (const term of terms.concat(spec?.topologySpreadConstraints ?? [])) {
+    if (term?.labelSelector === undefined) continue;
+    for (const [operator, keys = []] of [["In", term.matchLabelKeys], ["NotIn", term.mismatchLabelKeys]] as const) {
+      for (const key of keys) {
+        const value = dig(metadata?.labels, key);
+        if (typeof value === "string") {
+          (term.labelSelector.matchExpressions ??= []).push({ key, operator, values: [value] });
+        }
+      }
+    }
+  }
+}
+
+export function validateLabelKeys(term: Term, path: string): FieldError[] {
+  const { labelSelector } = term;
+  const errors = (["matchLabelKeys", "mismatchLabelKeys"] as const).flatMap((field) =>
+    term[field] !== undefined && labelSelector === undefined
+      ? [forbidden(`${path}.${field}`, "must not be specified when labelSelector is not set")]
+      : eachItem(term[field], `${path}.${field}`, qualifiedAt)
+  );
+  const selected = [
+    ...Object.keys(labelSelector?.matchLabels ?? {}),
+    ...labelSelector?.matchExpressions?.map(({ key }) => key) ?? [],
+  ];
+  const uses = Map.groupBy(selected, (key) => key);
+  const mismatched = new Set(term.mismatchLabelKeys);
+  for (const [i, key] of (term.matchLabelKeys ?? []).entries()) {
+    // Once is what the merge itself has added.
+    if ((uses.get(key)?.length ?? 0) > 1) {
+      errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
+    }
+    if (mismatched.has(key)) {
+      errors.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
+    }
+  }
+  return errors;
+}
