@@ -11,7 +11,7 @@ import { readExposition } from "../../addons/metrics/core/exposition.ts";
 import { amountAt } from "../../addons/metrics/core/simulated.ts";
 import { decodeManagers } from "../../api/apply/managers.ts";
 import { BatchError, decodeBatchAnswers, decodeBatchRequests, encodeBatchRequests } from "../../api/batch.ts";
-import { JsonSyntaxError, parseJson } from "../../api/codec/json.ts";
+import { JsonSyntaxError, jsonText, parseJson } from "../../api/codec/json.ts";
 import { decode, mediaTypes } from "../../api/codec/mod.ts";
 import { decodeMsgpack, encodeMsgpack, MsgpackError } from "../../api/codec/msgpack.ts";
 import { encodeYaml, parseYaml, YamlSyntaxError } from "../../api/codec/yaml.ts";
@@ -253,7 +253,7 @@ const texts: readonly Target[] = [
   target("YAML", textOf(yaml), (input) => void parseYaml(input), [YamlSyntaxError]),
   target("YAML reads back what it wrote", jsonValue, (value) => {
     const plain = JSON.parse(JSON.stringify(value)) as unknown;
-    equal(JSON.stringify(parseYaml(encodeYaml(plain)).value), JSON.stringify(plain));
+    equal(jsonText(parseYaml(encodeYaml(plain)).value), JSON.stringify(plain));
   }),
   target(
     "label selector",
