@@ -1,0 +1,76 @@
+import type { Deployment } from "../../api/gen/types.ts";
+import { deployments, namespaces } from "../../api/resources.ts";
+import { createInformer } from "../../client/mod.ts";
+import { startLiveCluster } from "../live_cluster.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import { profileCluster } from "../profile.ts";
+import { controllerSteps } from "./names.ts";
+import { clear, type Ground, steps } from "./steps.ts";
+
+export interface ControllersOptions {
+  readonly only: readonly (keyof typeof steps)[] | undefined;
+  readonly runs: number;
+  /** Of the nodes and of each step's count. */
+  readonly percent: number;
+  readonly controlPlanes: number;
+  readonly profile: string | undefined;
+  readonly log: (line: string) => void;
+}
+
+export interface Figure {
+  readonly step: string;
+  readonly input: string;
+  readonly unit: string;
+  /** One a run, in their order. */
+  readonly values: number[];
+  /** Of all the cluster's processes, preparation included: what other load on the machine changes least. */
+  readonly cpuSeconds: number[];
+}
+
+export interface ControllersResult {
+  readonly benchmark: "controllers";
+  readonly input: { readonly hollowNodes: number; readonly controlPlanes: number };
+  readonly machine: Machine;
+  readonly figures: readonly Figure[];
+}
+
+export async function benchControllers(options: ControllersOptions): Promise<ControllersResult> {
+  const { only = controllerSteps, runs, percent, controlPlanes, profile, log } = options;
+  const machine = await describeMachine();
+  const input = { hollowNodes: percent, controlPlanes };
+  await using cluster = await startLiveCluster({ ...input, ...(profile === undefined ? {} : { profile }), log });
+  const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
+  const figures: Figure[] = [];
+  let previous: Ground | undefined;
+  for (const step of new Set(only)) {
+    const { unit, of, measure } = steps[step];
+    const count = steps[step].count * percent / 100;
+    const figure: Figure = { step, input: `${count} ${of}`, unit, values: [], cpuSeconds: [] };
+    figures.push(figure);
+    for (let run = 1; run <= runs; run++) {
+      if (previous !== undefined) await clear(previous);
+      const namespace = `${step}-${run}`;
+      await cluster.direct.create(namespaces, { metadata: { name: namespace } });
+      const watched = createInformer<Deployment>(cluster.direct, deployments, { namespace }, cluster.platform);
+      previous = { cluster, namespace, watched };
+      watched.start();
+      const before = await cluster.cpu();
+      figure.values.push(tenths(await measure(previous, count).finally(() => watched.stop())));
+      const spent = [...await cluster.cpu()].map(([name, seconds]) => ({
+        name,
+        seconds: Math.max(0, seconds - (before.get(name) ?? 0)),
+      }));
+      figure.cpuSeconds.push(tenths(spent.reduce((sum, { seconds }) => sum + seconds, 0)));
+      const busiest = spent.sort((a, b) => b.seconds - a.seconds).slice(0, 6).map(({ name, seconds }) =>
+        `${name} ${tenths(seconds)}`
+      );
+      log(`${namespace}: ${figure.values.at(-1)} ${unit}; CPU seconds: ${busiest.join(", ")}`);
+    }
+  }
+  await stopProfiles?.();
+  return { benchmark: "controllers", input, machine, figures };
+}
+
+function tenths(value: number): number {
+  return Math.round(value * 10) / 10;
+}

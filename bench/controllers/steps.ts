@@ -1,0 +1,139 @@
+/** One run of each measurement, in a namespace of its own. What is timed: METHOD.md. */
+import type { Deployment, Lease } from "../../api/gen/types.ts";
+import { configMaps, deployments, leases, namespaces } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import type { Informer } from "../../client/mod.ts";
+import { controllerManagerLease } from "../../controllers/mod.ts";
+import type { LiveCluster } from "../live_cluster.ts";
+import { cpuSeconds } from "../machine.ts";
+import { controllerSteps } from "./names.ts";
+
+const writers = 32;
+const patienceMs = 300_000;
+/** For the Events of what went before to be written. */
+const settleMs = 10_000;
+const idleMs = 10_000;
+
+export interface Ground {
+  readonly cluster: LiveCluster;
+  readonly namespace: string;
+  /** The namespace's Deployments. */
+  readonly watched: Informer<Deployment>;
+}
+
+export interface Step {
+  readonly unit: string;
+  /** How many of `of` at full size. */
+  readonly count: number;
+  readonly of: string;
+  measure(ground: Ground, count: number): Promise<number>;
+}
+
+export const steps: Readonly<Record<typeof controllerSteps[number], Step>> = {
+  failover: { unit: "ms", count: 100, of: "pods", measure: failover },
+  scale: { unit: "ms", count: 1_000, of: "pods", measure: scale },
+  deployments: { unit: "ms", count: 1_000, of: "Deployments of 3 pods", measure: manyDeployments },
+  namespace: { unit: "ms", count: 5_000, of: "ConfigMaps", measure: deleteNamespace },
+  idle: { unit: "% of a core", count: 10_000, of: "pods", measure: idle },
+};
+
+async function scale(ground: Ground, replicas: number): Promise<number> {
+  await deploy(ground, "web", 0);
+  await waitFor(ground, () => ground.watched.list()[0]?.status?.observedGeneration === 1);
+  const began = performance.now();
+  await resize(ground, replicas);
+  return await available(ground, replicas) - began;
+}
+
+async function manyDeployments(ground: Ground, count: number): Promise<number> {
+  const began = performance.now();
+  await write(count, (name) => deploy(ground, name, 3));
+  return await available(ground, 3 * count) - began;
+}
+
+async function deleteNamespace(ground: Ground, count: number): Promise<number> {
+  const { cluster, namespace } = ground;
+  await write(count, (name) => cluster.direct.create(configMaps, { metadata: { name, namespace }, data: { name } }));
+  const began = performance.now();
+  return await clear(ground) - began;
+}
+
+async function failover(ground: Ground, replicas: number): Promise<number> {
+  await scale(ground, replicas);
+  const { name, pid } = await leader(ground.cluster);
+  const began = performance.now();
+  Deno.kill(pid, "SIGKILL");
+  await resize(ground, replicas + 1);
+  const ended = await waitFor(ground, () => ground.watched.list()[0]?.status?.observedGeneration === 3);
+  await waitFor(ground, () => ground.cluster.isReady(name));
+  return ended - began;
+}
+
+async function idle(ground: Ground, replicas: number): Promise<number> {
+  const { timers } = ground.cluster.platform;
+  await scale(ground, replicas);
+  await timers.sleep(settleMs);
+  const { pid } = await leader(ground.cluster);
+  const before = cpuSeconds(pid);
+  await timers.sleep(idleMs);
+  if ((await leader(ground.cluster)).pid !== pid) throw new Error("The leader changed while it was measured");
+  return 100 * (cpuSeconds(pid) - before) / (idleMs / 1_000);
+}
+
+/** Deletes the namespace, if it is there. @returns when it was gone */
+export async function clear(ground: Ground): Promise<number> {
+  const { cluster: { direct }, namespace } = ground;
+  const isGone = async () =>
+    (await direct.list(namespaces, { fieldSelector: `metadata.name=${namespace}` })).items.length === 0;
+  if (!await isGone()) await direct.delete(namespaces, namespace);
+  return await waitFor(ground, isGone);
+}
+
+async function leader(cluster: LiveCluster): Promise<{ name: string; pid: number }> {
+  const { spec } = await cluster.direct.get<Lease>(
+    leases,
+    controllerManagerLease.name,
+    controllerManagerLease.namespace,
+  );
+  const name = spec?.holderIdentity ?? "";
+  return { name, pid: must((await cluster.pids()).get(name), `no process holds the Lease as "${name}"`) };
+}
+
+function deploy({ cluster, namespace }: Ground, name: string, replicas: number): Promise<Deployment> {
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "pause" }] } };
+  return cluster.direct.create(deployments, {
+    metadata: { name, namespace },
+    spec: { replicas, selector: { matchLabels: labels }, template },
+  });
+}
+
+function resize({ cluster, namespace }: Ground, replicas: number): Promise<unknown> {
+  return cluster.direct.patch(deployments, { name: "web", namespace, subresource: "scale" }, "merge", {
+    spec: { replicas },
+  });
+}
+
+function available(ground: Ground, pods: number): Promise<number> {
+  return waitFor(
+    ground,
+    () => ground.watched.list().reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0) === pods,
+  );
+}
+
+async function write(count: number, one: (name: string) => Promise<unknown>): Promise<void> {
+  let next = 0;
+  await Promise.all(Array.from({ length: writers }, async () => {
+    while (next < count) await one(`o${next++}`);
+  }));
+}
+
+/** @returns when it was first seen to hold */
+async function waitFor({ cluster, namespace }: Ground, holds: () => boolean | Promise<boolean>): Promise<number> {
+  const deadline = performance.now() + patienceMs;
+  while (!await holds()) {
+    if (performance.now() > deadline) throw new Error(`${namespace} did not end within ${patienceMs / 1_000} s`);
+    await cluster.platform.timers.sleep(20);
+  }
+  return performance.now();
+}
