@@ -65,6 +65,8 @@ export const limits = {
    * succeeded, so this is how many may be faster.
    */
   contendedAttempts: 1000,
+  /** Objects of one collection that are deleted at once. */
+  collectionDeletes: 64,
   /** How long one of them waits for the one before to be done. */
   turnWaitMs: 1000,
   /** How often a new pod looks for its namespace's default ServiceAccount, and the least pause between; upstream's. */

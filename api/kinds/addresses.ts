@@ -1,14 +1,16 @@
 /** Where Services' addresses come from, and who has which. */
+import type { ServiceCIDR } from "../gen/types.ts";
 import { dig, record, text, texts } from "../json_value.ts";
 import { isIpAddress } from "../names.ts";
 import { ipAddresses, serviceCidrs } from "../resources.ts";
+import { cidrAt, eachItem } from "../rules/common.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
-export const serviceCidr = defineKind(serviceCidrs, {
+export const serviceCidr = defineKind<ServiceCIDR>(serviceCidrs, {
   example: { spec: { cidrs: ["10.0.0.0/24"] } },
-  rules: { needs: ["spec.cidrs"], fixed: ["spec"] },
+  rules: { needs: ["spec.cidrs"], fixed: ["spec"], check: ({ spec }) => eachItem(spec?.cidrs, "spec.cidrs", cidrAt) },
   printer: {
     columns: columns("Name", "CIDRs", "Age"),
     cells: (it, now) => [nameOf(it), texts(dig(it, "spec", "cidrs")).join(","), age(it, now)],

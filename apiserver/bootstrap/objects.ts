@@ -1,4 +1,4 @@
-import { namespaces, services } from "../../api/resources.ts";
+import { namespaces, serviceCidrs, services } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { loopbackUser } from "../authn/user.ts";
@@ -16,7 +16,11 @@ export async function createBootstrapObjects(registry: Needs): Promise<void> {
   for (const name of systemNamespaces) {
     await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   }
-  await createIfMissing(registry, services, "default", kubernetesService(registry));
+  const range = { metadata: { name: "kubernetes" }, spec: { cidrs: [registry.cidr.text] } };
+  await Promise.all([
+    createIfMissing(registry, serviceCidrs, "", range),
+    createIfMissing(registry, services, "default", kubernetesService(registry)),
+  ]);
 }
 
 /** The Service under which pods find the apiservers: the first address of the range, without a selector. */

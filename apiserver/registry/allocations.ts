@@ -1,10 +1,13 @@
+import { dig, texts } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { services } from "../../api/resources.ts";
+import { isIpv4 } from "../../api/names.ts";
+import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import type { SideWrite } from "../store_access.ts";
 import { parseCached } from "../watchcache/cached.ts";
+import { type Cidr, parseCidr } from "./cidr.ts";
 import type { Writing } from "./context.ts";
-import { addressesOf, allocate, nodePortsOf, released } from "./service_allocation.ts";
+import { allocate, nodePortsOf, released } from "./service_allocation.ts";
 import type { Strategy } from "./strategy.ts";
 
 export interface Allocation {
@@ -17,18 +20,21 @@ const nothing: Allocation = { side: [], onTaken: () => {} };
 
 /** What writing `object` takes or frees beside it: for Services addresses and ports, for everything else nothing. */
 export function sideWritesFor(
-  registry: Pick<Writing, "cidr" | "clock" | "random">,
+  registry: Pick<Writing, "cidr" | "clock" | "random" | "strategy">,
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
 ): Allocation {
   if (strategy.info !== services) return nothing;
-  const inUse = servicesInUse(strategy);
+  // Collected at first use: most Services need no node port.
+  let ports: Set<number> | undefined;
   const allocation = allocate(object, old, {
     cidr: registry.cidr,
+    moreCidrs: openRanges(registry.strategy(serviceCidrs)),
     random: registry.random,
-    addressTaken: (address) => inUse().addresses.has(address),
-    portTaken: (port) => inUse().ports.has(port),
+    addressTaken: (address) => registry.strategy(ipAddresses).cache.get("", address) !== undefined,
+    portTaken: (port) =>
+      (ports ??= new Set(strategy.cache.list("").flatMap((it) => nodePortsOf(parseCached(it))))).has(port),
     uuid: () => registry.random.uuid(),
     now: formatTime(registry.clock.now()),
   });
@@ -48,18 +54,9 @@ export function sideWritesForRemoval(strategy: Strategy, old: KubeObject): reado
   return strategy.info === services ? released(old, null) : [];
 }
 
-/** Collected at first use: most updates of a Service need no new address. */
-function servicesInUse(strategy: Strategy): () => { addresses: Set<string>; ports: Set<number> } {
-  let found: { addresses: Set<string>; ports: Set<number> } | undefined;
-  return () => {
-    if (found === undefined) {
-      found = { addresses: new Set(), ports: new Set() };
-      for (const cached of strategy.cache.list("")) {
-        const service = parseCached(cached);
-        for (const address of addressesOf(service)) found.addresses.add(address);
-        for (const port of nodePortsOf(service)) found.ports.add(port);
-      }
-    }
-    return found;
-  };
+/** The IPv4 ranges, from /8 to /30, of the ServiceCIDRs that are not deleted. */
+function openRanges({ cache }: Strategy): Cidr[] {
+  return cache.list("").filter(({ parsed }) => parsed.metadata?.deletionTimestamp === undefined)
+    .flatMap(({ parsed }) => texts(dig(parsed, "spec", "cidrs")))
+    .filter((text) => isIpv4(/^(.*)\/(?:[89]|[12]\d|30)$/.exec(text)?.[1] ?? "")).map(parseCidr);
 }

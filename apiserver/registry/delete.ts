@@ -3,6 +3,7 @@ import { namespaces, pods } from "../../api/resources.ts";
 import { ApiError, conflict, deletedStatus, notFound, type Status } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
 import { dig, items } from "../../api/json_value.ts";
+import { limits } from "../limits.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
 import type { Reading, WriteContext, Writing, Written } from "./context.ts";
@@ -122,12 +123,17 @@ export async function removeCollection(
 ): Promise<{ revision: number; objects: KubeObject[] }> {
   const page = await list(registry, strategy.cache, target.namespace, target.selection, target.listOptions);
   const objects: KubeObject[] = [];
-  for (const cached of page.objects) {
-    try {
-      await remove(registry, context, strategy, cached.namespace, cached.name, options);
-      objects.push(parseCached(cached));
-    } catch (error) {
-      if (!(error instanceof ApiError) || error.reason !== "NotFound") throw error;
+  // Many at once share the store's syncs.
+  for (let at = 0; at < page.objects.length; at += limits.collectionDeletes) {
+    const outcomes = await Promise.allSettled(
+      page.objects.slice(at, at + limits.collectionDeletes).map(async (cached) => {
+        await remove(registry, context, strategy, cached.namespace, cached.name, options);
+        return parseCached(cached);
+      }),
+    );
+    for (const outcome of outcomes) {
+      if (outcome.status === "fulfilled") objects.push(outcome.value);
+      else if (!(outcome.reason instanceof ApiError) || outcome.reason.reason !== "NotFound") throw outcome.reason;
     }
   }
   return { revision: page.revision, objects };

@@ -1,10 +1,11 @@
 import { needsHealthCheck } from "../../api/rules/service_defaults.ts";
+import { addressesOf, addressRecord } from "../../api/service_addresses.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { ApiError, internal, invalid } from "../../api/status.ts";
 import type { Random } from "../../platform/mod.ts";
-import { dig, items, type Json, record, text, texts, whole } from "../../api/json_value.ts";
+import { dig, items, type Json, record, text, whole } from "../../api/json_value.ts";
 import type { SideWrite } from "../store_access.ts";
 import { addressAt, type Cidr, contains, dynamicStart } from "./cidr.ts";
 
@@ -12,6 +13,8 @@ export const nodePortRange = { first: 30000, last: 32767 } as const;
 
 export interface AllocationDeps {
   readonly cidr: Cidr;
+  /** Of ServiceCIDRs: for who asks for an address by number, and when the cluster's own range is full. */
+  readonly moreCidrs: readonly Cidr[];
   readonly random: Random;
   /** Whether some Service is known to hold it; a guess that the transaction checks. */
   readonly addressTaken: (address: string) => boolean;
@@ -45,15 +48,6 @@ function wantsPorts(spec: Json): boolean {
     (spec["type"] === "LoadBalancer" && spec["allocateLoadBalancerNodePorts"] !== false);
 }
 
-/** The cluster addresses that a Service holds. */
-export function addressesOf(service: KubeObject | null): string[] {
-  const spec = record(dig(service, "spec"));
-  if (spec["type"] === "ExternalName") return [];
-  const all = texts(spec["clusterIPs"]);
-  const list = all.length > 0 ? all : [text(spec["clusterIP"])];
-  return list.filter((it) => it !== "" && it !== "None");
-}
-
 /** The node ports that a Service holds, each once. */
 export function nodePortsOf(service: KubeObject | null): number[] {
   const spec = record(dig(service, "spec"));
@@ -82,7 +76,9 @@ export function allocate(service: KubeObject, old: KubeObject | null, deps: Allo
   } else {
     for (const address of asked) {
       if (held.has(address)) continue;
-      if (!contains(deps.cidr, address)) throw notInRange(name, address, deps.cidr);
+      if (![deps.cidr, ...deps.moreCidrs].some((cidr) => contains(cidr, address))) {
+        throw notInRange(name, address, deps.cidr);
+      }
       take(addressKey(address), addressObject(address, service, deps), addressRefused(name, address));
     }
     if (asked.length > 0) spec["clusterIPs"] = asked;
@@ -150,12 +146,13 @@ function allocatePorts(
 }
 
 function freeAddress(deps: AllocationDeps): string {
-  const { cidr, random } = deps;
-  const start = dynamicStart(cidr);
-  const upper = search(start, cidr.size - 1, random, (n) => !deps.addressTaken(addressAt(cidr, n)));
-  const found = upper ?? search(1, start, random, (n) => !deps.addressTaken(addressAt(cidr, n)));
-  if (found === undefined) throw internal("failed to allocate a serviceIP: range is full");
-  return addressAt(cidr, found);
+  for (const cidr of [deps.cidr, ...deps.moreCidrs]) {
+    const start = dynamicStart(cidr);
+    const isFree = (n: number) => !deps.addressTaken(addressAt(cidr, n));
+    const found = search(start, cidr.size - 1, deps.random, isFree) ?? search(1, start, deps.random, isFree);
+    if (found !== undefined) return addressAt(cidr, found);
+  }
+  throw internal("failed to allocate a serviceIP: range is full");
 }
 
 function freePort(deps: AllocationDeps, mine: ReadonlySet<number>): number {
@@ -177,23 +174,10 @@ function search(start: number, end: number, random: Random, isFree: (n: number) 
   return undefined;
 }
 
-/** The networking.k8s.io/v1 IPAddress that upstream keeps for each address (KEP-1880). */
 function addressObject(address: string, service: KubeObject, deps: AllocationDeps): Uint8Array {
-  const { name, namespace } = service.metadata ?? {};
-  return utf8(JSON.stringify({
-    kind: "IPAddress",
-    apiVersion: "networking.k8s.io/v1",
-    metadata: {
-      name: address,
-      uid: deps.uuid(),
-      creationTimestamp: deps.now,
-      labels: {
-        "ipaddress.kubernetes.io/ip-family": "IPv4",
-        "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io",
-      },
-    },
-    spec: { parentRef: { group: "", resource: "services", namespace, name } },
-  }));
+  const object = addressRecord(address, service);
+  object.metadata = { ...object.metadata, uid: deps.uuid(), creationTimestamp: deps.now };
+  return utf8(JSON.stringify(object));
 }
 
 function refuse(name: string, field: string, value: unknown, detail: string): ApiError {

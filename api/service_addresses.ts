@@ -1,0 +1,31 @@
+import type { IPAddress } from "./gen/types.ts";
+import { dig, record, text, texts } from "./json_value.ts";
+import type { KubeObject } from "./meta.ts";
+
+const managedBy = "ipaddress.kubernetes.io/managed-by";
+const allocator = "ipallocator.k8s.io";
+
+/** The cluster addresses that a Service holds. */
+export function addressesOf(service: KubeObject | null): string[] {
+  const spec = record(dig(service, "spec"));
+  if (spec["type"] === "ExternalName") return [];
+  const all = texts(spec["clusterIPs"]);
+  const list = all.length > 0 ? all : [text(spec["clusterIP"])];
+  return list.filter((it) => it !== "" && it !== "None");
+}
+
+/** The IPAddress that is kept for each of them (KEP-1880). */
+export function addressRecord(address: string, service: Readonly<KubeObject>): IPAddress {
+  const { name = "", namespace = "" } = service.metadata ?? {};
+  return {
+    kind: "IPAddress",
+    apiVersion: "networking.k8s.io/v1",
+    metadata: { name: address, labels: { "ipaddress.kubernetes.io/ip-family": "IPv4", [managedBy]: allocator } },
+    spec: { parentRef: { group: "", resource: "services", namespace, name } },
+  };
+}
+
+/** Others may keep IPAddresses for things of their own. */
+export function isAddressRecord({ metadata }: Readonly<IPAddress>): boolean {
+  return metadata?.labels?.[managedBy] === allocator;
+}
