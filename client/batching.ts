@@ -24,22 +24,22 @@ interface Waiting {
 
 /**
  * Gathers writes for {@linkcode batchPath}: what is asked for in one turn of the event loop, and what comes up while
- * `limits.maxBatchesUnderWay` batches are under way, leaves as one request. A write that is alone is sent as it is and
+ * `batchesMax` batches are under way, leaves as one request. A write that is alone is sent as it is and
  * at once, so an idle client waits for nothing. Each caller gets the answer of its own request. Reads, watches and
  * calls with a signal are handed on. Where the server does not know the path, everything is.
  */
-export function createBatchingTransport(inner: Transport): Transport {
+export function createBatchingTransport(inner: Transport, batchesMax: number = limits.maxBatchesUnderWay): Transport {
   const waiting: Waiting[] = [];
   let underWay = 0;
   let scheduled = false;
   let supported = true;
 
   function schedule(): void {
-    if (scheduled || waiting.length === 0 || underWay >= limits.maxBatchesUnderWay) return;
+    if (scheduled || waiting.length === 0 || underWay >= batchesMax) return;
     scheduled = true;
     queueMicrotask(() => {
       scheduled = false;
-      while (waiting.length > 0 && underWay < limits.maxBatchesUnderWay) void run(takeBatch(waiting));
+      while (waiting.length > 0 && underWay < batchesMax) void run(takeBatch(waiting));
     });
   }
 
@@ -74,6 +74,8 @@ export function createBatchingTransport(inner: Transport): Transport {
         return void await Promise.all(batch.map(direct));
       }
       const body = new Uint8Array(await response.arrayBuffer());
+      // One that may not be in a batch, such as a write to an extension API server: none was carried out.
+      if (response.status === 400) return void await Promise.all(batch.map(direct));
       if (!response.ok) return refuseAll(batch, response, body);
       answers = decodeBatchAnswers(body);
       if (answers.length !== batch.length) {

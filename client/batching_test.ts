@@ -127,3 +127,13 @@ Deno.test("createBatchingTransport() gives batches up for good where the server 
   void send("/3", write);
   assert.deepEqual(calls[3]?.paths, ["/3"]);
 });
+
+Deno.test("createBatchingTransport() sends each write by itself when the server will not have them in one batch", async () => {
+  const transport = createBatchingTransport((path) =>
+    Promise.resolve(new Response(path, { status: path === batchPath ? 400 : 200 }))
+  );
+  const answers = await Promise.all(
+    ["/a", "/b"].map(async (path) => (await transport(path, { method: "DELETE", headers: {} })).text()),
+  );
+  assert.deepEqual(answers, ["/a", "/b"]);
+});

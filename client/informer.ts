@@ -115,7 +115,16 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   async caughtUp(): Promise<void> {
     await Promise.race([this.synced, aborted(this.#stop.signal)]);
     const { metadata } = await this.#client.list<T>(this.#info, { ...this.#selection(), limit: 1 });
-    const version = metadata.resourceVersion ?? "";
+    await this.#waitFor(metadata.resourceVersion ?? "");
+  }
+
+  async reaches(version: string): Promise<boolean> {
+    if (!this.#listNext && !atLeast(this.#resourceVersion, version)) this.#reopen.abort();
+    await this.#waitFor(version);
+    return atLeast(this.#resourceVersion, version);
+  }
+
+  async #waitFor(version: string): Promise<void> {
     if (atLeast(this.#resourceVersion, version) || this.#stop.signal.aborted) return;
     await new Promise<void>((resolve) => {
       const waiter = {

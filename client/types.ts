@@ -132,6 +132,11 @@ export interface Informer<T extends KubeObject> {
    * `limits.catchUpMs`. Rejects when the server cannot say what had happened.
    */
   caughtUp(): Promise<void>;
+  /**
+   * Whether the copy shows all up to `version`, which may be that of an object of any kind, within `limits.catchUpMs`.
+   * Opens the watch again: to an informer that has a pace, our apiservers then say at once how far they are.
+   */
+  reaches(version: string): Promise<boolean>;
   /** The last resourceVersion seen, for "has it seen my own write?" (compare with `atLeast` of `client/mod.ts`). */
   readonly resourceVersion: string;
 }

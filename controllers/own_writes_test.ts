@@ -16,6 +16,7 @@ function fakeInformer() {
     byIndex: () => [],
     subscribe: () => {},
     pace: () => {},
+    reaches: () => Promise.resolve(true),
     caughtUp: () => Promise.resolve(),
     get resourceVersion() {
       return state.resourceVersion;
