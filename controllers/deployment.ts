@@ -5,6 +5,7 @@ import { reconcileDeployment } from "./core/deployment.ts";
 import { replicaSetName } from "./core/deployment_sets.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
+import * as limits from "./limits.ts";
 import { followOwned, ownerWaker } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
@@ -14,6 +15,7 @@ export function deploymentController(informers: Informers): Controller {
 
   return {
     name: "deployment",
+    workers: limits.workloadWorkers,
     keys: () => deployments.list().map(keyOf),
     subscribe(enqueue) {
       const wakeOwner = ownerWaker("Deployment", deployments, enqueue);

@@ -1,8 +1,16 @@
 import type { KubeObject } from "../api/meta.ts";
 import { ApiError } from "../api/status.ts";
 import type { Clock } from "../platform/mod.ts";
-import { type EventRecorder, isAlreadyExists, isNotFound, keyOf, referenceTo, type RestClient } from "../client/mod.ts";
-import type { Action, Announcement } from "./core/action.ts";
+import {
+  type EventRecorder,
+  isAlreadyExists,
+  isConflict,
+  isNotFound,
+  keyOf,
+  referenceTo,
+  type RestClient,
+} from "../client/mod.ts";
+import type { Action, Adopter, Announcement } from "./core/action.ts";
 import type { Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { OwnWrites } from "./own_writes.ts";
@@ -38,6 +46,7 @@ export async function execute(
       await run(key, action, writes, deps, signal);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
+      if (!isRefusal(error)) doubtWrite(key, action, writes, deps);
       throw new ActionError(action, error);
     }
   }
@@ -65,6 +74,7 @@ async function run(
     case "updateStatus":
       return wrote(await client.update(action.info, action.object, "status"));
     case "patch": {
+      if (action.adopter !== undefined) await confirmAlive(client, action.adopter);
       const { object, patch, anyVersion, subresource } = action;
       const { uid, resourceVersion, name = "", namespace } = object.metadata ?? {};
       const metadata = { ...asRecord(patch["metadata"]), uid, ...(anyVersion === true ? {} : { resourceVersion }) };
@@ -107,6 +117,11 @@ async function run(
   }
 }
 
+export function doubtWrite(key: string, action: Action, writes: OwnWrites, deps: ExecuteDeps): void {
+  const informer = informerOf(action, deps);
+  if (informer !== undefined) writes.doubt(key, informer);
+}
+
 function informerOf(action: Action, deps: ExecuteDeps): Watched["informer"] | undefined {
   return action.kind === "announce"
     ? undefined
@@ -133,10 +148,25 @@ async function inBatches<T>(
   for (let at = 0; at < items.length && !signal.aborted; at += size) await allOf(items.slice(at, at + size), work);
 }
 
-/** All are tried; the first failure is thrown when all are through. */
+/** All are tried; when all are through a failure is thrown, one that leaves a doubt before any other. */
 async function allOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const outcomes = await Promise.allSettled(items.map(work));
-  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  const failures: unknown[] = outcomes.flatMap((outcome) => outcome.status === "rejected" ? [outcome.reason] : []);
+  if (failures.length > 0) throw failures.find((error) => !isRefusal(error)) ?? failures[0];
+}
+
+/** Whether the write certainly did not happen. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof ApiError && error.code < 500;
+}
+
+/** An owner that was deleted with the orphan policy, and adopts by a lagging view, would take its orphans along. */
+async function confirmAlive(client: RestClient, { info, object }: Adopter): Promise<void> {
+  const { name = "", namespace, uid } = object.metadata ?? {};
+  const { metadata } = await client.get(info, name, namespace);
+  if (metadata?.uid !== uid || metadata?.deletionTimestamp !== undefined) {
+    throw new Error(`Cannot adopt: ${info.kind} ${keyOf(object)} has just been deleted`);
+  }
 }
 
 async function announced(
@@ -151,8 +181,10 @@ async function announced(
     if (action.done !== undefined) announce(deps, action.done, { name });
     return result;
   } catch (error) {
-    // That a name is taken often means that the informer is behind: no news for users, and none upstream.
-    if (action.failed !== undefined && !isNamespaceTerminating(error) && !isAlreadyExists(error)) {
+    // That a name is taken, or a version old, often means that the informer is behind: no news for users, and none upstream.
+    if (
+      action.failed !== undefined && !isNamespaceTerminating(error) && !isAlreadyExists(error) && !isConflict(error)
+    ) {
       const text = error instanceof Error ? error.message : String(error);
       announce(deps, action.failed, { name: object.metadata?.name ?? "", error: text });
     }

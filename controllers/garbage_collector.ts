@@ -1,5 +1,6 @@
 import type { KubeObject, OwnerReference } from "../api/meta.ts";
-import { apiVersionOf, customResourceDefinitions, type ResourceInfo } from "../api/resources.ts";
+import { apiVersionOf, customResourceDefinitions, preferred, type ResourceInfo } from "../api/resources.ts";
+import { parseTime } from "../api/time.ts";
 import { type EventRecorder, keyOf, referenceTo, type RestClient } from "../client/mod.ts";
 import {
   type Dependent,
@@ -39,6 +40,19 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
     return waits;
   }
 
+  /** Whether some informer may not show a dependent yet that was made before `owner` was deleted. */
+  async function lagsBehind({ metadata }: Readonly<KubeObject>, now: number): Promise<boolean> {
+    if (metadata?.deletionTimestamp === undefined) return true;
+    // A custom kind may be out of order for good, by its conversion webhook.
+    const patient = now - (parseTime(metadata?.deletionTimestamp ?? "") ?? now) < limits.unlistedKindMs;
+    const asked = informers.all.filter(({ info, informer }) =>
+      informer.hasSynced && (patient || preferred.includes(info)) &&
+      (info.namespaced || metadata?.namespace === undefined)
+    );
+    const reached = await Promise.all(asked.map(({ informer }) => informer.reaches(metadata?.resourceVersion ?? "")));
+    return reached.includes(false);
+  }
+
   function dependentsOf(uid: string): Dependent[] {
     return informers.all.flatMap(({ info, informer }) =>
       informer.byIndex(index.owner, uid).map((object) => ({ info, object }))
@@ -47,6 +61,13 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
 
   function watchedOf(reference: Readonly<OwnerReference>): Watched | undefined {
     return informers.all.find(({ info }) => isOf(info, reference));
+  }
+
+  /** Empty where no informer shows it. */
+  function cachedOwner({ metadata }: Readonly<KubeObject>, reference: Readonly<OwnerReference>): Readonly<KubeObject> {
+    const owner = watchedOf(reference);
+    return owner?.informer.get(owner.info.namespaced ? `${metadata?.namespace}/${reference.name}` : reference.name) ??
+      {};
   }
 
   async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>): Promise<OwnerState> {
@@ -168,7 +189,7 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       const watched = informers.all.find(({ info }) => info.type === key.slice(0, space));
       const object = watched?.informer.get(key.slice(space + 1));
       if (watched === undefined || object === undefined || !concerns(object)) return;
-      if (holdsDependents(object) && mayHide(turn.now)) {
+      if (holdsDependents(object) && (mayHide(turn.now) || await lagsBehind(object, turn.now))) {
         await turn.carryOut({ actions: [], wakeAfterMs: limits.ownWritePollMs });
         return;
       }
@@ -177,6 +198,12 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       const owners = await Promise.all(
         references.map(async (reference) => ({ reference, state: await stateOf({ info, object }, reference) })),
       );
+      for (const { reference, state } of owners) {
+        // Taken for one without dependents, it would go at once, and its waiting owner before them.
+        if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), turn.now)) {
+          return await turn.carryOut({ actions: [], wakeAfterMs: limits.ownWritePollMs });
+        }
+      }
       const dependents = dependentsOf(object.metadata?.uid ?? "");
       await turn.carryOut(reconcileGarbage({ info, object, owners, dependents }));
     },

@@ -9,6 +9,7 @@ import type {
   Deployment,
   Endpoints,
   EndpointSlice,
+  IPAddress,
   Job,
   Lease,
   Namespace,
@@ -23,6 +24,7 @@ import type {
   Secret,
   Service,
   ServiceAccount,
+  ServiceCIDR,
   StatefulSet,
   StorageClass,
   V2HorizontalPodAutoscaler,
@@ -31,6 +33,7 @@ import type { KubeObject } from "../api/meta.ts";
 import { controllerOf } from "../api/pods.ts";
 import * as resources from "../api/resources.ts";
 import type { ResourceInfo } from "../api/resources.ts";
+import { addressesOf } from "../api/service_addresses.ts";
 import { claimKeysOf, classOf } from "../api/volume_binding.ts";
 import {
   createInformer,
@@ -40,6 +43,7 @@ import {
   keyOf,
   type RestClient,
 } from "../client/mod.ts";
+import { accountNameOf } from "./core/account_token.ts";
 import { ingressAddresses, wantsLoadBalancer } from "./core/load_balancer.ts";
 import { followDefinitions } from "./custom_resources.ts";
 import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
@@ -68,6 +72,8 @@ export const index = {
   freeClass: "freeClass",
   /** Storage class of a claim that has no volume yet. */
   pendingClass: "pendingClass",
+  /** Cluster addresses of a Service. */
+  clusterAddress: "clusterAddress",
   /** Addresses of a Service's load balancer. */
   ingressAddress: "ingressAddress",
   /** The `loadBalancerIP` of a Service that waits for an address; "" where any will do. */
@@ -92,6 +98,7 @@ export interface Informers {
   readonly endpoints: Informer<Endpoints>;
   readonly endpointSlices: Informer<EndpointSlice>;
   readonly horizontalPodAutoscalers: Informer<V2HorizontalPodAutoscaler>;
+  readonly ipAddresses: Informer<IPAddress>;
   readonly jobs: Informer<Job>;
   readonly leases: Informer<Lease>;
   readonly namespaces: Informer<Namespace>;
@@ -106,8 +113,10 @@ export interface Informers {
   readonly secrets: Informer<Secret>;
   readonly services: Informer<Service>;
   readonly serviceAccounts: Informer<ServiceAccount>;
+  readonly serviceCidrs: Informer<ServiceCIDR>;
   readonly statefulSets: Informer<StatefulSet>;
   readonly storageClasses: Informer<StorageClass>;
+  readonly volumeAttributesClasses: Informer<KubeObject>;
   /** Everything that is watched now: custom resources come and go with their definitions. */
   readonly all: readonly Watched[];
   /** Calls `listener` for all that is watched, now and later. */
@@ -171,6 +180,7 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
       },
     }),
     horizontalPodAutoscalers: inform<V2HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers),
+    ipAddresses: inform<IPAddress>(resources.ipAddresses),
     jobs: inform<Job>(resources.jobs, { indexers: controlled }),
     leases: inform<Lease>(resources.leases),
     namespaces: inform<Namespace>(resources.namespaces),
@@ -199,6 +209,7 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
     secrets: inform<Secret>(resources.secrets, { transform: onlyTokens }),
     services: inform<Service>(resources.services, {
       indexers: {
+        [index.clusterAddress]: addressesOf,
         [index.ingressAddress]: ingressAddresses,
         [index.awaitedAddress]: (service) =>
           wantsLoadBalancer(service) && ingressAddresses(service).length === 0
@@ -207,8 +218,10 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
       },
     }),
     serviceAccounts: inform<ServiceAccount>(resources.serviceAccounts),
+    serviceCidrs: inform<ServiceCIDR>(resources.serviceCidrs),
     statefulSets: inform<StatefulSet>(resources.statefulSets),
     storageClasses: inform<StorageClass>(resources.storageClasses),
+    volumeAttributesClasses: inform(resources.volumeAttributesClasses),
   };
   // A new leader begins with these: who owns whom among the others may be learnt while it works.
   const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
@@ -220,7 +233,13 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
   }
   const custom = followDefinitions(
     informers.customResourceDefinitions,
-    (info) => createInformer<KubeObject>(client, info, { ...onlyMetadata, indexers: common }, deps),
+    (info) =>
+      createInformer<KubeObject>(
+        client,
+        info,
+        { ...onlyMetadata, indexers: common, gatherMs: limits.watchGatherMs },
+        deps,
+      ),
   );
   return {
     ...informers,
@@ -259,7 +278,9 @@ function withoutManagedFields<T extends KubeObject>(object: T): T {
 
 /** What a Secret holds is nobody's business here but for the tokens that the controllers look after. */
 function onlyTokens(secret: Secret): Secret {
-  return isTokenSecret(secret) ? withoutManagedFields(secret) : bare(secret.metadata);
+  return isTokenSecret(secret) || accountNameOf(secret) !== undefined
+    ? withoutManagedFields(secret)
+    : bare(secret.metadata);
 }
 
 function withoutUnreadData(configMap: ConfigMap): ConfigMap {

@@ -1,6 +1,8 @@
 /** Keys that one controller works on at the same time (kube-controller-manager: 5 for most). */
 export const workersPerController = 8;
-/** A key waits at most this long to see its own last write in the informer; then it is reconciled all the same. */
+/** The same for Deployments and ReplicaSets, which come by the thousand: what is decided at once is one request. */
+export const workloadWorkers = 32;
+/** A key waits at most this long to see its own last write in the informer; then the informer is asked how far it is. */
 export const ownWriteTimeoutMs = 30_000;
 /**
  * What happens to pods is gathered for this long before the owner, or the Service, looks: 500 pods that become ready
@@ -58,3 +60,7 @@ export const uncountedPods = 500;
 export const strayPodMs = 1_000;
 /** A Service that got no address is told so again after this (the longest back-off of upstream's service controller). */
 export const loadBalancerRetryMs = 300_000;
+/** A Service and its IPAddress are compared this long after a change, when both informers will have heard of it. */
+export const addressRepairMs = 1_000;
+/** Life of the token in a Secret: the longest that the API gives. It ends with the Secret. */
+export const secretTokenSeconds = 2 ** 32;

@@ -1,8 +1,8 @@
 /** Finding what an object refers to. */
 import type { KubeObject } from "../api/meta.ts";
-import type { ResourceInfo } from "../api/resources.ts";
+import { namespaces, type ResourceInfo } from "../api/resources.ts";
 import { errorFromBody } from "../api/status.ts";
-import { isNotFound, type RestClient } from "../client/mod.ts";
+import { type Informer, isNotFound, type RestClient } from "../client/mod.ts";
 
 export type GroupKind = Pick<ResourceInfo, "group" | "kind">;
 
@@ -41,4 +41,16 @@ export async function readJson(client: RestClient, path: string): Promise<unknow
 
 export function problemOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Waits until the informers show all that has been written so far. @throws when one does not soon: try again later */
+export async function catchUp(
+  client: RestClient,
+  informers: readonly Pick<Informer<KubeObject>, "reaches">[],
+): Promise<void> {
+  if (informers.length === 0) return;
+  // All kinds count in one revision, and any list tells the newest.
+  const { metadata } = await client.list(namespaces, { limit: 1 });
+  const reached = await Promise.all(informers.map((informer) => informer.reaches(metadata.resourceVersion ?? "")));
+  if (reached.includes(false)) throw new Error("Cannot decide yet: an informer lags behind");
 }

@@ -1,5 +1,6 @@
 import type { Component, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
+import { accountTokenController } from "./account_tokens.ts";
 import { autoscalerController } from "./autoscaler.ts";
 import { bootstrapSigner, tokenCleaner } from "./bootstrap_tokens.ts";
 import { certificateRequestController, type Signing } from "./certificate_requests.ts";
@@ -23,9 +24,11 @@ import { replicaSetController, replicationController } from "./replica_set.ts";
 import { resourceQuotaController } from "./resource_quota.ts";
 import { createRunner } from "./runner.ts";
 import { serviceAccountController } from "./service_account.ts";
+import { addressRepair, serviceCidrController } from "./service_addresses.ts";
 import { statefulSetController } from "./stateful_set.ts";
 import { ttlAfterFinishedController } from "./ttl_after_finished.ts";
 import {
+  attributesClassProtection,
   claimController,
   claimProtection,
   ephemeralVolumeController,
@@ -73,6 +76,8 @@ export interface ControllerManagerDeps {
   readonly client: RestClient;
   /** For the Lease alone, so that a renewal never waits behind other work; `client` when left out. */
   readonly electionClient?: RestClient;
+  /** For Events, which are in no hurry; `client` when left out. */
+  readonly eventClient?: RestClient;
   readonly platform: Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">;
 }
 
@@ -88,7 +93,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const { client, platform } = deps;
   const { clock, timers, random, log, metrics } = platform;
   const informers = createInformers(client, { clock, timers, random, log });
-  const recorderDeps = { client, clock, timers, random, log };
+  const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
   const record = (component: string) => createEventRecorder({ component }, recorderDeps);
   const recorders = {
     daemonSet: record("daemonset-controller"),
@@ -142,6 +147,9 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(endpointSliceController(informers), { ...base, recorder: other }),
     createRunner(endpointSliceMirroringController(informers), { ...base, recorder: other }),
     createRunner(endpointsController(informers), { ...base, recorder: other }),
+    createRunner(serviceCidrController(informers, client), { ...base, recorder: other }),
+    createRunner(addressRepair(informers, client), { ...base, recorder: other }),
+    createRunner(accountTokenController(informers, client, config.clusterCaPem), { ...base, recorder: other }),
     createRunner(tokenCleaner(informers), { ...base, recorder: other }),
     createRunner(bootstrapSigner(informers), { ...base, recorder: other }),
     createRunner(clusterRoleAggregationController(informers), { ...base, recorder: other }),
@@ -151,6 +159,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(volumeController(informers, client, config.localVolumes), { ...base, recorder: recorders.volumes }),
     createRunner(claimProtection(informers, client), { ...base, recorder: other }),
     createRunner(volumeProtection(informers), { ...base, recorder: other }),
+    createRunner(attributesClassProtection(informers, client), { ...base, recorder: other }),
     createRunner(ephemeralVolumeController(informers), { ...base, recorder: other }),
   ];
   const led = Promise.withResolvers<void>();

@@ -11,7 +11,7 @@ import {
 import { ApiError, isNotFound, keyOf, type RestClient } from "../client/mod.ts";
 import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { extensionResources } from "./extension_resources.ts";
-import type { Informers } from "./informers.ts";
+import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Controller } from "./runner.ts";
 
@@ -26,7 +26,7 @@ interface Leftovers {
 export function namespaceController(informers: Informers, client: RestClient): Controller {
   const { namespaces } = informers;
 
-  async function count(info: ResourceInfo, namespace: string, left: Leftovers): Promise<number> {
+  async function count(info: ResourceInfo, namespace: string, left: Leftovers): Promise<void> {
     let total = 0;
     let next: string | undefined;
     do {
@@ -42,7 +42,6 @@ export function namespaceController(informers: Informers, client: RestClient): C
       next = list.metadata.continue;
     } while (next !== undefined && next !== "");
     if (total > 0) left.remaining.set(`${info.resource}.${info.group}`, total);
-    return total;
   }
 
   async function customResources(): Promise<ResourceInfo[]> {
@@ -51,10 +50,13 @@ export function namespaceController(informers: Informers, client: RestClient): C
   }
 
   async function empty(info: ResourceInfo, namespace: string, left: Leftovers): Promise<void> {
-    const before: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
     try {
-      if (await count(info, namespace, before) === 0) return;
-      await deleteAll(info, namespace);
+      if ((await client.list(info, { namespace, limit: 1 })).items.length === 0) return;
+      // Asking again for what is on its way out would cost a write's work for each, round after round.
+      const known = informers.all.find((each) => each.info === info)?.informer.byIndex(index.namespace, namespace) ??
+        [];
+      const isAsked = known.length > 0 && known.every(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+      if (!isAsked) await deleteAll(info, namespace);
       await count(info, namespace, left);
     } catch (error) {
       // Its definition has gone meanwhile, and took it along.
@@ -91,7 +93,8 @@ export function namespaceController(informers: Informers, client: RestClient): C
         informer.subscribe({
           deleted(object) {
             const namespace = namespaces.get(object.metadata?.namespace ?? "");
-            if (namespace !== undefined) enqueueTerminating(namespace);
+            // Each round lists all that is left: not one for every pod that ends.
+            if (namespace !== undefined && isTerminating(namespace)) enqueue(keyOf(namespace), limits.ownWritePollMs);
           },
         });
       });

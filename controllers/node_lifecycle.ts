@@ -18,7 +18,7 @@ interface Memory {
   taintedAt: Map<string, number>;
 }
 
-/** @param timers `periodMs`: how often each node is looked at besides */
+/** @param timers `periodMs`: how often a node that is lost or tainted is looked at besides */
 export function nodeLifecycleController(
   informers: Informers,
   timers: NodeTimers & { readonly periodMs: number },
@@ -112,23 +112,27 @@ export function nodeLifecycleController(
       if (memory === undefined) return;
       const now = clock.monotonic();
       // With every node silent, this process may be the one that is cut off: wait twice as long before saying so.
-      const evictionHeld = isNobodyWell(now);
+      const lost = isLost(node, now);
+      const evictionHeld = lost && isNobodyWell(now);
+      const troubled = lost || memory.taintedAt.size > 0;
       const silentForMs = now - memory.seenAt;
       const decision = reconcileNode(
         {
           node,
-          pods: pods.byIndex(index.node, key),
+          pods: troubled ? pods.byIndex(index.node, key) : [],
           silentForMs: evictionHeld ? silentForMs / 2 : silentForMs,
           taintedForMs: new Map([...memory.taintedAt].map(([taint, at]) => [taint, now - at])),
           evictionHeld,
-          condemnationHeld: isHeld(node, now),
+          condemnationHeld: !isReady(node) && isHeld(node, now),
         },
         timers,
         turn.now,
       );
       const isCondemned = decision.actions.some((action) => condemns(node, action));
       if (isCondemned) condemnedAt.set(zoneOf(node), now);
-      await turn.carryOut({ ...decision, wakeAfterMs: Math.min(decision.wakeAfterMs ?? Infinity, timers.periodMs) });
+      // A node that is well needs no look before it could have fallen silent.
+      const periodMs = troubled ? timers.periodMs : timers.graceMs;
+      await turn.carryOut({ ...decision, wakeAfterMs: Math.min(decision.wakeAfterMs ?? Infinity, periodMs) });
       if (isCondemned) shown.condemned(node);
       shown.updated((clock.monotonic() - now) / 1000);
     },

@@ -12,10 +12,26 @@ type Wait =
 /**
  * "A key is not reconciled again until the informers show its last writes": stands in for upstream's expectations
  * counters. After a deletion the informer must have lost the uid or show its deletionTimestamp. Each wait ends after
- * `limits.ownWriteTimeoutMs` at the latest, so that a lost event only delays.
+ * `limits.ownWriteTimeoutMs` at the latest; the write is then in doubt, like one that got no answer.
  */
 export class OwnWrites {
   readonly #waits = new Map<string, Wait[]>();
+
+  readonly #doubts = new Map<string, Set<Informer<KubeObject>>>();
+  #sweepAt = 0;
+
+  /** A write got no clear answer: it may have happened, at a version that nobody knows. */
+  doubt(key: string, informer: Informer<KubeObject>): void {
+    this.#doubts.set(key, new Set(this.#doubts.get(key)).add(informer));
+  }
+
+  /** Has the informers of such writes brought up to date. The doubt stays when `catchUp` rejects. */
+  async dispel(key: string, catchUp: (informers: Informer<KubeObject>[]) => Promise<void>): Promise<void> {
+    const informers = this.#doubts.get(key);
+    if (informers === undefined) return;
+    await catchUp([...informers]);
+    this.#doubts.delete(key);
+  }
 
   wrote(key: string, informer: Informer<KubeObject>, version: string | undefined, now: number): void {
     if (version === undefined) return;
@@ -28,13 +44,21 @@ export class OwnWrites {
 
   /** Whether the informers show all that was written for `key`. @param now monotonic ms */
   isSeen(key: string, now: number): boolean {
-    const left = (this.#waits.get(key) ?? []).filter((wait) => wait.deadline > now && !isSeen(wait));
+    const unseen = (this.#waits.get(key) ?? []).filter((wait) => !isSeen(wait));
+    const left = unseen.filter((wait) => wait.deadline > now);
+    for (const wait of unseen) if (wait.deadline <= now) this.doubt(key, wait.informer);
     if (left.length === 0) this.#waits.delete(key);
     else this.#waits.set(key, left);
     return left.length === 0;
   }
 
   #add(key: string, wait: Wait): void {
+    // The key of what was deleted is never asked about again.
+    const now = wait.deadline - limits.ownWriteTimeoutMs;
+    if (now >= this.#sweepAt) {
+      this.#sweepAt = wait.deadline;
+      for (const [other, waits] of this.#waits) if (waits.every(isSeen)) this.#waits.delete(other);
+    }
     const waits = this.#waits.get(key) ?? [];
     // Of many writes through one informer the last is enough.
     const others = wait.kind === "version"
@@ -42,7 +66,8 @@ export class OwnWrites {
         each.kind !== "version" || each.informer !== wait.informer || !atLeast(wait.version, each.version)
       )
       : waits;
-    this.#waits.set(key, [...others, wait]);
+    others.push(wait);
+    this.#waits.set(key, others);
   }
 }
 

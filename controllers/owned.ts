@@ -53,3 +53,8 @@ export function ownerWaker<O extends KubeObject>(
 export function selected(pods: Informer<Pod>, namespace: string, selector: Selector): Readonly<Pod>[] {
   return pods.byIndex(index.namespace, namespace).filter(({ metadata }) => matchesSelector(selector, metadata?.labels));
 }
+
+/** Calls `changed` with every object that comes or goes, and with both states of one that changes. */
+export function onAnyChange<T extends KubeObject>(informer: Informer<T>, changed: (object: Readonly<T>) => void): void {
+  informer.subscribe({ added: changed, updated: (old, next) => [old, next].forEach(changed), deleted: changed });
+}

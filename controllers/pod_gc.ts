@@ -1,9 +1,12 @@
+import type { Pod } from "../api/gen/types.ts";
+import { isPodActive } from "../api/pods.ts";
 import { nodes as nodesInfo } from "../api/resources.ts";
 import type { Clock } from "../platform/mod.ts";
 import { isNotFound, type RestClient } from "../client/mod.ts";
-import { collectPods } from "./core/pod_gc.ts";
+import { collectPods, isOutOfService } from "./core/pod_gc.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 const onlyKey = "all";
@@ -18,6 +21,12 @@ export function podGarbageCollector(
   const { nodes, pods } = informers;
   /** When each node was first missed, monotonic. */
   const missedAt = new Map<string, number>();
+
+  /** All others stay, and are not gone over while nothing happens. */
+  function concerns(pod: Readonly<Pod>): boolean {
+    const node = pod.spec?.nodeName ?? "";
+    return !isPodActive(pod) || (node !== "" && nodes.get(node) === undefined);
+  }
 
   async function absentNodes(): Promise<Set<string>> {
     const now = clock.monotonic();
@@ -50,16 +59,18 @@ export function podGarbageCollector(
     workers: 1,
     keys: () => [onlyKey],
     subscribe(enqueue) {
-      nodes.subscribe({ deleted: () => enqueue(onlyKey, timers.quarantineMs + 1) });
+      const wake = () => enqueue(onlyKey, timers.periodMs);
+      nodes.subscribe({ deleted: wake, updated: (_, node) => isOutOfService(node) && wake() });
+      onAnyChange(pods, (pod) => concerns(pod) && wake());
     },
     async sync(_key, turn) {
       const decision = collectPods({
         nodes: nodes.list(),
-        pods: pods.list(),
+        pods: pods.list().filter(concerns),
         absentNodes: await absentNodes(),
         threshold: limits.terminatedPodThreshold,
       }, turn.now);
-      await turn.carryOut({ ...decision, wakeAfterMs: timers.periodMs });
+      await turn.carryOut(missedAt.size === 0 ? decision : { ...decision, wakeAfterMs: timers.periodMs });
     },
   };
 }

@@ -50,6 +50,7 @@ function replicasController<T extends KubeObject>(
   return {
     name: info.singular,
     queueName: info.kind === "ReplicationController" ? "replicationmanager" : "replicaset",
+    workers: limits.workloadWorkers,
     keys: () => owners.list().map(nameOf),
     subscribe(enqueue) {
       owners.subscribe({

@@ -6,6 +6,7 @@ import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileQuota } from "./core/resource_quota.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { catchUp } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
 
 /**
@@ -50,10 +51,19 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       if (quota === undefined) return;
       const namespace = quota.metadata?.namespace ?? "";
       const kinds = preferred.filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
-      const counted = await Promise.all(
-        kinds.map(async (info) => ({ info, objects: await objectsOf(info, namespace) })),
-      );
-      await turn.carryOut(reconcileQuota(quota, counted, turn.now));
+      const recount = async () => {
+        const counted = await Promise.all(
+          kinds.map(async (info) => ({ info, objects: await objectsOf(info, namespace) })),
+        );
+        return reconcileQuota(quota, counted, turn.now);
+      };
+      let decision = await recount();
+      if (decision.actions.length > 0) {
+        // Counting by an informer that lacks what admission has charged would give that room away again.
+        await catchUp(client, kinds.flatMap((info) => watched.get(info) ?? []));
+        decision = await recount();
+      }
+      await turn.carryOut(decision);
     },
   };
 }

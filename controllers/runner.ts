@@ -8,9 +8,10 @@ import {
   type WorkQueue,
 } from "../client/mod.ts";
 import type { Decision } from "./core/action.ts";
-import { execute } from "./execute.ts";
+import { ActionError, doubtWrite, execute } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { catchUp } from "./look_up.ts";
 import { OwnWrites } from "./own_writes.ts";
 
 /** Asks for `key` to be reconciled, now or later. */
@@ -89,13 +90,24 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           return;
         }
         const executeDeps = { ...deps, watched: deps.informers.all };
+        await writes.dispel(writer, (informers) => {
+          // That of a kind which is no longer defined has stopped.
+          const running = informers.filter((each) => executeDeps.watched.some(({ informer }) => informer === each));
+          return catchUp(deps.client, running);
+        });
         await controller.sync(key, {
           signal: leadership,
           now: deps.clock.now(),
           async carryOut(decision) {
             const { wakeAfterMs } = decision;
             if (wakeAfterMs !== undefined) own.addAfter(key, Math.min(wakeAfterMs, limits.requestLookMs));
-            await execute(writer, decision.actions, writes, executeDeps, leadership);
+            try {
+              await execute(writer, decision.actions, writes, executeDeps, leadership);
+            } catch (error) {
+              // A conflict, too, means that the informer lacks something, which the next key must not be decided without.
+              if (serial && error instanceof ActionError) doubtWrite(writer, error.action, writes, executeDeps);
+              throw error;
+            }
           },
         });
       }, log);

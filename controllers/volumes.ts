@@ -1,14 +1,17 @@
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../api/gen/types.ts";
+import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, persistentVolumes, pods as podsInfo } from "../api/resources.ts";
 import { bindingMarks, claimKeysOf, classOf } from "../api/volume_binding.ts";
-import { isNotFound, keyOf, type RestClient } from "../client/mod.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
 import { announcer, decide } from "./core/action.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
 import { reconcileVolume } from "./core/volume.ts";
 import { localVolume, localVolumeName, reconcileClaim } from "./core/volume_claim.ts";
-import { protectClaim, protectVolume } from "./core/volume_protection.ts";
+import { attributesClassesOf, protectAttributesClass, protectClaim, protectVolume } from "./core/volume_protection.ts";
 import { index, type Informers } from "./informers.ts";
 import type { LocalVolumes } from "./local_volumes.ts";
+import { catchUp, lookUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
 import type { Controller, Turn } from "./runner.ts";
 
 const isDefault = "storageclass.kubernetes.io/is-default-class";
@@ -97,14 +100,10 @@ export function volumeController(
   local: LocalVolumes | undefined,
 ): Controller {
   /** The informer may not know a claim yet whose volume it shows: data depend on the answer. */
-  async function look(namespace: string, name: string): Promise<PersistentVolumeClaim | null> {
-    try {
-      return claims.get(`${namespace}/${name}`) ??
-        await client.get<PersistentVolumeClaim>(persistentVolumeClaims, name, namespace);
-    } catch (error) {
-      if (isNotFound(error)) return null;
-      throw error;
-    }
+  async function look({ namespace, name = "", uid }: ObjectReference): Promise<PersistentVolumeClaim | null> {
+    const cached = claims.get(`${namespace}/${name}`);
+    if (cached !== undefined && cached.metadata?.uid === uid) return cached;
+    return await lookUp<PersistentVolumeClaim>(client, persistentVolumeClaims, name, namespace) ?? null;
   }
 
   return {
@@ -126,7 +125,7 @@ export function volumeController(
       const volume = volumes.get(key);
       if (volume === undefined) return;
       const { claimRef } = volume.spec ?? {};
-      const claim = claimRef?.uid === undefined ? null : await look(claimRef.namespace ?? "", claimRef.name ?? "");
+      const claim = claimRef?.uid === undefined ? null : await look(claimRef);
       const decision = reconcileVolume(volume, claim);
       await turn.carryOut(decision);
       if (decision.reclaim !== true || local === undefined) return;
@@ -185,6 +184,31 @@ export function volumeProtection({ persistentVolumes: volumes }: Informers): Con
     async sync(key, turn) {
       const volume = volumes.get(key);
       if (volume !== undefined) await turn.carryOut(protectVolume(volume));
+    },
+  };
+}
+
+export function attributesClassProtection(informers: Informers, client: RestClient): Controller {
+  const { volumeAttributesClasses: classes, persistentVolumeClaims: claims, persistentVolumes: volumes } = informers;
+  async function isUsed(name: string): Promise<boolean> {
+    await catchUp(client, [claims, volumes]);
+    return [...claims.list(), ...volumes.list()].some((each) => attributesClassesOf(each).includes(name));
+  }
+  return {
+    name: "volumeattributesclass-protection",
+    queueName: "vacprotection",
+    keys: () => classes.list().map(keyOf),
+    subscribe(enqueue) {
+      const wakeFor = (user: Readonly<KubeObject>) => attributesClassesOf(user).forEach((name) => enqueue(name));
+      onAnyChange(classes, (each) => enqueue(keyOf(each)));
+      onAnyChange(claims, wakeFor);
+      onAnyChange(volumes, wakeFor);
+    },
+    async sync(key, turn) {
+      const object = classes.get(key);
+      if (object === undefined) return;
+      const isDeleted = object.metadata?.deletionTimestamp !== undefined;
+      await turn.carryOut(protectAttributesClass(object, isDeleted && await isUsed(key)));
     },
   };
 }

@@ -1,10 +1,11 @@
 import type { KubeObject } from "../../api/meta.ts";
-import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
+import { persistentVolumeClaims, persistentVolumes, volumeAttributesClasses } from "../../api/resources.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 
 const finalizers = new Map([
   [persistentVolumeClaims, "kubernetes.io/pvc-protection"],
   [persistentVolumes, "kubernetes.io/pv-protection"],
+  [volumeAttributesClasses, "kubernetes.io/vac-protection"],
 ]);
 
 /** Claims and volumes in use outlive their deletion: a controller takes the finalizer away when nobody needs them. */

@@ -1,6 +1,6 @@
 import type { Component } from "../../platform/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
-import { createRestClient } from "../../client/mod.ts";
+import { createBatchingTransport, createRestClient, type Transport } from "../../client/mod.ts";
 import { createLocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { loadBalancerCidr } from "../plan.ts";
@@ -11,14 +11,16 @@ import { withMetrics } from "./_serving.ts";
 export async function controllerManager(entry: Entry): Promise<Component> {
   const { spec, plan, timers, platform, reportRole } = entry;
   const tls = readIdentity("controller-manager");
-  const dial = (requestTimeoutMs?: number) => {
-    const limit = requestTimeoutMs === undefined ? {} : { requestTimeoutMs };
-    const transport = apiTransport(entry, { tls, ...limit });
-    return createRestClient(transport, { encoding: "json", userAgent: "sauropod-controller-manager" });
-  };
+  const clientOver = (transport: Transport) =>
+    createRestClient(transport, { encoding: "json", userAgent: "sauropod-controller-manager" });
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
-  const electionClient = dial(timers.leaderElection.renewDeadlineMs / 3);
-  const client = dial();
+  const electionClient = clientOver(
+    apiTransport(entry, { tls, requestTimeoutMs: timers.leaderElection.renewDeadlineMs / 3 }),
+  );
+  const transport = apiTransport(entry, { tls });
+  // What is decided together leaves together, but waits for no earlier batch: a slow webhook would hold up everything.
+  const client = clientOver(createBatchingTransport(transport, Infinity));
+  const eventClient = clientOver(createBatchingTransport(transport));
   const manager = startControllerManager({
     identity: plan.name,
     timers: {
@@ -34,7 +36,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`),
     loadBalancerCidr: loadBalancerCidr(spec),
     onRole: reportRole,
-  }, { client, electionClient, platform });
+  }, { client, electionClient, eventClient, platform });
   return await withMetrics(entry, manager, { tls, client });
 }
 

@@ -18,6 +18,11 @@ export function announcer(
   return (type, reason, message) => ({ info, about, type, reason, message });
 }
 
+export interface Adopter {
+  readonly info: ResourceInfo;
+  readonly object: Readonly<KubeObject>;
+}
+
 interface Announced {
   readonly done?: Announcement;
   readonly failed?: Announcement;
@@ -41,6 +46,8 @@ export type Action =
     readonly patch: Readonly<Record<string, unknown>>;
     readonly subresource?: string;
     readonly anyVersion?: boolean;
+    /** Who becomes the owner by it: one more precondition is that he is not deleted. */
+    readonly adopter?: Adopter;
   } & Announced)
   | ({
     readonly kind: "delete";

@@ -50,9 +50,8 @@ export function claim<T extends KubeObject>(
       const adopted = [...references, controllerReference(owner.info, owner.object)];
       const held = object.metadata?.finalizers ?? [];
       const finalizer = owner.finalizer === undefined || held.includes(owner.finalizer) ? [] : [owner.finalizer];
-      actions.push(
-        setOwners(child, object, adopted, finalizer.length === 0 ? {} : { finalizers: [...held, ...finalizer] }),
-      );
+      const more = finalizer.length === 0 ? {} : { finalizers: [...held, ...finalizer] };
+      actions.push({ ...setOwners(child, object, adopted, more), adopter: owner });
     }
   }
   return { owned, actions };
@@ -63,6 +62,6 @@ function setOwners(
   object: Readonly<KubeObject>,
   ownerReferences: OwnerReference[],
   more: { readonly finalizers?: readonly string[] } = {},
-): Action {
+): Action & { kind: "patch" } {
   return { kind: "patch", info, object, patch: { metadata: { ownerReferences, ...more } } };
 }

@@ -155,7 +155,10 @@ function podActions({ daemonSet, hash }: DaemonState, { createOn, remove }: Chan
   const made = createOn.slice(0, burst).map((node) => daemonPod(daemonSet, node, hash));
   // What cannot be created (a quota, say) must not keep pods that have to go.
   return [
-    ...(remove.length === 0 ? [] : [podDeletion(daemonSets, daemonSet, remove.slice(0, burst))]),
+    // A pod that seems unavailable costs nothing to delete, unless it has become ready since.
+    ...(remove.length === 0
+      ? []
+      : [{ ...podDeletion(daemonSets, daemonSet, remove.slice(0, burst)), sameVersion: true }]),
     ...(made.length === 0 ? [] : [podCreation(daemonSets, daemonSet, made)]),
   ];
 }

@@ -39,7 +39,7 @@ export function collectPods(view: PodGcView, now: number): Decision {
 }
 
 /** Declared so by an administrator, and indeed not ready. */
-function isOutOfService(node: Readonly<Node>): boolean {
+export function isOutOfService(node: Readonly<Node>): boolean {
   const declared = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
   const ready = node.status?.conditions?.find((condition) => condition.type === "Ready");
   return declared && ready?.status !== "True";

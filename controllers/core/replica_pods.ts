@@ -43,7 +43,7 @@ export function podDeletion(
   info: ResourceInfo,
   owner: Readonly<KubeObject>,
   objects: readonly Readonly<Pod>[],
-): Action {
+): Action & { kind: "delete" } {
   const announce = announcer(info, owner);
   return {
     kind: "delete",

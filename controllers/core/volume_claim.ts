@@ -83,9 +83,11 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
     ? []
     : [{ kind: "patch", info: persistentVolumeClaims, object: claim, patch: { metadata: { annotations } } }];
   if (provisioner === localProvisioner && canProvision) {
-    const { volumeMode, selector } = claim.spec ?? {};
+    const { volumeMode, selector, dataSource, dataSourceRef } = claim.spec ?? {};
     if (volumeMode === "Block") return failed(`${provisioner} makes no volumes of volumeMode Block`);
     if (selector !== undefined) return failed("claim Selector is not supported");
+    // An empty volume in place of a copy would look like lost data.
+    if ((dataSource ?? dataSourceRef) !== undefined) return failed(`${provisioner} fills no volumes from a dataSource`);
     return { actions, provision: true };
   }
   const message =
@@ -134,6 +136,10 @@ function reconcileBound(view: ClaimView): Decision {
 /** Local volumes have the room of their disk: a larger one is a larger number. */
 function grow({ claim, storageClass }: ClaimView, volume: Readonly<PersistentVolume>): Action[] {
   const isOurs = volume.metadata?.annotations?.[bindingMarks.provisionedBy] === localProvisioner;
+  const present = { storage: volume.spec?.capacity?.["storage"] ?? "0" };
+  const isGrown = isOurs && claim.status?.phase === "Bound" && requestedSize(claim) <= sizeOf(volume);
+  // The second of the two writes below may have failed.
+  if (isGrown && !equalJson(claim.status?.capacity, present)) return [statusPatch(claim, { capacity: present })];
   if (!isOurs || storageClass?.allowVolumeExpansion !== true || requestedSize(claim) <= sizeOf(volume)) return [];
   const capacity = { storage: claim.spec?.resources?.requests?.["storage"] ?? "0" };
   return [

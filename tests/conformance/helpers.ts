@@ -1,5 +1,6 @@
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Api, Kubectl, Loose } from "./api.ts";
+import { eventually } from "./eventually.ts";
 import { good, infoOf, pathIn } from "./lifecycle.ts";
 
 /** What a check may use besides the API. */
@@ -29,18 +30,7 @@ export async function items(api: Api, namespace: string, resource: string, query
   return good(await api.call("GET", pathIn(infoOf(resource), namespace) + query), 200, `list ${resource}`).items;
 }
 
-const pollMs = 20;
-const patienceMs = 30_000;
-
-/** Asks until the answer is neither undefined nor false: controllers work in their own time. */
-export async function eventually<T>(what: string, ask: () => Promise<T | undefined | false>): Promise<T> {
-  for (let passed = 0; passed < patienceMs; passed += pollMs) {
-    const answer = await ask();
-    if (answer !== undefined && answer !== false) return answer;
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
-  throw new Error(`not within ${patienceMs / 1000} s: ${what}`);
-}
+export { eventually };
 
 export async function gone(api: Api, path: string): Promise<void> {
   await eventually(`${path} goes`, async () => (await api.call("GET", path)).code === 404);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
 import { kindOf } from "../../api/kinds/mod.ts";
 import type { Api, Loose, Reply } from "./api.ts";
+import { eventually } from "./eventually.ts";
 
 export function good(reply: Reply, code: number, what: string): Loose {
   assert.equal(reply.code, code, `${what}: ${JSON.stringify(reply.body).slice(0, 500)}`);
@@ -155,5 +156,7 @@ async function collected(api: Api, namespace: string, info: ResourceInfo, label:
     200,
     "delete all",
   );
-  assert.deepEqual(good(await api.call("GET", selected), 200, "list").items, []);
+  const left = async (): Promise<Loose[]> => good(await api.call("GET", selected), 200, "list").items;
+  for (const { metadata } of await left()) assert.ok(metadata.finalizers?.length > 0, `nothing holds ${metadata.name}`);
+  await eventually("finalizers go", async () => (await left()).length === 0);
 }

@@ -1,0 +1,59 @@
+import * as resources from "../api/resources.ts";
+import * as limits from "./limits.ts";
+import type { Secret, ServiceAccount } from "../api/gen/types.ts";
+import { dig, text } from "../api/json_value.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { accountNameOf, belongsTo, fillSecret } from "./core/account_token.ts";
+import { decide } from "./core/action.ts";
+import { index, type Informers } from "./informers.ts";
+import { lookUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+
+/**
+ * Fills Secrets of type `kubernetes.io/service-account-token`, and deletes those whose account is gone. The token is an
+ * ordinary one that is bound to the Secret, so that this process needs no signing key.
+ */
+export function accountTokenController(
+  { secrets, serviceAccounts }: Informers,
+  client: RestClient,
+  clusterCaPem: string,
+): Controller {
+  const concerns = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
+
+  async function issue({ metadata }: Readonly<Secret>, account: string): Promise<string> {
+    const { name, namespace = "", uid } = metadata ?? {};
+    const spec = {
+      expirationSeconds: limits.secretTokenSeconds,
+      boundObjectRef: { apiVersion: "v1", kind: "Secret", name, uid },
+    };
+    const target = { name: account, namespace, subresource: "token" };
+    return text(dig(await client.createSubresource(resources.serviceAccounts, target, { spec }), "status", "token"));
+  }
+
+  return {
+    name: "serviceaccount-token",
+    queueName: "serviceaccount_tokens_secret",
+    keys: () => secrets.list().filter(concerns).map(keyOf),
+    subscribe(enqueue) {
+      const wake = (secret: Readonly<Secret>) => concerns(secret) && enqueue(keyOf(secret));
+      onAnyChange(secrets, wake);
+      serviceAccounts.subscribe({
+        deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(wake),
+      });
+    },
+    async sync(key, turn) {
+      const secret = secrets.get(key) ?? {};
+      const name = accountNameOf(secret);
+      if (name === undefined) return;
+      const namespace = secret.metadata?.namespace ?? "";
+      // Live: an account and its Secret usually come in one manifest.
+      const account = await lookUp<ServiceAccount>(client, resources.serviceAccounts, name, namespace);
+      if (!belongsTo(secret, account)) {
+        return await turn.carryOut(decide([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
+      }
+      const token = secret.data?.["token"] ? {} : { token: await issue(secret, name) };
+      await turn.carryOut(fillSecret(secret, account, { "ca.crt": clusterCaPem, namespace, ...token }));
+    },
+  };
+}

@@ -1,0 +1,34 @@
+import { encodeBase64 } from "../../api/base64.ts";
+import type { Secret, ServiceAccount } from "../../api/gen/types.ts";
+import { secrets } from "../../api/resources.ts";
+import { utf8 } from "../../base/bytes.ts";
+import { decide, type Decision } from "./action.ts";
+
+const nameAnnotation = "kubernetes.io/service-account.name";
+const uidAnnotation = "kubernetes.io/service-account.uid";
+
+/** The ServiceAccount whose token a Secret is to hold; undefined for Secrets of other types. */
+export function accountNameOf({ type, metadata }: Readonly<Secret>): string | undefined {
+  return type === "kubernetes.io/service-account-token" ? metadata?.annotations?.[nameAnnotation] : undefined;
+}
+
+/** A later account of the same name is another one. */
+export function belongsTo(
+  secret: Readonly<Secret>,
+  account: Readonly<ServiceAccount> | undefined,
+): account is Readonly<ServiceAccount> {
+  const uid = secret.metadata?.annotations?.[uidAnnotation] ?? "";
+  return account !== undefined && (uid === "" || uid === account.metadata?.uid);
+}
+
+/** Puts into the Secret what it lacks of `texts`. */
+export function fillSecret(
+  secret: Readonly<Secret>,
+  account: Readonly<ServiceAccount>,
+  texts: Readonly<Record<string, string>>,
+): Decision {
+  const data = Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, encodeBase64(utf8(text))]));
+  if (Object.entries(data).every(([key, value]) => secret.data?.[key] === value)) return decide([]);
+  const patch = { metadata: { annotations: { [uidAnnotation]: account.metadata?.uid } }, data };
+  return decide([{ kind: "patch", info: secrets, object: secret, patch }]);
+}

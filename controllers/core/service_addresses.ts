@@ -1,0 +1,83 @@
+/** ServiceCIDRs, and the IPAddresses that say which Service has which address (KEP-1880). */
+import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
+import { isIn, parseIp } from "../../api/ip.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
+import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
+import { parseTime } from "../../api/time.ts";
+import { type Action, announcer, byCreation, decide, type Decision, setFinalizer } from "./action.ts";
+import { withVerdicts } from "./conditions.ts";
+
+const finalizer = "networking.k8s.io/service-cidr-finalizer";
+/** For every apiserver to hear of a deletion, and give out no more of the range (upstream waits 10 s). */
+const deletionGraceMs = 2_000;
+
+export interface ServiceCidrView {
+  readonly serviceCidr: Readonly<ServiceCIDR>;
+  readonly all: readonly Readonly<ServiceCIDR>[];
+  /** That Services hold. */
+  readonly addresses: readonly string[];
+}
+
+/** A range is ready until it is deleted, and then stays for as long as it is some address's only one. */
+export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCidrView, now: number): Decision {
+  function say(status: string, reason: string, message: string): Decision {
+    const before = serviceCidr.status?.conditions;
+    const conditions = withVerdicts(before, [{ type: "Ready", status, reason, message }], now);
+    const object = { ...serviceCidr, status: { conditions } };
+    return decide(equalJson(conditions, before) ? [] : [{ kind: "updateStatus", info: serviceCidrs, object }]);
+  }
+  const deletedAt = parseTime(serviceCidr.metadata?.deletionTimestamp ?? "");
+  if (deletedAt === undefined) {
+    const guard = setFinalizer(serviceCidrs, serviceCidr, finalizer, true);
+    return guard.length > 0 ? decide(guard) : say("True", "", "Kubernetes Service CIDR is ready");
+  }
+  const staying = all.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  if (addresses.some((address) => covers([serviceCidr], address) && !covers(staying, address))) {
+    return say(
+      "False",
+      "Terminating",
+      "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR",
+    );
+  }
+  const leftMs = deletedAt + deletionGraceMs - now;
+  return leftMs > 0 ? decide([], leftMs) : decide(setFinalizer(serviceCidrs, serviceCidr, finalizer, false));
+}
+
+function covers(ranges: readonly Readonly<ServiceCIDR>[], address: string): boolean {
+  const ip = parseIp(address);
+  return ip !== undefined && ranges.some(({ spec }) => isIn(ip, ...spec?.cidrs ?? []));
+}
+
+/**
+ * The apiserver writes a Service and its IPAddress in one transaction, so they differ only after somebody has made or
+ * deleted an IPAddress by hand. @param holders the Services whose cluster address it is
+ */
+export function repairAddress(
+  address: string,
+  record: Readonly<IPAddress> | undefined,
+  holders: readonly Readonly<Service>[],
+): Action[] {
+  const warn = (service: Readonly<Service>, reason: string, text: string) =>
+    announcer(services, service)("Warning", reason, `Cluster IP [IPv4]: ${address} ${text}`);
+  if (record === undefined) {
+    const [first] = holders.toSorted(byCreation);
+    if (first === undefined) return [];
+    const done = warn(first, "ClusterIPNotAllocated", "is not allocated; repairing");
+    return [{ kind: "create", info: ipAddresses, object: addressRecord(address, first), done }];
+  }
+  if (!isAddressRecord(record)) return [];
+  const { resource, namespace, name } = record.spec?.parentRef ?? {};
+  const parent = holders.find(({ metadata }) =>
+    resource === "services" && metadata?.namespace === namespace && metadata?.name === name
+  );
+  if (parent === undefined) {
+    const message = `IPAddress: ${address} for Service ${namespace}/${name} appears to have leaked: cleaning up`;
+    const done = announcer(ipAddresses, record)("Warning", "IPAddressNotAllocated", message);
+    return [{ kind: "delete", info: ipAddresses, objects: [record], done }];
+  }
+  return holders.filter((each) => each !== parent).map((each) => ({
+    kind: "announce",
+    event: warn(each, "ClusterIPAlreadyAllocated", "was assigned to multiple services; please recreate service"),
+  }));
+}

@@ -1,0 +1,53 @@
+import * as limits from "./limits.ts";
+import { addressesOf } from "../api/service_addresses.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { decide } from "./core/action.ts";
+import { reconcileServiceCidr, repairAddress } from "./core/service_addresses.ts";
+import { index, type Informers } from "./informers.ts";
+import { catchUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+
+export function serviceCidrController({ serviceCidrs, services }: Informers, client: RestClient): Controller {
+  return {
+    name: "service-cidr",
+    queueName: "ipaddresses",
+    keys: () => serviceCidrs.list().map(keyOf),
+    subscribe(enqueue) {
+      function wakeDeleted(): void {
+        for (const each of serviceCidrs.list()) {
+          if (each.metadata?.deletionTimestamp !== undefined) enqueue(keyOf(each), limits.gatherMs);
+        }
+      }
+      onAnyChange(serviceCidrs, (each) => enqueue(keyOf(each)));
+      onAnyChange(serviceCidrs, wakeDeleted);
+      onAnyChange(services, wakeDeleted);
+    },
+    async sync(key, turn) {
+      const serviceCidr = serviceCidrs.get(key);
+      if (serviceCidr === undefined) return;
+      if (serviceCidr.metadata?.deletionTimestamp !== undefined) await catchUp(client, [services]);
+      const addresses = services.list().flatMap(addressesOf);
+      await turn.carryOut(reconcileServiceCidr({ serviceCidr, all: serviceCidrs.list(), addresses }, turn.now));
+    },
+  };
+}
+
+/** Keys are addresses. */
+export function addressRepair({ ipAddresses, services }: Informers, client: RestClient): Controller {
+  return {
+    name: "ipaddress-repair",
+    keys: () => [...ipAddresses.list().map(keyOf), ...services.list().flatMap(addressesOf)],
+    subscribe(enqueue) {
+      onAnyChange(ipAddresses, (each) => enqueue(keyOf(each), limits.addressRepairMs));
+      onAnyChange(services, (each) => addressesOf(each).forEach((address) => enqueue(address, limits.addressRepairMs)));
+    },
+    async sync(key, turn) {
+      const repairs = () => repairAddress(key, ipAddresses.get(key), services.byIndex(index.clusterAddress, key));
+      if (repairs().length === 0) return;
+      // More likely than damage is that one informer is ahead of the other.
+      await catchUp(client, [ipAddresses, services]);
+      await turn.carryOut(decide(repairs()));
+    },
+  };
+}
