@@ -7,6 +7,7 @@ import {
   persistentVolumeClaims,
   persistentVolumes,
   type ResourceInfo,
+  volumeAttributesClasses,
 } from "../../api/resources.ts";
 import { kindOf, kinds } from "../../api/kinds/mod.ts";
 import { type Answer, start, type TestServer, until } from "../testing.ts";
@@ -99,7 +100,7 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   }
 
   // Claims and volumes are kept for whoever uses them, until a controller says that nobody does.
-  if (info === persistentVolumeClaims || info === persistentVolumes) {
+  if ([persistentVolumeClaims, persistentVolumes, volumeAttributesClasses].includes(info)) {
     good(await server.patch(path, { metadata: { finalizers: null } }), 200, `let ${what} go`);
   }
   good(await server.delete(path, { gracePeriodSeconds: 0, propagationPolicy: "Background" }), 200, `delete ${what}`);
