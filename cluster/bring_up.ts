@@ -20,6 +20,7 @@ import { renewCertificates } from "./renewal.ts";
 import type { JoinRequest } from "./machines/join.ts";
 import { checkName, type ClusterSpec, readSpec, requireSpec } from "./spec.ts";
 import { withFreePort } from "./taken_addresses.ts";
+import { vouchingFor } from "./vouch.ts";
 
 /** What happens on the way up, for whoever shows it. */
 export type Progress =
@@ -115,7 +116,12 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     await fetchDependencies(await keepProgram(spec.name));
     await launchSupervisor(spec, platform);
   } else if (spec.enclosed === true) await launchGate(name, platform);
-  await waitReady(spec, startedAt, options, platform);
+  const nodes = planOf(spec).flatMap(({ kind, node }) => kind === "kubelet" ? node ?? [] : []);
+  await vouchingFor(
+    nodes,
+    { ...platform, client: adminClient(spec, platform) },
+    () => waitReady(spec, startedAt, options, platform),
+  );
   await tellShortcomings(spec, options, platform);
   if (spec.joined === undefined) await writeKubeconfig(spec, { merge: true });
   return spec;
@@ -138,10 +144,15 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
 
 /** Says what containers lack on this machine. */
 async function tellShortcomings(
-  { name, runtime, enclosed }: ClusterSpec,
+  { name, runtime, enclosed, workers }: ClusterSpec,
   { onProgress }: BringUpOptions,
   platform: Platform,
 ): Promise<void> {
+  if (runtime === "process" && workers > 0) {
+    const { obstacles } = await chooseRuntime(runtime);
+    const line = ["Runtime process: only the built-in images run", ...obstacles].join(". ");
+    onProgress({ kind: "log", line });
+  }
   if (runtime !== "container") return;
   const lines = [...(await chooseRuntime(runtime)).shortcomings];
   if (enclosed === true) {

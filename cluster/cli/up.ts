@@ -3,7 +3,7 @@ import { furnish, readManifests } from "../config/furnish.ts";
 import { type Furnishing, type ImageSource, noFurnishing } from "../config/types.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { toolPlatform } from "../lifecycle.ts";
-import { balancerUrl, hasOtherMachines } from "../plan.ts";
+import { balancerUrl, hasOtherMachines, hasPodNetwork } from "../plan.ts";
 import type { UpRequest } from "../provision.ts";
 import { checkName, type ClusterSpec, readSpec } from "../spec.ts";
 import { bad, note, ok, print, progress } from "./output.ts";
@@ -91,6 +91,7 @@ async function report(spec: ClusterSpec, output: "text" | "json", tookMs: number
       balancerUrl(spec)
     })`,
   );
+  if (spec.workers > 0 && hasPodNetwork(spec)) progress(`Runtime ${spec.runtime}: pods run any image`);
   if (hasOtherMachines(spec)) progress("deno task cluster token create lets other machines join");
   progress("Next: kubectl get nodes -o wide   or, without kubectl: deno task cluster kubectl -- get nodes -o wide");
 }

@@ -19,6 +19,7 @@ import { indexOf } from "../plan.ts";
 import { endProcesses, identify, killAlone } from "../processes.ts";
 import { keepProgram } from "../program.ts";
 import { findOnPath } from "../programs.ts";
+import { vouchingFor } from "../vouch.ts";
 import type { Reshaping } from "./reshaping.ts";
 
 const endMs = 5_000;
@@ -29,14 +30,15 @@ const endMs = 5_000;
  * @param options.all also balancer and gate, whose end is that of every client's connection
  */
 export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
-  const { spec, platform, waitMs, tell } = reshaping;
+  const { spec, client, platform, waitMs, tell } = reshaping;
   const { name } = spec;
   await prepare(reshaping);
   const components = await replaceSupervisor(reshaping);
   tell("supervisor");
   for (const component of inUpgradeOrder(components)) {
     if (component.kind === "balancer" && !all) continue;
-    await askReplace(name, component.name, waitMs, platform);
+    const silent = component.kind === "kubelet" && component.node !== null ? [component.node] : [];
+    await vouchingFor(silent, { ...platform, client }, () => askReplace(name, component.name, waitMs, platform));
     if (component.kind === "store") await caughtUp(spec, indexOf(component.name), performance.now() + waitMs, platform);
     tell(component.name);
   }

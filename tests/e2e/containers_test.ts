@@ -89,7 +89,10 @@ inOwnNetwork(import.meta.url, () => {
     await test.apply(pods);
 
     await t.step("kubectl run, and the pod answers at its address, by its Service, and forwarded", async () => {
-      await test.ok("run", "web", `--image=${image}`, "--port=80", "--expose");
+      // It is to outlast its kubelet, however long a busy machine takes to start the next.
+      const patient = '--overrides={"spec":{"tolerations":[{"operator":"Exists","effect":"NoExecute"}]}}';
+      await test.ok("run", "web", `--image=${image}`, "--port=80", patient);
+      await test.ok("expose", "pod", "web");
       await test.ok("wait", "--for=condition=Ready", "pod/web", "--timeout=60s");
       const address = await field("web", ".status.podIP");
       const service = await test.ok("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}");
@@ -180,6 +183,8 @@ inOwnNetwork(import.meta.url, () => {
     });
 
     await t.step("a worker that is removed leaves no link, mount or cgroup", async () => {
+      await test.ok("run", "here", `--image=${image}`, '--overrides={"spec":{"nodeName":"worker-1"}}');
+      await test.ok("wait", "--for=condition=Ready", "pod/here", "--timeout=50s");
       await test.ok("delete", "pods", "--all", "--grace-period=1");
       const bridges = async () =>
         (await run("ip", ["-brief", "link", "show", "type", "bridge"])).stdout.match(/^sp-/gm);
