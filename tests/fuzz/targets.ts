@@ -43,6 +43,8 @@ import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/control.ts";
 import { configurable } from "../../cluster/cli/verbs/up.ts";
 import { readConfiguration } from "../../cluster/config/read.ts";
+import { Reading } from "../../cluster/config/reading.ts";
+import { readSchedulerFormat } from "../../cluster/config/scheduler_format.ts";
 import { CliError } from "../../cluster/errors.ts";
 import { addContext, takeContext } from "../../cluster/kubeconfig/context_text.ts";
 import { YamlTextError } from "../../cluster/kubeconfig/splice.ts";
@@ -331,6 +333,22 @@ const texts: readonly Target[] = [
     textOf(["server", "=", '"', "'", "https://a", '[host."https://b"]', "[", "]", "\n", "ca", "#", "capabilities"]),
     (input) => void parseHosts(input, "hosts.toml"),
     [ImageError],
+  ),
+  target(
+    "kube-scheduler's configuration",
+    textOf([
+      ...yaml,
+      "plugins: ",
+      "score: ",
+      "enabled: ",
+      "pluginConfig: ",
+      "args: ",
+      "name: ",
+      "weight: ",
+      "NodeResourcesFit",
+      "scoringStrategy: ",
+    ]),
+    (input) => void readSchedulerFormat(`kind: KubeSchedulerConfiguration\nprofiles:\n- ${input}`, new Reading()),
   ),
   target(
     "a cluster's configuration, ours, kind's, k3d's and kwokctl's",
