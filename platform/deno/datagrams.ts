@@ -1,6 +1,7 @@
 import type { Socket } from "node:dgram";
 import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
 import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
+import { ownDatagrams } from "./own_datagrams.ts";
 
 /** An error's code, as node puts it: EADDRINUSE. */
 function codeOf(error: unknown): string {
@@ -26,9 +27,9 @@ function socketOf(socket: Socket): DatagramSocket {
   };
 }
 
-/** UDP by node:dgram: `Deno.listenDatagram` is behind --unstable-net. Its module is loaded when it is first needed. */
+/** UDP by node:dgram where Deno's own sockets are not to be had. Its module is loaded when it is first needed. */
 export function createDatagrams(): Datagrams {
-  return {
+  return ownDatagrams() ?? {
     async bind(address: DatagramAddress, receive): Promise<DatagramSocket> {
       const { createSocket } = await import("node:dgram");
       const socket = createSocket(address.host.includes(":") ? "udp6" : "udp4");

@@ -1,0 +1,71 @@
+import { maxDatagramBytes, maxQueuedDatagrams } from "../limits.ts";
+import { type DatagramAddress, type Datagrams, type DatagramSocket, NetworkError } from "../mod.ts";
+
+/** What is used of `Deno.listenDatagram`, which has no stable types. */
+type Listen = (at: Deno.NetAddr) => {
+  readonly addr: Deno.NetAddr;
+  receive(into: Uint8Array): Promise<[Uint8Array, Deno.NetAddr]>;
+  send(datagram: Uint8Array, to: Deno.NetAddr): Promise<number>;
+  close(): void;
+};
+
+/** A socket that always has more would keep timers and other sockets waiting. */
+const datagramsPerTurn = 64;
+
+/** UDP by Deno's own sockets, at half the cost of node:dgram's. Null: the process runs without --unstable-net. */
+export function ownDatagrams(): Datagrams | null {
+  const listen: Listen | undefined = Reflect.get(Deno, "listenDatagram") as Listen | undefined; // see above
+  if (listen === undefined) return null;
+  return {
+    async bind(address, receive) {
+      try {
+        return socketOf(listen(netAddress(address)), receive);
+      } catch (error) {
+        const addressInUse = error instanceof Deno.errors.AddrInUse;
+        throw new NetworkError(`Cannot bind UDP ${address.host}:${address.port}: ${String(error)}`, {
+          cause: error,
+          addressInUse,
+        });
+      }
+    },
+  };
+}
+
+function netAddress({ host, port }: DatagramAddress): Deno.NetAddr {
+  return { transport: "udp", hostname: host, port };
+}
+
+function socketOf(socket: ReturnType<Listen>, receive: Parameters<Datagrams["bind"]>[1]): DatagramSocket {
+  let isOpen = true;
+  let queued = 0;
+  const sent = () => void queued--;
+  async function receiveAll(): Promise<void> {
+    const buffer = new Uint8Array(maxDatagramBytes);
+    for (let count = 1; isOpen; count++) {
+      // An ICMP answer to an earlier datagram comes as an error of the socket, which goes on.
+      const got = await socket.receive(buffer).catch(() => null);
+      if (got !== null && isOpen) receive(got[0].slice(), { host: got[1].hostname, port: got[1].port });
+      if (count % datagramsPerTurn === 0) await nextTurn();
+    }
+  }
+  // Not before the caller has the socket.
+  const receiving = nextTurn().then(receiveAll);
+  return {
+    address: { host: socket.addr.hostname, port: socket.addr.port },
+    send(datagram, to) {
+      if (!isOpen || queued >= maxQueuedDatagrams || datagram.length > maxDatagramBytes) return;
+      queued++;
+      // Whatever goes wrong on the way is a loss, which is UDP's to have.
+      socket.send(datagram.slice(), netAddress(to)).then(sent, sent);
+    },
+    close() {
+      if (isOpen) socket.close();
+      isOpen = false;
+      return receiving;
+    },
+  };
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}
