@@ -10,6 +10,8 @@ export interface WatchedCluster extends ClusterView {
   /** Resolves when every name of the cluster is known. */
   readonly synced: Promise<void>;
   readonly hasSynced: boolean;
+  /** Of any object so far. */
+  readonly changes: number;
   /** Pods cost a watch of all of them: it is there from the first call on. */
   watchPods(): Promise<void>;
   stop(): void;
@@ -27,7 +29,9 @@ function slim<T extends KubeObject>(object: T): T {
 export function watchCluster(deps: InformerDeps & { readonly client: RestClient }): WatchedCluster {
   const { client, clock } = deps;
   let serial = Math.floor(clock.now() / 1000);
+  let changes = 0;
   const changed = () => {
+    changes++;
     serial = Math.max(serial, Math.floor(clock.now() / 1000));
   };
   function watch<T extends KubeObject>(
@@ -60,6 +64,9 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     synced: Promise.all(informers.map((each) => each.synced)).then(() => {}),
     get hasSynced() {
       return informers.every((each) => each.hasSynced);
+    },
+    get changes() {
+      return changes;
     },
     get serial() {
       return serial;

@@ -40,6 +40,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   /** Questions sent out to see whether they come back, and what to do then. */
   const probes = new Map<string, () => void>();
   let resolver: Resolver | null = null;
+  let reloads = 0;
   let lameduckMs = limits.lameduckMs;
   let listener: DnsListener | null = null;
   let keeper: CorefileKeeper | null = null;
@@ -88,6 +89,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     lameduckMs = settings.lameduckMs;
     await serveHttp([settings.healthPort, settings.readyPort, settings.metricsPort]);
     resolver = new Resolver(blocks, { clock, random, log, metrics, view, ownAddress: config.ownAddress });
+    reloads++;
     metrics.reloaded(true);
     probes.clear();
     for (const block of blocks) if (block.loop) seekLoop(block, resolver);
@@ -164,7 +166,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     const timer = timers.schedule(limits.startUpMs, late.resolve);
     await Promise.race([view.synced, late.promise]);
     timer.cancel();
-    listener = await listenForQueries(config, { ...deps, metrics, answer });
+    listener = await listenForQueries(config, { ...deps, metrics, answer, version: () => view.changes + reloads });
     log.info("answers questions", { at: `${config.host}:${config.port}` });
   }
 

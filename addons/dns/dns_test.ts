@@ -11,8 +11,8 @@ import { exchange } from "./exchange.ts";
 const platform = createDenoPlatform({ component: "dns", logSink: () => {} });
 const host = "127.0.0.1";
 
-/** An API with two Services, a namespace, and a ConfigMap that changes once. */
-function fakeClient(corefile: Promise<string>): RestClient {
+/** An API with two Services and one to come, a namespace, and a ConfigMap that changes once. */
+function fakeClient(corefile: Promise<string>, newService: Promise<string>): RestClient {
   const service = (name: string, spec: unknown) => ({ metadata: { name, namespace: "shop", uid: name }, spec });
   const lists: Record<string, unknown[]> = {
     namespaces: [{ metadata: { name: "shop" } }],
@@ -28,6 +28,9 @@ function fakeClient(corefile: Promise<string>): RestClient {
       if (resource === "configmaps") {
         const metadata = { name: "coredns", namespace: "kube-system", resourceVersion: "2" };
         yield { type: "ADDED", object: { metadata, data: { Corefile: await corefile } } };
+      }
+      if (resource === "services") {
+        yield { type: "ADDED", object: service(await newService, { clusterIP: "10.0.0.21" }) };
       }
       await new Promise((resolve) => signal?.addEventListener("abort", resolve));
     },
@@ -59,6 +62,7 @@ async function startUpstream() {
 Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a changed Corefile at once", async () => {
   const upstream = await startUpstream();
   const corefile = Promise.withResolvers<string>();
+  const newService = Promise.withResolvers<string>();
   const directory = await Deno.makeTempDir();
   const text = `. {
     kubernetes cluster.local
@@ -71,7 +75,7 @@ Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a cha
   const { port } = free.address;
   await free.close();
   const config = { host, port, ownAddress: host, corefile: `${directory}/Corefile` };
-  const dns = startDns(config, { ...platform, client: fakeClient(corefile.promise) });
+  const dns = startDns(config, { ...platform, client: fakeClient(corefile.promise, newService.promise) });
   await dns.ready;
   const ask = async (name: string, overTcp = false) => {
     const question = { name: name.split("."), type: recordTypes.A, class: 1 };
@@ -96,12 +100,15 @@ Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a cha
     assert.equal((await ask("www.example.org") as string[]).length, 1);
     assert.deepEqual(upstream.asked, ["www.example.org"]);
     assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.nameError);
+    newService.resolve("gone");
+    assert.deepEqual(await ask("gone.shop.svc.cluster.local"), ["gone.shop.svc.cluster.local. 5 IN A 10.0.0.21"]);
 
     corefile.resolve(`. {\n  hosts {\n    192.0.2.7 printer.example.org\n    fallthrough\n  }\n}`);
     const deadline = performance.now() + 5000;
     while (await ask("printer.example.org") === rcodes.nameError) assert.ok(performance.now() < deadline);
     assert.deepEqual(await ask("printer.example.org"), ["printer.example.org. 3600 IN A 192.0.2.7"]);
     assert.equal(await ask("www.example.org"), rcodes.refused);
+    assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.refused);
   } finally {
     await dns.stop();
     await upstream.socket.close();

@@ -33,3 +33,5 @@ export const maxServerBlocks = 100;
 export const startUpMs = 5_000;
 /** How long answers go on after SIGTERM, if the Corefile does not say: proxies need a moment to learn of it. */
 export const lameduckMs = 1_000;
+/** Replies that are kept as bytes, at most 512 with their query. */
+export const maxKeptReplies = 10_000;

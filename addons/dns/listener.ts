@@ -1,15 +1,18 @@
 import { tcpAddress } from "../../platform/address.ts";
 import type { ByteConnection, DatagramSocket, Platform, StreamListener } from "../../platform/mod.ts";
 import { type Edns, type Message, rcodes } from "./core/message.ts";
+import { Replies } from "./core/replies.ts";
 import { decodeMessage, encodeMessage, MessageError } from "./core/wire.ts";
 import { frame, FrameStream } from "./exchange.ts";
 import * as limits from "./limits.ts";
-import type { DnsMetrics } from "./metrics.ts";
+import type { CountAnswer, DnsMetrics } from "./metrics.ts";
 import type { Answer } from "./resolver.ts";
 
 export interface ListenerDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly network: Pick<Platform["network"], "datagrams" | "streams">;
   readonly metrics: DnsMetrics;
+  /** Grows with every change of what this server knows by itself. */
+  readonly version: () => number;
   /** Null: nothing is to be said. */
   readonly answer: (query: Message, overTcp: boolean) => Promise<Answer | null>;
 }
@@ -26,12 +29,18 @@ export async function listenForQueries(
 ): Promise<DnsListener> {
   const { network, timers, log } = deps;
   const connections = new Set<ByteConnection>();
+  const replies = new Replies<CountAnswer>();
   let underWay = 0;
 
   const socket: DatagramSocket = await network.datagrams.bind({ host, port }, (datagram, from) => {
+    const kept = replies.get(datagram, deps.version());
+    if (kept !== undefined) {
+      kept.note(0); // far below the first bucket
+      return socket.send(kept.bytes, from);
+    }
     if (underWay >= limits.maxQueries || datagram.length > limits.maxQueryBytes) return;
     underWay++;
-    respond(datagram, false, deps).then((answer) => {
+    respond(datagram, false, deps, replies).then((answer) => {
       if (answer !== null) socket.send(answer, from);
     }, (error) => log.error("no answer", { error })).finally(() => underWay--);
   });
@@ -69,7 +78,12 @@ export async function listenForQueries(
 }
 
 /** Null: there is nothing to answer. */
-async function respond(bytes: Uint8Array, overTcp: boolean, deps: ListenerDeps): Promise<Uint8Array | null> {
+async function respond(
+  bytes: Uint8Array,
+  overTcp: boolean,
+  deps: ListenerDeps,
+  replies?: Replies<CountAnswer>,
+): Promise<Uint8Array | null> {
   const { metrics, clock } = deps;
   let query: Message;
   try {
@@ -89,12 +103,15 @@ async function respond(bytes: Uint8Array, overTcp: boolean, deps: ListenerDeps):
     : null;
   if (refusal !== null || question === undefined) return encodeMessage(replyTo(query, refused(refusal ?? 1)));
   const startedAt = clock.monotonic();
-  const answered = metrics.asked(question, overTcp ? "tcp" : "udp");
+  const version = deps.version();
   const answer = await deps.answer(query, overTcp);
   if (answer === null) return null;
-  answered(answer.rcode, (clock.monotonic() - startedAt) / 1000);
+  const count = metrics.answered(question, overTcp ? "tcp" : "udp", answer.rcode);
+  count((clock.monotonic() - startedAt) / 1000);
   const says = Math.max(query.edns?.udpBytes ?? 0, limits.plainUdpBytes);
-  return encodeMessage(replyTo(query, answer), overTcp ? 0xffff : Math.min(says, limits.maxUdpBytes));
+  const reply = encodeMessage(replyTo(query, answer), overTcp ? 0xffff : Math.min(says, limits.maxUdpBytes));
+  replies?.put(bytes, version, answer, { bytes: reply, note: count });
+  return reply;
 }
 
 function refused(rcode: number): Answer {
@@ -106,8 +123,17 @@ function replyTo(query: Message, answer: Answer): Message {
     ? null
     : { udpBytes: limits.maxUdpBytes, version: 0, dnssecOk: query.edns.dnssecOk };
   return {
-    ...query,
-    ...answer,
+    // Field by field: V8 merges two objects slowly.
+    id: query.id,
+    opcode: query.opcode,
+    recursionDesired: query.recursionDesired,
+    checkingDisabled: query.checkingDisabled,
+    questions: query.questions,
+    isAuthoritative: answer.isAuthoritative,
+    isTruncated: answer.isTruncated,
+    answers: answer.answers,
+    authorities: answer.authorities,
+    additionals: answer.additionals,
     isResponse: true,
     // What needs more than four bits needs EDNS to say it.
     rcode: edns === null && answer.rcode > 15 ? rcodes.serverFailure : answer.rcode,

@@ -1,9 +1,11 @@
 import type { Metrics } from "../../platform/mod.ts";
 import { type Question, rcodes, typeText } from "./core/message.ts";
 
+/** To be called each time that such an answer is given. */
+export type CountAnswer = (seconds: number) => void;
+
 export interface DnsMetrics {
-  /** @returns to be called with the answer's code */
-  asked(question: Question, protocol: "udp" | "tcp"): (rcode: number, seconds: number) => void;
+  answered(question: Question, protocol: "udp" | "tcp", rcode: number): CountAnswer;
   cached(hit: boolean): void;
   reloaded(isGood: boolean): void;
 }
@@ -27,12 +29,14 @@ export function dnsMetrics(metrics: Metrics): DnsMetrics {
   const misses = metrics.counter("coredns_cache_misses_total", "Questions that other servers were asked.");
   const reloads = metrics.gauge("coredns_reload_failed", "1 while the Corefile cannot be served as it is written.");
   return {
-    asked({ type }, proto) {
+    answered({ type }, proto, rcode) {
       // Types are the client's to choose, and a series each would be its to fill.
       const name = typeText(type);
-      requests.add(1, { proto, type: name.startsWith("TYPE") ? "other" : name });
-      return (rcode, seconds) => {
-        responses.add(1, { rcode: rcodeNames.get(rcode) ?? "other" });
+      const request = requests.with({ proto, type: name.startsWith("TYPE") ? "other" : name });
+      const response = responses.with({ rcode: rcodeNames.get(rcode) ?? "other" });
+      return (seconds) => {
+        request.add();
+        response.add();
         duration.observe(seconds);
       };
     },

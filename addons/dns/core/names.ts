@@ -41,7 +41,12 @@ export function nameKey(name: Name): string {
 }
 
 export function lowerCase(name: Name): Name {
-  return name.map((label) => label.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()));
+  return name.map(lowerLabel);
+}
+
+/** ASCII's letters alone (RFC 4343). */
+export function lowerLabel(label: string): string {
+  return label === label.toLowerCase() ? label : label.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
 /** What of `name` stands before `zone`; null: it lies elsewhere. */

@@ -1,6 +1,6 @@
 import type { Edns, Message, Question, ResourceRecord } from "./message.ts";
 import { recordTypes } from "./message.ts";
-import { maxLabelBytes, maxNameBytes, type Name, nameBytes, nameKey } from "./names.ts";
+import { lowerLabel, maxLabelBytes, maxNameBytes, type Name, nameBytes } from "./names.ts";
 
 /** What is no DNS message, in words. */
 export class MessageError extends Error {
@@ -34,34 +34,37 @@ const compressible = new Set<number>([
 export function decodeMessage(bytes: Uint8Array): Message {
   const reader = new Reader(bytes);
   if (bytes.length < headerBytes) throw new MessageError(`${bytes.length} bytes are no message`);
-  const [id, flags, questions, answers, authorities, additionals] = Array.from({ length: 6 }, () => reader.uint16());
-  const bit = (at: number) => ((flags ?? 0) >> at & 1) === 1;
-  const times = <T>(count: number | undefined, read: () => T) => Array.from({ length: count ?? 0 }, read);
-  // Array.from asks for memory first, and a header may promise 65,535 records that are not there.
-  const promised = (questions ?? 0) * 5 + ((answers ?? 0) + (authorities ?? 0) + (additionals ?? 0)) * optBytes;
+  const [id, flags, asked] = [reader.uint16(), reader.uint16(), reader.uint16()];
+  const counts = [reader.uint16(), reader.uint16(), reader.uint16()];
+  const bit = (at: number) => (flags >> at & 1) === 1;
+  const promised = counts.reduce((sum, count) => sum + count * optBytes, asked * 5);
   if (promised > bytes.length - headerBytes) throw new MessageError("more records are promised than there are");
-  const read = {
-    questions: times(questions, () => reader.question()),
-    answers: times(answers, () => reader.record()),
-    authorities: times(authorities, () => reader.record()),
-  };
-  const rest = times(additionals, () => reader.record());
+  const questions = times(asked, () => reader.question());
+  const [answers = [], authorities = [], rest = []] = counts.map((count) => times(count, () => reader.record()));
   const opt = rest.find((record) => record.type === recordTypes.OPT);
   return {
-    id: id ?? 0,
+    id,
     isResponse: bit(15),
-    opcode: (flags ?? 0) >> 11 & 15,
+    opcode: flags >> 11 & 15,
     isAuthoritative: bit(10),
     isTruncated: bit(9),
     recursionDesired: bit(8),
     recursionAvailable: bit(7),
     authenticData: bit(5),
     checkingDisabled: bit(4),
-    rcode: (flags ?? 0) & 15 | (opt === undefined ? 0 : (opt.ttlSeconds >>> 24) << 4),
-    ...read,
+    rcode: flags & 15 | (opt === undefined ? 0 : (opt.ttlSeconds >>> 24) << 4),
+    questions,
+    answers,
+    authorities,
     additionals: rest.filter((record) => record.type !== recordTypes.OPT),
     edns: opt === undefined ? null : ednsOf(opt),
   };
+}
+
+function times<T>(count: number, read: () => T): T[] {
+  const all: T[] = [];
+  while (all.length < count) all.push(read());
+  return all;
 }
 
 function ednsOf({ class: udpBytes, ttlSeconds: flags }: ResourceRecord): Edns {
@@ -136,7 +139,9 @@ class Reader {
       length += 1 + byte;
       if (length > maxNameBytes) throw new MessageError("a name is too long");
       if (at + 1 + byte > this.#bytes.length) throw new MessageError("a name is longer than the message");
-      labels.push(String.fromCharCode(...this.#bytes.subarray(at + 1, at + 1 + byte)));
+      let label = "";
+      for (let i = 1; i <= byte; i++) label += String.fromCharCode(this.#view.getUint8(at + i));
+      labels.push(label);
       at += 1 + byte;
     }
     this.#at = end ?? at + 1;
@@ -177,50 +182,47 @@ export function encodeMessage(message: Message, maxBytes = 0xffff): Uint8Array {
   return writer.finish([...header, additionals + (edns === null ? 0 : 1)]);
 }
 
+/** The end of a name, where it was written first, and the names that have one label more. */
+interface Suffix {
+  at: number;
+  longer: Map<string, Suffix> | null;
+}
+
+/** Into a plain list: memory outside the heap, for a typed array to grow in, costs more than a usual answer's other work. */
 class Writer {
-  #bytes = new Uint8Array(512);
-  #view = new DataView(this.#bytes.buffer);
-  #length = 0;
-  /** Where each name, and each end of one, was written first. */
-  readonly #names = new Map<string, number>();
+  readonly #bytes: number[] = [];
+  /** The names written so far, from their ends. */
+  readonly #root: Suffix = { at: Infinity, longer: null };
 
   skip(length: number): number {
-    const at = this.#length;
-    this.#length += length;
-    if (this.#length > this.#bytes.length) {
-      const larger = new Uint8Array(Math.max(this.#length, this.#bytes.length * 2));
-      larger.set(this.#bytes);
-      this.#bytes = larger;
-      this.#view = new DataView(larger.buffer);
-    }
-    return at;
+    for (let i = 0; i < length; i++) this.#bytes.push(0);
+    return this.#bytes.length - length;
   }
 
-  #uint16(value: number): void {
-    const at = this.skip(2);
-    this.#view.setUint16(at, value);
+  #uint16(value: number, at = this.#bytes.length): void {
+    this.#bytes[at] = value >> 8 & 255;
+    this.#bytes[at + 1] = value & 255;
   }
 
   #uint32(value: number): void {
-    const at = this.skip(4);
-    this.#view.setUint32(at, value);
-  }
-
-  #raw(bytes: Uint8Array): void {
-    const at = this.skip(bytes.length);
-    this.#bytes.set(bytes, at);
+    this.#uint16(value >>> 16);
+    this.#uint16(value & 0xffff);
   }
 
   #name(name: Name, compress: boolean): void {
-    for (let i = 0; i < name.length; i++) {
-      const key = nameKey(name.slice(i));
-      const known = this.#names.get(key);
-      if (compress && known !== undefined) return this.#uint16(0xc000 | known);
-      if (known === undefined && this.#length <= longestPointer) this.#names.set(key, this.#length);
-      const label = name[i] ?? "";
-      this.#raw(Uint8Array.from([label.length, ...Array.from(label, (character) => character.charCodeAt(0))]));
+    const suffixes: Suffix[] = [];
+    for (let i = name.length - 1, shorter = this.#root; i >= 0; i--) {
+      shorter = (shorter.longer ??= new Map()).getOrInsert(lowerLabel(name[i] ?? ""), { at: Infinity, longer: null });
+      suffixes.push(shorter);
     }
-    this.#raw(Uint8Array.of(0));
+    for (const label of name) {
+      const suffix = suffixes.pop() ?? this.#root;
+      if (compress && suffix.at <= longestPointer) return this.#uint16(0xc000 | suffix.at);
+      suffix.at = Math.min(suffix.at, this.#bytes.length);
+      this.#bytes.push(label.length);
+      for (let i = 0; i < label.length; i++) this.#bytes.push(label.charCodeAt(i));
+    }
+    this.#bytes.push(0);
   }
 
   question({ name, type, class: questionClass }: Question): void {
@@ -232,11 +234,11 @@ class Writer {
   /** Writes as many as end before `room`; @returns how many */
   records(records: readonly ResourceRecord[], room: number): number {
     for (const [i, record] of records.entries()) {
-      const start = this.#length;
+      const start = this.#bytes.length;
       this.#record(record);
-      if (this.#length <= room) continue;
-      this.#length = start;
-      for (const [key, at] of this.#names) if (at >= start) this.#names.delete(key);
+      if (this.#bytes.length <= room) continue;
+      this.#bytes.length = start;
+      this.#root.longer = null; // some were in what is cut off
       return i;
     }
     return records.length;
@@ -249,14 +251,14 @@ class Writer {
     this.#uint32(ttlSeconds);
     const at = this.skip(2);
     for (const part of data) {
-      if (part instanceof Uint8Array) this.#raw(part);
+      if (part instanceof Uint8Array) { for (const byte of part) this.#bytes.push(byte); }
       else this.#name(part, compressible.has(type));
     }
-    this.#view.setUint16(at, this.#length - at - 2);
+    this.#uint16(this.#bytes.length - at - 2, at);
   }
 
   opt({ udpBytes, version, dnssecOk }: Edns, rcode: number): void {
-    this.#raw(Uint8Array.of(0));
+    this.#bytes.push(0);
     this.#uint16(recordTypes.OPT);
     this.#uint16(udpBytes);
     this.#uint32(((rcode >> 4) << 24 | version << 16 | (dnssecOk ? 1 << 15 : 0)) >>> 0);
@@ -264,8 +266,8 @@ class Writer {
   }
 
   finish(header: readonly number[]): Uint8Array {
-    header.forEach((value, i) => this.#view.setUint16(2 * i, value));
-    return this.#bytes.slice(0, this.#length);
+    header.forEach((value, i) => this.#uint16(value, 2 * i));
+    return new Uint8Array(this.#bytes);
   }
 }
 
