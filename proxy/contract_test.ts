@@ -111,7 +111,7 @@ const everywhere: Cases = {
   },
   async "an endpoint on the loopback is reached, as the API's are"({ world, machine, a }) {
     machine.serve(8080);
-    await reaches(a, world.addService([machine]), machine).finally(() => machine.stopServing());
+    await reaches(a, world.addService([machine]), machine).finally(() => machine.close());
   },
   async "an external address of the machine is the first Service's that names it"({ world, machine, a, b, c }) {
     const spec = { externalIPs: [external] };

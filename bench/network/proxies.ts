@@ -1,6 +1,7 @@
 import { networkPolicies, pods } from "../../api/resources.ts";
 import type { Host } from "../../proxy/testing/hosts.ts";
 import { type Plane, World } from "../../proxy/testing/world.ts";
+import { cpuSeconds } from "../machine.ts";
 import { percentile } from "../store/compare.ts";
 import type { NetworkInput, Note } from "./types.ts";
 
@@ -17,7 +18,9 @@ export async function benchServices(plane: Plane, slice: number, input: NetworkI
   const ports = [{ name: "TCP", protocol: "TCP", port: 80 }];
   const addresses = Array.from({ length: input.services }, () => world.addService([a, b], { ports }));
   const last = addresses.at(-1) ?? "";
+  const cpuBefore = cpuSeconds(Deno.pid);
   note(`${plane}: cold sync`, "ms", await timed(() => world.startProxy(1).then(() => until(client, last, [a, b]))));
+  note(`${plane}: cold sync, CPU`, "ms", 1000 * (cpuSeconds(Deno.pid) - cpuBefore));
 
   const connects = new Map<string, number[]>([[a.ip, []], [last, []]]);
   for (let i = 0; i < 10 * input.samples; i++) {

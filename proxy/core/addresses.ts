@@ -8,14 +8,15 @@ export interface Span {
 
 /** NaN, which is in no span, for what is no IPv4 address. */
 export function addressNumber(address: string): number {
-  const parts = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/.exec(address);
-  if (parts === null) return NaN;
+  if (!/^\d+\.\d+\.\d+\.\d+$/.test(address)) return NaN;
   let value = 0;
-  for (let i = 1; i <= 4; i++) {
-    const byte = Number(parts[i]);
-    value = byte > 255 ? NaN : value * 256 + byte;
+  let byte = 0;
+  for (let i = 0; i < address.length && byte <= 255; i++) {
+    const isDot = address[i] === ".";
+    if (isDot) value = value * 256 + byte;
+    byte = isDot ? 0 : byte * 10 + address.charCodeAt(i) - 0x30;
   }
-  return value;
+  return byte > 255 ? NaN : value * 256 + byte;
 }
 
 /** Of `10.64.0.0/16`; null for what is no IPv4 range. */

@@ -151,8 +151,9 @@ function candidatesOf(
         hints: endpoint.hints,
       };
       // An endpoint that moves between slices is in two of them for a moment: the readier statement counts.
-      const old = found.get(`${ip}:${port}`);
-      if (old === undefined || (!old.ready && candidate.ready)) found.set(`${ip}:${port}`, candidate);
+      const key = `${ip}:${port}`;
+      const old = found.get(key);
+      if (old === undefined || (!old.ready && candidate.ready)) found.set(key, candidate);
     }
   }
   return [...found.values()].sort((a, b) => a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : a.port - b.port);

@@ -34,8 +34,8 @@ export function sharing(ranges: PodRanges): (routes: readonly Route[], nodes: re
         carried.push(route);
         continue;
       }
-      const common = { port, protocol, endpoints, byNode: null };
-      targets.push({ ...common, ip: route.clusterIP, byNode: route.internalByNode });
+      const common = { port, protocol, endpoints, byNode: null, ip: route.clusterIP };
+      targets.push({ ...common, byNode: route.internalByNode });
       for (const { name, address } of route.nodePort === 0 ? [] : nodes) {
         const near = route.externalByNode?.get(name) ?? endpoints;
         targets.push({ ...common, ip: address, port: route.nodePort, endpoints: near });

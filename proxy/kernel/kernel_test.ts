@@ -112,7 +112,7 @@ inOwnNetwork(import.meta.url, () => {
     show(world, b, "friend");
 
     await t.step("hold a pod back until the API shows it, and judge the machine's other addresses", async () => {
-      const outside = ends.adopt(new Host("192.0.2.7", "", null), (each) => each.stopServing());
+      const outside = ends.adopt(new Host("192.0.2.7", "", null), (each) => each.close());
       addAddress(outside, outside.ip);
       outside.serve(8080);
       const friends = { policyTypes: ["Egress"], podSelector: { matchLabels: { app: "friend" } } };

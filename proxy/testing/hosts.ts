@@ -21,6 +21,7 @@ export class Host {
   /** Of a process in its network; null: this one's. */
   readonly pid: number | null;
   readonly #servers: { close(): void }[] = [];
+  #libc: Deno.DynamicLibrary<typeof symbols> | null = null;
   #sockets = 0;
 
   constructor(ip: string, node: string, pid: number | null) {
@@ -32,8 +33,7 @@ export class Host {
   /** Sockets that `make` opens before it first waits are this host's. */
   within<T>(make: () => T): T {
     if (this.pid === null) return make();
-    const library = Deno.dlopen("libc.so.6", symbols);
-    const c = library.symbols;
+    const c = (this.#libc ??= Deno.dlopen("libc.so.6", symbols)).symbols;
     const [home = -1, there = -1] = ["thread-self", this.pid].map((of) => c.open(utf8(`/proc/${of}/ns/net\0`), 0));
     try {
       if (c.setns(there, 0) !== 0) throw new Error(`Cannot enter the network of ${this.ip}`);
@@ -42,7 +42,6 @@ export class Host {
       c.setns(home, 0);
       c.close(home);
       c.close(there);
-      library.close();
     }
   }
 
@@ -59,11 +58,13 @@ export class Host {
     void Array.fromAsync(udp, ([, from]) => udp.send(says(from), from).catch(() => 0));
   }
 
-  stopServing(): void {
+  close(): void {
     for (const server of this.#servers.splice(0)) server.close();
+    this.#libc?.close();
+    this.#libc = null;
   }
 
-  /** Not port 0: Deno sets SO_REUSEADDR, with which the kernel may give two sockets the same. */
+  /** Not port 0: one that came again would continue a flow that earlier policies let through. */
   udpSocket(hostname = "0.0.0.0", port = 10_000 + this.#sockets++ % 20_000): Deno.DatagramConn {
     return this.within(() => Deno.listenDatagram({ transport: "udp", hostname, port }));
   }

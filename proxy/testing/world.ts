@@ -62,7 +62,7 @@ export class World {
     const ip = this.at(`${worker}.${number}`);
     const pod = new Host(ip, `n${worker}`, this.plane === "loopback" ? null : await this.#runSandbox(worker, ip));
     pod.serve(8080);
-    this.#ends.defer(() => pod.stopServing());
+    this.#ends.defer(() => pod.close());
     return pod;
   }
 
