@@ -34,6 +34,9 @@ export const electionRetryMs = 500;
 export const deniedRetryMs = 1_000;
 /** So many wait for that at once; more are closed, and take no room from clients that are let through. */
 export const maxDeniedWaiting = 1_000;
+/** Denied datagrams for this port wait too, as many and up to this size: resolvers ask again only after seconds. */
+export const dnsPort = 53;
+export const maxDeniedBytes = 512;
 /** Changes of policies, pods and namespaces that come within this time make one new set of rules. */
 export const policyCoalesceMs = 10;
 /** Between looks whether the kernel's tables have lost their writer, or their rules. */

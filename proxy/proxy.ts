@@ -10,6 +10,7 @@ import { type HealthCheck, healthCheckOf } from "./core/health.ts";
 import { hostPortRoutes } from "./core/host_ports.ts";
 import { loopbackNetwork, type NodeNetwork } from "./core/listeners.ts";
 import { type Permits, permitsBy } from "./core/permits.ts";
+import type { Policies } from "./core/policies.ts";
 import { type Place, type Route, routesOf, tableOf } from "./core/table.ts";
 import { sharing } from "./core/targets.ts";
 import { createDatagramDataplane, type DatagramDataplane } from "./dataplane/datagrams.ts";
@@ -68,7 +69,7 @@ class ServiceProxy {
   readonly #services: ServiceView;
   readonly #policies: PolicyView | null;
   readonly #ownPods: Informer<Pod & KubeObject> | null;
-  readonly #dataplanes: readonly (Dataplane | DatagramDataplane)[];
+  readonly #dataplanes: readonly [Dataplane, DatagramDataplane];
   readonly #healthPorts: HealthPorts | null;
   readonly #share: ReturnType<typeof sharing> | null;
   /** These three by Service. */
@@ -79,6 +80,7 @@ class ServiceProxy {
   #hostPorts: [string, Route][] = [];
   #place: Place;
   #machine: Machine = { nodes: [], others: [] };
+  #enforced: Policies | null = null;
   #permits: Permits | null = null;
   #writer: KernelWriter | null = null;
   #syncTimer: Timer | null = null;
@@ -178,13 +180,15 @@ class ServiceProxy {
     const { kernel } = this.#deps;
     const names = [this.#config.nodeName, ...this.#machine.nodes.map(({ name }) => name)];
     const zones = new Map(names.map((name) => [name, this.#services.zoneOf(name)]));
-    const all = String([...zones]) !== String([...this.#place.zones]);
+    const [before, policies] = [this.#enforced, this.#policies?.current ?? null];
+    const all = String([...zones]) !== String([...this.#place.zones]) || holdsPods(before) !== holdsPods(policies);
     this.#place = { ...this.#place, zones };
+    this.#enforced = policies;
     for (const change of this.#services.take({ all })) this.#take(change);
-    const policies = this.#policies?.current ?? null;
     this.#permits = policies === null || kernel === undefined
       ? null
       : permitsBy(policies, this.#machine, kernel.ranges);
+    if (policies !== before) this.#dataplanes[1].judgeAgain();
     this.#writer?.write(this.#machine, policies);
     const { carried, checks } = this.#stale;
     this.#stale.carried = this.#stale.checks = false;
@@ -194,7 +198,8 @@ class ServiceProxy {
 
   #take({ key, service, slices }: ServiceChange): void {
     const routes = service === undefined ? [] : routesOf(service, slices, this.#place);
-    const { targets, carried } = this.#share?.(routes, this.#machine.nodes) ?? { targets: [], carried: routes };
+    const { targets, carried } = this.#share?.(routes, this.#machine.nodes, holdsPods(this.#enforced)) ??
+      { targets: [], carried: routes };
     const check = service === undefined || routes.length === 0
       ? null
       : healthCheckOf(service, slices, this.#config.nodeName);
@@ -209,6 +214,11 @@ class ServiceProxy {
     const table = new Map([...tableOf([...this.#carried.values()].flat()), ...this.#hostPorts]);
     await Promise.all(this.#dataplanes.map((each) => each.apply(table)));
   }
+}
+
+/** Whether a pod may send nothing until the API shows its address. */
+function holdsPods(policies: Policies | null): boolean {
+  return policies !== null && policies.rules.egress !== null;
 }
 
 /** Null takes it out. @returns whether the map was touched */

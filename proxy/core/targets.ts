@@ -1,3 +1,4 @@
+import { dnsPort } from "../limits.ts";
 import type { LocalNode, PodRanges, Protocol } from "../types.ts";
 import { inRanges } from "./addresses.ts";
 import type { Endpoint, Route } from "./table.ts";
@@ -21,16 +22,20 @@ export interface Shares {
 /**
  * Shares a Service's routes between the kernel and the proxies. Those keep what needs a memory of clients; endpoints on the
  * loopback, to which the kernel routes nothing of a pod's; and addresses outside the cluster for all but pods, so that no
- * Service can take the machine's own connections with the world.
+ * Service can take the machine's own connections with the world. While new pods are held back (`holdsPods`) they keep DNS, too:
+ * they can let a question wait, where the kernel would drop it.
  */
-export function sharing(ranges: PodRanges): (routes: readonly Route[], nodes: readonly LocalNode[]) => Shares {
+export function sharing(
+  ranges: PodRanges,
+): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => Shares {
   const [isInside, isBalancer] = [inRanges([ranges.clusterCidr]), inRanges([ranges.balancerCidr])];
-  return (routes, nodes) => {
+  return (routes, nodes, holdsPods) => {
     const targets: Target[] = [];
     const carried: Route[] = [];
     for (const route of routes) {
       const { port, protocol, endpoints } = route;
-      if (route.affinityMs > 0 || endpoints.some(({ ip }) => ip.startsWith("127."))) {
+      const mayWait = holdsPods && protocol === "UDP" && port === dnsPort;
+      if (mayWait || route.affinityMs > 0 || endpoints.some(({ ip }) => ip.startsWith("127."))) {
         carried.push(route);
         continue;
       }

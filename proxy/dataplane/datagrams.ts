@@ -41,6 +41,8 @@ export interface DatagramDataplaneDeps {
 export interface DatagramDataplane {
   /** Takes the table's place at once. Resolves when each address is bound here or found to be another's. */
   apply(table: RouteTable): Promise<void>;
+  /** Policies have changed: questions that they held back are judged again. */
+  judgeAgain(): void;
   stop(): Promise<void>;
 }
 
@@ -80,6 +82,8 @@ class DatagramPlane implements DatagramDataplane {
   readonly #flows = new FlowTable<ClientFlow>(limits.maxFlows, limits.flowIdleMs);
   readonly #datagramsTotal: Counter;
   readonly #flowCount: Gauge;
+  /** The newest that policies let nowhere. Their client may be a pod that has just started, of which those had not heard. */
+  readonly #denied: { key: string; datagram: Uint8Array; client: DatagramAddress; cameAt: number }[] = [];
   #table: RouteTable = new Map();
   #applying: Promise<void> = Promise.resolve();
   #retry: Timer | null = null;
@@ -106,6 +110,13 @@ class DatagramPlane implements DatagramDataplane {
     const applied = this.#applying.then(() => this.#bindAll());
     this.#applying = applied;
     return applied;
+  }
+
+  judgeAgain(): void {
+    const since = this.#deps.clock.monotonic() - limits.questionMs;
+    for (const { key, datagram, client, cameAt } of this.#denied.splice(0)) {
+      if (cameAt > since) this.#received(key, datagram, client, cameAt);
+    }
   }
 
   async stop(): Promise<void> {
@@ -176,10 +187,18 @@ class DatagramPlane implements DatagramDataplane {
     return null;
   }
 
-  #received(key: string, datagram: Uint8Array, client: DatagramAddress): void {
+  /** @param cameAt of one that was denied before */
+  #received(key: string, datagram: Uint8Array, client: DatagramAddress, cameAt?: number): void {
     if (this.#stopped) return;
     const flow = this.#flows.use(`${key} ${client.host}:${client.port}`, this.#deps.clock.monotonic()) ??
       this.#open(key, client);
+    if (flow === "denied") {
+      if (cameAt === undefined) this.#datagramsTotal.add(1, { outcome: "denied" });
+      if (this.#bound.get(key)?.binding.port !== limits.dnsPort || datagram.length > limits.maxDeniedBytes) return;
+      const held = { key, datagram, client, cameAt: cameAt ?? this.#deps.clock.monotonic() };
+      if (this.#denied.push(held) > limits.maxDeniedWaiting) this.#denied.shift();
+      return;
+    }
     if (flow === null) return this.#datagramsTotal.add(1, { outcome: "no_endpoint" });
     this.#datagramsTotal.add(1, { outcome: "forwarded" });
     if (flow.questions !== null && flow.questions.push(datagram) > limits.maxQuestions) flow.questions = null;
@@ -187,8 +206,8 @@ class DatagramPlane implements DatagramDataplane {
     else if (flow.early.length < limits.maxEarlyDatagrams) flow.early.push(datagram);
   }
 
-  /** Null when no endpoint is ready, or open to this client. */
-  #open(key: string, client: DatagramAddress): ClientFlow | null {
+  /** Null when no endpoint is ready. */
+  #open(key: string, client: DatagramAddress): ClientFlow | "denied" | null {
     const { clock, random, node, permits } = this.#deps;
     const bound = this.#bound.get(key);
     const route = bound === undefined ? undefined : this.#table.get(bound.binding.route);
@@ -202,7 +221,7 @@ class DatagramPlane implements DatagramDataplane {
       tried: new Set<string>(),
     };
     const endpoint = choose(choice, this.#affinity, random.next(), now);
-    if (endpoint === null) return null;
+    if (endpoint === null) return all.length > 0 ? "denied" : null;
     const flow: ClientFlow = {
       key: `${key} ${client.host}:${client.port}`,
       binding: key,

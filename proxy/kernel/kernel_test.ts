@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import type { NetworkPolicySpec } from "../../api/gen/types.ts";
-import { namespaces, networkPolicies, pods } from "../../api/resources.ts";
+import { namespaces, networkPolicies, pods, services } from "../../api/resources.ts";
 import { commit, dropTable, hasRules } from "../../containers/network/nftables/mod.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { openNetfilter } from "../../platform/deno/netfilter.ts";
+import { serviceAt } from "../testing/objects.ts";
 import { Host } from "../testing/hosts.ts";
 import { connectionsAmong, evaluate, randomObjects } from "../testing/policies.ts";
 import { becomes, World } from "../testing/world.ts";
@@ -66,12 +67,25 @@ const fromFriends = {
 
 inOwnNetwork(import.meta.url, () => {
   for (const [i, plane] of (["userspace", "nft"] as const).entries()) {
+    Deno.test(`a pod's question for a name, asked before the API shows the pod, is answered then by ${plane}`, async () => {
+      await using world = await World.make(plane, 70 + i);
+      const [server, client] = await Promise.all([world.addPod(1, 2), world.addPod(1, 3)]);
+      const ip = world.addService([server]);
+      world.objects.put(services, serviceAt(ip, { ports: [{ name: "UDP", protocol: "UDP", port: 53 }] }));
+      enact(world, { policyTypes: ["Egress"], egress: [{}] });
+      await world.startProxy(1);
+      const answer = client.ask(ip, 53, "UDP");
+      assert.equal(await Promise.race([answer, pause()]), undefined);
+      show(world, client, "new");
+      assert.equal((await answer).by, server.ip);
+    });
+
     Deno.test(`3 x 3 pods reach each other as the evaluator says, directly and by Services of ${plane}`, async (t) => {
       await using world = await World.make(plane, 64 + i);
       const hosts = await Promise.all(Array.from({ length: 9 }, (_, n) => world.addPod(1 + n % 2, 2 + n)));
       for (const host of hosts) host.serve(8081);
-      const services = new Map(hosts.map((host) => [host.ip, world.addService([host])]));
-      const addresses = [...services.keys()];
+      const clusterIPs = new Map(hosts.map((host) => [host.ip, world.addService([host])]));
+      const addresses = [...clusterIPs.keys()];
       for (let seed = i * seeds; seed < (i + 1) * seeds; seed++) {
         const objects = randomObjects(seed, addresses);
         world.objects.clear(networkPolicies);
@@ -85,7 +99,7 @@ inOwnNetwork(import.meta.url, () => {
               connectionsAmong(addresses).filter(({ from }) => from === client.ip).flatMap((connection) => {
                 const direct = { client, ...connection, isOpen: evaluate(objects, connection) };
                 return direct.port === 8080
-                  ? [direct, { ...direct, to: services.get(direct.to) ?? "", port: 80 }]
+                  ? [direct, { ...direct, to: clusterIPs.get(direct.to) ?? "", port: 80 }]
                   : [direct];
               })
             ),
