@@ -3,9 +3,19 @@ import { apiserver } from "./apiserver.ts";
 import { containers } from "./containers.ts";
 import { controllers } from "./controllers.ts";
 import { failover } from "./failover.ts";
+import { ingress } from "./ingress.ts";
 import { network } from "./network.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
 
 /** What `deno task bench` measures, in the order of its help. */
-export const benchmarks: readonly Verb[] = [scheduling, failover, store, apiserver, controllers, containers, network];
+export const benchmarks: readonly Verb[] = [
+  scheduling,
+  failover,
+  store,
+  apiserver,
+  controllers,
+  containers,
+  network,
+  ingress,
+];
