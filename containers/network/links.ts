@@ -80,6 +80,12 @@ export function forwardingMessage(index: number): Uint8Array<ArrayBuffer> {
   return familyMessage(index, [internet, [[settings, [[forwarding, 1]]]]]);
 }
 
+/** Who asks at this link for an address that is reached by another is answered by the machine. */
+export function proxyArpMessage(index: number): Uint8Array<ArrayBuffer> {
+  const [settings, proxyArp] = [1, 3];
+  return familyMessage(index, [internet, [[settings, [[proxyArp, 1]]]]]);
+}
+
 /** The link gives itself no IPv6 address when it is switched on. EAFNOSUPPORT where the kernel has no IPv6. */
 export function noIpv6Message(index: number): Uint8Array<ArrayBuffer> {
   const [internet6, addressMode, none] = [10, 8, 1];
@@ -143,14 +149,17 @@ export function addressMessage(index: number, { address, bits }: Range, peer = a
  * should not hold up a pod's first packet for a second, nor a packet for a pod that has gone its sender for three.
  */
 export function neighbourMessage(index: number, retryMs: number): Uint8Array<ArrayBuffer> {
-  const parameter = { link: 1, retryMs: 5 } as const;
+  const parameter = { link: 1, retryMs: 5, proxyDelayMs: 13 } as const;
   const milliseconds = new Uint8Array(8);
   new DataView(milliseconds.buffer).setBigUint64(0, BigInt(retryMs), true);
   return encodeMessage({
     type: messageTypes.setNeighbours,
     flags: flags.request | flags.acknowledge,
     head: Uint8Array.of(internet, 0, 0, 0),
-    attributes: [[1, "arp_cache"], [6, [[parameter.link, index], [parameter.retryMs, milliseconds]]]],
+    attributes: [[1, "arp_cache"], [6, [[parameter.link, index], [parameter.retryMs, milliseconds], [
+      parameter.proxyDelayMs,
+      new Uint8Array(8),
+    ]]]],
   });
 }
 

@@ -19,6 +19,7 @@ import {
   loopbackIndex,
   neighbourMessage,
   noIpv6Message,
+  proxyArpMessage,
   routeMessage,
   startSendingMessage,
 } from "./links.ts";
@@ -107,6 +108,8 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
           addressMessage(bridge.index, { address: gateway, bits: range.bits }),
         ),
         routeCall(`find pods at ${bridge.name} soon`, neighbourMessage(bridge.index, neighbourRetryMs)),
+        // Pods that an earlier version started are ports of the bridge, and look for their neighbours there.
+        routeCall(`answer for pods at ${bridge.name}`, proxyArpMessage(bridge.index)),
         routeCall(`switch ${bridge.name} on`, linkUpMessage(bridge.index)),
       ]);
       return facts;

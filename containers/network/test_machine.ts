@@ -3,10 +3,11 @@ import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";
 import { createClusterNetwork, routeCall, tableCall } from "./cluster_network.ts";
-import { parseRange } from "./addresses.ts";
+import { ipv4Bytes, parseRange } from "./addresses.ts";
 import { addressMessage, bridgeMessage, cableMessage, linkUpMessage, loopbackIndex, routeMessage } from "./links.ts";
 import { readLinkNames } from "./machine.ts";
 import { findFirewall } from "./firewall.ts";
+import { ownLink } from "./own_links.ts";
 import { createPodNetwork } from "./pod_network.ts";
 import { deleteTableMessage, drop, replaceTableMessage } from "./rules.ts";
 
@@ -111,6 +112,21 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(far, "10.64.1.7"), "10.64.2.7", "a pod of another worker, by its own address");
   equal(await ask(first, outside), machine, "the world outside sees the machine");
   equal(await ask(beyond.pid, "10.64.1.7"), "", "the world outside begins no connection with a pod");
+
+  // A pod of a version that put pods on the bridge, which outlives an upgrade.
+  const [port, eth0] = [link(60, "old0"), link(61, "eth0")];
+  const old = await launcher.runSandbox(sandboxSpec(`${directory}/old`, {
+    network: [
+      routeCall("connect eth0", cableMessage(port, eth0, ownLink(ipv4Bytes(one.nodeAddress)).index)),
+      routeCall("switch eth0 on", linkUpMessage(eth0.index), "sandbox"),
+      routeCall("switch old0 on", linkUpMessage(port.index)),
+      routeCall("give eth0 its address", addressMessage(eth0.index, parseRange("10.64.1.9/24")), "sandbox"),
+    ],
+  }));
+  processes.push(old);
+  await serve(old.pid);
+  await until("10.64.1.9");
+  equal(await ask(old.pid, "10.64.1.7"), "10.64.1.9");
 
   // A Service and a program that listens at every address of the machine may have the same port.
   const says = (text: string) => () => new Response(`\n${text}`);
