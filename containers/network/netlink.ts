@@ -1,4 +1,4 @@
-import { concatBytes, emptyBytes, utf8 } from "../../base/bytes.ts";
+import { emptyBytes, utf8 } from "../../base/bytes.ts";
 
 /**
  * Netlink messages as bytes (RFC 3549, linux/netlink.h). Numbers of the kernel's headers are in the machine's own order:
@@ -54,28 +54,33 @@ export function encodeAttributes(
   attributes: readonly Attribute[],
   order: "machine" | "network" = "machine",
 ): Uint8Array<ArrayBuffer> {
-  return concatBytes(attributes.map(([type, value]) => {
-    const payload = encodeValue(value, order);
-    const bytes = new Uint8Array(aligned(attributeHeaderBytes + payload.length));
-    const view = new DataView(bytes.buffer);
-    view.setUint16(0, attributeHeaderBytes + payload.length, true); // without what fills it up
-    view.setUint16(2, type, true);
-    bytes.set(payload, attributeHeaderBytes);
-    return bytes;
-  }));
-}
-
-function encodeValue(value: AttributeValue, order: "machine" | "network"): Uint8Array {
-  if (value instanceof Uint8Array) return value;
-  if (typeof value === "string") return utf8(`${value}\0`);
-  if (typeof value === "number") return u32(value, order);
-  return encodeAttributes(value, order);
+  // One buffer for all: one for each attribute was most of what thousands of rules cost.
+  const parts: (readonly [at: number, bytes: Uint8Array])[] = [];
+  let end = 0;
+  function place([type, value]: Attribute): void {
+    const start = end;
+    end += attributeHeaderBytes;
+    const payload = typeof value === "string"
+      ? utf8(`${value}\0`)
+      : typeof value === "number"
+      ? u32(value, order)
+      : value;
+    if (payload instanceof Uint8Array) {
+      parts.push([end, payload]);
+      end += payload.length;
+    } else payload.forEach(place);
+    parts.push([start, u32(type << 16 | end - start)]); // its length is without what fills it up
+    end = aligned(end);
+  }
+  attributes.forEach(place);
+  const bytes = new Uint8Array(end);
+  for (const [at, part] of parts) bytes.set(part, at);
+  return bytes;
 }
 
 export function u32(value: number, order: "machine" | "network" = "machine"): Uint8Array {
-  const bytes = new Uint8Array(4);
-  new DataView(bytes.buffer).setUint32(0, value, order === "machine");
-  return bytes;
+  const bytes = Uint8Array.of(value, value >> 8, value >> 16, value >> 24);
+  return order === "machine" ? bytes : bytes.reverse();
 }
 
 /** An answer that cannot be read, or that says no. */

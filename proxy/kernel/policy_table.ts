@@ -4,7 +4,7 @@ import { podSpanOf } from "../core/permits.ts";
 import { type Direction, directions, type Policies, type Policy, type Ports } from "../core/policies.ts";
 import type { Machine, PodRanges } from "../types.ts";
 
-const { accept, inSet, receiver, sender, value } = nft;
+const { accept, constant, inSet, receiver, sender, value } = nft;
 
 /** Sets by name, with the keys of their elements. */
 type Sets = Map<string, nft.SetShape & { readonly keys: ReadonlySet<string> }>;
@@ -42,7 +42,7 @@ export class PolicyTable {
       ...nft.changeElements(table, "add", onlyIn(sets, old?.sets)),
       ...nft.changeElements(table, "delete", onlyIn(old?.sets, sets)),
     ];
-    const rules = JSON.stringify([policies.rules, sets.size]);
+    const rules = JSON.stringify(policies.rules);
     if (old?.rules === rules) {
       this.#written = { ...old, sets };
       return nft.commit(this.#session, elements);
@@ -72,12 +72,13 @@ function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Mach
     const isolated = new Set(rules[direction]?.map(({ group }) => group));
     sets.set(`isolated-${direction}`, addresses([...isolated].flatMap((group) => [...groups[group] ?? []])));
   }
-  groups.forEach((members, i) => sets.set(`group-${i}`, addresses(members)));
-  namedPorts.forEach((byPod, i) => {
-    const keys = [...byPod].flatMap(([ip, ports]) => ports.map((port) => keyOf(ip) + value.port(port)));
-    sets.set(`named-${i}`, { key: [receiver, nft.port], keys: new Set(keys) });
-  });
-  return sets;
+  // One set for all, with the index in the key: the kernel finds a set by going through the names of all.
+  const members = groups.flatMap((ips, i) => Array.from(ips, (ip) => value.lot(i) + keyOf(ip)));
+  const named = namedPorts.flatMap((byPod, i) =>
+    [...byPod].flatMap(([ip, ports]) => ports.map((port) => value.lot(i) + keyOf(ip) + value.port(port)))
+  );
+  sets.set("groups", { key: [constant(0), sender], keys: new Set(members) });
+  return sets.set("named-ports", { key: [constant(0), receiver, nft.port], keys: new Set(named) });
 }
 
 /** Each direction has a hook of its own: `accept` ends one, and the packet still meets the other. */
@@ -123,9 +124,9 @@ function directionChains(
     allows.flatMap(({ peers, ports }) => {
       const verdict = ports === null ? accept() : acceptAt(ports);
       const tests = peers?.map((each) =>
-        "group" in each ? inSet([peer], "in", `group-${each.group}`) : nft.inSpan(peer, "in", each)
+        "group" in each ? inSet([constant(each.group), peer], "in", "groups") : nft.inSpan(peer, "in", each)
       );
-      return (tests ?? [[]]).map((test) => [...inSet([pod], "in", `group-${group}`), ...test, ...verdict]);
+      return (tests ?? [[]]).map((test) => [...inSet([constant(group), pod], "in", "groups"), ...test, ...verdict]);
     })
   );
   const unknown = inSet([pod, pod], "outside", "known");
@@ -144,7 +145,7 @@ function directionChains(
 
 function portRule(ports: Ports): nft.Attribute[] {
   const test = "named" in ports
-    ? inSet([receiver, nft.port], "in", `named-${ports.named}`)
+    ? inSet([constant(ports.named), receiver, nft.port], "in", "named-ports")
     : nft.inSpan(nft.port, "in", ports);
   return [...nft.ofProtocol(ports.protocol), ...test, ...accept()];
 }

@@ -86,7 +86,7 @@ export function changeElements(table: string, how: "add" | "delete", elements: r
   return changes;
 }
 
-/** `[1, [[1, [[1, key]]], [2, [[1, value]]]]]` for each, in place: `encodeAttributes` would make ten buffers an element. */
+/** `[1, [[1, [[1, key]]], [2, [[1, value]]]]]` for each, in place: `encodeAttributes` would make a dozen objects an element. */
 function encodeElements(elements: readonly Element[]): Uint8Array {
   const dataBytes = (data?: string) => data === undefined ? 0 : 8 + 2 * data.length;
   const bytesOf = ({ key, value }: Element) => 4 + dataBytes(key) + dataBytes(value);

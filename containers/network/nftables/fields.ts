@@ -42,10 +42,19 @@ export const senderBlock: Field = {
   ],
 };
 
-/** A random number from 0 to `count - 1`. */
-export function lot(count: number): Field {
+/** As a lot among one, which the program `nft` can show as part of a key. */
+export function constant(number: number): Field {
+  return lot(1, number);
+}
+
+/** One of `count` numbers, at random. */
+export function lot(count: number, first = 0): Field {
   const random = 1;
-  return { type: types.number, bytes: 4, load: (into) => [expression("numgen", [[1, into], [2, count], [3, random]])] };
+  return {
+    type: types.number,
+    bytes: 4,
+    load: (into) => [expression("numgen", [[1, into], [2, count], [3, random], [4, first]])],
+  };
 }
 
 /** Values of fields as elements have them: two bytes a character, joined by `+`, and so cheap keys of a Map. */
