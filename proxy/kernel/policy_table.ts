@@ -63,22 +63,34 @@ function onlyIn(these: Sets = new Map(), those: Sets = new Map()): nft.Element[]
 function setsOf({ rules, groups, namedPorts, known }: Policies, { others }: Machine): Sets {
   const keyOf = (ip: string) => value.address(addressNumber(ip));
   const addresses = (ips: Iterable<string>) => ({ key: [sender], keys: new Set(Array.from(ips, keyOf)) });
+  // One set for all, with the index in the key: the kernel finds a set by going through the names of all.
+  const numbered = (all: readonly Iterable<string>[]) => ({
+    key: [constant(0), sender],
+    keys: new Set(all.flatMap((ips, i) => Array.from(ips, (ip) => value.lot(i) + keyOf(ip)))),
+  });
   const sets: Sets = new Map([
     ["machines", addresses(others)],
     // Each twice: rules cannot compare two fields, but can look both up.
     ["known", { key: [sender, receiver], keys: new Set(Array.from(known, (ip) => keyOf(ip).repeat(2))) }],
   ]);
   for (const direction of directions) {
-    const isolated = new Set(rules[direction]?.map(({ group }) => group));
-    sets.set(`isolated-${direction}`, addresses([...isolated].flatMap((group) => [...groups[group] ?? []])));
+    const selected = batchesOf(rules[direction] ?? []).map((batch) =>
+      [...new Set(batch.map(({ group }) => group))].flatMap((group) => [...groups[group] ?? []])
+    );
+    sets.set(`isolated-${direction}`, addresses(selected.flat()));
+    sets.set(`batches-${direction}`, numbered(selected));
   }
-  // One set for all, with the index in the key: the kernel finds a set by going through the names of all.
-  const members = groups.flatMap((ips, i) => Array.from(ips, (ip) => value.lot(i) + keyOf(ip)));
   const named = namedPorts.flatMap((byPod, i) =>
     [...byPod].flatMap(([ip, ports]) => ports.map((port) => value.lot(i) + keyOf(ip) + value.port(port)))
   );
-  sets.set("groups", { key: [constant(0), sender], keys: new Set(members) });
+  sets.set("groups", numbered(groups));
   return sets.set("named-ports", { key: [constant(0), receiver, nft.port], keys: new Set(named) });
+}
+
+/** A new connection passes over a batch with one lookup, unless a policy of it selects the pod: about 2√n lookups, not n. */
+function batchesOf(policies: readonly Policy[]): Policy[][] {
+  const size = Math.ceil(Math.sqrt(policies.length));
+  return [...Map.groupBy(policies, (_, i) => Math.floor(i / size)).values()];
 }
 
 /** Each direction has a hook of its own: `accept` ends one, and the packet still meets the other. */
@@ -120,15 +132,18 @@ function directionChains(
       chains.set(name, { rules: ports.map(portRule) });
       return name;
     }));
-  const allowed = policies.flatMap(({ group, allows }) =>
+  const rulesOf = ({ group, allows }: Policy) =>
     allows.flatMap(({ peers, ports }) => {
       const verdict = ports === null ? accept() : acceptAt(ports);
       const tests = peers?.map((each) =>
         "group" in each ? inSet([constant(each.group), peer], "in", "groups") : nft.inSpan(peer, "in", each)
       );
       return (tests ?? [[]]).map((test) => [...inSet([constant(group), pod], "in", "groups"), ...test, ...verdict]);
-    })
-  );
+    });
+  const allowed = batchesOf(policies).map((batch, i) => {
+    chains.set(`${direction}-${i}`, { rules: batch.flatMap(rulesOf) });
+    return [...inSet([constant(i), pod], "in", `batches-${direction}`), ...nft.jump(`${direction}-${i}`)];
+  });
   const unknown = inSet([pod, pod], "outside", "known");
   return chains.set(direction, {
     rules: [
