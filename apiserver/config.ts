@@ -51,6 +51,8 @@ export interface ServerConfig {
   readonly serviceAccount: ServiceAccountKeys;
   /** Where ClusterIPs come from, e.g. `10.96.0.0/16`. */
   readonly serviceCidr: string;
+  /** Where simulated pods have their addresses. On a real network those are somebody else's: none is ever dialled. */
+  readonly simulatedCidr?: string;
   /** Endpoint addresses in 127/8 are valid: on a network that consists of loopback addresses. */
   readonly allowLoopbackEndpoints: boolean;
   /** Where the `kubernetes` Service sends its clients. */

@@ -1,12 +1,20 @@
 import type { EndpointSlice, Service } from "../api/gen/types.ts";
+import { isIn, parseIp } from "../api/ip.ts";
 import { endpointSlices, services } from "../api/resources.ts";
 import type { Random } from "../platform/mod.ts";
+import type { ServerConfig } from "./config.ts";
 import type { Objects } from "./registry/context.ts";
 import { parseCached } from "./watchcache/cached.ts";
 
 /** What it takes to choose an endpoint. */
 export interface ServiceLookup extends Objects {
   readonly random: Random;
+  readonly config: Pick<ServerConfig, "simulatedCidr">;
+}
+
+export function isSimulated({ config: { simulatedCidr } }: ServiceLookup, address: string): boolean {
+  const ip = parseIp(address);
+  return simulatedCidr !== undefined && ip !== undefined && isIn(ip, simulatedCidr);
 }
 
 export interface Place {
@@ -35,7 +43,9 @@ export function serviceAddress(
     if (target === undefined) continue;
     for (const endpoint of endpoints ?? []) {
       if (endpoint.conditions?.ready === false) continue;
-      for (const hostname of endpoint.addresses) places.push({ hostname, port: target });
+      for (const hostname of endpoint.addresses) {
+        if (!isSimulated(lookup, hostname)) places.push({ hostname, port: target });
+      }
     }
   }
   return places.length === 0 ? null : places[lookup.random.int(places.length)] ?? null;

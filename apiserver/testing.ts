@@ -61,6 +61,7 @@ export interface StartOptions {
   readonly store?: LocalStore;
   readonly time?: VirtualTime;
   readonly kubelets?: HttpClient;
+  readonly backends?: HttpClient;
   readonly postHttps?: PostHttps;
   readonly callHttps?: CallHttps;
   readonly upgradeHttps?: UpgradeHttps;
@@ -101,6 +102,7 @@ export async function start(options: StartOptions = {}): Promise<TestServer> {
     ...(options.ciphers === undefined ? {} : { ciphers: options.ciphers }),
     ...(options.tracer === undefined ? {} : { tracer: options.tracer }),
     ...(options.dialHttps === undefined ? {} : { dialHttps: options.dialHttps }),
+    ...(options.backends === undefined ? {} : { backends: options.backends }),
     ...(options.kubelets === undefined ? {} : { kubelets: options.kubelets }),
   });
   await server.ready;

@@ -5,6 +5,7 @@ import type { Certificates, Clock, Histogram, Log, PostHttps, Random, Timers } f
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Expressions } from "../cel/expressions.ts";
+import type { ServerConfig } from "../config.ts";
 import type { Modifying, WriteContext } from "../registry/context.ts";
 import type { Strategy } from "../registry/strategy.ts";
 
@@ -57,6 +58,7 @@ export interface AdmissionNeeds extends Modifying {
   /** Reads certificate requests; absent: they are stored unread. */
   readonly certificates: Certificates | undefined;
   readonly clock: Clock;
+  readonly config: Pick<ServerConfig, "simulatedCidr">;
   /** What policies and match conditions say, parsed. */
   readonly expressions: Expressions;
   readonly log: Log;

@@ -4,7 +4,7 @@ import { ApiError, badRequest, failure, notFound } from "../../api/status.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import type { ServerDeps } from "../config.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
-import type { ServiceLookup } from "../service_address.ts";
+import { isSimulated, type ServiceLookup } from "../service_address.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceRequest } from "../request_info.ts";
@@ -75,6 +75,7 @@ async function podAddress(registry: ServiceLookup, namespace: string, { name, po
   if (pod === null) throw notFound(pods, name);
   const ip = text(dig(pod, "status", "podIP"));
   if (ip === "") throw badRequest(`address not allowed`);
+  if (isSimulated(registry, ip)) throw unavailable(`pod "${name}" is simulated: nothing answers at its address`);
   const number = port === "" ? firstPort(pod) : numberOf(port);
   const host = ip.includes(":") ? `[${ip}]` : ip;
   return number === null ? host : `${host}:${number}`;
@@ -104,7 +105,7 @@ async function serviceAddress(registry: ServiceLookup, namespace: string, { name
   const addresses: string[] = [];
   for (const slice of registry.strategy(endpointSlices).cache.list(namespace)) {
     if (slice.labels["kubernetes.io/service-name"] !== name) continue;
-    addresses.push(...readyAddresses(parseCached(slice), portName));
+    addresses.push(...readyAddresses(registry, parseCached(slice), portName));
   }
   const chosen = addresses[registry.random.int(Math.max(1, addresses.length))];
   if (chosen === undefined) throw unavailable(`no endpoints available for service "${name}"`);
@@ -112,11 +113,13 @@ async function serviceAddress(registry: ServiceLookup, namespace: string, { name
 }
 
 /** @param slice an EndpointSlice as it is served */
-function readyAddresses(slice: unknown, portName: string): string[] {
+function readyAddresses(registry: ServiceLookup, slice: unknown, portName: string): string[] {
   const port = items(dig(slice, "ports")).map(record).find((each) => text(each["name"]) === portName)?.["port"];
   if (typeof port !== "number") return [];
   return items(dig(slice, "endpoints")).flatMap((endpoint) => {
     if (dig(endpoint, "conditions", "ready") === false) return [];
-    return items(dig(endpoint, "addresses")).map((it) => text(it).includes(":") ? `[${it}]:${port}` : `${it}:${port}`);
+    return items(dig(endpoint, "addresses")).filter((it) => !isSimulated(registry, text(it))).map((it) =>
+      text(it).includes(":") ? `[${it}]:${port}` : `${it}:${port}`
+    );
   });
 }

@@ -2,6 +2,7 @@ import type { Component } from "../../platform/mod.ts";
 import { callHttps, certificates, loadCiphers, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { apiServerHost, apiServerPort, serviceCidr } from "../plan.ts";
+import { hasForeignNetwork } from "../network.ts";
 import { clusterInfoPath } from "../machines/welcome.ts";
 import { auditLogPath, loadApiServerOptions } from "../api_server_options.ts";
 import { type Entry, hasPkiFile, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
@@ -31,6 +32,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
       admissionPlugins: admissionPluginsOf(spec),
       ...frontProxy(),
       serviceCidr: serviceCidr(spec),
+      ...(hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" }),
       allowLoopbackEndpoints: true,
       declarationOf,
       traceSamplingPerMillion: spec.traceSamplingPerMillion ?? 0,
