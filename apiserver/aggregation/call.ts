@@ -13,7 +13,7 @@ export interface RemoteCaller extends ServiceLookup {
   /** Absent: none is available. */
   readonly callHttps: CallHttps | undefined;
   readonly upgradeHttps: UpgradeHttps | undefined;
-  readonly config: Pick<ServerConfig, "frontProxy">;
+  readonly config: Pick<ServerConfig, "frontProxy" | "simulatedCidr">;
   readonly timers: Timers;
 }
 
