@@ -1,6 +1,7 @@
 /**
  * The conformance behaviours of Kubernetes 1.36 that need no running container, or none but a webhook's server, which the
- * check is itself (176 of the 446 entries of test/conformance/testdata/conformance.yaml), by their published names; for
+ * check is itself, or whose end the check reports
+ * (191 of the 446 entries of test/conformance/testdata/conformance.yaml), by their published names; for
  * each the check that stands for it, "" where none does yet, and what that waits for.
  */
 export const behaviours: readonly (readonly [name: string, check: string, waitsFor?: string])[] = [
@@ -351,6 +352,51 @@ export const behaviours: readonly (readonly [name: string, check: string, waitsF
   ["[sig-apps] DisruptionController should create a PodDisruptionBudget", "disruptionbudgets"],
   ["[sig-apps] DisruptionController should observe PodDisruptionBudget status updated", "budget status observed"],
   ["[sig-apps] DisruptionController should update/patch PodDisruptionBudget status", "budget status written"],
+  ["[sig-apps] Deployment Deployment should have a working scale subresource", "deployment scale"],
+  [
+    "[sig-apps] Job should allow to use the pod failure policy on exit code to fail the job early",
+    "job fails by exit code",
+  ],
+  [
+    "[sig-apps] Job should create pods for an Indexed job with completion indexes and specified hostname",
+    "job indexes",
+  ],
+  [
+    "[sig-apps] Job should execute all indexes despite some failing when using backoffLimitPerIndex",
+    "job limit per index",
+  ],
+  [
+    "[sig-apps] Job should mark indexes as failed when the FailIndex action is matched in podFailurePolicy",
+    "job fails an index",
+  ],
+  [
+    "[sig-apps] Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes",
+    "job too many failed indexes",
+  ],
+  ["[sig-apps] Job with successPolicy should succeeded when all indexes succeeded", "job succeeds by all"],
+  [
+    "[sig-apps] Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending",
+    "job succeeds by count",
+  ],
+  [
+    "[sig-apps] Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending",
+    "job succeeds by index",
+  ],
+  ["[sig-apps] ReplicaSet Replicaset should have a working scale subresource", "replicaset scale"],
+  [
+    "[sig-apps] ReplicaSet should adopt matching pods on creation and release no longer matching pods",
+    "replicaset adoption",
+  ],
+  ["[sig-apps] ReplicationController should adopt matching pods on creation", "replicationcontroller adoption"],
+  [
+    "[sig-apps] ReplicationController should get and update a ReplicationController scale",
+    "replicationcontroller scale",
+  ],
+  ["[sig-apps] ReplicationController should release no longer matching pods", "replicationcontroller adoption"],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should have a working scale subresource",
+    "statefulset scale",
+  ],
   ["[sig-architecture] Conformance Tests should have at least two untainted nodes", "two nodes"],
   ["[sig-auth] Certificates API [Privileged:ClusterAdmin] should support CSR API operations", "signingrequests"],
   [

@@ -8,6 +8,7 @@ import { namespaceChecks } from "./checks/namespaces.ts";
 import { policyChecks } from "./checks/policies.ts";
 import { quotaChecks } from "./checks/quotas.ts";
 import { timedWebhookChecks, webhookChecks } from "./checks/webhooks.ts";
+import { workloadChecks } from "./checks/workloads.ts";
 import type { Check } from "./helpers.ts";
 
 /** By the names that `behaviours.ts` refers to. */
@@ -24,4 +25,5 @@ export const checks: Readonly<Record<string, Check>> = {
   ...quotaChecks,
   ...timedWebhookChecks,
   ...webhookChecks,
+  ...workloadChecks,
 };
