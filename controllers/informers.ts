@@ -20,7 +20,10 @@ import type {
   PodDisruptionBudget,
   ReplicaSet,
   ReplicationController,
+  ResourceClaimTemplate,
   ResourceQuota,
+  ResourceSlice,
+  ResourceV1ResourceClaim,
   Secret,
   Service,
   ServiceAccount,
@@ -45,6 +48,7 @@ import {
 } from "../client/mod.ts";
 import { accountNameOf } from "./core/account_token.ts";
 import { ingressAddresses, wantsLoadBalancer } from "./core/load_balancer.ts";
+import { podsNamedBy } from "./core/resource_claim.ts";
 import { followDefinitions } from "./custom_resources.ts";
 import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
 import { serviceNameLabel } from "./core/endpoint_slice.ts";
@@ -78,6 +82,12 @@ export const index = {
   ingressAddress: "ingressAddress",
   /** The `loadBalancerIP` of a Service that waits for an address; "" where any will do. */
   awaitedAddress: "awaitedAddress",
+  /** `namespace/name` of the ResourceClaims and templates that a pod names. */
+  devices: "devices",
+  /** Uids of a ResourceClaim's pods. */
+  user: "user",
+  /** `driver/pool` of a ResourceSlice, and of a ResourceClaim's devices. */
+  pool: "pool",
 } as const;
 
 /** One watched resource: what the garbage collector and the namespace controller go over. */
@@ -109,6 +119,9 @@ export interface Informers {
   readonly pods: Informer<Pod>;
   readonly replicaSets: Informer<ReplicaSet>;
   readonly replicationControllers: Informer<ReplicationController>;
+  readonly resourceClaims: Informer<ResourceV1ResourceClaim>;
+  readonly resourceClaimTemplates: Informer<ResourceClaimTemplate>;
+  readonly resourceSlices: Informer<ResourceSlice>;
   readonly resourceQuotas: Informer<ResourceQuota>;
   readonly secrets: Informer<Secret>;
   readonly services: Informer<Service>;
@@ -201,10 +214,25 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
         ...controlled,
         [index.node]: (pod) => pod.spec?.nodeName ? [pod.spec.nodeName] : [],
         [index.claim]: claimKeysOf,
+        [index.devices]: ({ metadata, spec }) =>
+          (spec?.resourceClaims ?? []).map((it) =>
+            `${metadata?.namespace}/${it.resourceClaimName ?? it.resourceClaimTemplateName}`
+          ),
       },
     }),
     replicaSets: inform<ReplicaSet>(resources.replicaSets, { indexers: controlled }),
     replicationControllers: inform<ReplicationController>(resources.replicationControllers, { indexers: controlled }),
+    resourceClaims: inform<ResourceV1ResourceClaim>(resources.resourceClaims, {
+      indexers: {
+        [index.user]: (claim) => podsNamedBy(claim).map(({ uid }) => uid),
+        [index.pool]: ({ status }) =>
+          (status?.allocation?.devices?.results ?? []).map(({ driver, pool }) => `${driver}/${pool}`),
+      },
+    }),
+    resourceClaimTemplates: inform<ResourceClaimTemplate>(resources.resourceClaimTemplates),
+    resourceSlices: inform<ResourceSlice>(resources.resourceSlices, {
+      indexers: { [index.pool]: ({ spec }) => [`${spec.driver}/${spec.pool?.name}`] },
+    }),
     resourceQuotas: inform<ResourceQuota>(resources.resourceQuotas),
     secrets: inform<Secret>(resources.secrets, { transform: onlyTokens }),
     services: inform<Service>(resources.services, {

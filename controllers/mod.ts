@@ -21,6 +21,7 @@ import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
 import { podGarbageCollector } from "./pod_gc.ts";
 import { replicaSetController, replicationController } from "./replica_set.ts";
+import { podClaimsController, resourceClaimController } from "./resource_claims.ts";
 import { resourceQuotaController } from "./resource_quota.ts";
 import { createRunner } from "./runner.ts";
 import { serviceAccountController } from "./service_account.ts";
@@ -160,6 +161,8 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(claimProtection(informers, client), { ...base, recorder: other }),
     createRunner(volumeProtection(informers), { ...base, recorder: other }),
     createRunner(attributesClassProtection(informers, client), { ...base, recorder: other }),
+    createRunner(podClaimsController(informers), { ...base, recorder: other }),
+    createRunner(resourceClaimController(informers, client), { ...base, recorder: other }),
     createRunner(ephemeralVolumeController(informers), { ...base, recorder: other }),
   ];
   const led = Promise.withResolvers<void>();

@@ -1,8 +1,11 @@
 /** Devices: what nodes have, and who asks for them. */
+import type { ResourceSlice } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
 import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from "../resources.ts";
+import type { RuleContext } from "../rules/types.ts";
 import { age, isGoing, nameOf, orElse } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
+import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
 
 const namedPrinter: Printer = {
@@ -42,12 +45,16 @@ export const resourceClaimTemplate = defineKind(resourceClaimTemplates, {
   printer: namedPrinter,
 });
 
-export const resourceSlice = defineKind(resourceSlices, {
+export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
   returnsDeleted: true,
   example: {
     spec: { driver: "d.example.com", nodeName: "n", pool: { name: "n", generation: 1, resourceSliceCount: 1 } },
   },
-  rules: { generationOf: ["spec"] },
+  rules: {
+    generationOf: ["spec"],
+    prepareForCreate: dateTaints,
+    prepareForUpdate: (next, _, context) => dateTaints(next, context),
+  },
   printer: {
     columns: columns("Name", "Node", "Driver", "Pool", "Age"),
     cells: (it, now) => {
@@ -61,3 +68,8 @@ export const resourceSlice = defineKind(resourceSlices, {
     "spec.driver": text(dig(it, "spec", "driver")),
   }),
 });
+
+/** Tolerations count their seconds from then. */
+function dateTaints({ spec }: ResourceSlice, { now }: RuleContext): void {
+  for (const taint of (spec?.devices ?? []).flatMap(({ taints }) => taints ?? [])) taint.timeAdded ??= formatTime(now);
+}

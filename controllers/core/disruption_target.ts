@@ -1,5 +1,7 @@
 import type { Pod, PodCondition } from "../../api/gen/types.ts";
+import { pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
+import type { Action, Announcement } from "./action.ts";
 
 const type = "DisruptionTarget";
 
@@ -21,4 +23,20 @@ export function disruptedConditions(
     ...why,
     lastTransitionTime: formatTime(now),
   }];
+}
+
+/** Gives the pod that condition, then deletes it. */
+export function disrupt(
+  pod: Readonly<Pod>,
+  why: { readonly reason: string; readonly message: string },
+  done: Announcement,
+  now: number,
+): Action[] {
+  const conditions = disruptedConditions(pod, why, now);
+  const deletion: Action = { kind: "delete", info: pods, objects: [pod], done };
+  if (conditions === null) return [deletion];
+  return [
+    { kind: "patch", info: pods, object: pod, patch: { status: { conditions } }, subresource: "status" },
+    deletion,
+  ];
 }

@@ -2,8 +2,8 @@ import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/
 import { isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { disruptedConditions } from "./disruption_target.ts";
-import { type Action, type Announcement, decide, type Decision, sooner } from "./action.ts";
+import { type Action, type Announcement, announcer, decide, type Decision, sooner } from "./action.ts";
+import { disrupt } from "./disruption_target.ts";
 
 export const unreachableTaint = "node.kubernetes.io/unreachable";
 export const notReadyTaint = "node.kubernetes.io/not-ready";
@@ -199,28 +199,12 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
       continue;
     }
     const { namespace = "", name = "" } = pod.metadata ?? {};
-    const conditions = disruptedConditions(pod, taintEviction, now);
-    if (conditions !== null) {
-      actions.push({
-        kind: "patch",
-        info: pods,
-        object: pod,
-        patch: { status: { conditions } },
-        subresource: "status",
-      });
-    }
-    actions.push({
-      kind: "delete",
-      info: pods,
-      objects: [pod],
-      done: {
-        info: pods,
-        about: pod,
-        type: "Normal",
-        reason: "TaintManagerEviction",
-        message: `Marking for deletion Pod ${namespace}/${name}`,
-      },
-    });
+    const done = announcer(pods, pod)(
+      "Normal",
+      "TaintManagerEviction",
+      `Marking for deletion Pod ${namespace}/${name}`,
+    );
+    actions.push(...disrupt(pod, taintEviction, done, now));
   }
   return decide(actions, wakeAfterMs);
 }

@@ -1,0 +1,156 @@
+/** The life of ResourceClaims around their allocation, which is a scheduler's (KEP-4381). */
+import type {
+  Pod,
+  PodResourceClaimStatus,
+  ResourceClaimTemplate,
+  ResourceSlice,
+  ResourceV1ResourceClaim,
+} from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/pods.ts";
+import { pods, resourceClaims } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import { type Action, announcer, decide, type Decision, setFinalizer } from "./action.ts";
+import { controllerReference } from "./claim.ts";
+import { disrupt } from "./disruption_target.ts";
+
+const entryAnnotation = "resource.kubernetes.io/pod-claim-name";
+/** Of claims that a scheduler has allocated. */
+const allocatedFinalizer = "resource.kubernetes.io/delete-protection";
+const reservationsMax = 256;
+
+export interface PodClaimsView {
+  readonly pod: Readonly<Pod>;
+  /** Claims that the pod owns. */
+  readonly owned: readonly Readonly<ResourceV1ResourceClaim>[];
+  claimNamed(name: string): Readonly<ResourceV1ResourceClaim> | undefined;
+  templateNamed(name: string): Readonly<ResourceClaimTemplate> | undefined;
+}
+
+/** The pods that a claim is reserved for, and the one that it was made for. */
+export function podsNamedBy({ metadata, status }: Readonly<ResourceV1ResourceClaim>): { name: string; uid: string }[] {
+  const owner = controllerOf(metadata);
+  const reserving = (status?.reservedFor ?? []).filter(({ apiGroup, resource }) => !apiGroup && resource === "pods");
+  return owner?.kind === "Pod" && owner.apiVersion === "v1" ? [...reserving, owner] : reserving;
+}
+
+/** It will never run, or never again. */
+export function isDone(pod: Readonly<Pod>): boolean {
+  return isPodTerminal(pod) || (pod.metadata?.deletionTimestamp !== undefined && !pod.spec?.nodeName);
+}
+
+/** Makes a pod's claims from their templates and names them in its status; reserves for a pod that no scheduler placed. */
+export function reconcilePodClaims(view: PodClaimsView): Decision {
+  const { pod, owned } = view;
+  if (!isPodActive(pod)) return decide([]);
+  const actions: Action[] = [];
+  const resourceClaimStatuses: PodResourceClaimStatus[] = [];
+  for (const { name, resourceClaimName = "", resourceClaimTemplateName: template } of pod.spec?.resourceClaims ?? []) {
+    const claim = template === undefined
+      ? view.claimNamed(resourceClaimName)
+      : owned.find(({ metadata }) => metadata?.annotations?.[entryAnnotation] === name);
+    if (claim !== undefined) actions.push(...reserve(claim, pod));
+    if (template === undefined) continue;
+    if (claim === undefined) actions.push(fromTemplate(view, name, template));
+    else resourceClaimStatuses.push({ name, resourceClaimName: claim.metadata?.name ?? "" });
+  }
+  if (!equalJson(resourceClaimStatuses, pod.status?.resourceClaimStatuses ?? [])) {
+    actions.push({
+      kind: "patch",
+      info: pods,
+      object: pod,
+      subresource: "status",
+      patch: { status: { resourceClaimStatuses } },
+    });
+  }
+  return decide(actions);
+}
+
+function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, templateName: string): Action {
+  const failure = (why: string) =>
+    announcer(pods, pod)("Warning", "FailedResourceClaimCreation", `PodResourceClaim ${entry}: ${why}`);
+  const template = templateNamed(templateName)?.spec;
+  if (template === undefined) {
+    return { kind: "announce", event: failure(`resource claim template "${templateName}": not found`) };
+  }
+  const object: ResourceV1ResourceClaim = {
+    metadata: {
+      generateName: `${pod.metadata?.name}-${entry}-`,
+      namespace: pod.metadata?.namespace ?? "",
+      labels: template.metadata?.labels ?? {},
+      annotations: { ...template.metadata?.annotations, [entryAnnotation]: entry },
+      ownerReferences: [{ ...controllerReference(pods, pod), blockOwnerDeletion: false }],
+    },
+    spec: template.spec,
+  };
+  return { kind: "create", info: resourceClaims, object, failed: failure("create ResourceClaim: {error}") };
+}
+
+function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: Readonly<Pod>): Action[] {
+  const { allocation, reservedFor = [] } = claim.status ?? {};
+  if (!spec?.nodeName || allocation === undefined || reservedFor.length >= reservationsMax) return [];
+  const { name, uid } = metadata ?? {};
+  return reservedFor.some((each) => each.uid === uid)
+    ? []
+    : [setStatus(claim, { reservedFor: [...reservedFor, { resource: "pods", name, uid }] })];
+}
+
+/** Frees a claim's devices with its last pod, and deletes one that was made for a pod. @param ended uids of pods that are done or gone */
+export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: ReadonlySet<string>): Action[] {
+  const { allocation, reservedFor = [] } = claim.status ?? {};
+  const { finalizers = [], deletionTimestamp } = claim.metadata ?? {};
+  const staying = reservedFor.filter(({ uid }) => !ended.has(uid));
+  const frees = staying.length === 0 && finalizers.includes(allocatedFinalizer) && allocation !== undefined;
+  if (staying.length < reservedFor.length || (frees && deletionTimestamp !== undefined)) {
+    return [setStatus(claim, { reservedFor: staying, ...(frees ? { allocation: null, devices: null } : {}) })];
+  }
+  if (staying.length > 0) return [];
+  // Not before its deletion: a scheduler sets the finalizer first, and the allocation after it.
+  if (deletionTimestamp !== undefined) return setFinalizer(resourceClaims, claim, allocatedFinalizer, false);
+  return ended.has(controllerOf(claim.metadata)?.uid ?? "")
+    ? [{ kind: "delete", info: resourceClaims, objects: [claim], sameVersion: true }]
+    : [];
+}
+
+function setStatus(object: Readonly<ResourceV1ResourceClaim>, status: Readonly<Record<string, unknown>>): Action {
+  return { kind: "patch", info: resourceClaims, object, subresource: "status", patch: { status } };
+}
+
+/**
+ * Deletes the pods that use a device whose NoExecute taint their claim does not tolerate, or no longer (KEP-5055).
+ * @param slicesOf those of a pool, by `driver/pool`
+ */
+export function evictForTaints(
+  claim: Readonly<ResourceV1ResourceClaim>,
+  users: readonly Readonly<Pod>[],
+  slicesOf: (pool: string) => readonly Readonly<ResourceSlice>[],
+  now: number,
+): Decision {
+  let dueAt = Infinity;
+  for (const { driver, pool, device, tolerations = [] } of claim.status?.allocation?.devices?.results ?? []) {
+    const slices = slicesOf(`${driver}/${pool}`);
+    const newest = slices.reduce((most, { spec }) => Math.max(most, spec.pool.generation ?? 0), 0);
+    const devices = slices.flatMap(({ spec }) => (spec.pool.generation ?? 0) === newest ? spec.devices ?? [] : []);
+    for (const taint of devices.find(({ name }) => name === device)?.taints ?? []) {
+      if (taint.effect !== "NoExecute") continue;
+      const stays = tolerations.filter((each) => each.effect === taint.effect && tolerates(each, taint)).map((each) =>
+        each.tolerationSeconds ?? Infinity
+      );
+      if (stays.includes(Infinity)) continue;
+      dueAt = Math.min(
+        dueAt,
+        (parseTime(taint.timeAdded ?? "") ?? 0) + 1000 * (stays.length === 0 ? 0 : Math.min(...stays)),
+      );
+    }
+  }
+  if (dueAt > now) return decide([], dueAt === Infinity ? undefined : dueAt - now);
+  const why = {
+    reason: "DeletionByDeviceTaintManager",
+    message: "Device Taint manager: deleting due to NoExecute taint",
+  };
+  return decide(
+    users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) =>
+      disrupt(pod, why, announcer(pods, pod)("Normal", "DeviceTaintManagerEviction", "Marking for deletion"), now)
+    ),
+  );
+}

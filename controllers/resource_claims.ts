@@ -1,0 +1,81 @@
+import type { Pod, ResourceV1ResourceClaim } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { pods as podsInfo } from "../api/resources.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { decide } from "./core/action.ts";
+import { evictForTaints, isDone, podsNamedBy, reconcilePodClaims, releaseClaim } from "./core/resource_claim.ts";
+import { index, type Informers } from "./informers.ts";
+import { lookUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+import * as limits from "./limits.ts";
+
+/** Keys are pods that name claims or templates. */
+export function podClaimsController({ pods, resourceClaims, resourceClaimTemplates }: Informers): Controller {
+  return {
+    name: "resourceclaim-template",
+    keys: () => pods.list().filter(({ spec }) => spec?.resourceClaims !== undefined).map(keyOf),
+    subscribe(enqueue) {
+      const wakeUsers = (named: Readonly<KubeObject>) =>
+        pods.byIndex(index.devices, keyOf(named)).forEach((pod) => enqueue(keyOf(pod)));
+      onAnyChange(pods, (pod) => pod.spec?.resourceClaims !== undefined && enqueue(keyOf(pod)));
+      onAnyChange(resourceClaimTemplates, wakeUsers);
+      onAnyChange(resourceClaims, (claim) => {
+        wakeUsers(claim);
+        for (const { name } of podsNamedBy(claim)) enqueue(`${claim.metadata?.namespace}/${name}`);
+      });
+    },
+    async sync(key, turn) {
+      const pod = pods.get(key);
+      if (pod === undefined) return;
+      const { namespace, uid = "" } = pod.metadata ?? {};
+      await turn.carryOut(reconcilePodClaims({
+        pod,
+        owned: resourceClaims.byIndex(index.owner, uid).filter(({ metadata }) => metadata?.namespace === namespace),
+        claimNamed: (name) => resourceClaims.get(`${namespace}/${name}`),
+        templateNamed: (name) => resourceClaimTemplates.get(`${namespace}/${name}`),
+      }));
+    },
+  };
+}
+
+export function resourceClaimController(
+  { pods, resourceClaims, resourceSlices }: Informers,
+  client: RestClient,
+): Controller {
+  return {
+    name: "resourceclaim",
+    queueName: "resource_claim",
+    keys: () => resourceClaims.list().map(keyOf),
+    subscribe(enqueue) {
+      const wake = (claim: Readonly<ResourceV1ResourceClaim>) => enqueue(keyOf(claim));
+      onAnyChange(resourceClaims, wake);
+      onAnyChange(pods, ({ metadata }) => resourceClaims.byIndex(index.user, metadata?.uid ?? "").forEach(wake));
+      onAnyChange(
+        resourceSlices,
+        ({ spec }) => resourceClaims.byIndex(index.pool, `${spec.driver}/${spec.pool?.name}`).forEach(wake),
+      );
+    },
+    async sync(key, turn) {
+      const claim = resourceClaims.get(key);
+      if (claim === undefined) return;
+      const namespace = claim.metadata?.namespace;
+      const ended = new Set<string>();
+      const users = new Map<string, Readonly<Pod>>();
+      for (const { name, uid } of podsNamedBy(claim)) {
+        let pod = pods.get(`${namespace}/${name}`);
+        if (pod?.metadata?.uid !== uid) {
+          pod = await lookUp<Pod>(client, podsInfo, name, namespace);
+          // The informer may never show it, nor its end.
+          if (pod?.metadata?.uid === uid) await turn.carryOut(decide([], limits.strayPodMs));
+        }
+        if (pod?.metadata?.uid !== uid || isDone(pod)) ended.add(uid);
+        else users.set(uid, pod);
+      }
+      await turn.carryOut(
+        evictForTaints(claim, [...users.values()], (pool) => resourceSlices.byIndex(index.pool, pool), turn.now),
+      );
+      await turn.carryOut(decide(releaseClaim(claim, ended)));
+    },
+  };
+}
