@@ -11,7 +11,8 @@ export function engineFlags(kind: ComponentPlan["kind"]): string {
       // Never paused on purpose: its leader would be missed.
       return storeEngineFlags;
     case "apiserver":
-      return "--v8-flags=--expose-gc,--max-semi-space-size=8,--heap-growing-percent=120";
+      // Requests that wait for the store outlive a small young generation, and copying them costs a tenth of its CPU.
+      return "--v8-flags=--expose-gc,--max-semi-space-size=32,--heap-growing-percent=120";
     default:
       return "--v8-flags=--expose-gc,--max-semi-space-size=8";
   }
