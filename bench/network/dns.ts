@@ -79,6 +79,8 @@ function answersIn(report: string): number {
   return found + missing;
 }
 
+/** Handed over at the end: reading it line by line would be work for the process that is measured. */
 async function output(program: string, args: string[]): Promise<string> {
-  return fromUtf8((await new Deno.Command(program, { args }).output()).stdout);
+  const command = new Deno.Command("sh", { args: ["-c", 'printf %s "$("$@")"', "sh", program, ...args] });
+  return fromUtf8((await command.output()).stdout);
 }
