@@ -52,6 +52,13 @@ export interface Cluster {
 /** The machine joins by the printed command, and leaves again. */
 export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client, clusterIP }: Cluster): Promise<void> {
   await using away = await TestHome.make({}, machine.pid);
+  await home.ok(
+    "create",
+    "clusterrolebinding",
+    "node-policies",
+    "--clusterrole=system:sauropod:proxy",
+    "--group=system:nodes",
+  );
   const created = await home.cluster(["token", "create"]);
   assert.equal(created.code, 0, created.stderr);
   const [, printed = ""] = /^deno task cluster (join .*)\n$/.exec(created.stdout) ?? [];
@@ -76,6 +83,17 @@ export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client
 
   const byName = () => ask("away-client", "http://echo/");
   await home.until("the first machine's DNS answers", async () => /"pod":"echo-/.test(await byName()));
+
+  const admit = async (...from: object[]) => {
+    const spec = { podSelector: { matchLabels: { app: "echo" } }, ingress: [{ from }] };
+    await home.apply(
+      JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "echo" }, spec }),
+    );
+  };
+  await admit({ podSelector: { matchLabels: { app: "nobody" } } });
+  await home.until("a policy holds across machines", async () => !/"pod"/.test(await byName()));
+  await admit({ podSelector: {} });
+  await home.until("and lets through whom it names", async () => /"pod":"echo-/.test(await byName()));
 
   const left = await away.cluster(["leave", "--name", "elsewhere"]);
   assert.equal(left.code, 0, left.stderr);
