@@ -59,6 +59,7 @@ export function welcomeObjects(kubeconfig: string, shared: SharedSpec): (readonl
       ["kubeadm:node-autoapprove-certificate-rotation", `${signing}:selfnodeclient`, nodesGroup],
       // Proxies of other machines have no identity but their node's.
       ["sauropod:node-proxier", "system:node-proxier", nodesGroup],
+      ["sauropod:node-policies", "system:sauropod:proxy", nodesGroup],
     ] as const).map(([name, role, group]) =>
       [clusterRoleBindings, binding(name, "ClusterRole", role, ["Group", group])] as const
     ),

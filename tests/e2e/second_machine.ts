@@ -52,13 +52,6 @@ export interface Cluster {
 /** The machine joins by the printed command, and leaves again. */
 export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client, clusterIP }: Cluster): Promise<void> {
   await using away = await TestHome.make({}, machine.pid);
-  await home.ok(
-    "create",
-    "clusterrolebinding",
-    "node-policies",
-    "--clusterrole=system:sauropod:proxy",
-    "--group=system:nodes",
-  );
   const created = await home.cluster(["token", "create"]);
   assert.equal(created.code, 0, created.stderr);
   const [, printed = ""] = /^deno task cluster (join .*)\n$/.exec(created.stdout) ?? [];
