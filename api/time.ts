@@ -23,6 +23,9 @@ export function formatMicroTime(unixMs: number, micros = 0): string {
 
 const rfc3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;
 
+/** As the server writes them, on a day that every month has: nothing is left to check. */
+const plainTime = /^[12]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+
 export interface ParsedTime {
   readonly unixMs: number;
   /** Microseconds beyond `unixMs`, 0-999. */
@@ -31,6 +34,7 @@ export interface ParsedTime {
 
 /** Reads RFC 3339 with any offset and up to nine digits of fraction; undefined for anything else. */
 export function parseTimeExact(text: string): ParsedTime | undefined {
+  if (plainTime.test(text)) return { unixMs: Date.parse(text), micros: 0 };
   const match = rfc3339.exec(text);
   if (match === null) return undefined;
   const [, year, month, day, hour, minute, second, fraction = "", zone = "Z"] = match;
