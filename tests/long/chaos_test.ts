@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Report } from "../../experiments/analysis.ts";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 Deno.test("chaos run leader-kill --repeat 2 makes a cluster, kills its leader twice, is green and leaves nothing", async () => {
   await using test = await TestHome.make();

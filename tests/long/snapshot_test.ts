@@ -3,7 +3,7 @@ import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer, createRestClient, createTransport } from "../../client/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 const small = ["--control-planes", "1", "--workers", "0", "--hollow-nodes", "1"];
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fetchedTool, kubectlTool, olderKubectlTool } from "../../cluster/cli/npm_tools.ts";
-import { TestHome } from "./harness.ts";
-import { normalise, parseSession, rewritten } from "./kubectl_suite.ts";
-import { runSuite } from "./kubectl_suite_run.ts";
+import { TestHome } from "../e2e/harness.ts";
+import { normalise, parseSession, rewritten } from "../e2e/kubectl_suite.ts";
+import { runSuite } from "../e2e/kubectl_suite_run.ts";
 
 Deno.test("the suite's sessions are read, rewritten and normalised as they are written", () => {
   const text = "## Title\n$ a\nb\n----\nout\n\n$1.32 c\n----\n[exit 1]\n\n## More\n$ d\n----\n\n";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { etcdctl, etcdMissing, startEtcd } from "../../store/etcd/test_etcd.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 const missing = etcdMissing("etcd") ?? etcdMissing("etcdctl");
 const skipped = missing === null ? "" : ` (skipped: ${missing})`;
