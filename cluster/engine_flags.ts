@@ -1,19 +1,15 @@
-import type { ComponentPlan } from "./plan.ts";
-import { storeEngineFlags } from "./store_environment.ts";
+/**
+ * What the engine of every process is started with, the CLI's too (deno.json). They must be the same for all: Deno keeps one
+ * compiled form of a module, V8 takes it only under the flags that it was made with, and processes that differ would compile
+ * their common modules anew at every start, which doubles it.
+ *
+ * Half the default young generation, and whole collections when the heap has grown to 2.2 times what lived: much of the garbage
+ * is bytes outside the heap, which go only when that is collected (docs/adr/0031).
+ */
+export const engineFlags = "--v8-flags=--expose-gc,--max-semi-space-size=8,--heap-growing-percent=120";
 
 /**
- * What a component's engine is started with. By itself V8 lets a heap grow to a multiple of what lives in it, and keeps that.
- * An apiserver's garbage is mostly bytes outside the heap, which go when the heap is collected.
+ * Requests that wait for the store outlive a small young generation, and copying them costs a tenth of an apiserver's CPU.
+ * Compiled modules do not depend on this one flag.
  */
-export function engineFlags(kind: ComponentPlan["kind"]): string {
-  switch (kind) {
-    case "store":
-      // Never paused on purpose: its leader would be missed.
-      return storeEngineFlags;
-    case "apiserver":
-      // Requests that wait for the store outlive a small young generation, and copying them costs a tenth of its CPU.
-      return "--v8-flags=--expose-gc,--max-semi-space-size=32,--heap-growing-percent=120";
-    default:
-      return "--v8-flags=--expose-gc,--max-semi-space-size=8";
-  }
-}
+export const apiServerEngineFlags = engineFlags.replace("semi-space-size=8", "semi-space-size=32");

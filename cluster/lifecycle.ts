@@ -3,6 +3,7 @@ import type { ClusterNetwork } from "../containers/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { atSocket } from "./component_socket.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
+import { engineFlags } from "./engine_flags.ts";
 import { CliError, exitCode } from "./errors.ts";
 import type { ToldResult } from "./faults/keeper.ts";
 import type { FaultChange } from "./faults/table.ts";
@@ -182,7 +183,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
       "--no-prompt",
       "--no-check",
       "--quiet",
-      "--v8-flags=--expose-gc,--optimize-for-size", // it waits nearly always, and 30 MB do for it instead of 40
+      engineFlags,
       `--config=${own.file("deno.json")}`,
       own.file(`cluster/entry/${what}.ts`),
       directory,

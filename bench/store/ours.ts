@@ -1,4 +1,5 @@
-import { storeEngineFlags, storeEnvironment } from "../../cluster/store_environment.ts";
+import { engineFlags } from "../../cluster/engine_flags.ts";
+import { storeEnvironment } from "../../cluster/store_environment.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { type Client, eventually, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
@@ -29,7 +30,7 @@ export const sauropod: Target = {
             "--quiet",
             "--no-check",
             "--cached-only",
-            storeEngineFlags,
+            engineFlags,
             script,
             `${i}`,
             directory,

@@ -81,7 +81,8 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   await component.ready;
   report.ready = true;
   send();
-  forgetStart(platform.timers);
+  // A member is never paused on purpose: its leader would be missed.
+  if (plan.kind !== "store") forgetStart(platform.timers);
 }
 
 /** What every component shows beside its own metrics. */

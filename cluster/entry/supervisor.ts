@@ -1,6 +1,6 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { keepRelay } from "../enclosed/relay.ts";
-import { engineFlags } from "../engine_flags.ts";
+import { apiServerEngineFlags, engineFlags } from "../engine_flags.ts";
 import { takeInheritance } from "../handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { type ComponentPlan, planOf } from "../plan.ts";
@@ -51,7 +51,7 @@ const supervisor = startSupervisor({
       "--quiet",
       "--unstable-net", // SO_REUSEPORT for the service proxies
       `--config=${ownProgram.file("deno.json")}`,
-      engineFlags(plan.kind),
+      plan.kind === "apiserver" ? apiServerEngineFlags : engineFlags,
       entryOf(plan),
       plan.name,
     ],

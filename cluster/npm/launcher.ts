@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { engineFlags } from "../engine_flags.ts";
 import { startedAs } from "./started_as.ts";
 
 /** `sauropod` of the npm package: runs the CLI on the Deno that npm installed with it. The one program here that Node runs. */
@@ -22,7 +23,7 @@ function findDeno(): string {
 
 const file = (name: string) => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const flags = ["run", "--allow-all", "--no-prompt", "--quiet", "--no-check", `--config=${file("deno.json")}`];
-const child = spawn(findDeno(), [...flags, file("cluster/main.js"), ...process.argv.slice(2)], {
+const child = spawn(findDeno(), [...flags, engineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
   stdio: "inherit",
   env: {
     DENO_NO_UPDATE_CHECK: "1",
