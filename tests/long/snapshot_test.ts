@@ -67,9 +67,9 @@ Deno.test({
     assert.match((await test.kubectl(["get", "configmap", "later"])).stderr, /NotFound/);
     assert.ok(Number(await revision()) > Number(oldRevision) + 1_000_000);
     const watch = await test.kubectl(["get", "--raw", `/api/v1/configmaps?watch=1&resourceVersion=${oldRevision}`]);
-    const { type, object: status } = JSON.parse(watch.stdout);
-    assert.deepEqual([type, status.code, status.reason], ["ERROR", 410, "Expired"]);
-    assert.match(status.message, /too old resource version/);
+    const { type, object: refusal } = JSON.parse(watch.stdout);
+    assert.deepEqual([type, refusal.code, refusal.reason], ["ERROR", 410, "Expired"]);
+    assert.match(refusal.message, /too old resource version/);
     await test.until(
       "the informer has listed again",
       async () => informer.valueOf("kept") === "before" && informer.valueOf("later") === undefined,
