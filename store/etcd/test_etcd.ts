@@ -74,7 +74,7 @@ export async function startEtcd(count: number): Promise<RealEtcd> {
   };
 }
 
-function freePorts(count: number): number[] {
+export function freePorts(count: number): number[] {
   const listeners = Array.from({ length: count }, () => Deno.listen({ hostname: "127.0.0.1", port: 0 }));
   const ports = listeners.map((listener) => (listener.addr as Deno.NetAddr).port); // TCP listeners
   for (const listener of listeners) listener.close();

@@ -1,0 +1,132 @@
+import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
+import { readKubeconfig } from "../../client/read_kubeconfig.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { createAuthority, createSigningKey } from "../../cluster/pki.ts";
+import { etcdMissing, freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
+
+/** Kubernetes's own control plane on loopback, without kubelets: what our programs are tried against and compared with. */
+export interface Upstream extends AsyncDisposable {
+  /** Path of an administrator's. */
+  readonly kubeconfig: string;
+  readonly client: RestClient;
+}
+
+export interface UpstreamOptions {
+  /** Of etcd. Default 1. */
+  readonly members?: number;
+  /** Fields of kube-scheduler's configuration; absent: none runs. */
+  readonly scheduler?: object;
+  readonly apiServerFlags?: readonly string[];
+}
+
+const readyMs = 180_000;
+
+/** Why there is none; null when there is one. */
+export function upstreamMissing(): string | null {
+  if (etcdMissing("kube-apiserver") === null) return etcdMissing();
+  return "there is no kube-apiserver on the PATH (conda-forge: kubernetes-server)";
+}
+
+export async function startUpstream(options: UpstreamOptions = {}): Promise<Upstream> {
+  await using stack = new AsyncDisposableStack();
+  const directory = stack.adopt(
+    await Deno.makeTempDir({ prefix: "upstream-" }),
+    (path) => Deno.remove(path, { recursive: true }),
+  );
+  const etcd = stack.adopt(await startEtcd(options.members ?? 1), (started) => started.stop());
+  const [port = 0] = freePorts(1);
+  const kubeconfig = await writeIdentities(directory, port);
+  const spawn = (program: string, args: string[]) => stack.use(new Program(program, args, directory));
+  const apiServer = spawn("kube-apiserver", [
+    `--etcd-servers=${etcd.endpoints.map((each) => each.replace("tcp:", "http://")).join()}`,
+    ...[`--secure-port=${port}`, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1"],
+    ...["--endpoint-reconciler-type=none", "--service-cluster-ip-range=127.255.0.0/16"],
+    ...["--tls-cert-file=server.crt", "--tls-private-key-file=server.key", "--client-ca-file=ca.crt"],
+    ...["--service-account-key-file=sa.pub", "--service-account-signing-key-file=sa.key"],
+    ...["--service-account-issuer=https://kubernetes.default.svc", "--authorization-mode=Node,RBAC"],
+    ...options.apiServerFlags ?? [],
+  ]);
+  const platform = toolPlatform();
+  const transport = createTransport(readKubeconfig(await Deno.readTextFile(kubeconfig)), platform);
+  stack.defer(transport.close);
+  const isReady = () =>
+    transport("/readyz", { method: "GET", headers: {} }).then(
+      async (answer) => await answer.text() === "ok",
+      () => false,
+    );
+  for (const deadline = Date.now() + readyMs; !await isReady(); await platform.timers.sleep(200)) {
+    if (apiServer.hasEnded || Date.now() > deadline) {
+      throw new Error(`kube-apiserver is not ready: ${apiServer.lastWords}`);
+    }
+  }
+  if (options.scheduler !== undefined) {
+    const configuration = {
+      apiVersion: "kubescheduler.config.k8s.io/v1",
+      kind: "KubeSchedulerConfiguration",
+      // As scheduler_perf has it: by default it would send 50 requests a second.
+      clientConnection: { kubeconfig, qps: 5_000, burst: 5_000 },
+      leaderElection: { leaderElect: false },
+      ...options.scheduler,
+    };
+    await Deno.writeTextFile(`${directory}/scheduler.json`, JSON.stringify(configuration));
+    spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"]);
+  }
+  const running = stack.move();
+  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-test" });
+  return { kubeconfig, client, [Symbol.asyncDispose]: () => running.disposeAsync() };
+}
+
+class Program implements AsyncDisposable {
+  hasEnded = false;
+  lastWords = "";
+  readonly #process: Deno.ChildProcess;
+  readonly #ended: Promise<void>;
+
+  constructor(program: string, args: string[], cwd: string) {
+    this.#process = new Deno.Command(program, { args, cwd, stdin: "null", stdout: "null", stderr: "piped" }).spawn();
+    this.#ended = this.#listen();
+  }
+
+  async #listen(): Promise<void> {
+    for await (const text of this.#process.stderr.pipeThrough(new TextDecoderStream())) {
+      this.lastWords = (this.lastWords + text).slice(-2_000);
+    }
+    this.hasEnded = true;
+    await this.#process.status;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    if (!this.hasEnded) this.#process.kill("SIGKILL");
+    return this.#ended;
+  }
+}
+
+/** @returns the kubeconfig's path */
+async function writeIdentities(directory: string, port: number): Promise<string> {
+  const authority = await createAuthority("upstream");
+  const server = await authority.issue({ commonName: "kube-apiserver", names: ["127.0.0.1"], usage: "server" });
+  const admin = await authority.issue({ commonName: "admin", organizations: ["system:masters"], usage: "client" });
+  const { privateKey, publicKey } = await createSigningKey();
+  const name = "upstream";
+  const kubeconfig = JSON.stringify({
+    apiVersion: "v1",
+    kind: "Config",
+    "current-context": name,
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    clusters: [{
+      name,
+      cluster: { server: `https://127.0.0.1:${port}`, "certificate-authority-data": btoa(authority.cert) },
+    }],
+    users: [{ name, user: { "client-certificate-data": btoa(admin.cert), "client-key-data": btoa(admin.key) } }],
+  });
+  const files = {
+    "ca.crt": authority.cert,
+    "server.crt": server.cert,
+    "server.key": server.key,
+    "sa.key": privateKey,
+    "sa.pub": publicKey,
+    kubeconfig,
+  };
+  for (const [file, text] of Object.entries(files)) await Deno.writeTextFile(`${directory}/${file}`, text);
+  return `${directory}/kubeconfig`;
+}
