@@ -5,6 +5,7 @@ import { createDisk } from "../../platform/deno/disk.ts";
 import { createProcesses } from "../../platform/deno/processes.ts";
 import { createTimers } from "../../platform/deno/clock.ts";
 import type { Disk } from "../../platform/mod.ts";
+import { readableCopy } from "../testing/readable_copy.ts";
 import { createLauncher } from "./launcher.ts";
 import type { MachineMounter } from "./machine_mounts.ts";
 import type { RelayStarter } from "./relay.ts";
@@ -207,7 +208,7 @@ export async function showLayers(world: TestWorld, change: Partial<ContainerSpec
  * the network reaches anybody.
  */
 export function onOwnNetwork(module: string): Promise<string> {
-  return runModule(module, ["unshare", "--net"]);
+  return runModule(module, ["unshare", "--net", Deno.execPath()]);
 }
 
 /** The same as an ordinary user, who has a directory and nothing else. */
@@ -217,7 +218,8 @@ export async function asOrdinaryUser(module: string): Promise<string> {
   try {
     await Deno.chown(home, Number(id), Number(id));
     const env = { HOME: home, TMPDIR: home, DENO_DIR: `${home}/deno`, PATH: "/usr/bin:/bin" };
-    return await runModule(module, ["setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups"], env);
+    const { deno, pathOf } = await readableCopy(home);
+    return await runModule(pathOf(module), ["setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups", deno], env);
   } finally {
     await Deno.remove(home, { recursive: true });
   }
@@ -228,8 +230,8 @@ async function runModule(
   [program = "", ...before]: string[],
   env?: Record<string, string>,
 ): Promise<string> {
-  const deno = [Deno.execPath(), "run", "--allow-all", "--no-check", "--no-lock", "--quiet", "--unstable-net", module];
-  const options = { args: [...before, ...deno], ...(env === undefined ? {} : { env, clearEnv: true }) };
+  const deno = ["run", "--allow-all", "--no-check", "--no-lock", "--quiet", "--unstable-net", module];
+  const options = { args: [...before, ...deno], ...(env === undefined ? {} : { env, clearEnv: true, cwd: "/" }) };
   const { code, stdout, stderr } = await new Deno.Command(program, options).output();
   const [out, err] = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes));
   if (code !== 0) throw new Error(`${module} ended with ${code}: ${err}`);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { push } from "../../containers/images/test_registry.ts";
 import { busybox, makeBusyboxRoot, until } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { findKubectl, type Ran, root, run, succeeded } from "./harness.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
@@ -14,15 +15,11 @@ const hasRanges = await run("sh", ["-c", "command -v newuidmap && ls /etc/subuid
   ran.code === 0
 );
 
-/** A home with what such a user must be able to read: Deno, and the packages that root has fetched. */
+/** A home with what such a user must be able to read: the packages that root has fetched. */
 async function makeHome(): Promise<string> {
   const home = await Deno.makeTempDir({ prefix: "sauropod-e2e-" });
   const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME") ?? ""}/.cache/deno`;
-  await Deno.mkdir(`${home}/deno`);
-  for (const [from, to] of [[await Deno.realPath(Deno.execPath()), "deno-program"], [`${cache}/npm`, "deno/npm"]]) {
-    const copy = (flags: string) => run("cp", [flags, `${from}`, `${home}/${to}`]);
-    if ((await copy("-rl")).code !== 0) assert.equal((await copy("-r")).code, 0);
-  }
+  await copyInto(`${home}/deno`, [`${cache}/npm`]);
   for (const path of [home, `${home}/deno`]) await Deno.chown(path, Number(id), Number(id));
   return home;
 }
@@ -69,16 +66,25 @@ async function knownUser(home: string): Promise<string[]> {
 inOwnNetwork(import.meta.url, () => {
   Deno.test("an ordinary user's containers are isolated, reached through the API, and leave nothing", async (t) => {
     const home = await makeHome();
-    const kubectl = await findKubectl();
-    const env = { HOME: home, TMPDIR: home, DENO_DIR: `${home}/deno`, KUBECONFIG: `${home}/kubeconfig` };
+    const copy = await readableCopy(home);
+    const kubectl = `${home}/bin/kubectl`;
+    await Deno.copyFile(await findKubectl(), kubectl);
+    const env = {
+      HOME: home,
+      TMPDIR: home,
+      DENO_DIR: `${home}/deno`,
+      SAUROPOD_HOME: `${home}/.sauropod`,
+      KUBECONFIG: `${home}/kubeconfig`,
+    };
     const known = hasRanges ? await knownUser(home) : [];
     const as = (program: string, args: readonly string[]): Promise<Ran> =>
       run("unshare", [...known, "setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups", program, ...args], {
         env,
+        cwd: home,
         timeoutMs: 120_000,
       });
-    const deno = ["run", "--allow-all", "--quiet", "--no-check", `--config=${root}deno.json`, `${root}cluster/main.ts`];
-    const cluster = (...args: string[]) => as(`${home}/deno-program`, [...deno, ...args]).then(succeeded);
+    const deno = ["run", "--allow-all", "--quiet", "--no-check", copy.pathOf(`${root}cluster/main.ts`)];
+    const cluster = (...args: string[]) => as(copy.deno, [...deno, ...args]).then(succeeded);
     const ok = (...args: string[]) => as(kubectl, args).then(succeeded);
     assert.equal((await run("ip", ["address", "add", `${elsewhere}/32`, "dev", "lo"])).code, 0);
     try {
