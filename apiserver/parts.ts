@@ -12,7 +12,7 @@ import { firstOf, type TokenAuthenticator } from "./authn/token_authenticator.ts
 import { ServiceAccountTokens } from "./authn/service_account_tokens.ts";
 import { Authorizer } from "./authz/authorizer.ts";
 import { Catalog } from "./catalog.ts";
-import { Expressions } from "./cel/expressions.ts";
+import { Expressions } from "../api/cel/expressions.ts";
 import type { ServerConfig, ServerDeps } from "./config.ts";
 import { encryptStore } from "./encryption/store.ts";
 import { FlowControl } from "./flowcontrol/control.ts";

@@ -80,7 +80,7 @@ const npmPlaces: readonly string[] = [
   "api/codec/",
   "api/patch/",
   "apiserver/authn/",
-  "apiserver/cel/",
+  "api/cel/",
   "apiserver/crd/",
   "cluster/",
   "containers/images/",

@@ -10,10 +10,10 @@ import {
 } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
 import { clone, equalJson } from "../../api/json_value.ts";
-import { Budget } from "../cel/budget.ts";
-import { evaluate, scopeOf } from "../cel/evaluate.ts";
-import { CelError, fromJson } from "../cel/values.ts";
-import { PatternError } from "../cel/patterns.ts";
+import { Budget } from "../../api/cel/budget.ts";
+import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
+import { CelError, fromJson } from "../../api/cel/values.ts";
+import { PatternError } from "../../api/cel/patterns.ts";
 import { limits } from "../limits.ts";
 import type { Objects, WriteContext } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";

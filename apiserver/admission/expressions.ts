@@ -7,9 +7,9 @@ import type {
 } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { mutatingAdmissionPolicies, validatingAdmissionPolicies } from "../../api/resources.ts";
-import { checkNames } from "../cel/check.ts";
-import { loadParser, type Parser } from "../cel/parse.ts";
-import { CelError } from "../cel/values.ts";
+import { checkNames } from "../../api/cel/check.ts";
+import { loadParser, type Parser } from "../../api/cel/parse.ts";
+import { CelError } from "../../api/cel/values.ts";
 import type { Strategy } from "../registry/strategy.ts";
 
 /** An expression and where it stands. */

@@ -4,7 +4,7 @@ import type { GroupVersionKind } from "../../api/schema.ts";
 import type { Certificates, Clock, Histogram, Log, PostHttps, Random, Timers } from "../../platform/mod.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Catalog } from "../catalog.ts";
-import type { Expressions } from "../cel/expressions.ts";
+import type { Expressions } from "../../api/cel/expressions.ts";
 import type { ServerConfig } from "../config.ts";
 import type { Modifying, WriteContext } from "../registry/context.ts";
 import type { Strategy } from "../registry/strategy.ts";

@@ -1,11 +1,11 @@
 import { createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet, type JWTPayload, jwtVerify } from "jose";
 import { invariant } from "../../base/assert.ts";
 import type { Clock, HttpClient, Timers } from "../../platform/mod.ts";
-import { Budget } from "../cel/budget.ts";
-import { evaluate, scopeOf } from "../cel/evaluate.ts";
-import { loadParser, type Parser } from "../cel/parse.ts";
-import { CelError, fromJson, toJson } from "../cel/values.ts";
-import { loadPatterns, type Patterns } from "../cel/patterns.ts";
+import { Budget } from "../../api/cel/budget.ts";
+import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
+import { loadParser, type Parser } from "../../api/cel/parse.ts";
+import { CelError, fromJson, toJson } from "../../api/cel/values.ts";
+import { loadPatterns, type Patterns } from "../../api/cel/patterns.ts";
 import { dig, isRecord, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { askJson } from "./answer.ts";

@@ -1,5 +1,5 @@
-import { loopOf } from "./loops.ts";
-import type { Node } from "./parse.ts";
+import { loopOf } from "../../api/cel/loops.ts";
+import type { Node } from "../../api/cel/parse.ts";
 import { bool, dyn, int, nameOf, text, type Type } from "./types.ts";
 
 /** A mistake that can be seen before there are values: where it stands, and cel-go's words. */

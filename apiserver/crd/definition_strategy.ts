@@ -5,9 +5,9 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { beginDeletion } from "./clean_up.ts";
-import { loadParser } from "../cel/parse.ts";
+import { loadParser } from "../../api/cel/parse.ts";
 import type { RuleEngine } from "./rules.ts";
-import { loadPatterns } from "../cel/patterns.ts";
+import { loadPatterns } from "../../api/cel/patterns.ts";
 import { validateDefinition, validateDefinitionUpdate } from "./validate_definition.ts";
 
 // The codec has checked the object against the schema of definitions.

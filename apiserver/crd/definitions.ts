@@ -5,7 +5,7 @@ import type { DynamicResource } from "../catalog.ts";
 import type { Reading, Writing } from "../registry/context.ts";
 import type { WebhookCaller } from "../webhook_client.ts";
 import type { Catalog } from "../catalog.ts";
-import type { Expressions } from "../cel/expressions.ts";
+import type { Expressions } from "../../api/cel/expressions.ts";
 import type { Log } from "../../platform/mod.ts";
 import { cacheAt } from "../registry/list.ts";
 import { type CachedObject, parseCached } from "../watchcache/cached.ts";

@@ -2,14 +2,14 @@ import { jsonText } from "../../api/codec/json.ts";
 import { duplicate, type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
 import type { ValidationRule } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { Budget } from "../cel/budget.ts";
-import { checkNames } from "../cel/check.ts";
-import { evaluate, scopeOf } from "../cel/evaluate.ts";
-import { namesIn, type Node, type Parser } from "../cel/parse.ts";
-import { BudgetError, CelError, fromJson, Optional, type Value } from "../cel/values.ts";
+import { Budget } from "../../api/cel/budget.ts";
+import { checkNames } from "../../api/cel/check.ts";
+import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
+import { namesIn, type Node, type Parser } from "../../api/cel/parse.ts";
+import { BudgetError, CelError, fromJson, Optional, type Value } from "../../api/cel/values.ts";
 import { isRecord } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { PatternError, type Patterns } from "../cel/patterns.ts";
+import { PatternError, type Patterns } from "../../api/cel/patterns.ts";
 import type { Schema } from "./schema.ts";
 
 export interface RuleEngine {

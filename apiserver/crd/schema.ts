@@ -1,6 +1,6 @@
 import type { JSONSchemaProps, ValidationRule } from "../../api/gen/types.ts";
 import { isRecord } from "../../api/json_value.ts";
-import type { Matcher, Patterns } from "../cel/patterns.ts";
+import type { Matcher, Patterns } from "../../api/cel/patterns.ts";
 
 /** One node of a structural schema, in the form that pruning, defaulting and validation walk. */
 export interface Schema {

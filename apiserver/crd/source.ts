@@ -4,7 +4,7 @@ import type { ApplyType } from "../../api/apply/mod.ts";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
 import { equalJson, type Json } from "../../api/json_value.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import type { Expressions } from "../cel/expressions.ts";
+import type { Expressions } from "../../api/cel/expressions.ts";
 import { contentHash } from "../discovery/etag.ts";
 import type { IdleCache, Lazy } from "../idle_cache.ts";
 import { type CachedObject, parseCached } from "../watchcache/cached.ts";

@@ -1,7 +1,7 @@
 import type { ValidatingAdmissionPolicy, Validation } from "../../../api/gen/types.ts";
-import type { ExpressionEngine } from "../../cel/expressions.ts";
-import { CelError, type Value } from "../../cel/values.ts";
-import { PatternError } from "../../cel/patterns.ts";
+import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
+import { CelError, type Value } from "../../../api/cel/values.ts";
+import { PatternError } from "../../../api/cel/patterns.ts";
 import { evaluator, failureOf, type Sources } from "./scope.ts";
 
 /** One complaint: what the client hears, and the reason that the policy gives it. */

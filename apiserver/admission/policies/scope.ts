@@ -1,11 +1,11 @@
 import type { Variable } from "../../../api/gen/types.ts";
 import { namespaces } from "../../../api/resources.ts";
 import { attributesOn } from "../../authz/attributes.ts";
-import { Budget } from "../../cel/budget.ts";
-import { evaluate, type Scope, scopeOf } from "../../cel/evaluate.ts";
-import type { ExpressionEngine } from "../../cel/expressions.ts";
-import { type AskedResource, AuthorizerValue, CelError, fromJson, type Value } from "../../cel/values.ts";
-import { PatternError } from "../../cel/patterns.ts";
+import { Budget } from "../../../api/cel/budget.ts";
+import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
+import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
+import { type AskedResource, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
+import { PatternError } from "../../../api/cel/patterns.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
 import { admissionRequest } from "../webhooks/call.ts";

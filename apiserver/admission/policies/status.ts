@@ -5,7 +5,7 @@ import { Loop } from "../../loop.ts";
 import type { Modifying } from "../../registry/context.ts";
 import type { Catalog } from "../../catalog.ts";
 import type { Log, Timers } from "../../../platform/mod.ts";
-import type { Expressions } from "../../cel/expressions.ts";
+import type { Expressions } from "../../../api/cel/expressions.ts";
 import { modify } from "../../registry/write.ts";
 import type { ResourceCache, Subscriber } from "../../watchcache/resource_cache.ts";
 import { typeWarnings } from "./type_check.ts";

@@ -1,10 +1,10 @@
 import type { ExpressionWarning, ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { Catalog } from "../../catalog.ts";
-import type { ExpressionEngine } from "../../cel/expressions.ts";
+import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
 import { checkTypes, describe, type TypeScope } from "../../cel/type_check.ts";
 import { builtinType, customType, dyn, nameOf, type Type } from "../../cel/types.ts";
-import { CelError } from "../../cel/values.ts";
+import { CelError } from "../../../api/cel/values.ts";
 import { compileSchema } from "../../crd/schema.ts";
 
 /** Kinds that one policy is checked against; upstream's bound. */

@@ -1,5 +1,5 @@
-import { CidrValue, IpValue } from "../../api/ip.ts";
-import { type Quantity } from "../../api/quantity.ts";
+import { CidrValue, IpValue } from "../ip.ts";
+import { type Quantity } from "../quantity.ts";
 
 /** CEL's uint. */
 export class Uint {

@@ -1,4 +1,4 @@
-import { quote } from "../../../api/go_text.ts";
+import { quote } from "../../go_text.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, type Value } from "../values.ts";
 import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";

@@ -1,4 +1,4 @@
-import { quote } from "../../../api/go_text.ts";
+import { quote } from "../../go_text.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, SemverValue, type Value } from "../values.ts";
 import { instanceAt, textAt } from "./arguments.ts";

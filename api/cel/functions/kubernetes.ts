@@ -4,10 +4,10 @@ import {
   type Quantity,
   subtractQuantities,
   tryParseQuantity,
-} from "../../../api/quantity.ts";
+} from "../../quantity.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, UrlValue, type Value } from "../values.ts";
-import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../../api/ip.ts";
+import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../ip.ts";
 import { instanceAt, noOverload, textAt } from "./arguments.ts";
 import { compareSemvers } from "./semver.ts";
 

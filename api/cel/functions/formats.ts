@@ -1,6 +1,6 @@
-import { quote } from "../../../api/go_text.ts";
-import { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "../../../api/names.ts";
-import { hasFormat } from "../../../api/string_formats.ts";
+import { quote } from "../../go_text.ts";
+import { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "../../names.ts";
+import { hasFormat } from "../../string_formats.ts";
 import type { Functions } from "../functions.ts";
 import { FormatValue, Optional } from "../values.ts";
 import { instanceAt, textAt } from "./arguments.ts";

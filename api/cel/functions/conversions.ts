@@ -14,7 +14,7 @@ import {
   UrlValue,
   type Value,
 } from "../values.ts";
-import { cidrText, ipText } from "../../../api/ip.ts";
+import { cidrText, ipText } from "../../ip.ts";
 import { instanceAt, noOverload } from "./arguments.ts";
 
 const units: Readonly<Record<string, bigint>> = {
