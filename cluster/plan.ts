@@ -13,6 +13,7 @@ export type ComponentKind =
   | "etcd"
   | "registry"
   | "machines"
+  | "cloud"
   | "all-in-one";
 
 /** One process of a cluster. */
@@ -34,6 +35,7 @@ export const etcdPort = 2379;
 /** Where upstream's components, and kubeadm's etcd, are scraped. */
 const schedulerPort = 10259;
 const controllerManagerPort = 10257;
+const cloudPort = 10258;
 const proxyMetricsPort = 10249;
 const storeMetricsPort = 2381;
 /** Upstream has no such processes. */
@@ -92,6 +94,7 @@ export function componentsOf(spec: ClusterSpec): ComponentPlan[] {
     ...control("controller-manager", () => ""),
     ...control("scheduler", () => ""),
   );
+  if (spec.cloud !== undefined) plans.push({ name: "cloud", kind: "cloud", node: null, address: "" });
   for (const number of workerNumbers(spec)) {
     const node = workerName(number);
     plans.push({
@@ -151,6 +154,8 @@ export function metricsUrl(spec: ClusterSpec, { name, kind, address }: Component
       return `https://${apiServerHost(spec, index)}:${schedulerPort}/metrics`;
     case "controller-manager":
       return `https://${apiServerHost(spec, index)}:${controllerManagerPort}/metrics`;
+    case "cloud":
+      return `https://${apiServerHost(spec, 0)}:${cloudPort}/metrics`;
     case "proxy":
       return `http://${nodeAddress(spec, index - 1)}:${proxyMetricsPort}/metrics`;
     case "store":
@@ -295,6 +300,9 @@ export function hollowNodesHost(spec: ClusterSpec): string {
 export function hollowPodCidr(index: number): string {
   return `100.${64 + (index >> 8)}.${index & 255}.0/24`;
 }
+
+/** For Nodes that users post: the half of 100.64.0.0/10 that simulated nodes never reach. */
+export const bareNodesCidr = "100.96.0.0/11";
 
 /** Everything from 127.S.240.0, or 10.S.240.0: 4,096 addresses. */
 export function serviceCidr(spec: ClusterSpec): string {

@@ -1,6 +1,7 @@
 import { chooseAddOns } from "./addons.ts";
 import { type ApiServerRequest, readApiServerRequest } from "./api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice } from "./choose_runtime.ts";
+import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
 import { dataDirectory, ensureHome, layout } from "./home.ts";
@@ -25,7 +26,7 @@ import { isFree, requireLoopback } from "./taken_addresses.ts";
 import type { TimerProfile } from "./timers.ts";
 
 /** What `up` was asked for, checked for range by {@linkcode provision}. */
-export interface UpRequest {
+export interface UpRequest extends CloudRequest {
   readonly name: string;
   readonly controlPlanes: number;
   readonly workers: number;
@@ -47,6 +48,7 @@ export interface UpRequest {
   readonly store?: ExternalStoreRequest;
   /** For benchmarks: the caller posts Node objects that no kubelet stands behind, and nobody judges them. */
   readonly bareNodes?: boolean;
+  readonly allocateNodeCidrs?: boolean;
   /** All components in one process. */
   readonly allInOne?: boolean;
   /** Absent: those that clusters of its runtime usually have. */
@@ -198,6 +200,7 @@ async function findCni(
  */
 export async function provision(request: UpRequest): Promise<ClusterSpec> {
   checkRequest(request);
+  const cloud = readCloudRequest(request);
   if (Deno.build.os === "windows") {
     throw new CliError(
       exitCode.failed,
@@ -245,6 +248,8 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
     ...(request.schedulerProfiles === undefined ? {} : { schedulerProfiles: request.schedulerProfiles }),
     timers: request.timers,
+    ...(cloud === undefined ? {} : { cloud }),
+    ...(request.allocateNodeCidrs === true ? { allocateNodeCidrs: true } : {}),
     ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
     ...(request.allInOne === true ? { allInOne: true } : {}),
     ...(Object.keys(apiServer.options).length === 0 ? {} : { apiServer: apiServer.options }),

@@ -55,6 +55,10 @@ export interface ClusterSpec {
   readonly slice: number;
   /** False: nobody judges nodes by their heartbeats, so Node objects without a kubelet stay as they were posted. */
   readonly nodeLifecycle?: boolean;
+  /** Nodes that come without a range of pod addresses get one. */
+  readonly allocateNodeCidrs?: boolean;
+  /** Absent: its nodes have no provider ids and no zones. */
+  readonly cloud?: CloudSpec;
   /** A real etcd in the place of our own members; absent: ours. */
   readonly store?: ExternalStore;
   /**
@@ -90,6 +94,12 @@ export interface ClusterSpec {
   readonly listen?: string;
   /** The cluster lives on another machine, and this one has joined it. */
   readonly joined?: JoinedMachine;
+}
+
+export interface CloudSpec {
+  readonly name: string;
+  /** An autoscaler keeps their number between these; absent: there is none. */
+  readonly workers?: { readonly min: number; readonly max: number };
 }
 
 /** A port of this machine that leads to one of the nodes': a Service's NodePort, or a pod's hostPort. */

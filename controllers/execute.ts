@@ -139,7 +139,8 @@ async function slowStart<T>(items: readonly T[], signal: AbortSignal, work: (ite
   }
 }
 
-async function inBatches<T>(
+/** Stops after the first batch in which something fails. */
+export async function inBatches<T>(
   items: readonly T[],
   size: number,
   signal: AbortSignal,

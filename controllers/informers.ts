@@ -299,7 +299,7 @@ function withoutSchemas(definition: CustomResourceDefinition): CustomResourceDef
 }
 
 /** Changes the object it is handed: a transform owns what was just parsed. */
-function withoutManagedFields<T extends KubeObject>(object: T): T {
+export function withoutManagedFields<T extends KubeObject>(object: T): T {
   if (object.metadata !== undefined) delete object.metadata.managedFields;
   return object;
 }

@@ -31,6 +31,12 @@ export const endpointAddresses = 1_000;
 export const maxRevisionHistoryChars = 2_000;
 /** Between two nodes whose pods a zone gives up: so much of the time after which a silent node is lost (10 s of 50). */
 export const condemnationShare = 0.2;
+/** How long an apiserver may gather changes for the cloud's controllers. */
+export const cloudGatherMs = 100;
+/** How often the cloud is asked whether a node that is not ready still has its machine. */
+export const instanceLookMs = 5_000;
+/** An autoscaler at rest looks again after this: volumes and the like change without waking it. */
+export const poolLookMs = 30_000;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long what is held for its dependents waits for kinds that cannot be listed (upstream's initial sync timeout). */

@@ -19,6 +19,7 @@ import { loadBalancerController } from "./load_balancer.ts";
 import type { LocalVolumes } from "./local_volumes.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
+import { nodeRangeController, type NodeRanges } from "./node_ranges.ts";
 import { podGarbageCollector } from "./pod_gc.ts";
 import { replicaSetController, replicationController } from "./replica_set.ts";
 import { podClaimsController, resourceClaimController } from "./resource_claims.ts";
@@ -69,6 +70,8 @@ export interface ControllerManagerConfig {
   readonly localVolumes?: LocalVolumes;
   /** Where Services of type LoadBalancer get their addresses; absent: they stay pending. */
   readonly loadBalancerCidr?: string;
+  /** Where Nodes without a range of pod addresses get one; absent: they get none. */
+  readonly nodeRanges?: NodeRanges;
   /** Told "leader" and "standby". */
   readonly onRole?: (role: string) => void;
 }
@@ -138,6 +141,9 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       certificateRequestController(informers, client, random, config.signing),
       { ...base, recorder: other },
     )]),
+    ...(config.nodeRanges === undefined
+      ? []
+      : [createRunner(nodeRangeController(informers, config.nodeRanges), { ...base, recorder: node })]),
     createRunner(podGarbageCollector(informers, client, gcTimers, clock), { ...base, recorder: node }),
     ...(config.loadBalancerCidr === undefined ? [] : [
       createRunner(loadBalancerController(informers, config.loadBalancerCidr), {

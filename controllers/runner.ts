@@ -44,7 +44,7 @@ export interface Controller {
 
 export interface ControllerDeps {
   readonly client: RestClient;
-  readonly informers: Informers;
+  readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
   readonly clock: Clock;
   readonly timers: Timers;

@@ -7,3 +7,4 @@ export type { QueuedPod, QueuePlace } from "./core/queue.ts";
 export { plugins } from "./plugins/mod.ts";
 export { type ScoringStrategy, strategyTypes } from "./plugins/scoring_strategy.ts";
 export { type ExtensionPoint, extensionPoints, type PluginArgs, type ProfileSettings } from "./plugins/settings.ts";
+export { startTrials, type Trial, type Trials } from "./trial.ts";

@@ -30,6 +30,8 @@ export function resolve(
     else if (here !== undefined) [values[name], origins[name]] = [here.value, `${read?.file}, line ${here.line}`];
     else origins[name] = byDefault;
   }
+  // An autoscaled cluster begins small, but with a worker for its add-ons.
+  if (values.maxWorkers !== undefined && origins.workers === byDefault) values.workers = values.minWorkers || 1;
   return { values, origins };
 }
 

@@ -27,6 +27,7 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
   etcd,
   registry: async (entry) => (await import("./registry.ts")).registry(entry), // few have one
   machines,
+  cloud: async (entry) => (await import("./cloud.ts")).cloud(entry),
 };
 
 /**

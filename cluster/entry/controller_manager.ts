@@ -3,7 +3,8 @@ import { certificates } from "../../platform/deno/mod.ts";
 import { createBatchingTransport, createRestClient, type Transport } from "../../client/mod.ts";
 import { createLocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { loadBalancerCidr } from "../plan.ts";
+import { machineAnnotation } from "../machines/spec.ts";
+import { bareNodesCidr, loadBalancerCidr } from "../plan.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -35,6 +36,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     signing: { certificates, authority: { cert: tls.ca, key: readPkiFile("ca.key") } },
     localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`),
     loadBalancerCidr: loadBalancerCidr(spec),
+    ...(spec.allocateNodeCidrs && { nodeRanges: { cidr: bareNodesCidr, exceptAnnotation: machineAnnotation } }),
     onRole: reportRole,
   }, { client, electionClient, eventClient, platform });
   return await withMetrics(entry, manager, { tls, client });

@@ -1,4 +1,5 @@
 import type { Component } from "../../platform/mod.ts";
+import { uninitializedTaint } from "../../api/cloud.ts";
 import { otherDiskLabel } from "../../api/volume_binding.ts";
 import { createRestClient } from "../../client/mod.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
@@ -36,6 +37,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     ...(kept === null || spec.runtime === "cri" ? {} : { containers: await containersOf(entry, kept.network) }),
     ...(spec.runtime === "cri" ? { cri: criOf(spec) } : {}),
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
+    ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     programs: addOnPrograms,
     hasOneUser: idsOf(spec) === "one",
     dataDirectory: `${dataDirectory}/data/${plan.name}`,

@@ -10,6 +10,7 @@ const dials: Readonly<Record<ComponentKind, readonly ComponentKind[]>> = {
   balancer: ["apiserver"],
   "controller-manager": ["apiserver"],
   scheduler: ["apiserver"],
+  cloud: ["apiserver"],
   kubelet: ["apiserver"],
   proxy: ["apiserver"],
   "hollow-nodes": ["apiserver"],

@@ -5,6 +5,7 @@ import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
 import { maxWorkers, podCidr, workerName, workerNumbers } from "../plan.ts";
 import { checkCounts } from "../provision.ts";
+import type { ClusterSpec } from "../spec.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { requireReshapable, type Reshaping, takeShape, waitFor } from "./reshaping.ts";
 
@@ -14,29 +15,35 @@ type Leaving = Parameters<typeof drain>[2];
 
 /** Gives the cluster so many workers: new ones take the lowest free numbers, those with the highest go first. */
 export async function scaleWorkers(reshaping: Reshaping, workers: number, leaving: Leaving): Promise<void> {
-  const { spec, client, tell } = reshaping;
+  const { spec, client } = reshaping;
   checkCounts({ ...spec, workers });
   const present = workerNumbers(spec);
   if (workers < present.length) return await removeWorkers(reshaping, present.slice(workers).map(workerName), leaving);
   await requireReshapable(reshaping);
-  // Machines that have joined have names and ranges too.
-  const taken = new Set(
-    (await client.list<Node>(nodes)).items.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]),
-  );
-  const added = Array.from({ length: maxWorkers }, (_, i) => i + 1)
-    .filter((number) =>
-      !present.includes(number) && !taken.has(workerName(number)) && !taken.has(podCidr(spec, number - 1))
-    )
-    .slice(0, workers - present.length);
+  const added = freeWorkerNumbers(spec, (await client.list<Node>(nodes)).items).slice(0, workers - present.length);
   if (present.length + added.length < workers) {
     throw new CliError(
       exitCode.failed,
       `There are addresses for ${added.length} more workers: other nodes have the rest`,
     );
   }
-  await takeShape(reshaping, { workers, workerNumbers: [...present, ...added].sort((a, b) => a - b) });
+  await addWorkers(reshaping, added);
+}
+
+/** In ascending order. Machines that have joined have names and ranges too. */
+export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
+  const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
+  for (const number of workerNumbers(spec)) taken.add(workerName(number));
+  return Array.from({ length: maxWorkers }, (_, i) => i + 1)
+    .filter((number) => !taken.has(workerName(number)) && !taken.has(podCidr(spec, number - 1)));
+}
+
+/** Resolves when their Nodes are Ready. */
+export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
+  const all = [...new Set([...workerNumbers(reshaping.spec), ...added])].sort((a, b) => a - b);
+  await takeShape(reshaping, { workers: all.length, workerNumbers: all });
   await nodesReady(reshaping, added.map(workerName));
-  tell(added.length === 0 ? `workers: ${workers}` : `added ${added.map(workerName).join(", ")}`);
+  reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${added.map(workerName).join(", ")}`);
 }
 
 /** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */

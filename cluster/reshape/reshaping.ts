@@ -25,14 +25,14 @@ const pollMs = 100;
 /** Runs `change` when no other one is under way. @throws CliError when the cluster does not run */
 export async function reshape<T>(
   name: string,
-  options: Pick<Reshaping, "waitMs" | "tell">,
+  options: Pick<Reshaping, "waitMs" | "tell"> & Partial<Pick<Reshaping, "client" | "platform">>,
   change: (reshaping: Reshaping) => Promise<T>,
 ): Promise<T> {
-  const platform = toolPlatform();
+  const platform = options.platform ?? toolPlatform();
   await requireRunning(name, platform);
   return await withLock(`${dataDirectory(name)}/${layout.reshapeLock}`, async () => {
     const spec = await requireSpec(name);
-    return await change({ ...options, spec, platform, client: adminClient(spec, platform) });
+    return await change({ ...options, spec, platform, client: options.client ?? adminClient(spec, platform) });
   });
 }
 

@@ -28,7 +28,7 @@ export interface NodeView {
   readonly silentForMs: number;
   /** Since each NoExecute taint was first seen, by this process's own clock; by {@linkcode taintText}. */
   readonly taintedForMs: ReadonlyMap<string, number>;
-  /** No node at all is well: the fault is more likely here, so nothing is evicted. */
+  /** No node at all is well: the fault is more likely here, so nothing is evicted for being on a lost node. */
   readonly evictionHeld: boolean;
   /** Too many nodes of its zone are lost, or another one was given up just now: this one keeps its pods for the time being. */
   readonly condemnationHeld: boolean;
@@ -39,6 +39,15 @@ export interface NodeTimers {
   readonly graceMs: number;
   /** Pods that say nothing about the taints of a node that is gone or not ready stay this long. */
   readonly podEvictionMs: number;
+}
+
+export function isNodeReady(node: Readonly<Node>): boolean {
+  return condition(node, "Ready")?.status === "True";
+}
+
+/** The taint for which the pods of a lost node leave. */
+function isCondemnation({ key, effect }: Readonly<Taint>): boolean {
+  return effect === "NoExecute" && (key === unreachableTaint || key === notReadyTaint);
 }
 
 export function taintText(taint: Readonly<Taint>): string {
@@ -71,7 +80,7 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
     return decide([{ kind: "patch", info: nodes, object: node, patch }], untilSilent);
   }
   const unready = condition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
-  const eviction = view.evictionHeld ? decide([]) : evict(view, timers, now);
+  const eviction = evict(view, timers, now);
   return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.wakeAfterMs));
 }
 
@@ -128,8 +137,9 @@ function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: n
   const condemned = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
   if (condemned !== undefined) {
     wanted.push({ key: condemned, effect: "NoSchedule" });
-    const evicting: Taint = { key: condemned, effect: "NoExecute" };
-    if (!(evictionHeld || condemnationHeld) || find(before, evicting) !== undefined) wanted.push(evicting);
+    // A node that was given up stays so when it goes from not ready to unreachable: it has had its zone's turn.
+    const hasTurn = !condemnationHeld || before.some(isCondemnation);
+    if (hasTurn && !evictionHeld) wanted.push({ key: condemned, effect: "NoExecute" });
   } else if (ready === undefined) {
     // Not heard of yet: what the kubelet registered itself with stays until it reports.
     wanted.push(...before.filter((taint) => taint.key === notReadyTaint));
@@ -150,9 +160,7 @@ function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: n
 export function condemns(node: Readonly<Node>, action: Action): boolean {
   if (action.kind !== "patch" || action.info !== nodes) return false;
   const { spec } = action.patch as { spec?: { taints?: readonly Taint[] | null } };
-  const evicts = (taint: Readonly<Taint>) =>
-    taint.effect === "NoExecute" && (taint.key === unreachableTaint || taint.key === notReadyTaint);
-  return (spec?.taints ?? []).some(evicts) && !(node.spec?.taints ?? []).some(evicts);
+  return (spec?.taints ?? []).some(isCondemnation) && !(node.spec?.taints ?? []).some(isCondemnation);
 }
 
 function find(taints: readonly Taint[], wanted: Taint): Taint | undefined {

@@ -1,0 +1,129 @@
+import type { Pod } from "../../api/gen/types.ts";
+import { pods as podsInfo } from "../../api/resources.ts";
+import { referenceTo } from "../../client/mod.ts";
+import { decide } from "../core/action.ts";
+import { index } from "../informers.ts";
+import * as limits from "../limits.ts";
+import { catchUp, problemOf } from "../look_up.ts";
+import { onAnyChange } from "../owned.ts";
+import type { Controller, ControllerDeps } from "../runner.ts";
+import { type Fit, type Template, templateOf } from "./core/layout.ts";
+import { planRound, type Round, type ScalingTimers } from "./core/round.ts";
+import { type Growth, needsRoom, type PoolView } from "./core/scale_up.ts";
+import { rememberedTemplate, writeStatus } from "./core/status.ts";
+import type { CloudInformers } from "./informers.ts";
+import type { Pool } from "./provider.ts";
+
+const onlyKey = "pool";
+
+export interface Scaling {
+  readonly timers: ScalingTimers;
+  /** A new one each time, without nodes and pods. */
+  fit(): Fit;
+}
+
+/** Adds machines for Pending pods, and removes those that the cluster can do without. */
+export function clusterAutoscaler(
+  informers: CloudInformers,
+  pool: Pool,
+  { timers, fit }: Scaling,
+  { client, recorder, clock, log, metrics }: ControllerDeps,
+): Controller {
+  const { nodes, pods, daemonSets, budgets, status } = informers;
+  const addedTotal = metrics.counter("cluster_autoscaler_scaled_up_nodes_total", "Machines that were added.");
+  const removedTotal = metrics.counter("cluster_autoscaler_scaled_down_nodes_total", "Machines that were removed.");
+  let template: Template | undefined;
+  /** When each machine was first seen without a Node, monotonic. */
+  let missedAt = new Map<string, number>();
+  /** What each refused pod was told last, by uid. */
+  let told = new Map<string | undefined, string>();
+
+  async function viewPool(): Promise<PoolView | undefined> {
+    const { instances, vacancies } = await pool.list(nodes.list());
+    const missed = instances.filter(({ name }) => nodes.get(name) === undefined);
+    missedAt = new Map(missed.map(({ name }) => [name, missedAt.get(name) ?? clock.monotonic()]));
+    const model = instances.map(({ name }) => nodes.get(name)).find((node) => node?.status?.allocatable !== undefined);
+    template = model === undefined ? template ?? rememberedTemplate(status.list()[0]) : templateOf(model);
+    if (template !== undefined) return { min: pool.min, max: pool.max, instances, vacancies, template };
+    // Only a first machine can show what they are like.
+    if (instances.length === 0 && (pool.min > 0 || pods.list().some(needsRoom))) {
+      await pool.create(vacancies.slice(0, 1).map(({ name }) => name));
+    }
+    return undefined;
+  }
+
+  function plan(view: PoolView): Round {
+    const cluster = {
+      pool: view,
+      nodes: nodes.list(),
+      pods: pods.list(),
+      daemonSets: daemonSets.list(),
+      budgetsOf: (namespace: string) => budgets.byIndex(index.namespace, namespace),
+      missedForMs: (name: string) => clock.monotonic() - (missedAt.get(name) ?? clock.monotonic()),
+    };
+    return planRound(cluster, fit(), timers, clock.now());
+  }
+
+  function tell(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
+    recorder.event(referenceTo(podsInfo, pod), type, reason, message);
+  }
+
+  async function grow({ added, helped, refused }: Growth, size: number): Promise<void> {
+    for (const [pod, why] of refused) {
+      if (told.get(pod.metadata?.uid) === why) continue;
+      tell(pod, "Normal", "NotTriggerScaleUp", `pod didn't trigger scale-up: ${why}`);
+    }
+    told = new Map([...refused].map(([pod, why]) => [pod.metadata?.uid, why]));
+    if (added.length === 0) return;
+    const change = `[{workers ${size}->${size + added.length} (max: ${pool.max})}]`;
+    for (const pod of helped) tell(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: ${change}`);
+    try {
+      await pool.create(added);
+    } catch (error) {
+      for (const pod of helped) tell(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${problemOf(error)}`);
+      throw error;
+    }
+    addedTotal.add(added.length);
+  }
+
+  /** A budget may refuse: the next round asks again. */
+  async function evict(pod: Readonly<Pod>): Promise<void> {
+    const { name = "", namespace = "", uid } = pod.metadata ?? {};
+    try {
+      await client.createSubresource(podsInfo, { name, namespace, subresource: "eviction" }, {
+        apiVersion: "policy/v1",
+        kind: "Eviction",
+        metadata: { name, namespace },
+        deleteOptions: { preconditions: { uid } },
+      });
+      tell(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
+    } catch (error) {
+      log.debug("cannot evict yet", { namespace, name, error: problemOf(error) });
+    }
+  }
+
+  return {
+    name: "cluster-autoscaler",
+    serial: true,
+    keys: () => [onlyKey],
+    subscribe(enqueue) {
+      for (const { informer } of informers.all) onAnyChange(informer, () => enqueue(onlyKey, timers.scanMs));
+    },
+    async sync(_key, turn) {
+      const view = await viewPool();
+      if (view === undefined) return;
+      let round = plan(view);
+      if (round.growth.added.length + round.evicted.length + round.removed.length > 0) {
+        await catchUp(client, [nodes, pods]);
+        round = plan(view);
+      }
+      if (turn.signal.aborted) return;
+      await Promise.all(round.evicted.map(evict));
+      if (round.removed.length > 0) await pool.remove(round.removed);
+      removedTotal.add(round.removed.length);
+      await grow(round.growth, view.instances.length - round.removed.length);
+      const actions = [...round.actions, ...writeStatus(status.list()[0], view, round.states)];
+      await turn.carryOut(decide(actions, round.isAtRest ? limits.poolLookMs : timers.scanMs));
+    },
+  };
+}

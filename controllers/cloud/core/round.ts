@@ -1,0 +1,152 @@
+/** One round of the cluster autoscaler. Since when a node is unneeded, or leaving, is in its taints: a new process goes on from there. */
+import { uninitializedTaint } from "../../../api/cloud.ts";
+import type { DaemonSet, Node, Pod, Taint } from "../../../api/gen/types.ts";
+import { isPodActive, isPodTerminal } from "../../../api/pods.ts";
+import { nodes as nodesInfo } from "../../../api/resources.ts";
+import { parseTime } from "../../../api/time.ts";
+import { type Action, announcer } from "../../core/action.ts";
+import { isNodeReady, notReadyTaint } from "../../core/node_lifecycle.ts";
+import { taintOf } from "./instance.ts";
+import { type Fit, Layout } from "./layout.ts";
+import { type BudgetsOf, endsWithNode, planShrinking, vetoOf } from "./scale_down.ts";
+import { type Growth, needsRoom, planGrowth, type PoolView } from "./scale_up.ts";
+
+/** The value of both is when they were set, in seconds since the epoch. */
+export const unneededTaint: Taint = { key: "DeletionCandidateOfClusterAutoscaler", effect: "PreferNoSchedule" };
+export const leavingTaint: Taint = { key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" };
+
+export interface ScalingTimers {
+  /** Changes are gathered for this long (--scan-interval). */
+  readonly scanMs: number;
+  /** A node goes when it has been unneeded, and no node has come, for this long. */
+  readonly unneededMs: number;
+  /** A machine may take this long to become a ready node, and a node to be emptied. */
+  readonly patienceMs: number;
+}
+
+export interface RoundView {
+  readonly pool: PoolView;
+  readonly nodes: readonly Readonly<Node>[];
+  readonly pods: readonly Readonly<Pod>[];
+  readonly daemonSets: readonly Readonly<DaemonSet>[];
+  readonly budgetsOf: BudgetsOf;
+  /** For how long a machine has been seen without a Node. */
+  missedForMs(name: string): number;
+}
+
+export interface Round {
+  readonly growth: Growth;
+  /** On taints. */
+  readonly actions: Action[];
+  readonly evicted: Readonly<Pod>[];
+  readonly removed: string[];
+  /** Of every machine, for people. */
+  readonly states: Record<string, string>;
+  /** Nothing waits for time to pass. */
+  isAtRest: boolean;
+}
+
+/** A machine's node, and the pods that must leave before it goes. */
+interface Member {
+  readonly name: string;
+  readonly node: Readonly<Node>;
+  readonly guests: readonly Readonly<Pod>[];
+}
+
+/** @param now ms since the epoch */
+export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now: number): Round {
+  const { pool } = view;
+  const nodes = new Map(view.nodes.map((node) => [node.metadata?.name ?? "", node]));
+  const pods = Map.groupBy(
+    view.pods.filter((pod) => !isPodTerminal(pod)),
+    ({ spec, status }) => spec?.nodeName || status?.nominatedNodeName,
+  );
+  const layout = new Layout(fit, view.daemonSets);
+  const members: Member[] = [];
+  const removed: string[] = [];
+  const states: Round["states"] = {};
+  for (const instance of pool.instances) {
+    const { name } = instance;
+    const node = nodes.get(name);
+    const waitedMs = node === undefined ? view.missedForMs(name) : ageOf(node, now);
+    if (waitedMs < timers.patienceMs && (node === undefined || !hasArrived(node))) {
+      // Or the pods that it was made for would get another one in every round.
+      layout.expect(instance, pool.template, pods.get(name));
+      nodes.delete(name);
+      states[name] = "starting";
+    } else if (node === undefined) removed.push(name);
+    else members.push({ name, node, guests: (pods.get(name) ?? []).filter((pod) => !endsWithNode(pod)) });
+  }
+  for (const [name, node] of nodes) layout.add(node, pods.get(name) ?? []);
+  const growth = planGrowth(pool, view.pods.filter(needsRoom), layout);
+  const isAtRest = growth.added.length === 0 && members.length === pool.instances.length;
+  const round: Round = { growth, actions: [], evicted: [], removed, states, isAtRest };
+  const spare = members.length - pool.min;
+  const leaving = members.filter(({ node }) => taintOf(node, leavingTaint.key) !== undefined);
+  for (const { name, node } of members) states[name] = isNodeReady(node) ? "ready" : "not ready";
+  for (const [i, member] of leaving.entries()) seeOff(round, member, i < spare, timers, now);
+  if (!round.isAtRest) return round;
+  const ready = members.filter(({ node }) => isNodeReady(node));
+  const needed = planShrinking(ready.map(({ node }) => node), ready.length - pool.min, view.budgetsOf, layout);
+  markUnneeded(round, ready, needed, timers, now);
+  return round;
+}
+
+/** Evicts a leaving node's pods and then gives up its machine, or calls the whole off. */
+function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, now: number): void {
+  const { name, node, guests } = member;
+  const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, now) >= timers.patienceMs;
+  const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : vetoOf(node, guests);
+  round.isAtRest = false;
+  round.states[name] = "leaving";
+  if (obstacle !== undefined) {
+    const event = announcer(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
+    round.actions.push(mark(node, null, now), { kind: "announce", event });
+  } else if (guests.length === 0) round.removed.push(name);
+  else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
+}
+
+/** Of the nodes whose time is up all empty ones leave, or one that is not. */
+function markUnneeded(
+  round: Round,
+  members: readonly Member[],
+  needed: ReadonlyMap<string, string>,
+  { unneededMs }: ScalingTimers,
+  now: number,
+): void {
+  const due: Member[] = [];
+  for (const member of members) {
+    const { name, node } = member;
+    const isUnneeded = !needed.has(name);
+    round.states[name] = isUnneeded ? "unneeded" : `needed: ${needed.get(name)}`;
+    if (isUnneeded) round.isAtRest = false;
+    if (isUnneeded !== (taintOf(node, unneededTaint.key) !== undefined)) {
+      round.actions.push(mark(node, isUnneeded ? unneededTaint : null, now));
+    } else if (isUnneeded && taintedForMs(node, unneededTaint, now) >= unneededMs) due.push(member);
+  }
+  if (members.some(({ node }) => ageOf(node, now) < unneededMs)) return;
+  const empty = due.filter(({ guests }) => guests.length === 0);
+  for (const { node } of empty.length > 0 ? empty : due.slice(-1)) {
+    const event = announcer(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
+    round.actions.push(mark(node, leavingTaint, now), { kind: "announce", event });
+  }
+}
+
+/** Leaves the node with that one of our two taints, or with neither. */
+function mark(node: Readonly<Node>, taint: Taint | null, now: number): Action {
+  const taints = (node.spec?.taints ?? []).filter(({ key }) => key !== unneededTaint.key && key !== leavingTaint.key);
+  if (taint !== null) taints.push({ ...taint, value: String(Math.ceil(now / 1_000)) });
+  return { kind: "patch", info: nodesInfo, object: node, patch: { spec: { taints } } };
+}
+
+function taintedForMs(node: Readonly<Node>, { key }: Taint, now: number): number {
+  return now - 1_000 * (Number(taintOf(node, key)?.value) || 0);
+}
+
+function ageOf({ metadata }: Readonly<Node>, now: number): number {
+  return now - (parseTime(metadata?.creationTimestamp ?? "") ?? 0);
+}
+
+function hasArrived(node: Readonly<Node>): boolean {
+  return isNodeReady(node) && [uninitializedTaint.key, notReadyTaint].every((key) => taintOf(node, key) === undefined);
+}

@@ -1,0 +1,101 @@
+/** Which nodes a cluster can do without, by the rules and annotations of kubernetes/autoscaler's cluster-autoscaler/FAQ.md. */
+import type { Node, Pod, PodDisruptionBudget } from "../../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
+import { controllerOf, isMirrorPod, isPodActive } from "../../../api/pods.ts";
+import { type Layout, shareOf } from "./layout.ts";
+import { isExpendable } from "./scale_up.ts";
+
+const prefix = "cluster-autoscaler.kubernetes.io";
+/** A node whose pods request this much of it stays (--scale-down-utilization-threshold). */
+const busyShare = 0.5;
+
+export type BudgetsOf = (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
+
+export function endsWithNode(pod: Readonly<Pod>): boolean {
+  return isMirrorPod(pod) || controllerOf(pod.metadata)?.kind === "DaemonSet";
+}
+
+function mustMove(pod: Readonly<Pod>): boolean {
+  return isPodActive(pod) && !endsWithNode(pod) && !isExpendable(pod);
+}
+
+/** Why a node stays however much room there is elsewhere. */
+export function vetoOf(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): string | undefined {
+  if (node.metadata?.annotations?.[`${prefix}/scale-down-disabled`] === "true") return "scale-down is disabled";
+  for (const pod of pods.filter(mustMove)) {
+    const loss = lossOf(pod);
+    if (loss !== undefined) return `${named(pod)} ${loss}`;
+  }
+  return undefined;
+}
+
+function lossOf({ metadata, spec }: Readonly<Pod>): string | undefined {
+  const isSafe = metadata?.annotations?.[`${prefix}/safe-to-evict`];
+  if (isSafe === "true") return undefined;
+  if (isSafe === "false") return "is not safe to evict";
+  if (controllerOf(metadata) === undefined) return "is not replicated";
+  const spared = metadata?.annotations?.[`${prefix}/safe-to-evict-local-volumes`]?.split(",") ?? [];
+  const hasData = spec?.volumes?.some(({ name, hostPath, emptyDir }) =>
+    !spared.includes(name) && (hostPath !== undefined || (emptyDir !== undefined && emptyDir.medium !== "Memory"))
+  );
+  return hasData ? "has local storage" : undefined;
+}
+
+/**
+ * Takes nodes out of `layout`, the emptiest first, and moves their pods: no two count on the same room, or on each other.
+ * @param spare how many may go
+ * @returns why each of the others stays, by name
+ */
+export function planShrinking(
+  nodes: readonly Readonly<Node>[],
+  spare: number,
+  budgetsOf: BudgetsOf,
+  layout: Layout,
+): Map<string, string> {
+  const needed = new Map<string, string>();
+  const candidates = nodes.toReversed().map((node) => {
+    const name = node.metadata?.name ?? "";
+    const pods = layout.podsOn(name).filter(isPodActive);
+    return { node, name, pods, share: shareOf(pods.filter((pod) => !isExpendable(pod)), node.status?.allocatable) };
+  }).sort((a, b) => a.share - b.share || a.pods.length - b.pods.length);
+  for (const { node, name, pods, share } of candidates) {
+    let reason: string | undefined;
+    if (share >= busyShare) reason = "its pods request half of it or more";
+    else if (spare <= 0) reason = "the pool is at its minimum";
+    else reason = vetoOf(node, pods) ?? budgetVeto(pods, budgetsOf) ?? vacate(node, layout);
+    if (reason === undefined) spare--;
+    else needed.set(name, reason);
+  }
+  return needed;
+}
+
+function budgetVeto(pods: readonly Readonly<Pod>[], budgetsOf: BudgetsOf): string | undefined {
+  const held = pods.filter((pod) => !endsWithNode(pod)).find(({ metadata }) =>
+    budgetsOf(metadata?.namespace ?? "").some(({ spec, status }) =>
+      (status?.disruptionsAllowed ?? 0) < 1 && matchesLabelSelector(spec?.selector, metadata?.labels)
+    )
+  );
+  return held && `${named(held)} is held by a disruption budget`;
+}
+
+/** All or nothing. @returns why nothing */
+function vacate(node: Readonly<Node>, layout: Layout): string | undefined {
+  const name = node.metadata?.name ?? "";
+  const pods = layout.podsOn(name);
+  const moved = new Map<Readonly<Pod>, string>();
+  layout.remove(name);
+  for (const pod of pods.filter(mustMove)) {
+    const to = layout.settle(pod);
+    if (to === undefined) {
+      for (const [each, from] of moved) layout.take(each, from);
+      layout.add(node, pods);
+      return `${named(pod)} fits nowhere else`;
+    }
+    moved.set(pod, to);
+  }
+  return undefined;
+}
+
+function named({ metadata }: Readonly<Pod>): string {
+  return `pod ${metadata?.namespace}/${metadata?.name}`;
+}

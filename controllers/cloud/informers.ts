@@ -1,0 +1,47 @@
+import type { ConfigMap, DaemonSet, Node, Pod, PodDisruptionBudget } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import * as resources from "../../api/resources.ts";
+import {
+  createInformer,
+  type Informer,
+  type InformerDeps,
+  type InformerOptions,
+  type RestClient,
+} from "../../client/mod.ts";
+import { index, type Watched, withoutManagedFields } from "../informers.ts";
+import * as limits from "../limits.ts";
+import { statusPlace } from "./core/status.ts";
+
+export interface CloudInformers {
+  readonly nodes: Informer<Node>;
+  readonly pods: Informer<Pod>;
+  readonly daemonSets: Informer<DaemonSet>;
+  readonly budgets: Informer<PodDisruptionBudget>;
+  /** Of the autoscaler's own ConfigMap. */
+  readonly status: Informer<ConfigMap>;
+  readonly all: readonly Watched[];
+}
+
+/** Not started yet. */
+export function createCloudInformers(client: RestClient, deps: InformerDeps): CloudInformers {
+  const all: Watched[] = [];
+  function inform<T extends KubeObject>(info: resources.ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
+    const usual = { transform: withoutManagedFields, gatherMs: limits.cloudGatherMs };
+    const informer = createInformer<T>(client, info, { ...usual, ...options }, deps);
+    all.push({ info, informer });
+    return informer;
+  }
+  return {
+    nodes: inform(resources.nodes),
+    pods: inform(resources.pods),
+    daemonSets: inform(resources.daemonSets),
+    budgets: inform(resources.podDisruptionBudgets, {
+      indexers: { [index.namespace]: ({ metadata }) => [metadata?.namespace ?? ""] },
+    }),
+    status: inform(resources.configMaps, {
+      namespace: statusPlace.namespace,
+      fieldSelector: `metadata.name=${statusPlace.name}`,
+    }),
+    all,
+  };
+}

@@ -1,0 +1,50 @@
+/** The controllers that need a cloud: a process of their own, which clusters without one do not have (ADR 50). */
+import { createEventRecorder, type RestClient } from "../../client/mod.ts";
+import type { Component, Platform } from "../../platform/mod.ts";
+import { createRunner } from "../runner.ts";
+import { clusterAutoscaler, type Scaling } from "./cluster_autoscaler.ts";
+import { createCloudInformers } from "./informers.ts";
+import { cloudNodeController } from "./nodes.ts";
+import type { CloudProvider } from "./provider.ts";
+
+export type { Instance } from "./core/instance.ts";
+export type { ScalingTimers } from "./core/round.ts";
+export type { CloudProvider, Pool } from "./provider.ts";
+
+export interface CloudManagerConfig {
+  readonly provider: CloudProvider;
+  /** For a provider with a pool. `fit` is called once `ready` has resolved. */
+  readonly scaling?: Scaling & { readonly ready: Promise<void> };
+}
+
+/** There is no election: start one. `stop` does not wait for a call to the provider, which may take minutes. */
+export function startCloudManager(
+  { provider, scaling }: CloudManagerConfig,
+  deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics">,
+): Component {
+  const informers = createCloudInformers(deps.client, deps);
+  const life = new AbortController();
+  function depsOf(component: string) {
+    const recorder = createEventRecorder({ component }, deps);
+    life.signal.addEventListener("abort", () => recorder.stop());
+    return { ...deps, informers, recorder };
+  }
+  const runners = [createRunner(cloudNodeController(informers, provider), depsOf("cloud-node-controller"))];
+  let needed = informers.all.filter(({ informer }) => informer === informers.nodes);
+  if (provider.pool !== undefined && scaling !== undefined) {
+    const own = depsOf("cluster-autoscaler");
+    runners.push(createRunner(clusterAutoscaler(informers, provider.pool, scaling, own), own));
+    needed = [...informers.all];
+  }
+  for (const { informer } of needed) informer.start();
+  return {
+    ready: Promise.all([scaling?.ready, ...needed.map(({ informer }) => informer.synced)]).then(() => {
+      for (const runner of runners) void runner.lead(life.signal);
+    }),
+    stop() {
+      life.abort();
+      for (const { informer } of needed) informer.stop();
+      return Promise.resolve();
+    },
+  };
+}

@@ -1,0 +1,31 @@
+import { keyOf } from "../../client/mod.ts";
+import { decide } from "../core/action.ts";
+import { isNodeReady } from "../core/node_lifecycle.ts";
+import * as limits from "../limits.ts";
+import { onAnyChange } from "../owned.ts";
+import type { Controller } from "../runner.ts";
+import { forgetNode, initializeNode } from "./core/instance.ts";
+import type { CloudInformers } from "./informers.ts";
+import type { CloudProvider } from "./provider.ts";
+
+/** Gives Nodes their machines' metadata, and deletes those whose machine is gone. Nodes from elsewhere are left alone. */
+export function cloudNodeController({ nodes }: CloudInformers, provider: CloudProvider): Controller {
+  return {
+    name: "cloud-node",
+    workers: limits.workloadWorkers,
+    keys: () => nodes.list().map(keyOf),
+    subscribe: (enqueue) => onAnyChange(nodes, (node) => enqueue(keyOf(node))),
+    async sync(key, turn) {
+      const node = nodes.get(key);
+      if (node === undefined) return;
+      const instance = await provider.instance(key);
+      if (instance !== undefined) {
+        // No change tells of a machine's end.
+        const wakeAfterMs = isNodeReady(node) ? undefined : limits.instanceLookMs;
+        await turn.carryOut(decide(initializeNode(node, instance), wakeAfterMs));
+      } else if (!isNodeReady(node) && node.spec?.providerID?.startsWith(`${provider.name}://`)) {
+        await turn.carryOut(decide(forgetNode(node)));
+      }
+    },
+  };
+}

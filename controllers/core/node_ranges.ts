@@ -1,0 +1,47 @@
+import type { Node } from "../../api/gen/types.ts";
+import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../api/ip.ts";
+import { nodes } from "../../api/resources.ts";
+import { type Action, announcer, byCreation } from "./action.ts";
+
+/** Of each node's range (--node-cidr-mask-size). */
+const prefix = 24;
+const blockSize = 2 ** (32 - prefix);
+
+export function rangesOf({ spec }: Readonly<Node>): readonly string[] {
+  return spec?.podCIDRs?.length ? spec.podCIDRs : spec?.podCIDR ? [spec.podCIDR] : [];
+}
+
+/**
+ * One action for each waiting node, the oldest first: it gets the lowest block of an IPv4 `pool` that no node's range
+ * touches. The Nodes are the only record of who has which.
+ */
+export function allocateRanges(
+  pool: CidrValue,
+  all: readonly Readonly<Node>[],
+  waiting: readonly Readonly<Node>[],
+): Action[] {
+  const { first, count } = blocksOf(pool);
+  const taken = new Uint8Array(count);
+  for (const range of all.flatMap(rangesOf).map(parseCidr)) {
+    if (range?.address.width !== pool.address.width) continue;
+    const held = blocksOf(range);
+    taken.fill(1, Math.max(0, held.first - first), Math.max(0, held.first + held.count - first));
+  }
+  let next = 0;
+  return waiting.toSorted(byCreation).map((node) => {
+    while (taken[next] === 1) next++;
+    if (next === count) {
+      const message = `Node ${node.metadata?.name} status is now: CIDRNotAvailable`;
+      return { kind: "announce", event: announcer(nodes, node)("Normal", "CIDRNotAvailable", message) };
+    }
+    const podCIDR = cidrText(
+      new CidrValue(new IpValue(BigInt((first + next++) * blockSize), pool.address.width), prefix),
+    );
+    return { kind: "patch", info: nodes, object: node, patch: { spec: { podCIDR, podCIDRs: [podCIDR] } } };
+  });
+}
+
+function blocksOf(range: CidrValue): { first: number; count: number } {
+  const first = Math.floor(Number(masked(range).address.bits) / blockSize);
+  return { first, count: 2 ** Math.max(0, prefix - range.prefix) };
+}

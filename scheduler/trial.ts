@@ -1,0 +1,59 @@
+/** The scheduler's filters for a cluster that does not exist: what an autoscaler asks before it adds or removes a node. */
+import type { Node, Pod } from "../api/gen/types.ts";
+import { must } from "../base/assert.ts";
+import type { Component } from "../platform/mod.ts";
+import { Judge } from "./core/judge.ts";
+import { podInfo } from "./core/node_info.ts";
+import { Profile } from "./core/profile.ts";
+import { Snapshot } from "./core/snapshot.ts";
+import { withVolumes } from "./core/volumes.ts";
+import { plugins } from "./plugins/mod.ts";
+import { profileOf, type ProfileSettings } from "./plugins/settings.ts";
+import { createSources } from "./sources.ts";
+
+/** Nodes and pods as the caller supposes them, among the cluster's real volumes, namespaces and the like. */
+export interface Trial {
+  setNode(node: Readonly<Node>): void;
+  removeNode(name: string): void;
+  /** Moves the pod there; null: off its node. */
+  place(pod: Readonly<Pod>, node: string | null): void;
+  /** Why a pod that is not placed does not fit a node; empty where it does. Good until the next change. */
+  judge(pod: Readonly<Pod>): (node: string) => readonly string[];
+}
+
+export interface Trials extends Component {
+  /** Without nodes and pods. */
+  begin(profiles?: readonly ProfileSettings[]): Trial;
+}
+
+export function startTrials(deps: Parameters<typeof createSources>[0]): Trials {
+  const sources = createSources(deps);
+  const needed = sources.all.filter((informer) => informer !== sources.nodes && informer !== sources.pods);
+  for (const informer of needed) informer.start();
+  return {
+    ready: Promise.all(needed.map(({ synced }) => synced)).then(() => {}),
+    stop: () => Promise.resolve(needed.forEach((informer) => informer.stop())),
+    begin(settings) {
+      const profiles = settings?.map(profileOf) ?? [new Profile(plugins)];
+      const snapshot = new Snapshot(sources.around);
+      return {
+        setNode: (node) => snapshot.setNode(node),
+        removeNode: (name) => snapshot.removeNode(name),
+        place(pod, node) {
+          if (node === null) snapshot.removePod(pod.metadata?.uid ?? "");
+          else snapshot.setPod(podInfo(pod), node);
+        },
+        judge(pod) {
+          const profile = profiles.find(({ name }) => name === pod.spec?.schedulerName) ?? profiles[0];
+          const unbound = podInfo({ ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } });
+          const judge = new Judge(must(profile, "there is a profile"), snapshot, withVolumes(unbound, sources.storage));
+          return (name) => {
+            const node = must(snapshot.node(name), `${name} is a node of the trial`);
+            const code = judge.code(node);
+            return code === 0 ? [] : judge.texts(code, node);
+          };
+        },
+      };
+    },
+  };
+}
