@@ -343,6 +343,13 @@ export const resourceSlices: ResourceInfo = define("resource.k8s.io", "v1", "Res
 /** Every stored resource that this repository's own components know by name; `api/kinds/mod.ts` lists all that are served. */
 export const resources: readonly ResourceInfo[] = known;
 
+// Behind feature gates: api/kinds/gated.ts.
+
+export const podGroups: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "PodGroup", "podgroups", {
+  subresources: ["status"],
+});
+export const workloads: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "Workload", "workloads");
+
 export const selfSubjectReviews: ResourceInfo = defineResource(
   "authentication.k8s.io",
   "v1",

@@ -58,6 +58,7 @@ export interface UpRequest extends CloudRequest {
   /** Absent: the best that works here. */
   readonly proxyMode?: ProxyMode | undefined;
   readonly apiServer?: ApiServerRequest;
+  readonly featureGates?: ClusterSpec["featureGates"];
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
   /** Of a million requests so many begin a trace. */
   readonly traceSampling?: number | undefined;
@@ -247,6 +248,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     ...(addOns.length === 0 ? {} : { addOns }),
     ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
     ...(request.schedulerProfiles === undefined ? {} : { schedulerProfiles: request.schedulerProfiles }),
+    ...(request.featureGates === undefined ? {} : { featureGates: request.featureGates }),
     timers: request.timers,
     ...(cloud === undefined ? {} : { cloud }),
     ...(request.allocateNodeCidrs === true ? { allocateNodeCidrs: true } : {}),

@@ -1,4 +1,5 @@
 import { labelLike } from "../base/values/mod.ts";
+import type { FeatureGate } from "../api/feature_gates.ts";
 import type { ProfileSettings } from "../scheduler/mod.ts";
 import type { ApiServerOptions } from "./api_server_options.ts";
 import { CliError, exitCode } from "./errors.ts";
@@ -78,6 +79,8 @@ export interface ClusterSpec {
   readonly storeOnly?: boolean;
   /** What the apiservers were told beyond the default. */
   readonly apiServer?: ApiServerOptions;
+  /** Those that are on. */
+  readonly featureGates?: readonly FeatureGate[];
   /** What the schedulers were told; absent: the default profile alone. */
   readonly schedulerProfiles?: readonly ProfileSettings[];
   /** Of a million requests so many begin a trace; absent: none does by itself. */

@@ -1,3 +1,4 @@
+import { type FeatureGate, featureGates } from "../api/feature_gates.ts";
 import * as values from "../base/values/mod.ts";
 import { type AddOn, addOns } from "./spec.ts";
 
@@ -33,6 +34,15 @@ export function addOnNames(text: string): (AddOn | "none")[] {
   return values.nameList(text).map((name) => choiceOf(addOnChoices, name));
 }
 
+/** Those that `GangScheduling=true,GenericWorkload=false` switches on; a name alone is on. */
+export function gateNames(text: string): FeatureGate[] {
+  return values.nameList(text.replace(/\s*=\s*/g, "=")).flatMap((each) => {
+    const [name = "", isOn = "true"] = each.split("=");
+    const gate = choiceOf(featureGates, name);
+    return values.truth(isOn) ? gate : [];
+  });
+}
+
 /** A type of value, by its reader: how an editor checks it, and how it is written again. */
 export interface ValueType {
   /** JSON Schema, draft 7. */
@@ -47,6 +57,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.wholeNumber, { schema: { type: "integer", minimum: 0 }, write: asItIs }],
   [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: asItIs }],
   [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
+  [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: asItIs }],
   [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: asItIs }],
   [duration, {
     schema: { type: ["string", "integer"], examples: ["60s", "1m30s"] },

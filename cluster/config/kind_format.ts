@@ -1,7 +1,7 @@
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { path } from "../value_types.ts";
-import { type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
+import { fewGates, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, portMappingOf, readListen } from "./node_fields.ts";
 import type { Handler } from "./reading.ts";
 import type { Taint } from "./types.ts";
@@ -26,7 +26,7 @@ export function readKind(draft: Draft, tree: Tree): void {
     nodes: (each) =>
       nodes = draft.items(each).map((node) => ({ tree: node, isControlPlane: isControlPlane(draft, node) })),
     networking: (each) => readNetworking(draft, each),
-    featureGates: draft.noted("features here have no gates: docs/features.md says what there is"),
+    featureGates: draft.noted(fewGates),
     runtimeConfig: draft.noted("the APIs that are served are always the same"),
     kubeadmConfigPatches: (each) => patches = each,
     kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),

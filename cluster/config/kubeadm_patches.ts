@@ -118,11 +118,11 @@ function readApiServer(draft: Draft, tree: Tree, mounts: readonly NodeMount[]): 
   for (const [name, value] of args) readApiServerFlag(draft, name, value, [volumes, mounts]);
 }
 
-/** Whether features and APIs are on is nobody's choice here. */
+export const fewGates = "the few gates that there are go by --feature-gates";
 const gates = /^(feature-gates|runtime-config)$/;
 
 export function readKubeletFlag(draft: Draft, name: string, value: Tree): void {
-  draft.note(value, gates.test(name) ? "features here have no gates" : `kubelets here have no flag ${name}`);
+  draft.note(value, gates.test(name) ? fewGates : `kubelets here have no flag ${name}`);
 }
 
 /** @param layers what files are named by, from the apiserver outwards */
@@ -135,7 +135,7 @@ export function readApiServerFlag(
   const [text, file] = [apiServerTexts[name], apiServerFiles[name]];
   if (text !== undefined) draft.say(text, value);
   else if (file !== undefined) sayFile(draft, file, value, layers);
-  else if (gates.test(name)) draft.note(value, "features here have no gates");
+  else if (gates.test(name)) draft.note(value, fewGates);
   else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs lie in the cluster's own directory");
   else if (name !== "authorization-mode" || draft.text(value) !== "Node,RBAC") {
     draft.refuse(value, `kube-apiserver's flag ${name} ${noCounterpart}`);

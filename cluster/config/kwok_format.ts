@@ -48,7 +48,7 @@ function readKwokctl(draft: Draft, tree: Tree): void {
         kubeAuditPolicy: (each) => draft.say("auditPolicy", each),
         disableKubeScheduler: draft.refused("a cluster has a scheduler"),
         disableKubeControllerManager: draft.refused("a cluster has a controller manager"),
-        kubeSchedulerConfig: draft.refused("the scheduler has one profile"),
+        kubeSchedulerConfig: (each) => draft.say("schedulerConfig", each),
       }, meaningless),
     components: unpatched,
     componentsPatches: patches,

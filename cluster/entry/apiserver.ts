@@ -1,3 +1,4 @@
+import { kindsWith } from "../../api/kinds/gated.ts";
 import type { Component } from "../../platform/mod.ts";
 import { callHttps, certificates, loadCiphers, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
@@ -19,6 +20,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
   const server = await startApiServer(
     {
       name: plan.name,
+      kinds: kindsWith(spec.featureGates),
       address: `tcp:${host}:${apiServerPort}`,
       advertise: { address: host, port: apiServerPort },
       tls: readIdentity("apiserver"),

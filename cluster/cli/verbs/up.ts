@@ -1,3 +1,4 @@
+import { featureGates } from "../../../api/feature_gates.ts";
 import {
   fileFlag,
   nameFlag,
@@ -15,7 +16,7 @@ import {
 import { unwrapped } from "../../../base/values/mod.ts";
 import type { UpRequest } from "../../provision.ts";
 import { addOns } from "../../spec.ts";
-import { addOnNames } from "../../value_types.ts";
+import { addOnNames, gateNames } from "../../value_types.ts";
 import { type Given, verb } from "../verb.ts";
 
 /** Every flag that a configuration may say too, by the same name. */
@@ -124,6 +125,7 @@ export const configurable = withVariables({
   },
   disableAdmissionPlugins: { value: "<names>", help: "by commas", parse: names },
 
+  featureGates: { value: "<names>", help: `by commas, of ${featureGates.join(", ")}`, parse: gateNames },
   schedulerConfig: { value: "<file>", help: "a KubeSchedulerConfiguration: profiles, weights, arguments", parse: path },
   traceSampling: {
     value: "<n>",
@@ -180,6 +182,7 @@ function requestOf(given: Flags): UpRequest {
     minWorkers: given.minWorkers,
     maxWorkers: given.maxWorkers,
     cloud: given.cloud,
+    featureGates: given.featureGates,
     allocateNodeCidrs: given.allocateNodeCidrs,
     runtime,
     criSocket,

@@ -1,0 +1,14 @@
+import type { FeatureGate } from "../feature_gates.ts";
+import type { Kind } from "./kind.ts";
+import { kinds } from "./mod.ts";
+import { podGroup, workload } from "./pod_groups.ts";
+
+const behind: Readonly<Record<FeatureGate, readonly Kind[]>> = {
+  GangScheduling: [podGroup, workload],
+  GenericWorkload: [podGroup, workload],
+};
+
+/** What is served with these gates on. */
+export function kindsWith(gates: readonly FeatureGate[] = []): Kind[] {
+  return [...kinds, ...new Set(gates.flatMap((gate) => behind[gate]))];
+}
