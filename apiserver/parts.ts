@@ -23,6 +23,7 @@ import type { Strategy } from "./registry/strategy.ts";
 import { Turns } from "./registry/turns.ts";
 import { findObject } from "./registry/write.ts";
 import { StoreAccess } from "./store_access.ts";
+import { noteTokenUse } from "./token_use.ts";
 import { StoreFeed } from "./watchcache/feed.ts";
 import { WatchPacers } from "./watchcache/pacer.ts";
 import { ReadGate } from "./watchcache/read_gate.ts";
@@ -78,6 +79,7 @@ export function makeParts(
         tokens,
         clock,
         find: (info, namespace, name) => findObject({ strategy, store }, info, namespace, name),
+        noteUse: (secret) => noteTokenUse(parts, secret, clock.now()),
       }),
       ...configuredTokens(config, deps),
     ]),

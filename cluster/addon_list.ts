@@ -86,4 +86,9 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
       return metricsObjects(await certificateFor(metricsServer));
     },
   },
+  vpa: {
+    summary: "VerticalPodAutoscalers recommend requests, by metrics",
+    isUsual: false,
+    objects: async () => (await import("../addons/vpa/mod.ts")).vpaObjects(),
+  },
 };

@@ -71,6 +71,8 @@ async function run(
       return await slowStart(action.objects, signal, async (object) => {
         wrote(await announced(action, deps, object, () => client.create(action.info, object)));
       });
+    case "update":
+      return wrote(await client.update(action.info, action.object));
     case "updateStatus":
       return wrote(await client.update(action.info, action.object, "status"));
     case "patch": {

@@ -37,6 +37,7 @@ import { controllerOf } from "../api/pods.ts";
 import * as resources from "../api/resources.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import { addressesOf } from "../api/service_addresses.ts";
+import { verticalAutoscalers } from "../api/vertical_autoscalers.ts";
 import { claimKeysOf, classOf } from "../api/volume_binding.ts";
 import {
   createInformer,
@@ -195,7 +196,7 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
     horizontalPodAutoscalers: inform<V2HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers),
     ipAddresses: inform<IPAddress>(resources.ipAddresses),
     jobs: inform<Job>(resources.jobs, { indexers: controlled }),
-    leases: inform<Lease>(resources.leases),
+    leases: inform<Lease>(resources.leases, { gatherMs: limits.leaseGatherMs }),
     namespaces: inform<Namespace>(resources.namespaces),
     nodes: inform<Node>(resources.nodes),
     persistentVolumeClaims: inform<PersistentVolumeClaim>(resources.persistentVolumeClaims, {
@@ -265,7 +266,11 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
       createInformer<KubeObject>(
         client,
         info,
-        { ...onlyMetadata, indexers: common, gatherMs: limits.watchGatherMs },
+        {
+          ...(info.group === verticalAutoscalers.group ? { transform: withoutManagedFields } : onlyMetadata),
+          indexers: common,
+          gatherMs: limits.watchGatherMs,
+        },
         deps,
       ),
   );

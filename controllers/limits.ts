@@ -37,6 +37,10 @@ export const cloudGatherMs = 100;
 export const instanceLookMs = 5_000;
 /** An autoscaler at rest looks again after this: volumes and the like change without waking it. */
 export const poolLookMs = 30_000;
+/** A vertical autoscaler has a round for so many of a horizontal one (upstream: a minute to 15 s). */
+export const recommenderPeriods = 4;
+/** How long an apiserver may gather heartbeats: a silent node is noticed at most so much later. */
+export const leaseGatherMs = 250;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long what is held for its dependents waits for kinds that cannot be listed (upstream's initial sync timeout). */

@@ -9,7 +9,8 @@ import { parseTime } from "../api/time.ts";
 import { goDurationMs } from "../base/go_duration.ts";
 import { isNotFound, type RestClient } from "../client/mod.ts";
 import { type Reading, seriesText } from "./core/autoscaler_metrics.ts";
-import type { Sample } from "./core/autoscaler_replicas.ts";
+import type { Problem, Sample } from "./core/autoscaler_replicas.ts";
+import type { UsageSample } from "./core/container_usage.ts";
 import { problemOf, readJson } from "./look_up.ts";
 
 export interface MetricScope {
@@ -39,6 +40,28 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
     }));
   } catch (error) {
     return { problem: `unable to fetch metrics from ${api}: ${problemOf(error)}` };
+  }
+}
+
+/** Of each container of the selected pods. Never rejects. */
+export async function readUsage(
+  client: RestClient,
+  namespace: string,
+  labelSelector: string,
+): Promise<UsageSample[] | Problem> {
+  try {
+    const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${namespace}/pods?${new URLSearchParams({ labelSelector })}`;
+    return items(dig(await readJson(client, path), "items")).flatMap((pod) =>
+      items(dig(pod, "containers")).map((container) => ({
+        pod: text(dig(pod, "metadata", "name")),
+        container: text(dig(container, "name")),
+        timestamp: text(dig(pod, "timestamp")),
+        cpu: milliOf(dig(container, "usage", "cpu")),
+        memory: milliOf(dig(container, "usage", "memory")) / 1_000,
+      }))
+    );
+  } catch (error) {
+    return { problem: `unable to fetch metrics from resource metrics API: ${problemOf(error)}` };
   }
 }
 

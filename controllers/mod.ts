@@ -15,12 +15,14 @@ import { endpointSliceController } from "./endpoint_slice.ts";
 import { garbageCollector } from "./garbage_collector.ts";
 import { createInformers } from "./informers.ts";
 import { jobController } from "./job.ts";
+import { legacyTokenCleaner } from "./legacy_tokens.ts";
 import { loadBalancerController } from "./load_balancer.ts";
 import type { LocalVolumes } from "./local_volumes.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
 import { nodeRangeController, type NodeRanges } from "./node_ranges.ts";
 import { podGarbageCollector } from "./pod_gc.ts";
+import { recommenderController } from "./recommender.ts";
 import { replicaSetController, replicationController } from "./replica_set.ts";
 import { podClaimsController, resourceClaimController } from "./resource_claims.ts";
 import { resourceQuotaController } from "./resource_quota.ts";
@@ -131,6 +133,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       ...base,
       recorder: recorders.autoscaler,
     }),
+    createRunner(recommenderController(informers, client, autoscalerPeriodMs), { ...base, recorder: other }),
     createRunner(namespaceController(informers, client), { ...base, recorder: other }),
     createRunner(serviceAccountController(informers, config.clusterCaPem), { ...base, recorder: other }),
     createRunner(garbageCollector(informers, client, other), { ...base, recorder: other }),
@@ -157,6 +160,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(serviceCidrController(informers, client), { ...base, recorder: other }),
     createRunner(addressRepair(informers, client), { ...base, recorder: other }),
     createRunner(accountTokenController(informers, client, config.clusterCaPem), { ...base, recorder: other }),
+    createRunner(legacyTokenCleaner(informers, client), { ...base, recorder: other }),
     createRunner(tokenCleaner(informers), { ...base, recorder: other }),
     createRunner(bootstrapSigner(informers), { ...base, recorder: other }),
     createRunner(clusterRoleAggregationController(informers), { ...base, recorder: other }),

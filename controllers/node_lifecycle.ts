@@ -1,20 +1,25 @@
 import type { Lease, Node } from "../api/gen/types.ts";
 import type { Clock, Metrics } from "../platform/mod.ts";
 import { keyOf } from "../client/mod.ts";
-import { condemns, type NodeTimers, reconcileNode, taintText } from "./core/node_lifecycle.ts";
-import { condemnationIntervalMs, zoneOf } from "./core/node_zones.ts";
+import { decide, sooner } from "./core/action.ts";
+import { condemns, isNodeReady as isReady, type NodeTimers, reconcileNode, taintText } from "./core/node_lifecycle.ts";
+import { condemnationIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { nodeMetrics } from "./node_metrics.ts";
-import type { Controller } from "./runner.ts";
+import type { Controller, Enqueue } from "./runner.ts";
 
 export const leaseNamespace = "kube-node-lease";
+/** The key of no node. One timer serves all that are well: one for each would keep an idle process awake. */
+const rollCall = "";
 
-/** What this process saw of one node, in its own monotonic time. Kept by standbys too: a new leader knows at once. */
+/** What this process saw of one node, in its own monotonic time. */
 interface Memory {
   /** The Lease's renewTime and the status's last heartbeat: changes whenever the kubelet said something. */
   sign: string;
   seenAt: number;
+  /** Lost or tainted: it is looked at in every period. */
+  isTroubled: boolean;
   taintedAt: Map<string, number>;
 }
 
@@ -31,13 +36,16 @@ export function nodeLifecycleController(
   const condemnedAt = new Map<string, number>();
   /** When any node said anything. */
   let heardAt = clock.monotonic();
+  let survey: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
+  let wake: Enqueue = () => {};
 
   function notice(name: string): void {
     const node = nodes.get(name);
     if (node === undefined) return;
     const now = clock.monotonic();
     const sign = signOf(node, leases.get(`${leaseNamespace}/${name}`));
-    const memory = memories.get(name) ?? { sign: "", seenAt: now, taintedAt: new Map<string, number>() };
+    const memory = memories.get(name) ??
+      { sign: "", seenAt: now, isTroubled: false, taintedAt: new Map<string, number>() };
     memories.set(name, memory);
     if (memory.sign !== sign) {
       // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
@@ -51,12 +59,30 @@ export function nodeLifecycleController(
     for (const taint of [...memory.taintedAt.keys()]) if (!taints.has(taint)) memory.taintedAt.delete(taint);
   }
 
+  /** Counted once for all the nodes that are lost together: each for itself would be quadratic. */
+  function zones(now: number): ReadonlyMap<string, ZoneHealth> {
+    if (survey === undefined || now - survey.at >= timers.periodMs / 2) {
+      survey = { at: now, zones: surveyZones(nodes.list(), (node) => isLost(node, now)) };
+    }
+    return survey.zones;
+  }
+
   /** Every node is silent or not ready: more likely this process is cut off than all of them at once. */
   function isNobodyWell(now: number): boolean {
-    return nodes.list().every((node) => {
-      const memory = memories.get(node.metadata?.name ?? "");
-      return memory === undefined || now - memory.seenAt >= timers.graceMs || !isReady(node);
-    });
+    return zones(now).values().every(({ ready }) => ready === 0);
+  }
+
+  /** Wakes the nodes that have fallen silent. @returns ms until the next one may have */
+  function callRoll(): number {
+    const now = clock.monotonic();
+    let nextMs = timers.graceMs;
+    survey = undefined;
+    for (const [name, memory] of memories) {
+      const leftMs = memory.seenAt + timers.graceMs - now;
+      if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
+      else if (!memory.isTroubled) wake(name);
+    }
+    return nextMs + limits.gatherMs;
   }
 
   function isLost(node: Readonly<Node>, now: number): boolean {
@@ -68,10 +94,8 @@ export function nodeLifecycleController(
   function isHeld(node: Readonly<Node>, now: number): boolean {
     const zone = zoneOf(node);
     const last = condemnedAt.get(zone);
-    const all = nodes.list().filter((each) => zoneOf(each) === zone);
-    const lost = all.filter((each) => isLost(each, now)).length;
     const interval = condemnationIntervalMs(
-      { ready: all.length - lost, lost },
+      zones(now).get(zone) ?? { ready: 0, lost: 0 },
       timers.graceMs * limits.condemnationShare,
     );
     return interval === Infinity || (last !== undefined && now - last < interval);
@@ -80,8 +104,9 @@ export function nodeLifecycleController(
   return {
     name: "nodelifecycle",
     queueName: "node_lifecycle_controller",
-    keys: () => nodes.list().map(keyOf),
+    keys: () => [rollCall, ...nodes.list().map(keyOf)],
     subscribe(enqueue) {
+      wake = enqueue;
       nodes.subscribe({
         added(node) {
           notice(keyOf(node));
@@ -97,14 +122,9 @@ export function nodeLifecycleController(
         if (lease.metadata?.namespace === leaseNamespace) notice(lease.metadata.name ?? "");
       };
       leases.subscribe({ added: noticeLease, updated: (_, lease) => noticeLease(lease) });
-      // A pod bound to a node that is lost already must be evicted in its turn.
-      pods.subscribe({
-        added: (pod) => pod.spec?.nodeName && enqueue(pod.spec.nodeName, timers.periodMs),
-        updated: (old, pod) =>
-          pod.spec?.nodeName && old.spec?.nodeName !== pod.spec.nodeName && enqueue(pod.spec.nodeName, timers.periodMs),
-      });
     },
     async sync(key, turn) {
+      if (key === rollCall) return await turn.carryOut(decide([], callRoll()));
       const node = nodes.get(key);
       if (node === undefined) return;
       notice(key);
@@ -115,6 +135,7 @@ export function nodeLifecycleController(
       const lost = isLost(node, now);
       const evictionHeld = lost && isNobodyWell(now);
       const troubled = lost || memory.taintedAt.size > 0;
+      memory.isTroubled = troubled;
       const silentForMs = now - memory.seenAt;
       const decision = reconcileNode(
         {
@@ -130,17 +151,13 @@ export function nodeLifecycleController(
       );
       const isCondemned = decision.actions.some((action) => condemns(node, action));
       if (isCondemned) condemnedAt.set(zoneOf(node), now);
-      // A node that is well needs no look before it could have fallen silent.
-      const periodMs = troubled ? timers.periodMs : timers.graceMs;
-      await turn.carryOut({ ...decision, wakeAfterMs: Math.min(decision.wakeAfterMs ?? Infinity, periodMs) });
+      await turn.carryOut(
+        decide(decision.actions, troubled ? sooner(decision.wakeAfterMs, timers.periodMs) : undefined),
+      );
       if (isCondemned) shown.condemned(node);
       shown.updated((clock.monotonic() - now) / 1000);
     },
   };
-}
-
-function isReady(node: Readonly<Node>): boolean {
-  return node.status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") ?? false;
 }
 
 function signOf(node: Readonly<Node>, lease: Readonly<Lease> | undefined): string {

@@ -1,4 +1,6 @@
 import { nodes, pods, type ResourceInfo, secrets, serviceAccounts } from "../../api/resources.ts";
+import { dig } from "../../api/json_value.ts";
+import { invalidSinceLabel } from "../../api/legacy_tokens.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
@@ -10,6 +12,8 @@ interface Lookup {
   readonly clock: Clock;
   /** Also what the caches have not heard of yet: an account may be as young as its token. */
   find(info: ResourceInfo, namespace: string, name: string): Promise<Readonly<KubeObject> | null>;
+  /** Of the token in that Secret. Never rejects. */
+  noteUse(secret: Readonly<KubeObject>): Promise<void>;
 }
 
 /**
@@ -35,8 +39,24 @@ export function serviceAccountTokens(lookup: Lookup): TokenAuthenticator {
     const { claims } = entry;
     if (claims === null) return null;
     if (!(await stillHolds(lookup, claims))) throw new TokenError("service account token has been invalidated");
+    await checkLegacy(lookup, claims);
     return { user: claims.user, audiences: audiences.filter((it) => claims.audiences.includes(it)) };
   };
+}
+
+/** A use that is refused is noted too: it keeps the Secret from being deleted. @throws TokenError for a retired token */
+async function checkLegacy(
+  { find, noteUse }: Lookup,
+  { namespace, secret, serviceAccount }: TokenClaims,
+): Promise<void> {
+  const holder = secret && await find(secrets, namespace, secret.name);
+  if (!holder || dig(holder, "type") !== "kubernetes.io/service-account-token") return;
+  await noteUse(holder);
+  if (!holder.metadata?.labels?.[invalidSinceLabel]) return;
+  throw new TokenError(
+    `the token in secret ${namespace}/${secret.name} for service account ${namespace}/${serviceAccount.name} ` +
+      `has been marked invalid. Remove the '${invalidSinceLabel}' label from the secret to allow it again`,
+  );
 }
 
 /** Whether the account, and what the token is bound to, still exist. */

@@ -36,8 +36,8 @@ export type Action =
   | ({ readonly kind: "create"; readonly info: ResourceInfo; readonly object: KubeObject } & Announced)
   /** The same for many, by slow start: a failure in a batch keeps the later batches from being tried. */
   | ({ readonly kind: "createMany"; readonly info: ResourceInfo; readonly objects: readonly KubeObject[] } & Announced)
-  /** PUT of the status; the object's resourceVersion is the precondition. */
-  | { readonly kind: "updateStatus"; readonly info: ResourceInfo; readonly object: KubeObject }
+  /** PUT of the whole, or of the status; the object's resourceVersion is the precondition. */
+  | { readonly kind: "update" | "updateStatus"; readonly info: ResourceInfo; readonly object: KubeObject }
   /** JSON merge patch. `object`'s uid and, unless `anyVersion`, its resourceVersion are the preconditions. */
   | ({
     readonly kind: "patch";

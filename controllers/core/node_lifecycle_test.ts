@@ -138,6 +138,23 @@ Deno.test("reconcileNode() evicts at once for a NoExecute taint that an administ
   });
 });
 
+Deno.test("with every node lost reconcileNode() takes its own NoExecute taint back, and obeys an administrator's", () => {
+  const view = { pods: [pod("p")], silentForMs: 9000, evictionHeld: true };
+  const closed = bothTaints.slice(0, 1);
+  assert.partialDeepStrictEqual(reconcile({ ...view, node: node("Unknown", bothTaints) }).actions, [{
+    kind: "patch",
+    patch: { spec: { taints: closed } },
+  }]);
+  const declared = node("Unknown", [...closed, { key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }]);
+  assert.deepEqual(deleted(reconcile({ ...view, node: declared }).actions), ["p"]);
+});
+
+Deno.test("reconcileNode() swaps unreachable for not-ready without waiting for the zone's turn again", () => {
+  const { actions } = reconcile({ node: node("False", bothTaints), condemnationHeld: true });
+  const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoExecute" }];
+  assert.partialDeepStrictEqual(actions, [{ patch: { spec: { taints } } }]);
+});
+
 Deno.test("reconcileNode() marks the ready pods of an unreachable node not ready, once", () => {
   const ready = pod("ready", [{ operator: "Exists" }], { conditions: [{ type: "Ready", status: "True" }] });
   const view = { node: node("Unknown", bothTaints), silentForMs: 9000 };
@@ -172,8 +189,9 @@ Deno.test("collectPods() removes pods of absent and out-of-service nodes, unassi
   }, now);
   assert.deepEqual(deleted(actions).sort(), ["done1", "lost", "nowhere", "stuck"]);
   const failed = actions.flatMap((action) => action.kind === "patch" ? [action] : []);
-  assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["lost", "stuck"]);
-  assert.deepEqual(failed[0]?.patch["status"], {
+  assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["nowhere", "lost", "stuck"]);
+  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", conditions: [] });
+  assert.deepEqual(failed[1]?.patch["status"], {
     phase: "Failed",
     conditions: [{
       type: "DisruptionTarget",

@@ -10,9 +10,31 @@ const slowdown = 10;
 
 /** As upstream joins them: a NUL keeps a region's name apart from its zone's. "" where the node says neither. */
 export function zoneOf({ metadata }: Readonly<Node>): string {
-  const region = metadata?.labels?.["topology.kubernetes.io/region"] ?? "";
-  const zone = metadata?.labels?.["topology.kubernetes.io/zone"] ?? "";
+  const [region, zone] = ["region", "zone"].map((part) =>
+    metadata?.labels?.[`failure-domain.beta.kubernetes.io/${part}`] ??
+      metadata?.labels?.[`topology.kubernetes.io/${part}`] ?? ""
+  );
   return region === "" && zone === "" ? "" : `${region}:\u0000:${zone}`;
+}
+
+export interface ZoneHealth {
+  ready: number;
+  lost: number;
+}
+
+/** By zone. Nodes that are expected to be away now and then say so by a label, and do not count. */
+export function surveyZones(
+  nodes: readonly Readonly<Node>[],
+  isLost: (node: Readonly<Node>) => boolean,
+): Map<string, ZoneHealth> {
+  const zones = new Map<string, ZoneHealth>();
+  for (const node of nodes) {
+    if (node.metadata?.labels?.["node.kubernetes.io/exclude-disruption"] !== undefined) continue;
+    const health = zones.get(zoneOf(node)) ?? { ready: 0, lost: 0 };
+    health[isLost(node) ? "lost" : "ready"]++;
+    zones.set(zoneOf(node), health);
+  }
+  return zones;
 }
 
 /**
@@ -22,7 +44,7 @@ export function zoneOf({ metadata }: Readonly<Node>): string {
  * @see kubernetes pkg/controller/nodelifecycle ComputeZoneState, ReducedQPSFunc
  */
 export function condemnationIntervalMs(
-  zone: { readonly ready: number; readonly lost: number },
+  zone: Readonly<ZoneHealth>,
   intervalMs: number,
 ): number {
   const { ready, lost } = zone;

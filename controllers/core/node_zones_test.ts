@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { condemnationIntervalMs } from "./node_zones.ts";
+import { condemnationIntervalMs, surveyZones } from "./node_zones.ts";
 
 Deno.test("condemnationIntervalMs() gives up no node of a zone that is mostly lost, and few where it is large", () => {
   const after = (lost: number, ready: number) => condemnationIntervalMs({ lost, ready }, 10_000);
@@ -9,4 +9,13 @@ Deno.test("condemnationIntervalMs() gives up no node of a zone that is mostly lo
   assert.equal(after(3, 3), 10_000, "half is less than 55 %");
   assert.equal(after(40, 20), 100_000);
   assert.equal(after(5, 0), 10_000, "a whole zone may have died; that all have is another question");
+});
+
+Deno.test("surveyZones() knows a zone by its old label too, and leaves out excluded nodes", () => {
+  const nodes = [
+    { "topology.kubernetes.io/zone": "a" },
+    { "failure-domain.beta.kubernetes.io/zone": "a" },
+    { "node.kubernetes.io/exclude-disruption": "" },
+  ].map((labels: Record<string, string>) => ({ metadata: { labels } }));
+  assert.deepEqual([...surveyZones(nodes, (node) => node === nodes[0]).values()], [{ ready: 1, lost: 1 }]);
 });

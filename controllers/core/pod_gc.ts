@@ -27,10 +27,8 @@ export function collectPods(view: PodGcView, now: number): Decision {
     const node = pod.spec?.nodeName ?? "";
     const terminating = pod.metadata?.deletionTimestamp !== undefined;
     if (view.absentNodes.has(node)) actions.push(...remove(pod, "PodGC: node no longer exists", now));
-    else if (node === "" && terminating) actions.push(...remove(pod, null, now));
-    else if (terminating && outOfService.has(node)) {
-      actions.push(...remove(pod, "PodGC: node out-of-service", now));
-    } else if (isPodTerminal(pod) && !terminating) finished.push(pod);
+    else if (terminating && (node === "" || outOfService.has(node))) actions.push(...remove(pod, null, now));
+    else if (isPodTerminal(pod) && !terminating) finished.push(pod);
   }
   for (const pod of finished.slice(0, Math.max(0, finished.length - view.threshold))) {
     actions.push(...remove(pod, null, now));
@@ -48,13 +46,13 @@ export function isOutOfService(node: Readonly<Node>): boolean {
 /** Without grace, for nobody is left to use it. @param why a disruption to note on a pod that had not finished */
 function remove(pod: Readonly<Pod>, why: string | null, now: number): Action[] {
   const gone: Action = { kind: "delete", info: pods, objects: [pod], gracePeriodSeconds: 0 };
-  if (why === null || isPodTerminal(pod)) return [gone];
+  if (isPodTerminal(pod)) return [gone];
   const time = formatTime(now);
   const unready = (pod.status?.conditions ?? []).map((each) =>
     each.type === "Ready" && isPodReady(pod) ? { ...each, status: "False", lastTransitionTime: time } : each
   );
   const disrupted = { ...pod, status: { conditions: unready } };
-  const conditions = disruptedConditions(disrupted, { reason: "DeletionByPodGC", message: why }, now) ?? unready;
-  const status = { phase: "Failed", conditions };
+  const noted = why === null ? null : disruptedConditions(disrupted, { reason: "DeletionByPodGC", message: why }, now);
+  const status = { phase: "Failed", conditions: noted ?? unready };
   return [{ kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" }, gone];
 }

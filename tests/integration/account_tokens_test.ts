@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { secrets } from "../../api/resources.ts";
 import { until } from "../../apiserver/testing.ts";
 import { World } from "./controllers_world.ts";
 
@@ -20,4 +21,61 @@ Deno.test("a Secret that asks for an account's token gets one that works, and go
   assert.equal(body.status.user.username, "system:serviceaccount:default:robot");
   await server.delete(`${base}/serviceaccounts/robot`);
   await until(look, ({ code }) => code === 404);
+});
+
+Deno.test("a listed token that nobody uses is refused after a year and deleted after two; the others stay", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  const base = "/api/v1/namespaces/default";
+  const listed = ["forgotten", "mounted", "revived", "used"];
+  const all = [...listed, "with-no-listing"];
+  const read = async (name: string) => (await server.get(`${base}/secrets/${name}`)).body;
+  const labelOf = async (name: string, which: string) =>
+    (await read(name)).metadata.labels?.[`kubernetes.io/legacy-token-${which}`];
+  const review = async (name: string) =>
+    (await server.post("/apis/authentication.k8s.io/v1/tokenreviews", {
+      spec: { token: atob((await read(name)).data.token) },
+    })).body.status;
+  /** Only the calendar moves, so a change has to wake the cleaner. */
+  async function setDate(day: string): Promise<void> {
+    server.time.now = () => Date.parse(day);
+    for (const name of all) {
+      await world.client.patch(secrets, { name, namespace: "default" }, "merge", { metadata: { labels: { day } } });
+    }
+    await world.pass(1_000);
+  }
+  await server.post(`${base}/serviceaccounts`, {
+    metadata: { name: "robot" },
+    secrets: listed.map((name) => ({ name })),
+  });
+  await server.post(`${base}/pods`, {
+    metadata: { name: "p" },
+    spec: {
+      serviceAccountName: "robot",
+      containers: [{ name: "c", image: "i", envFrom: [{ secretRef: { name: "mounted" } }] }],
+    },
+  });
+  for (const name of all) {
+    const metadata = { name, annotations: { "kubernetes.io/service-account.name": "robot" } };
+    await server.post(`${base}/secrets`, { metadata, type: "kubernetes.io/service-account-token" });
+    await until(
+      () => world.pass(100).then(() => server.get(`${base}/secrets/${name}`)),
+      ({ body }) => body.data !== undefined,
+    );
+  }
+  await setDate("2027-01-01");
+  assert.equal((await review("used")).authenticated, true);
+  assert.equal(await labelOf("used", "last-used"), "2027-01-01");
+  await setDate("2027-01-02");
+  assert.deepEqual(await Promise.all(all.map((name) => labelOf(name, "invalid-since"))), [
+    "2027-01-02",
+    undefined,
+    "2027-01-02",
+    undefined,
+    undefined,
+  ]);
+  await setDate("2027-06-01");
+  assert.match((await review("revived")).error, /default\/revived .* has been marked invalid/);
+  await setDate("2028-01-03");
+  assert.deepEqual((await world.list(secrets, "default")).map(({ metadata }) => metadata?.name), all.slice(1));
 });

@@ -13,8 +13,12 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
       patienceMs,
     );
   await home.clusterOk(
-    ..."up --control-planes 1 --cloud sky --max-workers 2 --allocate-node-cidrs --wait 170s".split(" "),
+    ..."up --control-planes 1 --cloud sky --max-workers 2 --allocate-node-cidrs --addons metrics,vpa --wait 170s".split(
+      " ",
+    ),
   );
+  await kubectl("annotate node worker-1 cluster-autoscaler.kubernetes.io/scale-down-disabled=true");
+  await kubectl("create deployment web --image=sauropod.dev/echo:1");
 
   await t.step(
     "a Pending pod gets a worker in the zone that it asks for, and the next one is told of the limit",
@@ -34,11 +38,41 @@ Deno.test("a cluster in a cloud, driven by kubectl", async (t) => {
     },
   );
 
+  await t.step("top, autoscale and a VerticalPodAutoscaler go by what pods really use", async () => {
+    await kubectl("set resources deployment web --requests=cpu=10m");
+    await kubectl("rollout status deployment web");
+    await kubectl("autoscale deployment web --max=2");
+    const resource = { name: "memory", target: { type: "AverageValue", averageValue: "1Ki" } };
+    await kubectl(
+      "patch hpa web --type=merge -p",
+      JSON.stringify({ spec: { metrics: [{ type: "Resource", resource }] } }),
+    );
+    await kubectl("apply -f examples/vertical-autoscaler.yaml");
+    await shows("top pods -l app=web", /web-\S+ +\d+m +[1-9]\d*Mi/);
+    await shows("get deployment web", / 2\/2 /);
+    await shows("get vpa", /web +Off +\d+m? +250Mi +True/);
+    await kubectl("delete hpa web");
+  });
+
   await t.step("the idle worker goes with its processes", async () => {
     await shows("get configmap -n kube-system cluster-autoscaler-status -o yaml", /size: 1 /);
     const kubelets = (await home.status()).components.filter(({ kind }) => kind === "kubelet");
     assert.equal(kubelets.length, 1);
     assert.equal(await kubectl("get nodes -o name"), `node/${kubelets[0]?.node}\n`);
+  });
+
+  await t.step("drain stops at a budget, and the evicted pods get a new worker", async () => {
+    await kubectl("scale deployment web --replicas=1");
+    await kubectl("create pdb web --selector=app=web --min-available=1");
+    await shows("get pods -l app=web --no-headers", /^\S+ +1\/1 +Running.*\n$/);
+    const drain = "drain worker-1 --pod-selector=app=web";
+    assert.match(
+      (await home.kubectl(`${drain} --timeout=4s`.split(" "))).stderr,
+      /would violate the pod's disruption budget/,
+    );
+    await kubectl("delete pdb web");
+    assert.match(await kubectl(drain), /node\/worker-1 drained/);
+    await shows("get pods -l app=web -o wide", /Running.* worker-2 /);
   });
 
   await t.step("a Node of the user's gets a range", async () => {

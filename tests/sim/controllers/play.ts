@@ -3,6 +3,7 @@ import type { ResourceInfo } from "../../../api/resources.ts";
 import type { TestServer } from "../../../apiserver/testing.ts";
 import { createRestClient } from "../../../client/mod.ts";
 import { inProcess } from "../../integration/in_process.ts";
+import { Machines } from "./machines.ts";
 import type { Stage, Story } from "./stage.ts";
 import { Truth } from "./truth.ts";
 
@@ -31,6 +32,8 @@ export class Play {
       truth,
       client,
       directories: this.directories,
+      machines: new Machines(),
+      served: new Map(),
       make: (info, name, object) => client.create(info, { metadata: place(info, name), ...object }),
       change: (info, name, patch) => client.patch(info, place(info, name), "merge", patch),
       reach: this.#expecting(false),

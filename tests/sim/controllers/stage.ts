@@ -4,6 +4,7 @@ import { pods, type ResourceInfo } from "../../../api/resources.ts";
 import { formatTime } from "../../../api/time.ts";
 import { isConflict, isNotFound, type RestClient } from "../../../client/mod.ts";
 import type { Random } from "../../../platform/mod.ts";
+import type { Machines } from "./machines.ts";
 import { Truth } from "./truth.ts";
 
 /** What a story acts with, in the namespace `default`. The user's own requests meet no faults. */
@@ -12,6 +13,9 @@ export interface Stage {
   readonly client: RestClient;
   /** Names of the local volumes whose data exist. */
   readonly directories: ReadonlySet<string>;
+  readonly machines: Machines;
+  /** What GET answers the controllers in the place of an extension API server, by path and query. */
+  readonly served: Map<string, () => unknown>;
   make(info: ResourceInfo, name: string, object?: object): Promise<KubeObject>;
   change(info: ResourceInfo, name: string, patch: object): Promise<unknown>;
   /** Waits until `look` gives `wanted`. Fails the seed when it does not, long after the faults have ended. */
@@ -26,10 +30,15 @@ export type Story = (stage: Stage) => Promise<void>;
 
 export const nodeNames = ["n1", "n2", "n3"];
 
-/** Scheduler and kubelets: moves some pods on by one step. Pods that are not restarted succeed. */
-export async function movePods({ truth, client }: Stage, random: Random, now: number): Promise<void> {
+/** Scheduler and kubelets: moves some pods on by one step. Pods that are not restarted succeed. @param inCloud kubelets only */
+export async function movePods(
+  { truth, client, machines }: Stage,
+  random: Random,
+  now: number,
+  inCloud: boolean,
+): Promise<void> {
   for (const pod of truth.list<Pod>(pods)) {
-    if (random.int(2) === 0) continue;
+    if (random.int(2) === 0 || (inCloud && !machines.answers(pod.spec?.nodeName ?? ""))) continue;
     const { name = "", namespace = "", uid = "", deletionGracePeriodSeconds: grace } = pod.metadata ?? {};
     const report = (phase: string, ready: string) => {
       const conditions = [{ type: "Ready", status: ready, lastTransitionTime: formatTime(now) }];

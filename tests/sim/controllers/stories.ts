@@ -5,6 +5,7 @@ import { dig, items } from "../../../api/json_value.ts";
 import { kindOf } from "../../../api/kinds/mod.ts";
 import { isPodActive } from "../../../api/pods.ts";
 import { addressRecord } from "../../../api/service_addresses.ts";
+import { loaded, recommended } from "./metric_stories.ts";
 import { claimSpec, images, podsOf, workload } from "./objects.ts";
 import { cron, daemons, job, ordinals, rollout } from "./workload_stories.ts";
 import type { Stage, Story } from "./stage.ts";
@@ -21,6 +22,9 @@ export const stories: Readonly<Record<string, Story>> = {
   claims,
   balancers,
   autoscaled,
+  loaded,
+  recommended,
+  roles,
   ranges,
   attributes,
   devices,
@@ -125,6 +129,21 @@ async function autoscaled({ truth, make, end, insist }: Stage): Promise<void> {
   const scaleTargetRef = { apiVersion: "v1", kind: "ReplicationController", name: "auto" };
   await make(r.horizontalPodAutoscalers, "auto", { spec: { scaleTargetRef, minReplicas: 3, maxReplicas: 3 } });
   await end("pods", () => images(truth, "auto"), "v1 v1 v1");
+}
+
+async function roles({ truth, client, make, reach, end }: Stage): Promise<void> {
+  const verbs = () => items(dig(truth.get(r.clusterRoles, "whole"), "rules")).map((rule) => dig(rule, "verbs"));
+  const labels = { part: "true" };
+  await make(r.clusterRoles, "whole", { aggregationRule: { clusterRoleSelectors: [{ matchLabels: labels }] } });
+  for (const name of ["get", "list"]) {
+    await make(r.clusterRoles, "", {
+      metadata: { name, labels },
+      rules: [{ apiGroups: [""], resources: ["pods"], verbs: [name] }],
+    });
+  }
+  await reach("rules", verbs, [["get"], ["list"]]);
+  await client.delete(r.clusterRoles, "get");
+  await end("rules", verbs, [["list"]]);
 }
 
 async function ranges({ truth, client, make, reach, end, insist }: Stage): Promise<void> {

@@ -1,0 +1,124 @@
+/** The kinds of autoscaling.k8s.io/v1. The recommender is one of the controller manager's. */
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  customResourceDefinitions,
+  type ResourceInfo,
+} from "../../api/resources.ts";
+import { recommenderRole, usageCheckpoints, verticalAutoscalers } from "../../api/vertical_autoscalers.ts";
+import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
+import { about, integer, list, object, oneOf, type Schema, string } from "../ingress/definitions/schema.ts";
+
+const containersMax = 1_000;
+const time = { type: "string", format: "date-time", nullable: true };
+const quantity = {
+  "x-kubernetes-int-or-string": true,
+  pattern: "^(\\d+\\.?\\d*|\\.\\d+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?\\d+)?$",
+};
+const amounts = { type: "object", additionalProperties: quantity };
+const resourceNames = list(oneOf("cpu", "memory"), 2);
+
+const policy = object({
+  "containerName!": about("A container's name, or * for all others.", string),
+  mode: oneOf("Auto", "Off"),
+  minAllowed: amounts,
+  maxAllowed: amounts,
+  controlledResources: resourceNames,
+  controlledValues: oneOf("RequestsAndLimits", "RequestsOnly"),
+});
+const updatePolicy = object({
+  updateMode: oneOf("Off", "Initial", "Recreate", "InPlaceOrRecreate", "Auto"),
+  minReplicas: integer(1),
+  evictionRequirements: list(object({ "resources!": resourceNames, "changeRequirement!": string }), 2),
+});
+const recommendation = object({
+  containerName: string,
+  "target!": amounts,
+  lowerBound: amounts,
+  upperBound: amounts,
+  uncappedTarget: amounts,
+});
+const condition = object({
+  "type!": string,
+  "status!": string,
+  reason: string,
+  message: string,
+  lastTransitionTime: time,
+});
+
+const autoscaler = object({
+  "spec!": object({
+    "targetRef!": about(
+      "The workload whose pods are measured.",
+      object({ apiVersion: string, "kind!": string, "name!": string }),
+    ),
+    resourcePolicy: object({ containerPolicies: list(policy, containersMax) }),
+    updatePolicy: about("For an updater, which this add-on does not have: it changes no pod.", updatePolicy),
+    recommenders: list(object({ "name!": string }), 1),
+  }),
+  status: object({
+    recommendation: object({ containerRecommendations: list(recommendation, containersMax) }),
+    conditions: list(condition, 16),
+  }),
+});
+
+const histogram = object({
+  referenceTimestamp: time,
+  bucketWeights: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+  totalWeight: { type: "number" },
+});
+const checkpoint = object({
+  spec: object({ vpaObjectName: string, containerName: string }),
+  status: object({
+    version: string,
+    cpuHistogram: histogram,
+    memoryHistogram: histogram,
+    firstSampleStart: time,
+    lastSampleStart: time,
+    lastUpdateTime: time,
+    totalSamplesCount: { type: "integer" },
+  }),
+});
+
+/** In the order in which they are made. */
+export function vpaObjects(): Manifest[] {
+  const { group, resource } = verticalAutoscalers;
+  const role = { name: recommenderRole };
+  const apiGroup = clusterRoles.group;
+  const target = ".status.recommendation.containerRecommendations[0].target";
+  return [
+    manifest(clusterRoles, role, { rules: [rule("create", group, usageCheckpoints.resource)] }),
+    manifest(clusterRoleBindings, role, {
+      roleRef: { apiGroup, kind: "ClusterRole", ...role },
+      subjects: [{ apiGroup, kind: "User", name: "system:kube-controller-manager" }],
+    }),
+    partOfRole("view", "system:vpa-reader", [rule("get list watch", group, resource)]),
+    partOfRole("edit", "system:vpa-writer", [rule("create delete deletecollection patch update", group, resource)]),
+    definition(usageCheckpoints, about("What one container of an autoscaler has used.", checkpoint), {}),
+    definition(verticalAutoscalers, about("What a workload's containers should request.", autoscaler), {
+      Mode: ".spec.updatePolicy.updateMode",
+      CPU: `${target}.cpu`,
+      Mem: `${target}.memory`,
+      Provided: '.status.conditions[?(@.type=="RecommendationProvided")].status',
+    }),
+  ];
+}
+
+function definition(info: ResourceInfo, openAPIV3Schema: Schema, columns: Readonly<Record<string, string>>): Manifest {
+  const { group, version: name, kind, resource: plural, singular, shortNames } = info;
+  const annotations = { "api-approved.kubernetes.io": "https://github.com/kubernetes/kubernetes/pull/63797" };
+  const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
+    .map(([name, jsonPath]) => ({ name, type: name === "Age" ? "date" : "string", jsonPath }));
+  const subresources = Object.fromEntries(info.subresources.map((each) => [each, {}]));
+  const versions = [{
+    name,
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema },
+    subresources,
+    additionalPrinterColumns,
+  }];
+  return manifest(customResourceDefinitions, { name: `${plural}.${group}`, annotations }, {
+    spec: { group, scope: "Namespaced", names: { kind, plural, singular, shortNames }, versions },
+  });
+}

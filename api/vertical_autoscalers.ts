@@ -1,0 +1,74 @@
+/** The custom resources of autoscaling.k8s.io/v1 (kubernetes/autoscaler), as far as a recommender reads and writes them. */
+import type { V2CrossVersionObjectReference } from "./gen/types.ts";
+import type { KubeObject } from "./meta.ts";
+import { defineResource, type ResourceInfo } from "./resources.ts";
+
+const group = "autoscaling.k8s.io";
+
+export const verticalAutoscalers: ResourceInfo = defineResource(
+  group,
+  "v1",
+  "VerticalPodAutoscaler",
+  "verticalpodautoscalers",
+  { shortNames: ["vpa"], subresources: ["status"] },
+);
+export const usageCheckpoints: ResourceInfo = defineResource(
+  group,
+  "v1",
+  "VerticalPodAutoscalerCheckpoint",
+  "verticalpodautoscalercheckpoints",
+  { shortNames: ["vpacheckpoint"] },
+);
+
+/** The add-on's ClusterRole. The recommender works while it is there. */
+export const recommenderRole = "system:sauropod:vpa-recommender";
+
+export type Amounts = Record<string, string | number>;
+
+export interface ContainerPolicy {
+  /** `*`: all that have none of their own. */
+  containerName?: string;
+  mode?: "Auto" | "Off";
+  minAllowed?: Amounts;
+  maxAllowed?: Amounts;
+  controlledResources?: string[];
+}
+
+export interface ContainerRecommendation {
+  containerName: string;
+  target: Amounts;
+  lowerBound: Amounts;
+  upperBound: Amounts;
+  uncappedTarget: Amounts;
+}
+
+export interface VerticalAutoscaler extends KubeObject {
+  spec?: {
+    targetRef?: V2CrossVersionObjectReference;
+    recommenders?: { name: string }[];
+    resourcePolicy?: { containerPolicies?: ContainerPolicy[] };
+  };
+  status?: {
+    recommendation?: { containerRecommendations?: ContainerRecommendation[] };
+    conditions?: { type: string; status: string; reason?: string; message?: string; lastTransitionTime?: string }[];
+  };
+}
+
+export interface HistogramCheckpoint {
+  referenceTimestamp?: string | null;
+  /** By the bucket's number; the heaviest has 10,000. No schema checks them. */
+  bucketWeights?: Record<string, unknown>;
+  totalWeight?: number;
+}
+
+export interface UsageCheckpoint extends KubeObject {
+  spec?: { vpaObjectName?: string; containerName?: string };
+  status?: {
+    version?: string;
+    cpuHistogram?: HistogramCheckpoint;
+    memoryHistogram?: HistogramCheckpoint;
+    firstSampleStart?: string | null;
+    lastSampleStart?: string | null;
+    totalSamplesCount?: number;
+  };
+}

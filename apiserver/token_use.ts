@@ -1,0 +1,26 @@
+import { dayOf, lastUsedLabel } from "../api/legacy_tokens.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { secrets } from "../api/resources.ts";
+import type { Log } from "../platform/mod.ts";
+import { loopbackUser } from "./authn/user.ts";
+import { modify, type Next } from "./registry/write.ts";
+import type { Strategy } from "./registry/strategy.ts";
+
+type Needs = Parameters<typeof modify>[0] & { readonly log: Log; strategy(info: typeof secrets): Strategy };
+
+/** Labels a token's Secret with the day, once a day. Never rejects: the token holds also while the store takes no writes. */
+export async function noteTokenUse(registry: Needs, { metadata }: Readonly<KubeObject>, now: number): Promise<void> {
+  const { namespace = "", name = "", uid, labels } = metadata ?? {};
+  const today = dayOf(now);
+  if (labels?.[lastUsedLabel] === today) return;
+  await modify(registry, { user: loopbackUser, dryRun: false, warnings: [] }, {
+    strategy: registry.strategy(secrets),
+    namespace,
+    name,
+    next({ object }): Next {
+      if (object?.metadata === undefined || object.metadata.uid !== uid) return { kind: "keep" };
+      const metadata = { ...object.metadata, labels: { ...object.metadata.labels, [lastUsedLabel]: today } };
+      return { kind: "put", object: { ...object, metadata } };
+    },
+  }).catch((error) => registry.log.debug("cannot note the use of a token", { namespace, name, error: String(error) }));
+}

@@ -1,0 +1,30 @@
+import type { Secret } from "../../api/gen/types.ts";
+import { dayOf, invalidSinceLabel, lastUsedLabel } from "../../api/legacy_tokens.ts";
+import { secrets } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import type { Action } from "./action.ts";
+
+/** --legacy-service-account-token-clean-up-period */
+const periodMs = 365 * 86_400_000;
+
+/**
+ * A token that was not used for a year is refused, and deleted after another (KEP-2799). Only for Secrets that their account
+ * lists and no pod names. @param trackedSince a time from which on uses were recorded
+ */
+export function retireToken(secret: Readonly<Secret>, trackedSince: string, now: number): Action[] {
+  const { creationTimestamp = "", deletionTimestamp, labels = {} } = secret.metadata ?? {};
+  const isDay = (text = "") => parseTime(`${text}T00:00:00Z`) !== undefined;
+  const isLongAgo = (time = "") => isDay(time.slice(0, 10)) && time < dayOf(now - periodMs);
+  const lastUsed = labels[lastUsedLabel] ?? creationTimestamp;
+  if (deletionTimestamp !== undefined || ![trackedSince, creationTimestamp, lastUsed].every(isLongAgo)) return [];
+  if (isLongAgo(labels[invalidSinceLabel])) {
+    return [{ kind: "delete", info: secrets, objects: [secret], sameVersion: true }];
+  }
+  if (isDay(labels[invalidSinceLabel])) return [];
+  return [{
+    kind: "patch",
+    info: secrets,
+    object: secret,
+    patch: { metadata: { labels: { [invalidSinceLabel]: dayOf(now) } } },
+  }];
+}

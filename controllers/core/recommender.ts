@@ -1,0 +1,165 @@
+/** A round of one VerticalPodAutoscaler: what was measured goes into its history, and the history into its status. */
+import type { Pod } from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
+import {
+  compareQuantities,
+  formatQuantity,
+  parseInteger,
+  type Quantity,
+  quantityFromInteger,
+  quantityFromMilli,
+  tryParseQuantity,
+} from "../../api/quantity.ts";
+import type { ResourceInfo } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import {
+  type ContainerPolicy,
+  type ContainerRecommendation,
+  type UsageCheckpoint,
+  type VerticalAutoscaler,
+  verticalAutoscalers,
+} from "../../api/vertical_autoscalers.ts";
+import type { Action } from "./action.ts";
+import type { Problem } from "./autoscaler_replicas.ts";
+import { controllerReference } from "./claim.ts";
+import { type Verdict, withVerdicts } from "./conditions.ts";
+import { ContainerUsage, type Estimate, type UsageSample } from "./container_usage.ts";
+import { dayMs } from "./usage_histogram.ts";
+
+/** A container that was not measured for so long is forgotten. */
+const historyMs = 8 * dayMs;
+
+/** By the container's name. */
+export type History = Map<string, ContainerUsage>;
+
+/** A problem: the target, or the metrics, cannot be read. */
+export type Measured = Problem | {
+  readonly pods: readonly Readonly<Pod>[];
+  readonly samples: readonly UsageSample[] | Problem;
+};
+
+export function restoreHistory(checkpoints: readonly Readonly<UsageCheckpoint>[], now: number): History {
+  return new Map(checkpoints.map(({ spec, status }) => [spec?.containerName ?? "", new ContainerUsage(status, now)]));
+}
+
+export function learn(history: History, measured: Measured, now: number): void {
+  if ("problem" in measured) return;
+  const samples = Map.groupBy(
+    "problem" in measured.samples ? [] : measured.samples,
+    (it) => `${it.pod}/${it.container}`,
+  );
+  const pods = new Set<string>();
+  for (const { metadata: { name: pod = "" } = {}, spec, status } of measured.pods) {
+    pods.add(pod);
+    for (const { name, resources } of spec?.containers ?? []) {
+      const [sample] = samples.get(`${pod}/${name}`) ?? [];
+      const end = status?.containerStatuses?.find((each) => each.name === name)?.lastState?.terminated;
+      const wasKilled = end?.reason === "OOMKilled" && now - (parseTime(end.finishedAt ?? "") ?? 0) < dayMs;
+      if (sample === undefined && !wasKilled) continue;
+      const usage = history.get(name) ?? new ContainerUsage(undefined, now);
+      history.set(name, usage);
+      if (sample !== undefined) usage.add(sample, now);
+      if (wasKilled) usage.killed(pod, parseInteger(resources?.requests?.["memory"] ?? "0"), now);
+    }
+  }
+  for (const [name, usage] of history) {
+    usage.forgetPodsBut(pods);
+    if (now - usage.lastAt > historyMs) history.delete(name);
+  }
+}
+
+export function statusOf(
+  { spec, status }: Readonly<VerticalAutoscaler>,
+  history: History,
+  measured: Measured,
+  now: number,
+): NonNullable<VerticalAutoscaler["status"]> {
+  const policies = new Map(spec?.resourcePolicy?.containerPolicies?.map((each) => [each.containerName, each]));
+  const policyOf = (name: string) => policies.get(name) ?? policies.get("*") ?? {};
+  const wanted = [...history].filter(([name]) => policyOf(name).mode !== "Off").sort(([a], [b]) => a < b ? -1 : 1);
+  const containerRecommendations = wanted.map(([name, usage]) => recommend(name, usage, policyOf(name), wanted.length));
+  const verdicts = verdictsOn(measured, wanted.length > 0);
+  const staying = status?.conditions?.filter(({ type }) => verdicts.some((each) => each.type === type));
+  return {
+    recommendation: wanted.length === 0 ? {} : { containerRecommendations },
+    conditions: withVerdicts(staying, verdicts, now),
+  };
+}
+
+function verdictsOn(measured: Measured, isProvided: boolean): Verdict[] {
+  const verdicts: Verdict[] = [];
+  let why = { reason: "", message: "" };
+  if ("problem" in measured) {
+    const message = `Cannot read targetRef. Reason: ${measured.problem}`;
+    verdicts.push({ type: "ConfigUnsupported", status: "True", reason: "", message });
+  }
+  if ("problem" in measured || measured.pods.length === 0) {
+    why = { reason: "NoPodsMatched", message: "No pods match this VPA object" };
+    verdicts.push({ type: "NoPodsMatched", status: "True", ...why });
+  } else if ("problem" in measured.samples) {
+    why = { reason: "FailedGetResourceMetric", message: measured.samples.problem };
+  }
+  const provided = isProvided ? { status: "True", reason: "", message: "" } : { status: "False", ...why };
+  return [...verdicts, { type: "RecommendationProvided", ...provided }];
+}
+
+function recommend(
+  containerName: string,
+  usage: ContainerUsage,
+  policy: Readonly<ContainerPolicy>,
+  containers: number,
+): ContainerRecommendation {
+  const result: ContainerRecommendation = {
+    containerName,
+    lowerBound: {},
+    target: {},
+    uncappedTarget: {},
+    upperBound: {},
+  };
+  for (const resource of ["cpu", "memory"] as const) {
+    if (policy.controlledResources?.includes(resource) === false) continue;
+    const estimate = usage.estimate(resource, containers);
+    const amount = (field: keyof Estimate) =>
+      resource === "cpu" ? quantityFromMilli(estimate[field]) : quantityFromInteger(estimate[field], "BinarySI");
+    result.uncappedTarget[resource] = formatQuantity(amount("target"));
+    for (const field of ["lowerBound", "target", "upperBound"] as const) {
+      const raised = bounded(amount(field), policy.minAllowed?.[resource], -1);
+      result[field][resource] = formatQuantity(bounded(raised, policy.maxAllowed?.[resource], 1));
+    }
+  }
+  return result;
+}
+
+/** The bound in the place of an amount on that side of it. A bound of 0 is none. */
+function bounded(amount: Quantity, text: string | number | undefined, side: -1 | 1): Quantity {
+  const bound = tryParseQuantity(String(text ?? 0));
+  if (bound === undefined || compareQuantities(bound, quantityFromInteger(0)) <= 0) return amount;
+  return compareQuantities(amount, bound) === side ? bound : amount;
+}
+
+/** One checkpoint a container, owned by the autoscaler. @param present those that it owns */
+export function saveHistory(
+  autoscaler: Readonly<VerticalAutoscaler>,
+  history: History,
+  info: ResourceInfo,
+  present: readonly Readonly<UsageCheckpoint>[],
+): Action[] {
+  const { name = "", namespace = "" } = autoscaler.metadata ?? {};
+  const byContainer = new Map(present.map((each) => [each.spec?.containerName ?? "", each]));
+  const kept = new Set([...history.keys()].map((container) => byContainer.get(container)));
+  const actions: Action[] = [{ kind: "delete", info, objects: present.filter((each) => !kept.has(each)) }];
+  for (const [containerName, usage] of history) {
+    const old = byContainer.get(containerName);
+    const ownerReferences = [{ ...controllerReference(verticalAutoscalers, autoscaler), blockOwnerDeletion: false }];
+    const object: UsageCheckpoint = {
+      // Generated, or container `b-c` of autoscaler `a` would have the name of container `c` of `a-b`.
+      metadata: old?.metadata ??
+        { generateName: `${name}-${containerName}-`.slice(0, 200), namespace, ownerReferences },
+      spec: { vpaObjectName: name, containerName },
+      status: usage.save(),
+    };
+    if (old === undefined) actions.push({ kind: "create", info, object });
+    else if (!equalJson(old.status, object.status)) actions.push({ kind: "update", info, object });
+  }
+  return actions;
+}

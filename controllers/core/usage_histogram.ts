@@ -1,0 +1,69 @@
+import { formatTime, parseTime } from "../../api/time.ts";
+import type { HistogramCheckpoint } from "../../api/vertical_autoscalers.ts";
+
+export const dayMs = 86_400_000;
+/** Each bucket is so much wider than the one before; the last one begins beyond 100,000 times the first. */
+const growth = 1.05;
+const lastBucket = 175;
+const heaviestSaved = 10_000;
+/** What subtraction and decay leave below this is nothing. */
+const negligible = 1e-4;
+
+/** Samples that lose half of their weight in a day, in the buckets of upstream's recommender. Times are ms since the epoch. */
+export class UsageHistogram {
+  readonly #firstWidth: number;
+  readonly #weights = new Float64Array(lastBucket + 1);
+  /** A sample of this time counts as it is. Later ones count more, which spares going over the older ones. */
+  #reference: number;
+
+  constructor(firstWidth: number, saved: Readonly<HistogramCheckpoint> = {}) {
+    this.#firstWidth = firstWidth;
+    this.#reference = parseTime(saved.referenceTimestamp ?? "") ?? 0;
+    for (const [bucket, weight] of Object.entries(saved.bucketWeights ?? {})) {
+      if (typeof weight === "number" && weight > 0) this.#weights[Number(bucket)] = Math.min(weight, heaviestSaved);
+    }
+    this.#scale(Math.max(0, saved.totalWeight ?? 0) / Math.max(1, this.#total()));
+  }
+
+  /** A negative weight takes a sample of that value and time back. */
+  add(value: number, weight: number, time: number): void {
+    // In both directions: a checkpoint may be dated in the future.
+    if (Math.abs(time - this.#reference) > 2 * dayMs) {
+      const reference = Math.floor(time / dayMs) * dayMs;
+      this.#scale(Math.min(1, 2 ** ((this.#reference - reference) / dayMs)));
+      this.#reference = reference;
+    }
+    const exact = Math.log1p(Math.max(0, value) * (growth - 1) / this.#firstWidth) / Math.log(growth);
+    const bucket = Math.min(Math.floor(exact), lastBucket);
+    this.#set(bucket, (this.#weights[bucket] ?? 0) + weight * 2 ** ((time - this.#reference) / dayMs));
+  }
+
+  /** The end of the bucket up to which lies that share of the weight; 0 without samples. */
+  percentile(share: number): number {
+    let left = share * this.#total();
+    const bucket = this.#weights.findIndex((weight) => weight > 0 && (left -= weight) <= 0);
+    return this.#firstWidth * (growth ** Math.min(bucket + 1, lastBucket) - 1) / (growth - 1);
+  }
+
+  save(): HistogramCheckpoint {
+    const heaviest = Math.max(...this.#weights);
+    const scaled = [...this.#weights].map((weight, i) => [i, Math.round(heaviestSaved * weight / heaviest)] as const);
+    return {
+      referenceTimestamp: formatTime(this.#reference),
+      bucketWeights: Object.fromEntries(scaled.filter(([, weight]) => weight > 0)),
+      totalWeight: this.#total(),
+    };
+  }
+
+  #total(): number {
+    return this.#weights.reduce((sum, weight) => sum + weight);
+  }
+
+  #scale(factor: number): void {
+    this.#weights.forEach((weight, bucket) => this.#set(bucket, weight * factor));
+  }
+
+  #set(bucket: number, weight: number): void {
+    this.#weights[bucket] = weight < negligible ? 0 : weight;
+  }
+}

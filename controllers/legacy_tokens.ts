@@ -1,0 +1,53 @@
+import type { Secret } from "../api/gen/types.ts";
+import { dayOf } from "../api/legacy_tokens.ts";
+import { podReferences } from "../api/pod_references.ts";
+import * as resources from "../api/resources.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { accountNameOf } from "./core/account_token.ts";
+import { type Action, decide } from "./core/action.ts";
+import { retireToken } from "./core/legacy_token.ts";
+import { index, type Informers } from "./informers.ts";
+import * as limits from "./limits.ts";
+import { catchUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+
+/** Made with the first token that could be retired: a cluster of an older version has recorded no uses. */
+const metadata = { namespace: "kube-system", name: "kube-apiserver-legacy-service-account-token-tracking" };
+
+/** Retires unused tokens that their ServiceAccount lists in `secrets`, as Kubernetes made them before 1.24. */
+export function legacyTokenCleaner(
+  { configMaps, pods, secrets, serviceAccounts }: Informers,
+  client: RestClient,
+): Controller {
+  const concerns = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
+
+  function plan(secret: Readonly<Secret>, now: number): Action[] {
+    const { namespace = "", name = "" } = secret.metadata ?? {};
+    if (!serviceAccounts.get(`${namespace}/${accountNameOf(secret)}`)?.secrets?.some((it) => it.name === name)) {
+      return [];
+    }
+    const trackedSince = configMaps.get(keyOf({ metadata }))?.metadata?.creationTimestamp;
+    if (trackedSince === undefined) {
+      const object = { metadata, data: { since: dayOf(now) } };
+      return [{ kind: "create", info: resources.configMaps, object }];
+    }
+    const actions = retireToken(secret, trackedSince, now);
+    const isNamed = () =>
+      pods.byIndex(index.namespace, namespace).some((pod) => podReferences.secrets(pod).includes(name));
+    return actions.length > 0 && isNamed() ? [] : actions;
+  }
+
+  return {
+    name: "legacy-serviceaccount-token-cleaner",
+    workers: 1,
+    keys: () => secrets.list().filter(concerns).map(keyOf),
+    subscribe: (enqueue) => onAnyChange(secrets, (secret) => concerns(secret) && enqueue(keyOf(secret))),
+    async sync(key, turn) {
+      const secret = secrets.get(key);
+      if (secret === undefined || !concerns(secret)) return;
+      if (plan(secret, turn.now).length > 0) await catchUp(client, [pods, serviceAccounts]);
+      await turn.carryOut(decide(plan(secret, turn.now), limits.requestLookMs));
+    },
+  };
+}

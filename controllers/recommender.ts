@@ -1,0 +1,115 @@
+import type { LabelSelector } from "../api/gen/types.ts";
+import { dig, equalJson, text } from "../api/json_value.ts";
+import {
+  formatSelector,
+  type Labels,
+  parseSelector,
+  type Selector,
+  selectorFromLabels,
+  selectorFromObject,
+} from "../api/labels.ts";
+import { cronJobs, daemonSets, jobs, pathOf, type ResourceInfo } from "../api/resources.ts";
+import {
+  recommenderRole,
+  usageCheckpoints,
+  type VerticalAutoscaler,
+  verticalAutoscalers,
+} from "../api/vertical_autoscalers.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { type Action, decide } from "./core/action.ts";
+import { type History, learn, type Measured, restoreHistory, saveHistory, statusOf } from "./core/recommender.ts";
+import { index, type Informers, type Watched } from "./informers.ts";
+import * as limits from "./limits.ts";
+import { isOf, problemOf, readJson } from "./look_up.ts";
+import { readUsage } from "./metrics_client.ts";
+import { selected } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+
+/**
+ * Writes the recommendations of VerticalPodAutoscalers while the add-on is enabled: their definition alone may have come with
+ * a recommender of its own. @param periodMs between two rounds of one that has no history yet
+ */
+export function recommenderController(informers: Informers, client: RestClient, periodMs: number): Controller {
+  /** By the autoscaler's uid. */
+  const histories = new Map<string, History>();
+
+  function ours({ group, resource }: ResourceInfo): Watched | undefined {
+    if (informers.clusterRoles.get(recommenderRole) === undefined) return undefined;
+    return informers.all.find(({ info }) => info.group === group && info.resource === resource);
+  }
+
+  /** @throws where the target cannot be read */
+  async function selectorOf({ metadata, spec }: Readonly<VerticalAutoscaler>): Promise<Selector | undefined> {
+    const target = spec?.targetRef ?? { kind: "", name: "" };
+    const { info, informer } = informers.all.find(({ info }) => info.namespaced && isOf(info, target)) ?? {};
+    const object = informer?.get(`${metadata?.namespace}/${target.name}`);
+    if (info === undefined || object === undefined) {
+      throw new Error(`${target.kind} ${metadata?.namespace}/${target.name} does not exist`);
+    }
+    // These three have no /scale. The API has validated their fields.
+    if (info === daemonSets || info === jobs) {
+      return selectorFromObject(dig(object, "spec", "selector") as LabelSelector);
+    }
+    if (info === cronJobs) {
+      return selectorFromLabels(dig(object, "spec", "jobTemplate", "spec", "template", "metadata", "labels") as Labels);
+    }
+    const scale = await readJson(client, pathOf(info, metadata?.namespace, target.name, "scale"));
+    return parseSelector(text(dig(scale, "status", "selector")));
+  }
+
+  async function measure(autoscaler: Readonly<VerticalAutoscaler>): Promise<Measured> {
+    const namespace = autoscaler.metadata?.namespace ?? "";
+    try {
+      const selector = await selectorOf(autoscaler) ?? [];
+      if (selector.length === 0) return { problem: "it has an empty selector" };
+      const samples = await readUsage(client, namespace, formatSelector(selector));
+      return { pods: selected(informers.pods, namespace, selector), samples };
+    } catch (error) {
+      return { problem: problemOf(error) };
+    }
+  }
+
+  const keys = () => ours(verticalAutoscalers)?.informer.list().map(keyOf) ?? [];
+  return {
+    name: "vpa-recommender",
+    keys() {
+      // The checkpoints know what was measured while another led.
+      histories.clear();
+      return keys();
+    },
+    subscribe(enqueue) {
+      informers.clusterRoles.subscribe({
+        added: (role) => keyOf(role) === recommenderRole && keys().forEach((key) => enqueue(key)),
+      });
+      informers.onUndefined(({ info }) => info.group === verticalAutoscalers.group && histories.clear());
+      informers.onWatched(({ info, informer }) => {
+        if (info.group !== verticalAutoscalers.group || info.kind !== verticalAutoscalers.kind) return;
+        informer.subscribe({
+          added: (object) => enqueue(keyOf(object)),
+          updated: (old, object) => old.metadata?.generation !== object.metadata?.generation && enqueue(keyOf(object)),
+          deleted: ({ metadata }) => histories.delete(metadata?.uid ?? ""),
+        });
+      });
+    },
+    async sync(key, turn) {
+      const [watched, checkpoints] = [verticalAutoscalers, usageCheckpoints].map(ours);
+      const autoscaler: Readonly<VerticalAutoscaler> | undefined = watched?.informer.get(key);
+      if (watched === undefined || autoscaler === undefined || autoscaler.metadata?.deletionTimestamp) return;
+      if (autoscaler.spec?.recommenders?.some(({ name }) => name !== "default")) return;
+      if (checkpoints?.informer.hasSynced !== true) throw new Error("Cannot recommend yet: no checkpoints are listed");
+      const { uid = "", namespace } = autoscaler.metadata ?? {};
+      const saved = checkpoints.informer.byIndex(index.owner, uid).filter((it) => it.metadata?.namespace === namespace);
+      const history = histories.get(uid) ?? restoreHistory(saved, turn.now);
+      histories.set(uid, history);
+      const measured = await measure(autoscaler);
+      learn(history, measured, turn.now);
+      const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, turn.now) };
+      // The history first: a recommendation that was shown outlives this process.
+      const actions: Action[] = saveHistory(autoscaler, history, checkpoints.info, saved);
+      if (!equalJson(object.status, autoscaler.status)) {
+        actions.push({ kind: "updateStatus", info: watched.info, object });
+      }
+      await turn.carryOut(decide(actions, history.size === 0 ? periodMs : limits.recommenderPeriods * periodMs));
+    },
+  };
+}
