@@ -2,6 +2,7 @@
 export const featureGates = [
   "GangScheduling",
   "GenericWorkload",
+  "StorageVersionMigrator",
 ] as const;
 
 export type FeatureGate = typeof featureGates[number];

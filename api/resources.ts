@@ -348,6 +348,13 @@ export const resources: readonly ResourceInfo[] = known;
 export const podGroups: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "PodGroup", "podgroups", {
   subresources: ["status"],
 });
+export const storageVersionMigrations: ResourceInfo = defineResource(
+  "storagemigration.k8s.io",
+  "v1beta1",
+  "StorageVersionMigration",
+  "storageversionmigrations",
+  { namespaced: false, subresources: ["status"] },
+);
 export const workloads: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "Workload", "workloads");
 
 export const selfSubjectReviews: ResourceInfo = defineResource(

@@ -1,3 +1,4 @@
+import type { FeatureGate } from "../api/feature_gates.ts";
 import type {
   CertificateSigningRequest,
   ClusterRole,
@@ -30,6 +31,7 @@ import type {
   ServiceCIDR,
   StatefulSet,
   StorageClass,
+  V1beta1StorageVersionMigration,
   V2HorizontalPodAutoscaler,
 } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
@@ -130,6 +132,8 @@ export interface Informers {
   readonly serviceCidrs: Informer<ServiceCIDR>;
   readonly statefulSets: Informer<StatefulSet>;
   readonly storageClasses: Informer<StorageClass>;
+  /** Undefined without its feature gate. */
+  readonly storageMigrations: Informer<V1beta1StorageVersionMigration> | undefined;
   readonly volumeAttributesClasses: Informer<KubeObject>;
   /** Everything that is watched now: custom resources come and go with their definitions. */
   readonly all: readonly Watched[];
@@ -160,7 +164,7 @@ const controlled = {
  * A copy of what the controllers read, and of who owns whom among all other kinds but Events: the garbage collector
  * knows no other owners and dependents. Bodies that nobody reads are not kept.
  */
-export function createInformers(client: RestClient, deps: InformerDeps): Informers {
+export function createInformers(client: RestClient, deps: InformerDeps, gates: readonly FeatureGate[] = []): Informers {
   const all: Watched[] = [];
   function inform<T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Informer<T> {
     const informer = createInformer<T>(client, info, {
@@ -250,6 +254,9 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
     serviceCidrs: inform<ServiceCIDR>(resources.serviceCidrs),
     statefulSets: inform<StatefulSet>(resources.statefulSets),
     storageClasses: inform<StorageClass>(resources.storageClasses),
+    storageMigrations: gates.includes("StorageVersionMigrator")
+      ? inform<V1beta1StorageVersionMigration>(resources.storageVersionMigrations)
+      : undefined,
     volumeAttributesClasses: inform(resources.volumeAttributesClasses),
   };
   // A new leader begins with these: who owns whom among the others may be learnt while it works.
@@ -259,6 +266,9 @@ export function createInformers(client: RestClient, deps: InformerDeps): Informe
   for (const info of resources.preferred) {
     // Nothing owns or is owned by an Event (upstream: DefaultIgnoredResources), and there are the most of them.
     if (info.kind !== "Event" && !read.has(info)) inform<KubeObject>(info, onlyMetadata);
+  }
+  if (gates.includes("GenericWorkload")) {
+    for (const info of [resources.podGroups, resources.workloads]) inform<KubeObject>(info, onlyMetadata);
   }
   const custom = followDefinitions(
     informers.customResourceDefinitions,

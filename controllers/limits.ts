@@ -41,6 +41,9 @@ export const poolLookMs = 30_000;
 export const recommenderPeriods = 4;
 /** How long an apiserver may gather heartbeats: a silent node is noticed at most so much later. */
 export const leaseGatherMs = 250;
+/** How long a migration waits for its resource to be defined (upstream's minute), and how often it looks. */
+export const unknownResourceMs = 60_000;
+export const unknownResourceLookMs = 2_000;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long what is held for its dependents waits for kinds that cannot be listed (upstream's initial sync timeout). */

@@ -1,3 +1,4 @@
+import type { FeatureGate } from "../api/feature_gates.ts";
 import type { Component, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
 import { accountTokenController } from "./account_tokens.ts";
@@ -30,6 +31,7 @@ import { createRunner } from "./runner.ts";
 import { serviceAccountController } from "./service_account.ts";
 import { addressRepair, serviceCidrController } from "./service_addresses.ts";
 import { statefulSetController } from "./stateful_set.ts";
+import { storageMigrator } from "./storage_migration.ts";
 import { ttlAfterFinishedController } from "./ttl_after_finished.ts";
 import {
   attributesClassProtection,
@@ -74,6 +76,8 @@ export interface ControllerManagerConfig {
   readonly loadBalancerCidr?: string;
   /** Where Nodes without a range of pod addresses get one; absent: they get none. */
   readonly nodeRanges?: NodeRanges;
+  /** Those of the apiservers. */
+  readonly featureGates?: readonly FeatureGate[] | undefined;
   /** Told "leader" and "standby". */
   readonly onRole?: (role: string) => void;
 }
@@ -98,7 +102,7 @@ export const controllerManagerLease = { namespace: "kube-system", name: "kube-co
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
   const { client, platform } = deps;
   const { clock, timers, random, log, metrics } = platform;
-  const informers = createInformers(client, { clock, timers, random, log });
+  const informers = createInformers(client, { clock, timers, random, log }, config.featureGates);
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
   const record = (component: string) => createEventRecorder({ component }, recorderDeps);
   const recorders = {
@@ -161,6 +165,9 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(addressRepair(informers, client), { ...base, recorder: other }),
     createRunner(accountTokenController(informers, client, config.clusterCaPem), { ...base, recorder: other }),
     createRunner(legacyTokenCleaner(informers, client), { ...base, recorder: other }),
+    ...(informers.storageMigrations === undefined
+      ? []
+      : [createRunner(storageMigrator(informers.storageMigrations, informers, client), { ...base, recorder: other })]),
     createRunner(tokenCleaner(informers), { ...base, recorder: other }),
     createRunner(bootstrapSigner(informers), { ...base, recorder: other }),
     createRunner(clusterRoleAggregationController(informers), { ...base, recorder: other }),

@@ -2,10 +2,12 @@ import type { FeatureGate } from "../feature_gates.ts";
 import type { Kind } from "./kind.ts";
 import { kinds } from "./mod.ts";
 import { podGroup, workload } from "./pod_groups.ts";
+import { storageVersionMigration } from "./storage_version_migration.ts";
 
 const behind: Readonly<Record<FeatureGate, readonly Kind[]>> = {
   GangScheduling: [podGroup, workload],
   GenericWorkload: [podGroup, workload],
+  StorageVersionMigrator: [storageVersionMigration],
 };
 
 /** What is served with these gates on. */

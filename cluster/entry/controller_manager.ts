@@ -37,6 +37,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`),
     loadBalancerCidr: loadBalancerCidr(spec),
     ...(spec.allocateNodeCidrs && { nodeRanges: { cidr: bareNodesCidr, exceptAnnotation: machineAnnotation } }),
+    featureGates: spec.featureGates,
     onRole: reportRole,
   }, { client, electionClient, eventClient, platform });
   return await withMetrics(entry, manager, { tls, client });

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import type { FeatureGate } from "../../api/feature_gates.ts";
+import { kindsWith } from "../../api/kinds/gated.ts";
 import type { Deployment, Lease, Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments, leases, nodes, pods, type ResourceInfo } from "../../api/resources.ts";
@@ -39,13 +41,16 @@ export class World implements AsyncDisposable {
   readonly served = new Map<string, unknown>();
   #seed = 0;
 
-  private constructor(server: TestServer) {
+  readonly #gates: readonly FeatureGate[];
+
+  private constructor(server: TestServer, gates: readonly FeatureGate[]) {
+    this.#gates = gates;
     this.server = server;
     this.client = createRestClient(this.#transport(() => false), { encoding: "json", userAgent: "test" });
   }
 
-  static async begin(options: StartOptions = {}): Promise<World> {
-    const world = new World(await start(options));
+  static async begin(options: StartOptions = {}, gates: readonly FeatureGate[] = []): Promise<World> {
+    const world = new World(await start({ ...options, config: { kinds: kindsWith(gates), ...options.config } }), gates);
     await world.startManager("cm-1");
     return world;
   }
@@ -68,6 +73,7 @@ export class World implements AsyncDisposable {
     const component = startControllerManager({
       identity,
       timers,
+      featureGates: this.#gates,
       clusterCaPem: "CA",
       loadBalancerCidr: "127.9.3.0/30",
       localVolumes: {

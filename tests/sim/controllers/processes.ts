@@ -10,6 +10,8 @@ import { inProcess } from "../../integration/in_process.ts";
 import { type FaultDeps, faultyClient } from "./faults.ts";
 import type { Play } from "./play.ts";
 
+export const featureGates = ["StorageVersionMigrator"] as const;
+
 const timers = {
   leaseDurationMs: 60_000,
   renewDeadlineMs: 40_000,
@@ -76,6 +78,7 @@ export function controllerManager(process: Process): Component[] {
     identity: process.random.uuid(),
     timers,
     nodeLifecycle: process.inCloud,
+    featureGates,
     nodeRanges: { cidr: "127.9.16.0/21" },
     clusterCaPem: "CA",
     loadBalancerCidr: "127.9.3.0/30",

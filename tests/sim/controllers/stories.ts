@@ -6,6 +6,7 @@ import { kindOf } from "../../../api/kinds/mod.ts";
 import { isPodActive } from "../../../api/pods.ts";
 import { addressRecord } from "../../../api/service_addresses.ts";
 import { loaded, recommended } from "./metric_stories.ts";
+import { migration } from "./migration_story.ts";
 import { claimSpec, images, podsOf, workload } from "./objects.ts";
 import { cron, daemons, job, ordinals, rollout } from "./workload_stories.ts";
 import type { Stage, Story } from "./stage.ts";
@@ -25,6 +26,7 @@ export const stories: Readonly<Record<string, Story>> = {
   loaded,
   recommended,
   roles,
+  migration,
   ranges,
   attributes,
   devices,

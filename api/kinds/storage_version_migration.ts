@@ -1,0 +1,57 @@
+/** Asks for every object of a resource to be written anew (KEP-4192). */
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { V1beta1StorageVersionMigration as Migration } from "../gen/types.ts";
+import { dig, items, text } from "../json_value.ts";
+import { dns1035Label, dns1123Subdomain } from "../names.ts";
+import { storageVersionMigrations } from "../resources.ts";
+import { nameOf } from "../table/cells.ts";
+import { columns } from "../table/columns.ts";
+import { defineKind } from "./kind.ts";
+
+/** The types of its conditions that hold. */
+function statesOf(migration: unknown): string[] {
+  return items(dig(migration, "status", "conditions")).flatMap((it) =>
+    dig(it, "status") === "True" ? text(dig(it, "type")) : []
+  );
+}
+
+function check({ spec }: Migration): FieldError[] {
+  const { group = "", resource = "" } = spec?.resource ?? {};
+  const named = (field: string, value: string, faults: string[]) =>
+    value === "" || faults.length === 0 ? [] : [invalid(`spec.resource.${field}`, value, faults.join())];
+  return [
+    ...(resource === "" ? [required("spec.resource.resource", "resource is required to be set")] : []),
+    ...named("resource", resource, dns1035Label(resource)),
+    ...named("group", group, dns1123Subdomain(group)),
+  ];
+}
+
+function checkStatus(next: Migration, old: Migration): FieldError[] {
+  const [before, after] = [statesOf(old), statesOf(next)];
+  const faults = Object.entries({ Succeeded: "Success", Failed: "Failed" })
+    .filter(([type]) => before.includes(type) && !after.includes(type))
+    .map(([, word]) => `${word} condition cannot be set to false once it is true`);
+  if (after.includes("Succeeded") && after.includes("Failed")) {
+    faults.push("Both success and failed conditions cannot be true at the same time");
+  }
+  const { resourceVersion = "", conditions = [] } = next.status ?? {};
+  const isMoved = (old.status?.resourceVersion || resourceVersion) !== resourceVersion;
+  return [
+    ...(isMoved ? [invalid("status.resourceVersion", resourceVersion, "field is immutable")] : []),
+    ...faults.map((fault) => invalid("status.conditions", conditions, fault)),
+  ];
+}
+
+export const storageVersionMigration = defineKind<Migration>(storageVersionMigrations, {
+  updatesUnconditionally: false,
+  example: { spec: { resource: { group: "apps", resource: "deployments" } } },
+  rules: { fixed: ["spec"], checksMissing: true, check, checkStatus },
+  printer: {
+    columns: columns("Name", "Resource", "Status"),
+    cells: (it) => [
+      nameOf(it),
+      ["resource", "group"].flatMap((field) => text(dig(it, "spec", "resource", field)) || []).join("."),
+      statesOf(it).at(-1) ?? "Unknown",
+    ],
+  },
+});

@@ -1,0 +1,37 @@
+import type { CustomResourceDefinition, V1beta1StorageVersionMigration as Migration } from "../../api/gen/types.ts";
+import { customResourceDefinitions, storageVersionMigrations } from "../../api/resources.ts";
+import type { Action } from "./action.ts";
+import { withVerdicts } from "./conditions.ts";
+
+const reasons = {
+  Running: "StorageVersionMigrationInProgress",
+  Succeeded: "StorageVersionMigrationSucceeded",
+  Failed: "StorageVersionMigrationFailed",
+};
+
+type Phase = keyof typeof reasons;
+
+export function isIn({ status }: Readonly<Migration>, ...phases: Phase[]): boolean {
+  return phases.some((phase) => status?.conditions?.some((it) => it.type === phase && it.status === "True"));
+}
+
+export function enterPhase(migration: Readonly<Migration>, type: Phase, now: number, message = ""): Action {
+  const conditions = withVerdicts(migration.status?.conditions, [
+    { type: "Running", status: "False", reason: reasons.Running, message: "" },
+    { type, status: "True", reason: reasons[type], message },
+  ], now);
+  const object = { ...migration, status: { ...migration.status, conditions } };
+  return { kind: "updateStatus", info: storageVersionMigrations, object };
+}
+
+/** Says that every object is of the storage version, which allows the others to be removed from the definition. */
+export function forgetOldVersions(definition: Readonly<CustomResourceDefinition>): Action {
+  const storedVersions = definition.spec.versions.filter(({ storage }) => storage).map(({ name }) => name);
+  return {
+    kind: "patch",
+    info: customResourceDefinitions,
+    object: definition,
+    subresource: "status",
+    patch: { status: { storedVersions } },
+  };
+}

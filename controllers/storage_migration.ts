@@ -1,0 +1,92 @@
+import type { V1beta1StorageVersionMigration as Migration } from "../api/gen/types.ts";
+import type { ResourceInfo } from "../api/resources.ts";
+import { parseTime } from "../api/time.ts";
+import { ApiError, type Informer, isNotFound, keyOf, type RestClient, splitKey } from "../client/mod.ts";
+import { decide, type Decision } from "./core/action.ts";
+import { enterPhase, forgetOldVersions, isIn } from "./core/storage_migration.ts";
+import { inBatches } from "./execute.ts";
+import type { Informers } from "./informers.ts";
+import * as limits from "./limits.ts";
+import { catchUp } from "./look_up.ts";
+import type { Controller, Turn } from "./runner.ts";
+
+/** Refusals that another try would meet again. */
+const finalCodes = [400, 403, 405, 413, 422];
+
+/** A new leader begins anew, which costs no writes for what is done. */
+interface Pass {
+  /** Of the resource's definition when it began: a later one may store another version. */
+  readonly generation: number | undefined;
+  /** Keys of the objects. */
+  readonly left: Set<string>;
+}
+
+/** Patches every object of a resource with nothing. An apiserver then writes those that are of an old version or key. */
+export function storageMigrator(migrations: Informer<Migration>, informers: Informers, client: RestClient): Controller {
+  /** By the migration's uid. */
+  const passes = new Map<string | undefined, Pass>();
+
+  /** @returns why it cannot be done @throws where another try may help */
+  async function rewrite(info: ResourceInfo, { left }: Pass, signal: AbortSignal): Promise<string | undefined> {
+    let refusal: string | undefined;
+    await inBatches([...left], limits.maxBatch, signal, async (key) => {
+      if (refusal !== undefined) return;
+      try {
+        await client.patch(info, splitKey(key), "merge", {});
+        left.delete(key);
+      } catch (error) {
+        if (isNotFound(error)) left.delete(key);
+        else if (error instanceof ApiError && finalCodes.includes(error.code)) refusal = `${key}: ${error.message}`;
+        else throw error;
+      }
+    });
+    return refusal;
+  }
+
+  async function advance(migration: Readonly<Migration>, { now, signal }: Turn): Promise<Decision> {
+    const { uid, creationTimestamp = "" } = migration.metadata ?? {};
+    const { group = "", resource } = migration.spec?.resource ?? {};
+    await catchUp(client, [informers.customResourceDefinitions]);
+    const watched = informers.all.find(({ info }) => info.group === group && info.resource === resource);
+    if (watched === undefined) {
+      if (now - (parseTime(creationTimestamp) ?? 0) < limits.unknownResourceMs) {
+        return decide([], limits.unknownResourceLookMs);
+      }
+      return decide([enterPhase(migration, "Failed", now, "resource does not exist in discovery")]);
+    }
+    const definition = informers.customResourceDefinitions.get(`${resource}.${group}`);
+    const generation = definition?.metadata?.generation;
+    let pass = passes.get(uid);
+    if (pass === undefined || pass.generation !== generation) {
+      await catchUp(client, [watched.informer]);
+      pass = { generation, left: new Set(watched.informer.list().map(keyOf)) };
+      passes.set(uid, pass);
+    }
+    if (!isIn(migration, "Running")) {
+      const status = { resourceVersion: watched.informer.resourceVersion, ...migration.status };
+      return decide([enterPhase({ ...migration, status }, "Running", now)]);
+    }
+    const refusal = await rewrite(watched.info, pass, signal);
+    if (refusal !== undefined) return decide([enterPhase(migration, "Failed", now, refusal)]);
+    return decide([
+      ...(definition === undefined ? [] : [forgetOldVersions(definition)]),
+      enterPhase(migration, "Succeeded", now),
+    ]);
+  }
+
+  return {
+    name: "storage-version-migrator",
+    keys: () => migrations.list().map(keyOf),
+    subscribe: (enqueue) =>
+      migrations.subscribe({
+        added: (object) => enqueue(keyOf(object)),
+        updated: (_, object) => enqueue(keyOf(object)),
+        deleted: ({ metadata }) => passes.delete(metadata?.uid),
+      }),
+    async sync(key, turn) {
+      const migration = migrations.get(key);
+      if (migration === undefined || isIn(migration, "Succeeded", "Failed")) passes.delete(migration?.metadata?.uid);
+      else await turn.carryOut(await advance(migration, turn));
+    },
+  };
+}
