@@ -10,16 +10,19 @@ import {
   compare,
   Duration,
   equals,
+  inRange,
   isKey,
   isList,
   isMap,
   type Key,
   Message,
   Optional,
+  present,
   Timestamp,
   typeName,
   TypeValue,
   Uint,
+  unsigned,
   type Value,
 } from "./values.ts";
 
@@ -76,12 +79,15 @@ class Evaluation {
         return this.#index(this.run(node.of, scope), this.run(node.at, scope), node.optional);
       case "list":
         this.#budget.spend(node.items.length);
-        return node.items.map((item) => this.run(item, scope));
+        return node.items.flatMap((item) => this.#item(item, scope));
       case "map":
         return this.#map(node.entries, scope);
       case "message":
         this.#budget.spend(40);
-        return new Message(node.type, new Map(node.fields.map(([name, value]) => [name, this.run(value, scope)])));
+        return new Message(
+          node.type,
+          new Map(node.fields.flatMap(([name, value]) => this.#item(value, scope).map((it) => [name, it] as const))),
+        );
       case "and":
       case "or":
         return this.#logical(node.op === "or", node.left, node.right, scope);
@@ -94,6 +100,12 @@ class Evaluation {
       case "call":
         return this.#call(node, scope);
     }
+  }
+
+  /** Of a literal: one value, or none for an empty optional after `?`. */
+  #item(node: Node, scope: Scope): Value[] {
+    if (node.op !== "unary" || node.name !== "?") return [this.run(node, scope)];
+    return present(node.args.map((it) => this.run(it, scope)));
   }
 
   #bool(node: Node, scope: Scope): boolean {
@@ -122,7 +134,8 @@ class Evaluation {
     const map = new Map<Key, Value>();
     for (const [keyNode, valueNode] of entries) {
       const key = this.run(keyNode, scope);
-      const value = this.run(valueNode, scope);
+      const [value] = this.#item(valueNode, scope);
+      if (value === undefined) continue;
       if (!isKey(key)) throw new CelError(`unsupported key type: ${typeName(key)}`);
       if (map.has(key)) throw new CelError(`insert failed: key ${String(key)} already exists`);
       map.set(key, value);
@@ -285,21 +298,9 @@ function weight(value: Value): number {
   return isMap(value) ? value.size : 1;
 }
 
-const maxInt = 2n ** 63n - 1n;
-const maxUint = 2n ** 64n - 1n;
-
-export function inRange(value: bigint): bigint {
-  if (value > maxInt || value < -maxInt - 1n) throw new CelError("integer overflow");
-  return value;
-}
-
 function arithmetic(name: string, a: Value, b: Value): Value {
   if (typeof a === "bigint" && typeof b === "bigint") return inRange(integers(name, a, b));
-  if (a instanceof Uint && b instanceof Uint) {
-    const value = integers(name, a.value, b.value);
-    if (value < 0n || value > maxUint) throw new CelError("unsigned integer overflow");
-    return new Uint(value);
-  }
+  if (a instanceof Uint && b instanceof Uint) return unsigned(integers(name, a.value, b.value));
   if (typeof a === "number" && typeof b === "number") return doubles(name, a, b);
   if (name === "+" && typeof a === "string" && typeof b === "string") return a + b;
   if (name === "+" && isList(a) && isList(b)) return [...a, ...b];

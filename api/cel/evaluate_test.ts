@@ -86,10 +86,49 @@ Deno.test("evaluate() gives what cel-go gives", () => {
   for (const [text, wanted] of cases) assert.deepEqual(structuredClone(toJson(run(text))), wanted, text);
 });
 
+Deno.test("evaluate() holds true what kube-apiserver 1.34 does, of bytes, times, conversions and optional items", () => {
+  const rules = [
+    "size(b'ñ') == 2",
+    "b'ñ\\xff\\303😀' == bytes('ñ') + b'\\377\\xc3' + bytes('😀')",
+    'size(b"""ñ""") == 2',
+    "size(br'ñ\\n') == 4",
+    "timestamp('2026-07-01T23:30:00Z').getHours('Europe/Berlin') == 1",
+    "timestamp('2026-07-01T23:30:00Z').getDate('+05:30') == 2",
+    "timestamp('2026-07-01T23:30:00Z').getMinutes('-00:45') == 45",
+    "timestamp('2026-02-01T23:30:00Z').getDayOfYear() == 31",
+    "string(timestamp('2026-02-01T23:30:00.1234Z')) == '2026-02-01T23:30:00.1234Z'",
+    "string(timestamp('2026-02-01T23:30:00.5Z')) == '2026-02-01T23:30:00.5Z'",
+    "timestamp(60) == timestamp('1970-01-01T00:01:00Z')",
+    "bool('True') && bool('1') && bool('t') && !bool('FALSE')",
+    "duration('.5s') == duration('500ms')",
+    "uint('18446744073709551615') > 0u",
+    "[?optional.none(), 1] == [1]",
+    "{?'a': optional.of(1)} == {'a':1}",
+    "[optional.of(1)].unwrapOpt() == [1]",
+    "optional.unwrap([optional.of(1)]) == [1]",
+    "b'a' < b'b' && false < true",
+  ];
+  for (const rule of rules) assert.equal(run(rule), true, rule);
+});
+
+Deno.test("evaluate() tells the ? of an item from that of an index, a condition or a text", () => {
+  assert.deepEqual(toJson(run("[?self.list[?0], ?[1][?5], ?self.?no, true ? [2] : [], '[?', 3 in [?self.?n]]")), [
+    3,
+    [2],
+    "[?",
+    true,
+  ]);
+  const message = evaluate(parse("Object{?a: self.?n, ?b: self.?no}"), scopeOf({ self }), new Budget(99), engine);
+  assert.deepEqual(structuredClone(toJson(message)), { a: 3 });
+});
+
 Deno.test("evaluate() fails in cel-go's words", () => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["self.missing", /^no such key: missing$/],
     ["self.list[7]", /^index out of bounds: 7$/],
+    ["timestamp(0).getHours('No/Where')", /^unknown time zone No\/Where$/],
+    ["uint(-1)", /^unsigned integer overflow$/],
+    ["int(1e19)", /^integer overflow$/],
     ["1 / 0", /^division by zero$/],
     ["9223372036854775807 + 1", /^integer overflow$/],
     ["1 + 'a'", /^no such overload$/],

@@ -7,6 +7,7 @@ import { conversions } from "./functions/conversions.ts";
 import { kubernetes } from "./functions/kubernetes.ts";
 import { lists } from "./functions/lists.ts";
 import { strings } from "./functions/strings.ts";
+import { times } from "./functions/times.ts";
 import { CelError, isList, isMap, typeName, type Value } from "./values.ts";
 
 /** What functions work with beside their arguments. */
@@ -21,7 +22,7 @@ export type CelFunction = (args: readonly Value[], budget: Budget, engine: Engin
 export type Functions = Readonly<Record<string, CelFunction>>;
 
 const all: ReadonlyMap<string, CelFunction> = new Map(
-  [strings, lists, conversions, kubernetes, formats, semver, authorizerFunctions].flatMap((each) =>
+  [strings, lists, conversions, times, kubernetes, formats, semver, authorizerFunctions].flatMap((each) =>
     Object.entries(each)
   ),
 );

@@ -13,7 +13,12 @@ const rawString = /[bB]?[rR](?:"""[\s\S]*?"""|'''[\s\S]*?'''|"[^"]*"|'[^']*')/;
 const string = /[bB]?(?:"""(?:\\[\s\S]|[^\\])*?"""|'''(?:\\[\s\S]|[^\\])*?'''|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')/;
 const name = /[A-Za-z_]\w*|`[^`]*`/;
 const number = /\d[\w.]*/;
-const token = new RegExp([space, rawString, string, name, number, /[\s\S]/].map(({ source }) => source).join("|"), "g");
+/** Takes the rest along, or each further quote would search it again. */
+const unclosed = /['"][\s\S]*/;
+export const token = new RegExp(
+  [space, rawString, string, name, number, unclosed, /[\s\S]/].map(({ source }) => source).join("|"),
+  "g",
+);
 
 class Rewriting {
   #out = "";

@@ -1,3 +1,4 @@
+import { optionalMark, rewriteLiterals } from "./literals.ts";
 import { messageCall, rewriteMessages } from "./messages.ts";
 import { CelError } from "./values.ts";
 
@@ -18,6 +19,7 @@ export type Node =
   | { readonly op: "list"; readonly items: readonly Node[] }
   | { readonly op: "message"; readonly type: string; readonly fields: readonly (readonly [string, Node])[] }
   | { readonly op: "map"; readonly entries: readonly (readonly [Node, Node])[] }
+  /** @property name `?` is around the value of an item or entry that is left out where that is empty */
   | { readonly op: "unary"; readonly name: string; readonly args: readonly Node[] }
   /** @property at where the operator stands in the text */
   | { readonly op: "binary"; readonly name: string; readonly args: readonly Node[]; readonly at: number }
@@ -36,7 +38,7 @@ export async function loadParser(): Promise<Parser> {
   return (text) => {
     let tree: unknown;
     try {
-      tree = environment.parse(rewriteMessages(text)).ast;
+      tree = environment.parse(rewriteMessages(rewriteLiterals(text))).ast;
     } catch (error) {
       const message = error instanceof Error ? (error.message.split("\n")[0] ?? "") : String(error);
       throw new CelError(`ERROR: <input>:1:1: Syntax error: ${message}`, { cause: error });
@@ -91,11 +93,11 @@ function convert(value: unknown): Node {
         args: listOf(list[2] ?? []).map(convert),
       };
     case "list":
-      return { op: "list", items: list.map(convert) };
+      return { op: "list", items: withOptionals(list.map((item) => [item, item])).map(([, item]) => item) };
     case "map":
       return {
         op: "map",
-        entries: list.map((entry) => [convert(listOf(entry)[0]), convert(listOf(entry)[1])] as const),
+        entries: withOptionals(list.map(listOf)).map(([key, value]) => [convert(key), value] as const),
       };
     case "!_":
     case "-_":
@@ -111,11 +113,20 @@ function convert(value: unknown): Node {
   }
 }
 
-function messageOf([type, fields]: readonly unknown[]): Node {
-  const entries = listOf(rawOf(fields).args).map((entry) => {
-    const [key, value] = listOf(entry);
-    return [String(rawOf(key).args), convert(value)] as const;
+/** Converts the values of pairs, and takes the marks of {@linkcode rewriteLiterals} into those that follow them. */
+function withOptionals(pairs: readonly (readonly unknown[])[]): [key: unknown, value: Node][] {
+  const isMark = ([key]: readonly unknown[] = []) => key !== undefined && rawOf(key).args === optionalMark;
+  return pairs.flatMap((pair, i): [unknown, Node][] => {
+    if (isMark(pair)) return [];
+    const value = convert(pair[1]);
+    return [[pair[0], isMark(pairs[i - 1]) ? { op: "unary", name: "?", args: [value] } : value]];
   });
+}
+
+function messageOf([type, fields]: readonly unknown[]): Node {
+  const entries = withOptionals(listOf(rawOf(fields).args).map(listOf)).map(([key, value]) =>
+    [String(rawOf(key).args), value] as const
+  );
   return { op: "message", type: String(rawOf(type).args), fields: entries };
 }
 

@@ -269,6 +269,7 @@ function orderOf(value: Value): { kind: string; value: bigint | number | string 
   const number = numeric(value);
   if (number !== undefined) return { kind: "number", value: number };
   if (typeof value === "string" || typeof value === "boolean") return { kind: typeof value, value };
+  if (value instanceof Uint8Array) return { kind: "bytes", value: value.toHex() };
   if (value instanceof Duration || value instanceof Timestamp) return { kind: typeName(value), value: value.nanos };
   return undefined;
 }
@@ -282,4 +283,25 @@ export function compare(a: Value, b: Value): number {
 
 export function isKey(value: Value): value is Key {
   return typeof value === "string" || typeof value === "bigint" || typeof value === "boolean";
+}
+
+const maxInt = 2n ** 63n - 1n;
+const maxUint = 2n ** 64n - 1n;
+
+export function inRange(value: bigint): bigint {
+  if (value > maxInt || value < -maxInt - 1n) throw new CelError("integer overflow");
+  return value;
+}
+
+export function unsigned(value: bigint): Uint {
+  if (value < 0n || value > maxUint) throw new CelError("unsigned integer overflow");
+  return new Uint(value);
+}
+
+/** The values of those optionals that have one. */
+export function present(optionals: readonly Value[]): Value[] {
+  return optionals.flatMap((each): Value[] => {
+    if (!(each instanceof Optional)) throw new CelError("no such overload");
+    return each.value === undefined ? [] : [each.value];
+  });
 }

@@ -3,20 +3,24 @@ import {
   CelError,
   CidrValue,
   Duration,
+  inRange,
   IpValue,
   isList,
   isMap,
   Optional,
+  present,
   Timestamp,
   typeName,
   TypeValue,
   Uint,
+  unsigned,
   UrlValue,
   type Value,
 } from "../values.ts";
 import { cidrText, ipText } from "../../ip.ts";
-import { instanceAt, noOverload } from "./arguments.ts";
+import { instanceAt, listAt, noOverload } from "./arguments.ts";
 
+const second = 1_000_000_000n;
 const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
   us: 1000n,
@@ -29,10 +33,10 @@ const units: Readonly<Record<string, bigint>> = {
 
 /** Go's duration text, `1h2m3.5s`. Undefined when it is none. */
 export function parseDuration(text: string): Duration | undefined {
-  const match = /^([+-]?)((?:\d{1,18}(?:\.\d{1,9})?(?:ns|us|µs|ms|s|m|h))+|0)$/.exec(text);
+  const match = /^([+-]?)((?:(?:\d{1,18}(?:\.\d{0,9})?|\.\d{1,9})(?:ns|us|µs|ms|s|m|h))+|0)$/.exec(text);
   if (match === null) return undefined;
   let nanos = 0n;
-  for (const [, whole = "0", fraction = "", unit = "s"] of text.matchAll(/(\d+)(?:\.(\d+))?(ns|us|µs|ms|s|m|h)/g)) {
+  for (const [, whole = "0", fraction = "", unit = "s"] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/g)) {
     const scale = units[unit] ?? 1n;
     nanos += BigInt(whole) * scale + BigInt(fraction || "0") * scale / 10n ** BigInt(fraction.length);
   }
@@ -58,7 +62,7 @@ function int(value: Value | undefined): bigint {
   if (value instanceof Uint) return value.value;
   if (typeof value === "number" && Number.isFinite(value)) return BigInt(Math.trunc(value));
   if (value instanceof Timestamp) return value.nanos / 1_000_000_000n;
-  if (typeof value === "string" && /^[+-]?\d{1,19}$/.test(value)) return BigInt(value.replace("+", ""));
+  if (typeof value === "string" && /^[+-]?\d{1,20}$/.test(value)) return BigInt(value.replace("+", ""));
   if (typeof value === "string") {
     throw new CelError(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
   }
@@ -82,7 +86,7 @@ export function textOf(value: Value | undefined): string {
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return new TextDecoder("utf-8", { fatal: true }).decode(value);
   if (value instanceof Duration) return `${Number(value.nanos) / 1e9}s`;
-  if (value instanceof Timestamp) return new Date(Number(value.nanos / 1_000_000n)).toISOString().replace(".000Z", "Z");
+  if (value instanceof Timestamp) return timestampText(value);
   if (value instanceof TypeValue) return value.name;
   if (value instanceof UrlValue) return value.text;
   if (value instanceof IpValue) return ipText(value);
@@ -92,24 +96,32 @@ export function textOf(value: Value | undefined): string {
   return noOverload();
 }
 
-function date(args: readonly Value[]): Date {
-  return new Date(Number(instanceAt(args, 0, Timestamp).nanos / 1_000_000n));
+/** RFC 3339, with as many digits of a second as it has. */
+function timestampText({ nanos }: Timestamp): string {
+  const fraction = (nanos % second + second) % second;
+  const digits = `.${String(fraction).padStart(9, "0")}`.replace(/\.?0*$/, "");
+  return new Date(Number((nanos - fraction) / 1_000_000n)).toISOString().replace(".000", digits);
 }
 
-/** A part of a duration as a whole number of `unit`, or the same part of a timestamp. */
-function part(unit: bigint, ofDate: (at: Date) => number): Functions[string] {
-  return (args) => args[0] instanceof Duration ? args[0].nanos / unit : BigInt(ofDate(date(args)));
+function fromSeconds(seconds: bigint): Timestamp {
+  // The years 1 to 9999.
+  if (seconds < -62_135_596_800n || seconds > 253_402_300_799n) throw new CelError("timestamp overflow");
+  return new Timestamp(seconds * second);
 }
 
 export const conversions: Functions = {
-  "int": (args) => int(args[0]),
-  "uint": (args) => new Uint(int(args[0])),
+  "int": (args) => inRange(int(args[0])),
+  "uint": (args) => unsigned(int(args[0])),
   "double": (args) => double(args[0]),
   "string": (args) => textOf(args[0]),
   "bool": ([value]) => {
     if (typeof value === "boolean") return value;
     if (typeof value !== "string") return noOverload();
-    return parsed(value === "true" || (value === "false" ? false : undefined), "bool", value);
+    return parsed(
+      /^(1|t|T|true|True|TRUE)$/.test(value) || (/^(0|f|F|false|False|FALSE)$/.test(value) ? false : undefined),
+      "bool",
+      value,
+    );
   },
   "bytes": ([value]) => {
     if (value instanceof Uint8Array) return value;
@@ -123,17 +135,11 @@ export const conversions: Functions = {
   },
   "timestamp": ([value]) => {
     if (value instanceof Timestamp) return value;
+    if (typeof value === "bigint") return fromSeconds(value);
     return typeof value === "string" ? parsed(parseTimestamp(value), "google.protobuf.Timestamp", value) : noOverload();
   },
-  "_.getFullYear": (args) => BigInt(date(args).getUTCFullYear()),
-  "_.getMonth": (args) => BigInt(date(args).getUTCMonth()),
-  "_.getDate": (args) => BigInt(date(args).getUTCDate()),
-  "_.getDayOfMonth": (args) => BigInt(date(args).getUTCDate() - 1),
-  "_.getDayOfWeek": (args) => BigInt(date(args).getUTCDay()),
-  "_.getHours": part(3_600_000_000_000n, (at) => at.getUTCHours()),
-  "_.getMinutes": part(60_000_000_000n, (at) => at.getUTCMinutes()),
-  "_.getSeconds": part(1_000_000_000n, (at) => at.getUTCSeconds()),
-  "_.getMilliseconds": part(1_000_000n, (at) => at.getUTCMilliseconds()),
+  "optional.unwrap": (args) => present(listAt(args, 0)),
+  "_.unwrapOpt": (args) => present(listAt(args, 0)),
   "optional.of": ([value]) => new Optional(value ?? null),
   "optional.none": () => new Optional(undefined),
   "optional.ofNonZeroValue": ([value]) => new Optional(isZero(value) ? undefined : value),

@@ -1,0 +1,32 @@
+/** Literals that the parser lacks or misreads, in forms that it knows. */
+import { utf8 } from "../../base/bytes.ts";
+import { token } from "./messages.ts";
+
+/** An item, or a key, of its own that stands for the `?` of the next one: `[?a]` becomes `[__optional__,a]`. */
+export const optionalMark = "__optional__";
+
+export function rewriteLiterals(text: string): string {
+  /** What `?` becomes at the beginning of an item, for each open bracket. */
+  const marks: string[] = [];
+  let before = "";
+  return text.replace(token, (piece) => {
+    if (/^\s|^\/\//.test(piece)) return piece;
+    const previous = before;
+    before = piece;
+    const followsValue = previous !== "in" && /[\w)\]}'"`]/.test(previous.slice(-1));
+    if (piece === "[") marks.push(followsValue ? "?" : `${optionalMark},`);
+    else if (piece === "{") marks.push(`${optionalMark}:0,`);
+    else if (piece === "(") marks.push("?");
+    else if (")]}".includes(piece)) marks.pop();
+    else if (piece === "?" && /^[[{,]$/.test(previous)) return marks.at(-1) ?? piece;
+    return /^br?['"]/i.test(piece) ? escapedBytes(piece) : piece;
+  });
+}
+
+/** A character stands for its UTF-8, where the parser would keep one byte of it; and it knows no raw bytes. */
+function escapedBytes(literal: string): string {
+  const escape = (text: string) => utf8(text).toHex().replace(/../g, "\\x$&");
+  return /^br/i.test(literal)
+    ? `b${literal.slice(2).replace(/[\\\P{ASCII}]+/gu, escape)}`
+    : literal.replace(/\P{ASCII}+/gu, escape);
+}
