@@ -1,3 +1,5 @@
+import type { readKubeconfig } from "./read_kubeconfig.ts";
+
 export type * from "./types.ts";
 export { createBatchingTransport } from "./batching.ts";
 export { type AccessAttributes, createDelegatedAuth, type DelegatedAuth } from "./delegated_auth.ts";
@@ -26,3 +28,8 @@ export { createRestClient, type RestOptions } from "./rest.ts";
 export { type ClosableTransport, createTransport, type TransportDeps, type TransportOptions } from "./transport.ts";
 export { createWorkQueueMetrics, type WorkQueueMetrics } from "./workqueue_metrics.ts";
 export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } from "./workqueue.ts";
+
+/** Its parser of YAML is loaded when first used: components read none. */
+export async function loadKubeconfig(text: string, context?: string): Promise<ReturnType<typeof readKubeconfig>> {
+  return (await import("./read_kubeconfig.ts")).readKubeconfig(text, context);
+}

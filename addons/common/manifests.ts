@@ -1,5 +1,5 @@
 import { encodeBase64 } from "../../api/base64.ts";
-import type { Container, Deployment, PolicyRule, Volume } from "../../api/gen/types.ts";
+import type { Container, Deployment, PodTemplateSpec, PolicyRule, Volume } from "../../api/gen/types.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import * as kinds from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
@@ -43,6 +43,19 @@ export function account(name: string, rules: { everywhere: PolicyRule[]; atHome:
   ];
 }
 
+/** The account of an add-on that serves an API: beside `rules` it may write Events, and ask who its callers are. */
+export function extensionAccount(name: string, rules: PolicyRule[]): Manifest[] {
+  return account(name, {
+    everywhere: [
+      ...rules,
+      rule("create patch update", "", "events"),
+      rule("create", "authentication.k8s.io", "tokenreviews"),
+      rule("create", "authorization.k8s.io", "subjectaccessreviews"),
+    ],
+    atHome: [{ ...rule("get", "", "configmaps"), resourceNames: ["extension-apiserver-authentication"] }],
+  });
+}
+
 /** Rules that become part of a default role, and so of those above it. */
 export function partOfRole(role: "view" | "edit", name: string, rules: PolicyRule[]): Manifest {
   return manifest(kinds.clusterRoles, { name, labels: { [`${rbac}/aggregate-to-${role}`]: "true" } }, { rules });
@@ -61,31 +74,57 @@ export function labelsOf(name: string): Record<string, string> {
 export function workload(container: Container, volumes: Volume[] = []): Manifest {
   const { name } = container;
   const labels = labelsOf(name);
-  const nodeSelectorTerms = [{ matchExpressions: [{ key: hollowNodeLabel, operator: "DoesNotExist" }] }];
   const spec: Deployment["spec"] = {
     replicas: 1,
     strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0 } },
     selector: { matchLabels: labels },
-    template: {
-      metadata: { labels },
-      spec: {
-        serviceAccountName: name,
-        priorityClassName: "system-cluster-critical",
-        affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
-        containers: [{
-          ...container,
-          securityContext: {
-            allowPrivilegeEscalation: false,
-            // The program lies where the user who made the cluster has it.
-            capabilities: { add: ["DAC_OVERRIDE"], drop: ["ALL"] },
-            readOnlyRootFilesystem: true,
-          },
-        }],
-        volumes,
-      },
-    },
+    template: podTemplate(container, volumes),
   };
   return manifest(kinds.deployments, { name, labels }, { spec });
+}
+
+/** It keeps off hollow nodes, where nothing runs. */
+export function podTemplate(container: Container, volumes: Volume[]): PodTemplateSpec {
+  const { name } = container;
+  const labels = labelsOf(name);
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: hollowNodeLabel, operator: "DoesNotExist" }] }];
+  return {
+    metadata: { labels },
+    spec: {
+      serviceAccountName: name,
+      priorityClassName: "system-cluster-critical",
+      affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+      containers: [{
+        ...container,
+        securityContext: {
+          allowPrivilegeEscalation: false,
+          // The program lies where the user who made the cluster has it.
+          capabilities: { add: ["DAC_OVERRIDE"], drop: ["ALL"] },
+          readOnlyRootFilesystem: true,
+        },
+      }],
+      volumes,
+    },
+  };
+}
+
+/** @param serving signed by itself */
+export function apiService(
+  { group, version }: { readonly group: string; readonly version: string },
+  service: { readonly name: string; readonly port: number },
+  serving: KeyPair,
+): Manifest {
+  const caBundle = encodeBase64(utf8(serving.cert));
+  return manifest(kinds.apiServices, { name: `${version}.${group}`, labels: labelsOf(service.name) }, {
+    spec: {
+      group,
+      version,
+      service: { namespace, ...service },
+      caBundle,
+      groupPriorityMinimum: 100,
+      versionPriority: 100,
+    },
+  });
 }
 
 /** `/livez` and `/readyz`. A first start compiles the program, which takes long on a busy machine. */

@@ -1,1 +1,2 @@
 export { managedByLabel, type Manifest } from "./manifests.ts";
+export type { ExtensionOptions } from "./extension_server.ts";

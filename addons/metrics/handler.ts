@@ -1,57 +1,62 @@
-import { ApiError, errorFromBody, methodNotAllowed } from "../../api/status.ts";
-import { fromLatin1, fromUtf8 } from "../../base/bytes.ts";
-import type { DelegatedAuth } from "../../client/mod.ts";
-import { headerLines } from "../../platform/header_lines.ts";
-import type { Clock, HttpHandler, PeerIdentity, RequestContext } from "../../platform/mod.ts";
+import { ApiError, methodNotAllowed, pathNotFound } from "../../api/status.ts";
+import type { Clock, HttpHandler } from "../../platform/mod.ts";
+import { demandAccess, type Gate } from "../common/extension_server.ts";
 import { answer, readPath } from "./core/apis.ts";
+import { answerModel, modelPath, modelScope } from "./core/model_api.ts";
 import type { MetricsView } from "./types.ts";
 
-export interface HandlerDeps {
+export interface HandlerDeps extends Gate {
   readonly view: MetricsView;
-  readonly auth: DelegatedAuth;
   readonly clock: Clock;
-  /** Common names of those who may say in headers who asks; none: every client of the front proxies' authority. */
-  readonly proxyNames: readonly string[];
   readonly isReady: () => boolean;
 }
 
 /** Every pod can reach this server, so it asks the API server about each caller, however the request came. */
-export function createHandler({ view, auth, clock, proxyNames, isReady }: HandlerDeps): HttpHandler {
-  return async (request, context) => {
+export function createHandler({ view, clock, isReady, ...gate }: HandlerDeps): HttpHandler {
+  const model = createOpenModelHandler(view, clock);
+  return withStatus(async (request, context) => {
     const { pathname: path, searchParams } = new URL(request.url);
     if (path === "/livez") return new Response("ok");
     if (path === "/readyz") return isReady() ? new Response("ok") : new Response("no metrics yet", { status: 503 });
+    if (path.startsWith(modelPath)) {
+      const resourceAttributes = { verb: "list", group: "metrics.k8s.io", ...modelScope(path) };
+      await demandAccess(gate, { request, context }, { resourceAttributes }, `get path "${path}"`);
+      return await model(request, context);
+    }
+    const parts = readPath(path);
+    if (request.method !== "GET") throw methodNotAllowed(parts, request.method.toLowerCase());
+    const isDiscovery = parts.resource === "";
+    const verb = isDiscovery || parts.name !== "" ? "get" : "list";
+    await demandAccess(
+      gate,
+      { request, context },
+      isDiscovery ? { nonResourceAttributes: { verb, path } } : { resourceAttributes: { verb, ...parts } },
+      `${verb} path "${path}"`,
+    );
+    const wantsTable = /^[^,]*;\s*as=Table/.test(request.headers.get("accept") ?? "");
+    return Response.json(
+      answer({ ...parts, query: Object.fromEntries(searchParams), wantsTable }, view, clock.now()),
+    );
+  });
+}
+
+/** Heapster's model API, for whoever asks. */
+export function createOpenModelHandler(view: MetricsView, clock: Clock): HttpHandler {
+  return withStatus(({ url, method }) => {
+    const { pathname: path, searchParams } = new URL(url);
+    if (path === "/healthz") return new Response("ok");
+    if (!path.startsWith(modelPath) || method !== "GET") throw pathNotFound();
+    return Response.json(answerModel(path, Object.fromEntries(searchParams), view, clock.now()));
+  });
+}
+
+function withStatus(handler: HttpHandler): HttpHandler {
+  return async (request, context) => {
     try {
-      const parts = readPath(path);
-      if (request.method !== "GET") throw methodNotAllowed(parts, request.method.toLowerCase());
-      const isDiscovery = parts.resource === "";
-      const verb = isDiscovery || parts.name !== "" ? "get" : "list";
-      const access = await auth.check(
-        { request, peer: callerOf(request, context, proxyNames) },
-        isDiscovery ? { nonResourceAttributes: { verb, path } } : { resourceAttributes: { verb, ...parts } },
-        `${verb} path "${path}"`,
-      );
-      if (!access.allowed) throw errorFromBody(access.status, access.message);
-      const wantsTable = /^[^,]*;\s*as=Table/.test(request.headers.get("accept") ?? "");
-      return Response.json(
-        answer({ ...parts, query: Object.fromEntries(searchParams), wantsTable }, view, clock.now()),
-      );
+      return await handler(request, context);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       return Response.json(error.status, { status: error.code });
     }
   };
-}
-
-function callerOf(
-  request: Request,
-  { peer, proxyPeer }: RequestContext,
-  names: readonly string[],
-): PeerIdentity | null {
-  if (!proxyPeer || (names.length > 0 && !names.includes(proxyPeer.commonName))) return peer;
-  const lines = headerLines(request.headers) ?? [];
-  const said = (header: string) =>
-    lines.filter(([name]) => name.toLowerCase() === header).map(([, value]) => fromUtf8(fromLatin1(value)));
-  const [user, another] = said("x-remote-user");
-  return !user || another !== undefined ? null : { commonName: user, organizations: said("x-remote-group") };
 }

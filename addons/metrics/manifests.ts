@@ -1,6 +1,4 @@
-import { encodeBase64 } from "../../api/base64.ts";
-import { apiServices, services } from "../../api/resources.ts";
-import { utf8 } from "../../base/bytes.ts";
+import { services } from "../../api/resources.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import * as common from "../common/manifests.ts";
 import { apis } from "./core/apis.ts";
@@ -23,16 +21,7 @@ export function metricsObjects(serving: KeyPair): common.Manifest[] {
   const labels = common.labelsOf(name);
   const { port, secret, certificateDirectory } = metricsServer;
   return [
-    ...common.account(name, {
-      everywhere: [
-        rule("list watch", "", "nodes pods"),
-        rule("get", "", "nodes/metrics"),
-        rule("create patch update", "", "events"),
-        rule("create", "authentication.k8s.io", "tokenreviews"),
-        rule("create", "authorization.k8s.io", "subjectaccessreviews"),
-      ],
-      atHome: [{ ...rule("get", "", "configmaps"), resourceNames: ["extension-apiserver-authentication"] }],
-    }),
+    ...common.extensionAccount(name, [rule("list watch", "", "nodes pods"), rule("get", "", "nodes/metrics")]),
     common.partOfRole("view", "system:aggregated-metrics-reader", [
       rule("get list", "metrics.k8s.io", "nodes pods nodes/history pods/history"),
     ]),
@@ -46,17 +35,6 @@ export function metricsObjects(serving: KeyPair): common.Manifest[] {
       volumeMounts: [{ name: "tls", mountPath: certificateDirectory, readOnly: true }],
       ...common.probes("https", "HTTPS"),
     }, [{ name: "tls", secret: { secretName: secret } }]),
-    ...apis.map(({ group, version }) =>
-      manifest(apiServices, { name: `${version}.${group}`, labels }, {
-        spec: {
-          group,
-          version,
-          service: { namespace, name, port },
-          caBundle: encodeBase64(utf8(serving.cert)),
-          groupPriorityMinimum: 100,
-          versionPriority: 100,
-        },
-      })
-    ),
+    ...apis.map((api) => common.apiService(api, { name, port }, serving)),
   ];
 }

@@ -1,6 +1,7 @@
-import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import { createWorkQueue, runWorkers } from "../../client/mod.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
+import { readUpTo } from "../common/bodies.ts";
 import { readExposition, type Sample } from "./core/exposition.ts";
 import * as limits from "./limits.ts";
 
@@ -75,14 +76,9 @@ export function startScraper<State>(
 }
 
 async function textOf(response: Response): Promise<string> {
-  const parts: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const part of response.body ?? []) {
-    bytes += part.length;
-    if (bytes > limits.scrapeBytesMax) throw new Error(`the answer is larger than ${limits.scrapeBytesMax} bytes`);
-    parts.push(part);
-  }
-  const text = fromUtf8(concatBytes(parts));
+  const bytes = await readUpTo(response.body, limits.scrapeBytesMax);
+  if (bytes === null) throw new Error(`the answer is larger than ${limits.scrapeBytesMax} bytes`);
+  const text = fromUtf8(bytes);
   if (response.status !== 200) throw new Error(`status ${response.status}: ${text.slice(0, 200)}`);
   return text;
 }

@@ -1,31 +1,26 @@
-import type { ConfigMap, Node, Pod } from "../../api/gen/types.ts";
-import { texts } from "../../api/json_value.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
 import * as kinds from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
-import {
-  createDelegatedAuth,
-  createEventRecorder,
-  createInformer,
-  referenceTo,
-  type RestClient,
-} from "../../client/mod.ts";
+import { createEventRecorder, createInformer, referenceTo, type RestClient } from "../../client/mod.ts";
 import { urlHost } from "../../platform/address.ts";
-import type { Address, Component, HttpListener, KeyPair, Platform } from "../../platform/mod.ts";
+import type { Address, Component, HttpListener, Platform, TlsIdentity } from "../../platform/mod.ts";
+import { type ExtensionOptions, serveExtension } from "../common/extension_server.ts";
 import { History } from "./core/history.ts";
 import { metricsUrlOf, readSeries } from "./core/pod_series.ts";
-import { simulateMeters, usageMistake } from "./core/simulated.ts";
+import { checkedUsage, simulateMeters, usageMistake } from "./core/simulated.ts";
 import { type NodeMeters, readMeters } from "./core/usage.ts";
-import { createHandler } from "./handler.ts";
+import { createHandler, createOpenModelHandler } from "./handler.ts";
 import * as limits from "./limits.ts";
 import { startScraper } from "./scraper.ts";
-import type { MetricsView } from "./types.ts";
+import type { MetricsView, UsageFunction } from "./types.ts";
 
-export interface MetricsConfig {
-  readonly address: Address;
-  readonly serving: KeyPair;
-  /** Who has signed the kubelets' certificates, and the bearer token that they are shown. */
-  readonly kubelets: { readonly ca: string; readonly token: () => string };
-  readonly resolutionMs?: number;
+export interface MetricsConfig extends ExtensionOptions {
+  /** Who has signed the kubelets' certificates, and what they are shown: a certificate, or a token that is not "". */
+  readonly kubelets: Partial<TlsIdentity> & { readonly token: () => string };
+  readonly resolutionMs?: number | undefined;
+  /** Where Heapster's model API is served as Heapster did it: without TLS, to everybody. */
+  readonly heapsterAddress?: Address | undefined;
+  readonly simulatedUsage?: UsageFunction | undefined;
 }
 
 export type MetricsDeps = Pick<Platform, "clock" | "timers" | "random" | "network" | "log"> & {
@@ -50,10 +45,11 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
       scraped: (pod) => metricsUrlOf(pod) === null ? [] : [pod.metadata?.uid ?? ""],
     },
   }, deps);
+  const { token, ...tls } = config.kubelets;
   const kubelets = startScraper<NodeMeters>({
     intervalMs: config.resolutionMs ?? limits.resolutionMs,
-    http: http.client({ tls: { ca: config.kubelets.ca }, direct: true }),
-    headers: () => ({ authorization: `Bearer ${config.kubelets.token()}` }),
+    http: http.client({ tls, direct: true }),
+    headers: () => token() === "" ? {} : { authorization: `Bearer ${token()}` },
     urlOf: (name) => kubeletUrlOf(realNode(name)),
     read(samples, before, nowMs, node) {
       const meters = readMeters(samples, before);
@@ -72,6 +68,9 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     },
     read: readSeries,
   }, deps);
+  const usageOf = config.simulatedUsage && checkedUsage(config.simulatedUsage, (pod, mistake) => {
+    events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidUsage", mistake);
+  });
   let simulated = { untilMs: -Infinity, meters: new Map<string, NodeMeters>() };
 
   /** Of hollow nodes they are worked out when somebody asks: thousands of them cost nothing until then. */
@@ -80,7 +79,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     if (clock.monotonic() >= simulated.untilMs) {
       const hollow = nodes.list().filter(isHollow).map(({ metadata }) => metadata?.name ?? "");
       simulated = {
-        meters: simulateMeters(hollow, pods.list(), clock.now()),
+        meters: simulateMeters(hollow, pods.list(), clock.now(), usageOf),
         untilMs: clock.monotonic() + limits.resolutionMs,
       };
     }
@@ -100,7 +99,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     history,
     series: programs.states,
   };
-  let listener: HttpListener | null = null;
+  const listeners: HttpListener[] = [];
 
   async function start(): Promise<void> {
     nodes.start();
@@ -109,20 +108,12 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     const onNode = ({ metadata }: Readonly<Node>) => kubelets.follow(metadata?.name ?? "");
     nodes.subscribe({ added: onNode, updated: (_, node) => onNode(node) });
     pods.subscribe({ added: onPod, updated: (_, pod) => onPod(pod) });
-    const trust = await client.get<ConfigMap>(kinds.configMaps, "extension-apiserver-authentication", "kube-system");
-    const { "client-ca-file": ca, "requestheader-client-ca-file": proxyCa } = trust.data ?? {};
-    if (!ca || !proxyCa) throw new Error("The API server names no front proxy in extension-apiserver-authentication");
-    listener = await http.serve({
-      address: config.address,
-      tls: { ...config.serving, ca, proxyCa, clientCertificates: true },
-      handler: createHandler({
-        view,
-        clock,
-        auth: createDelegatedAuth({ anonymous: false }, deps),
-        proxyNames: texts(JSON.parse(trust.data?.["requestheader-allowed-names"] ?? "[]")),
-        isReady: () => kubelets.states.values().some(({ node }) => node.usage !== undefined),
-      }),
-    });
+    const isReady = () => kubelets.states.values().some(({ node }) => node.usage !== undefined);
+    listeners.push(await serveExtension(config, (gate) => createHandler({ ...gate, view, clock, isReady }), deps));
+    const address = config.heapsterAddress;
+    if (address !== undefined) {
+      listeners.push(await http.serve({ address, handler: createOpenModelHandler(view, clock) }));
+    }
   }
 
   return {
@@ -131,7 +122,7 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
       nodes.stop();
       pods.stop();
       events.stop();
-      await Promise.all([kubelets.stop(), programs.stop(), listener?.close()]);
+      await Promise.all([kubelets.stop(), programs.stop(), ...listeners.map((each) => each.close())]);
     },
   };
 }

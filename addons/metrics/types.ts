@@ -25,3 +25,11 @@ export interface Question {
   readonly query: Readonly<Record<string, string>>;
   readonly wantsTable: boolean;
 }
+
+/**
+ * What a pod on a hollow node uses now; undefined: what its annotations say. Of the pod it gets the metadata, the node's
+ * name and the containers' names. `replicas` counts the running pods of its owner.
+ */
+export type UsageFunction = (
+  asked: { readonly pod: Readonly<Pod>; readonly nowMs: number; readonly replicas: number },
+) => { readonly cores: number; readonly memoryBytes: number } | undefined;

@@ -1,13 +1,20 @@
-import { createRestClient, createTransport } from "../../client/mod.ts";
+import type { ExtensionOptions } from "../../addons/common/mod.ts";
+import { portNumber } from "../../base/values/mod.ts";
+import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import type { RestClient, Transport } from "../../client/types.ts";
 import { collectProcess, createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
-import type { Component, Platform } from "../../platform/mod.ts";
+import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
+import { refuse, type Settings } from "./_settings.ts";
 
-/** What the program of an add-on knows of its cluster: what every pod knows. */
+/** What the program of an add-on knows of its cluster: what every pod knows, or what a kubeconfig says. */
 export interface InPod {
   readonly platform: Platform;
   readonly client: RestClient;
-  readonly ca: string;
+  readonly transport: Transport;
+  /** The URLs that `transport` asks. */
+  readonly servers: readonly string[];
+  readonly tls: Partial<TlsIdentity>;
+  /** "": it has none. */
   token(): string;
   /** Where to listen: everywhere, unless the pod shares the machine's network as those of the process runtime do. */
   readonly host: string;
@@ -21,30 +28,93 @@ const tokenMs = 60_000;
 /** How far above its port a Service answers where the proxies may not bind that. */
 const lowPortOffset = 20_000;
 
+const root = (Deno.env.get("SAUROPOD_ROOT") ?? "").replace(/\/$/, "");
+
+/** With these an add-on runs beside any cluster, in no pod. */
+export const outsideFlags = { kubeconfig: String, "bind-address": String };
+/** Of those that serve an API. The directory has `tls.crt` and `tls.key`. */
+export const extensionFlags = { ...outsideFlags, "secure-port": portNumber, "cert-dir": String };
+
 /** Runs an add-on until it is told to end. */
-export async function runInPod(name: string, start: (pod: InPod) => Component): Promise<void> {
+export async function runInPod(
+  name: string,
+  start: (pod: InPod) => Component | Promise<Component>,
+  given: Settings<typeof outsideFlags> = {},
+): Promise<void> {
   const platform = createDenoPlatform({ component: name });
   collectProcess(platform.metrics);
-  const root = (Deno.env.get("SAUROPOD_ROOT") ?? "").replace(/\/$/, "");
-  const read = (path: string) => Deno.readTextFileSync(root + path);
-  const ca = read(`${account}/ca.crt`);
-  const transport = createTransport({ endpoints: apiUrls(root !== ""), tls: { ca } }, platform);
-  let last = { token: "", readAt: -Infinity };
-  function token(): string {
-    const now = platform.clock.monotonic();
-    if (now - last.readAt > tokenMs) last = { token: read(`${account}/token`).trim(), readAt: now };
-    return last.token;
-  }
-  const withToken: Transport = (path, init) =>
-    transport(path, { ...init, headers: { ...init.headers, authorization: `Bearer ${token()}` } });
-  const client = createRestClient(withToken, { encoding: "json", userAgent: `sauropod-${name}` });
-  const host = root === "" ? "0.0.0.0" : Deno.env.get("POD_IP") ?? "127.0.0.1";
-  const component = start({ platform, client, ca, token, host, read });
+  const { endpoints, tls = {}, token, host } = given.kubeconfig === undefined
+    ? ofAccount(platform)
+    : await ofKubeconfig(given.kubeconfig);
+  const plain = createTransport({ endpoints, tls }, platform);
+  const transport: Transport = (path, init) =>
+    plain(path, token() === "" ? init : { ...init, headers: { ...init.headers, authorization: `Bearer ${token()}` } });
+  const client = createRestClient(transport, { encoding: "json", userAgent: `sauropod-${name}` });
+  const component = await start({
+    servers: endpoints,
+    platform,
+    client,
+    transport,
+    tls,
+    token,
+    host: given["bind-address"] ?? host,
+    read,
+  });
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     Deno.addSignalListener(signal, () => void component.stop().finally(() => Deno.exit(0)));
   }
   await component.ready;
   forgetStart(platform.timers);
+}
+
+/** Where a path of the container is: the process runtime has its mounts below a directory. */
+export function inContainer(path: string): string {
+  return root + path;
+}
+
+export function listenAddress({ host }: InPod, port: number): Address {
+  return `tcp:${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+export function extensionOptions(
+  usual: { readonly port: number; readonly certificateDirectory: string },
+  given: Settings<typeof extensionFlags>,
+  pod: InPod,
+): ExtensionOptions {
+  const directory = given["cert-dir"] ?? usual.certificateDirectory;
+  try {
+    const serving = { cert: read(`${directory}/tls.crt`), key: read(`${directory}/tls.key`) };
+    return { address: listenAddress(pod, given["secure-port"] ?? usual.port), serving };
+  } catch (error) {
+    refuse(`--cert-dir must have tls.crt and tls.key: ${error}`);
+  }
+}
+
+function read(path: string): string {
+  return Deno.readTextFileSync(inContainer(path));
+}
+
+function ofAccount({ clock }: Platform) {
+  if (!Deno.env.has("KUBERNETES_SERVICE_HOST")) {
+    refuse("KUBERNETES_SERVICE_HOST is not set: outside a pod, give --kubeconfig");
+  }
+  let last = { token: "", readAt: -Infinity };
+  function token(): string {
+    const now = clock.monotonic();
+    if (now - last.readAt > tokenMs) last = { token: read(`${account}/token`).trim(), readAt: now };
+    return last.token;
+  }
+  const host = root === "" ? "0.0.0.0" : Deno.env.get("POD_IP") ?? "127.0.0.1";
+  return { endpoints: apiUrls(root !== ""), tls: { ca: read(`${account}/ca.crt`) }, token, host };
+}
+
+async function ofKubeconfig(path: string) {
+  try {
+    const { token = "", ...rest } = await loadKubeconfig(read(path));
+    return { ...rest, token: () => token, host: "127.0.0.1" };
+  } catch (error) {
+    refuse(`Cannot use --kubeconfig ${path}: ${error instanceof Error ? error.message : error}`);
+  }
 }
 
 function apiUrls(sharesMachine: boolean): string[] {

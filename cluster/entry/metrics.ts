@@ -1,21 +1,35 @@
-import { parseArgs } from "node:util";
-import { metricsServer, startMetrics } from "../../addons/metrics/mod.ts";
-import { goDurationMs } from "../../base/go_duration.ts";
-import { runInPod } from "./_pod.ts";
+import { pathToFileURL } from "node:url";
+import { metricsServer, startMetrics, type UsageFunction } from "../../addons/metrics/mod.ts";
+import { duration, portNumber } from "../../base/values/mod.ts";
+import { extensionFlags, extensionOptions, inContainer, listenAddress, runInPod } from "./_pod.ts";
+import { atLeast, readSettings, refuse } from "./_settings.ts";
 
-/** `sauropod.dev/metrics`. argv: `[--metric-resolution 15s]` */
+/** `sauropod.dev/metrics`. docs/addons.md lists its flags. */
 
-const { "metric-resolution": resolution } = parseArgs({ options: { "metric-resolution": { type: "string" } } }).values;
-if (resolution !== undefined && goDurationMs(resolution) < 1000) {
-  console.error(`--metric-resolution is "${resolution}": give a second or more, such as 15s`);
-  Deno.exit(2);
+const given = readSettings(Deno.args, "METRICS", {
+  ...extensionFlags,
+  "metric-resolution": atLeast(duration, "1s"),
+  "kubelet-certificate-authority": String,
+  "heapster-port": portNumber,
+  "simulated-usage": String,
+});
+
+async function loadUsage(path: string): Promise<UsageFunction> {
+  const module = await import(pathToFileURL(inContainer(path)).href).catch((error) =>
+    refuse(`--simulated-usage: ${error}`)
+  );
+  return typeof module.default === "function"
+    ? module.default
+    : refuse(`${path} has no function as its default export`);
 }
 
-const { port, certificateDirectory } = metricsServer;
-await runInPod("metrics", ({ platform, client, ca, token, host, read }) =>
+const { "kubelet-certificate-authority": kubeletCa, "heapster-port": heapsterPort, "simulated-usage": file } = given;
+const simulatedUsage = file === undefined ? undefined : await loadUsage(file);
+await runInPod("metrics", (pod) =>
   startMetrics({
-    address: `tcp:${host}:${port}`,
-    serving: { cert: read(`${certificateDirectory}/tls.crt`), key: read(`${certificateDirectory}/tls.key`) },
-    kubelets: { ca, token },
-    ...(resolution === undefined ? {} : { resolutionMs: goDurationMs(resolution) }),
-  }, { ...platform, client }));
+    ...extensionOptions(metricsServer, given, pod),
+    kubelets: { ...pod.tls, ...kubeletCa && { ca: pod.read(kubeletCa) }, token: pod.token },
+    resolutionMs: given["metric-resolution"],
+    heapsterAddress: heapsterPort === undefined ? undefined : listenAddress(pod, heapsterPort),
+    simulatedUsage,
+  }, { ...pod.platform, client: pod.client }), given);

@@ -2,6 +2,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { milliValue, tryParseQuantity } from "../../../api/quantity.ts";
 import { goDurationMs } from "../../../base/go_duration.ts";
 import { resolutionMs, simulatedAmountMax } from "../limits.ts";
+import type { UsageFunction } from "../types.ts";
 import type { Meter, NodeMeters } from "./usage.ts";
 
 /** What simulated pods use is what their annotations say, so that autoscaling can be played through without load. */
@@ -34,11 +35,30 @@ export function usageMistake({ metadata }: Readonly<Pod>): string | undefined {
   return wrong && `${wrong} must be a quantity such as "500m", or steps such as "2 for 1m, 100m for 5m"`;
 }
 
+/** A user's function, whose mistakes cost one pod its metrics and are reported. */
+export function checkedUsage(
+  usageOf: UsageFunction,
+  report: (pod: Readonly<Pod>, mistake: string) => void,
+): UsageFunction {
+  const isAmount = (value: unknown) => typeof value === "number" && value >= 0 && value <= simulatedAmountMax;
+  return (asked) => {
+    try {
+      const usage = usageOf(asked);
+      if (usage === undefined || (isAmount(usage.cores) && isAmount(usage.memoryBytes))) return usage;
+      report(asked.pod, "the usage function must return cores and memoryBytes, as numbers from 0 up");
+    } catch (error) {
+      report(asked.pod, `the usage function failed: ${error}`);
+    }
+    return { cores: NaN, memoryBytes: NaN };
+  };
+}
+
 /** By node. A pod's containers have equal parts; a pod with a mistake has no metrics. @param pods any that run */
 export function simulateMeters(
   nodes: readonly string[],
   pods: readonly Readonly<Pod>[],
   nowMs: number,
+  usageOf?: UsageFunction,
 ): Map<string, NodeMeters> {
   const meter = (cores: number, memoryBytes: number) => ({
     atMs: nowMs,
@@ -50,13 +70,17 @@ export function simulateMeters(
   const amounts = new Map<string, number>();
   const staying = pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   for (const siblings of Map.groupBy(staying, (pod) => pod.metadata?.ownerReferences?.[0]?.uid ?? pod).values()) {
-    for (const { metadata, spec } of siblings) {
+    for (const pod of siblings) {
+      const { metadata, spec } = pod;
+      const onNode = meters.get(spec?.nodeName ?? "");
+      if (spec === undefined || onNode === undefined) continue;
       const said = (key: string) =>
         amounts.getOrInsertComputed(metadata?.annotations?.[key] ?? "0", (text) => amountAt(text, nowMs) ?? NaN);
       const used = (what: string) =>
         said(usagePrefixes.each + what) + said(usagePrefixes.shared + what) / siblings.length;
-      const [cores, bytes, onNode] = [used("cpu"), used("memory"), meters.get(spec?.nodeName ?? "")];
-      if (spec === undefined || onNode === undefined || Number.isNaN(cores + bytes)) continue;
+      const { cores, memoryBytes: bytes } = usageOf?.({ pod, nowMs, replicas: siblings.length }) ??
+        { cores: used("cpu"), memoryBytes: used("memory") };
+      if (Number.isNaN(cores + bytes)) continue;
       onNode.node.usage.cores += cores;
       onNode.node.usage.memoryBytes += bytes;
       const part = meter(cores / spec.containers.length, bytes / spec.containers.length);

@@ -1,0 +1,77 @@
+import type { ConfigMap } from "../../api/gen/types.ts";
+import { texts } from "../../api/json_value.ts";
+import { configMaps } from "../../api/resources.ts";
+import { errorFromBody } from "../../api/status.ts";
+import { fromLatin1, fromUtf8 } from "../../base/bytes.ts";
+import { type AccessAttributes, createDelegatedAuth, type DelegatedAuth, type RestClient } from "../../client/mod.ts";
+import { headerLines } from "../../platform/header_lines.ts";
+import type {
+  Address,
+  HttpHandler,
+  HttpListener,
+  KeyPair,
+  PeerIdentity,
+  Platform,
+  RequestContext,
+} from "../../platform/mod.ts";
+
+/** An add-on that serves an API of its own, behind an APIService and to whoever reaches its pod. */
+
+export interface ExtensionOptions {
+  readonly address: Address;
+  readonly serving: KeyPair;
+}
+
+/** What it takes to learn who asks, and whether they may. */
+export interface Gate {
+  readonly auth: DelegatedAuth;
+  /** Common names of those who may say in headers who asks; none: every client of the front proxies' authority. */
+  readonly proxyNames: readonly string[];
+}
+
+/** Listens with the authorities that the API server publishes for its users and for itself as a proxy. */
+export async function serveExtension(
+  { address, serving }: ExtensionOptions,
+  handlerFor: (gate: Gate) => HttpHandler,
+  deps: Pick<Platform, "clock" | "network" | "log"> & { readonly client: RestClient },
+): Promise<HttpListener> {
+  const { data = {} } = await deps.client.get<ConfigMap>(
+    configMaps,
+    "extension-apiserver-authentication",
+    "kube-system",
+  );
+  const { "client-ca-file": ca, "requestheader-client-ca-file": proxyCa } = data;
+  if (!ca || !proxyCa) throw new Error("The API server names no front proxy in extension-apiserver-authentication");
+  return await deps.network.http.serve({
+    address,
+    tls: { ...serving, ca, proxyCa, clientCertificates: true },
+    handler: handlerFor({
+      auth: createDelegatedAuth({ anonymous: false }, deps),
+      proxyNames: texts(JSON.parse(data["requestheader-allowed-names"] ?? "[]")),
+    }),
+  });
+}
+
+/** @param what for the refusal: `get path "/x"` @throws ApiError unless the caller may */
+export async function demandAccess(
+  { auth, proxyNames }: Gate,
+  { request, context }: { readonly request: Request; readonly context: RequestContext },
+  attributes: AccessAttributes,
+  what: string,
+): Promise<void> {
+  const access = await auth.check({ request, peer: callerOf(request, context, proxyNames) }, attributes, what);
+  if (!access.allowed) throw errorFromBody(access.status, access.message);
+}
+
+function callerOf(
+  request: Request,
+  { peer, proxyPeer }: RequestContext,
+  names: readonly string[],
+): PeerIdentity | null {
+  if (!proxyPeer || (names.length > 0 && !names.includes(proxyPeer.commonName))) return peer;
+  const lines = headerLines(request.headers) ?? [];
+  const said = (header: string) =>
+    lines.filter(([name]) => name.toLowerCase() === header).map(([, value]) => fromUtf8(fromLatin1(value)));
+  const [user, another] = said("x-remote-user");
+  return !user || another !== undefined ? null : { commonName: user, organizations: said("x-remote-group") };
+}
