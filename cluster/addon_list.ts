@@ -15,6 +15,8 @@ export interface AddOnDefinition {
   readonly program?: {
     readonly runtimes: readonly WorkerRuntime[];
     readonly v8Flags: string;
+    /** It keeps files in a volume. */
+    readonly writes?: boolean;
     /** Somebody else's program for the same job. */
     readonly substitute: string;
     /** What to do in other runtimes. */
@@ -84,6 +86,20 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     async objects(_spec, certificateFor) {
       const { metricsObjects, metricsServer } = await import("../addons/metrics/mod.ts");
       return metricsObjects(await certificateFor(metricsServer));
+    },
+  },
+  logging: {
+    summary: "pods' logs, kept and searchable",
+    isUsual: false,
+    program: {
+      runtimes: ["container", "process"],
+      v8Flags: "--optimize-for-size",
+      writes: true,
+      substitute: "Fluent Bit",
+    },
+    async objects(_spec, certificateFor) {
+      const { loggingObjects, logStore } = await import("../addons/logging/mod.ts");
+      return loggingObjects(await certificateFor(logStore));
     },
   },
   vpa: {

@@ -21,7 +21,7 @@ export const addOnPrograms: readonly Program[] = addOns.flatMap((name) => {
     repository: `sauropod.dev/${name}`,
     module: ownProgram.file(`cluster/entry/${name}.ts`),
     // With Deno's own datagrams UDP costs half as much.
-    flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`],
+    flags: ["--unstable-net", `--v8-flags=--expose-gc,${program.v8Flags}`, ...program.writes ? ["--allow-write"] : []],
     sources: ["addons", "api", "base", "client", "cluster/entry", "platform"].map(ownProgram.file),
   }];
 });

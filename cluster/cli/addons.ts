@@ -59,6 +59,8 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   const deadline = clock.monotonic() + waitMs;
   for (const object of objects) {
     for (let lack; (lack = await firstLack([object], client)) !== null; await timers.sleep(pollMs)) {
+      // What a `disable` just deleted may have taken until now to go, as a claim does.
+      if (await find(object, client) === null) await applyAddOns({ ...spec, addOns: [name] }, client);
       if (clock.monotonic() < deadline) continue;
       throw new CliError(exitCode.notReady, `${name} is enabled but not ready: ${lack}`, {
         hint: "its pods: deno task cluster kubectl -- -n kube-system get pods",
@@ -120,8 +122,10 @@ async function firstLack(objects: readonly Manifest[], client: RestClient): Prom
 
 function lackOf(object: KubeObject | null): string | null {
   if (object === null) return "is missing";
+  if (object.metadata?.deletionTimestamp !== undefined) return "is being deleted";
   const status = dig(object, "status");
   if (object.kind === "Deployment") return whole(dig(status, "readyReplicas")) > 0 ? null : "has no pod that is ready";
+  if (object.kind === "DaemonSet") return whole(dig(status, "numberReady")) > 0 ? null : "has no pod that is ready";
   if (object.kind === "APIService") {
     return items(dig(status, "conditions")).some((each) => dig(each, "status") === "True") ? null : "is not available";
   }

@@ -12,6 +12,7 @@ import { planOf } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { linesAfter } from "./logs.ts";
 import { note, print, table } from "./output.ts";
+import { printable } from "./printable.ts";
 
 export interface EventsOptions {
   readonly sinceMs: number;
@@ -53,7 +54,7 @@ function show(happened: readonly Happening[], { output, timeline, watch }: Event
     return print(JSON.stringify(happened.map(asJson), null, 2));
   }
   if (happened.length === 0) return watch ? undefined : note("Nothing happened");
-  if (timeline) return drawTimeLine(happened, columnsOfTerminal(happened)).forEach((line) => print(line));
+  if (timeline) return drawTimeLine(happened, columnsOfTerminal(happened)).forEach((line) => print(printable(line)));
   print(table(["TIME", "KIND", "OF", "WHAT"], happened.map(rowOf)));
 }
 
@@ -62,7 +63,7 @@ function asJson({ at, ...rest }: Happening) {
 }
 
 function rowOf({ at, kind, source, says }: Happening): string[] {
-  return [new Date(at).toISOString(), kind, source, says];
+  return [new Date(at).toISOString(), kind, source, says].map(printable);
 }
 
 function columnsOfTerminal(happened: readonly Happening[]): number {

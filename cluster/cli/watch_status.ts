@@ -43,11 +43,14 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
       ? null
       : { nodes: readyOf(nodes.items), pods: readyOf(pods.items) };
     const lines = [...headerLines(spec.name, counts, members, memory, numbers.map(storeName)), "", ...text.split("\n")];
-    // Home, draw over what is there, clear the rest: no flicker.
-    const redraw = () => `\x1b[H${lines.map((line) => `${line}\x1b[K`).join("\n")}\x1b[J`;
-    print(Deno.stdout.isTerminal() ? redraw() : lines.join("\n"));
+    redraw(lines);
     await platform.timers.sleep(periodMs);
   }
+}
+
+/** Home, draw over what is there, clear the rest: no flicker. */
+export function redraw(lines: readonly string[]): void {
+  print(Deno.stdout.isTerminal() ? `\x1b[H${lines.map((line) => `${line}\x1b[K`).join("\n")}\x1b[J` : lines.join("\n"));
 }
 
 /**

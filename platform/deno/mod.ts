@@ -1,6 +1,7 @@
 import { DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from "../faults/mod.ts";
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
+import type { OpenDatabase } from "../database.ts";
 import type { DialHttp2 } from "../grpc/mod.ts";
 import type { NetfilterSocket } from "../netfilter.ts";
 import type { Archives, Certificates, Ciphers, KeyPair, Listener, Platform, TlsStreams, UpgradeHttps } from "../mod.ts";
@@ -136,6 +137,11 @@ export async function selfSigned(host: string, days: number): Promise<KeyPair> {
 /** Tar, gzip and what a disk keeps of files, loaded where images are. */
 export async function loadArchives(): Promise<Archives> {
   return (await import("./archives.ts")).archives;
+}
+
+/** SQLite, loaded where logs are kept. */
+export async function loadDatabase(): Promise<OpenDatabase> {
+  return (await import("./database.ts")).openDatabase;
 }
 
 /** Encryption at rest, loaded where it is configured. */

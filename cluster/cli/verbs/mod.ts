@@ -54,6 +54,7 @@ import { stop } from "./stop.ts";
 import { tokenCreate } from "./token/create.ts";
 import { tokenDelete } from "./token/delete.ts";
 import { tokenList } from "./token/list.ts";
+import { top } from "./top.ts";
 import { trace } from "./trace.ts";
 import { up } from "./up.ts";
 import { upgrade } from "./upgrade.ts";
@@ -92,6 +93,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   dns,
   logs,
   events,
+  top,
   why,
   trace,
   {

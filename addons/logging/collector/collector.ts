@@ -1,0 +1,102 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import * as kinds from "../../../api/resources.ts";
+import { createInformer, type RestClient, type Transport } from "../../../client/mod.ts";
+import type { Component, Listener, Platform, Timer } from "../../../platform/mod.ts";
+import * as limits from "../limits.ts";
+import { excludeAnnotation } from "../names.ts";
+import { Follower } from "./follower.ts";
+import { type ForwardOptions, type Gunzip, serveForward } from "./forward_server.ts";
+import { openPositions, type Positions } from "./positions.ts";
+import { type Output, Shipper } from "./shipper.ts";
+
+export interface CollectorConfig {
+  /** Whose pods it reads; "": every node's. */
+  readonly node: string;
+  readonly directory: string;
+  readonly output: Output;
+  /** Null: it does not listen. */
+  readonly forward: ForwardOptions | null;
+}
+
+export type CollectorDeps = Pick<Platform, "clock" | "timers" | "random" | "network" | "disk" | "log"> & {
+  readonly client: RestClient;
+  readonly transport: Transport;
+  readonly gunzip: Gunzip;
+};
+
+/** Brings containers' logs, and what is forwarded to it, to an output. */
+export function startCollector(config: CollectorConfig, deps: CollectorDeps): Component {
+  const stopping = new AbortController();
+  const shipper = new Shipper(config.output, stopping.signal, deps);
+  const fieldSelector = config.node === "" ? "spec.nodeName!=" : `spec.nodeName=${config.node}`;
+  const pods = createInformer<Pod>(deps.client, kinds.pods, { fieldSelector, transform: slim }, deps);
+  const followers = new Map<string, Follower>();
+  let positions: Positions | undefined;
+  let listener: Listener | undefined;
+  let timer: Timer | undefined;
+
+  function follow(pod: Readonly<Pod>, { known }: Positions): void {
+    if (pod.metadata?.annotations?.[excludeAnnotation] === "true") return;
+    for (const [key, status] of containersOf(pod)) {
+      const begin = () => new Follower(key, { ...deps, shipper, positions: known, stopped: stopping.signal });
+      followers.getOrInsertComputed(key, begin).update({ pod, status });
+    }
+  }
+
+  function leave(pod: Readonly<Pod>): void {
+    for (const [key] of containersOf(pod)) followers.get(key)?.end().then(() => followers.delete(key));
+  }
+
+  function keepSaving(kept: Positions): void {
+    timer = deps.timers.schedule(limits.savePositionsMs, () => keepSaving(kept));
+    for (const key of kept.known.keys()) if (!followers.has(key)) kept.known.delete(key);
+    void kept.save();
+  }
+
+  async function start(): Promise<void> {
+    const kept = positions = await openPositions(config.directory, deps);
+    if (config.forward !== null) listener = await serveForward(config.forward, { ...deps, shipper });
+    pods.subscribe({
+      added: (pod) => follow(pod, kept),
+      updated(old, pod) {
+        if (old.metadata?.uid !== pod.metadata?.uid) leave(old);
+        follow(pod, kept);
+      },
+      deleted: leave,
+    });
+    pods.start();
+    await pods.synced;
+    keepSaving(kept);
+  }
+
+  return {
+    ready: start(),
+    async stop() {
+      pods.stop();
+      timer?.cancel();
+      await listener?.close();
+      // What was forwarded without asking for an acknowledgement is nowhere else.
+      const patience = deps.timers.schedule(limits.drainMs, () => stopping.abort());
+      await shipper.idle();
+      patience.cancel();
+      stopping.abort();
+      await Promise.all(followers.values().map((each) => each.end()));
+      await positions?.save();
+    },
+  };
+}
+
+function containersOf({ metadata, status }: Readonly<Pod>) {
+  return (status?.containerStatuses ?? []).map((each) => [`${metadata?.uid}/${each.name}`, each] as const);
+}
+
+/** With the statuses of all kinds of containers as one list. */
+function slim({ metadata, spec, status }: Pod): Pod {
+  const { managedFields: _managed, annotations, ...kept } = metadata ?? {};
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
+  return {
+    metadata: { ...kept, annotations: { [excludeAnnotation]: annotations?.[excludeAnnotation] ?? "" } },
+    spec: { nodeName: spec?.nodeName ?? "", containers: [] },
+    status: { containerStatuses: [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses] },
+  };
+}

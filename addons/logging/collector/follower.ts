@@ -1,0 +1,107 @@
+import type { ContainerStatus, Pod } from "../../../api/gen/types.ts";
+import { formatTime } from "../../../api/time.ts";
+import type { Transport } from "../../../client/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { ContainerLog, originOf } from "../core/container_log.ts";
+import * as limits from "../limits.ts";
+import type { Entry } from "../types.ts";
+import type { Position } from "./positions.ts";
+import type { Shipper } from "./shipper.ts";
+
+export type FollowerDeps = Pick<Platform, "timers" | "log"> & {
+  readonly transport: Transport;
+  readonly shipper: Shipper;
+  readonly positions: Map<string, Position>;
+  readonly stopped: AbortSignal;
+};
+
+interface Container {
+  readonly pod: Readonly<Pod>;
+  readonly status: ContainerStatus;
+}
+
+/** Reads one container's log through the API, over all its runs. */
+export class Follower {
+  readonly #key: string;
+  readonly #deps: FollowerDeps;
+  /** Null: the pod has gone. */
+  #container: Container | null = null;
+  /** How far it has read, which is ahead of what is stored. */
+  #read: Position;
+  /** The state in which its log was last read to the end. */
+  #finished = "";
+  #isWorking = false;
+  #working = Promise.resolve();
+
+  constructor(key: string, deps: FollowerDeps) {
+    this.#key = key;
+    this.#deps = deps;
+    this.#read = deps.positions.get(key) ?? { timeMs: 0, run: 0 };
+  }
+
+  update(container: Container): void {
+    this.#container = container;
+    if (!this.#isWorking) this.#working = this.#work();
+  }
+
+  /** Resolves when an answer under way has ended: it has the container's last words. */
+  async end(): Promise<void> {
+    this.#container = null;
+    await this.#working;
+  }
+
+  async #work(): Promise<void> {
+    const { stopped, timers, log } = this.#deps;
+    this.#isWorking = true;
+    for (let failures = 0; this.#container !== null && !stopped.aborted;) {
+      const container = this.#container;
+      const { restartCount: run = 0, state, lastState } = container.status;
+      const ended = state?.running ? null : state?.terminated ?? lastState?.terminated;
+      const now = JSON.stringify([run, ended]);
+      if (ended === undefined || (ended !== null && now === this.#finished)) break;
+      try {
+        if (run > this.#read.run) await this.#readLog(container, "previous");
+        this.#read = { ...this.#read, run };
+        await this.#readLog(container, "follow");
+        [this.#finished, failures] = [now, 0];
+      } catch (error) {
+        // One failure is usual: a pod ends before its status says so.
+        if (++failures === 3) {
+          log.warn("cannot read a log", { pod: container.pod.metadata?.name, error: String(error) });
+        }
+      }
+      await timers.sleep(Math.min(limits.retry.maxMs, limits.retry.firstMs * 2 ** failures), stopped).catch(() => {});
+    }
+    this.#isWorking = false;
+  }
+
+  async #readLog({ pod, status }: Container, which: "previous" | "follow"): Promise<void> {
+    const query = new URLSearchParams({ container: status.name, timestamps: "true", [which]: "true" });
+    // In whole seconds, so some lines come again.
+    if (this.#read.timeMs > 0) query.set("sinceTime", formatTime(this.#read.timeMs));
+    const path = `/api/v1/namespaces/${pod.metadata?.namespace}/pods/${pod.metadata?.name}/log?${query}`;
+    const response = await this.#deps.transport(path, {
+      method: "GET",
+      headers: {},
+      stream: true,
+      signal: this.#deps.stopped,
+    });
+    if (!response.ok) {
+      const text = await response.text();
+      // The node no longer has a run that has ended.
+      if ([400, 404].includes(response.status) && (which === "previous" || !status.state?.running)) return;
+      throw new Error(`status ${response.status}: ${text.slice(0, 200)}`);
+    }
+    const log = new ContainerLog(this.#key, originOf(pod, status));
+    const decoder = new TextDecoder();
+    for await (const bytes of response.body ?? []) await this.#ship(log.push(decoder.decode(bytes, { stream: true })));
+    await this.#ship(log.end());
+  }
+
+  async #ship(entries: readonly Entry[]): Promise<void> {
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    const position = this.#read = { ...this.#read, timeMs: last.timeMs };
+    await this.#deps.shipper.ship(entries, () => this.#deps.positions.set(this.#key, position));
+  }
+}

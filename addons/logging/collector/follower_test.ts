@@ -1,0 +1,118 @@
+import assert from "node:assert/strict";
+import type { ContainerStatus } from "../../../api/gen/types.ts";
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { prng } from "../../../base/prng.ts";
+import type { Transport } from "../../../client/mod.ts";
+import { settle, silentLog, VirtualTime } from "../../../client/testing.ts";
+import { ContainerLog, originOf } from "../core/container_log.ts";
+import { protocols } from "../core/outputs.ts";
+import * as limits from "../limits.ts";
+import { testStore } from "../testing.ts";
+import { Follower } from "./follower.ts";
+import type { Position } from "./positions.ts";
+import { Shipper } from "./shipper.ts";
+
+const pod = { metadata: { namespace: "web", name: "a" }, spec: { nodeName: "n", containers: [] } };
+const bodyOf = ({ body }: Parameters<Transport>[1]) => fromUtf8(body ?? new Uint8Array());
+const entriesOf = (...texts: string[]) =>
+  new ContainerLog("k", originOf(pod, { name: "c" })).push(
+    texts.map((text) => `2026-03-28T00:00:00Z ${text}\n`).join(""),
+  );
+
+function world(transport: Transport, protocol = protocols.elasticsearch) {
+  const [time, life] = [new VirtualTime(), new AbortController()];
+  const deps = { clock: time, timers: time, log: silentLog };
+  return {
+    ...deps,
+    time,
+    life,
+    stopped: life.signal,
+    shipper: new Shipper({ protocol, transport }, life.signal, deps),
+  };
+}
+
+Deno.test("every line of two runs is stored once and in order, under seeded kills, cut answers and lost acknowledgements", async () => {
+  const lines = Array.from({ length: 60 }, (_, n) => ({ atMs: 1e12 + (n >> 2) * 400, text: `line ${n >> 1}` }));
+  const status: ContainerStatus = {
+    name: "c",
+    image: "",
+    imageID: "",
+    ready: false,
+    restartCount: 1,
+    state: { terminated: { exitCode: 0 } },
+  };
+  for (let seed = 0; seed < 15; seed++) {
+    const random = prng(seed);
+    const [stored, positions] = [new Map<string, string>(), new Map<string, Position>()];
+    let isCalm = false;
+    const breaks = (oneIn: number) => !isCalm && random.int(oneIn) === 0;
+    const transport: Transport = async (path) => {
+      const query = new URL(path, "http://test").searchParams;
+      const run = query.has("previous") ? lines.slice(0, 32) : lines.slice(32);
+      const text = run.filter(({ atMs }) => atMs >= Date.parse(query.get("sinceTime") ?? "1970"))
+        .map(({ atMs, text }) => `${new Date(atMs).toISOString()} ${text}\n`).join("");
+      const pieces = (text.match(/.{1,190}/gs) ?? []).values().map((piece) =>
+        breaks(4) ? assert.fail("cut") : utf8(piece)
+      );
+      return new Response(ReadableStream.from(pieces));
+    };
+    const output: Transport = async (_, init) => {
+      if (breaks(2)) return new Response("away", { status: 503 });
+      const items = [...bodyOf(init).matchAll(/(.*)\n(.*)\n/g)].map(([, action = "", source = ""]) => {
+        const status = stored.has(action) ? 409 : 201;
+        stored.set(action, JSON.parse(source).message);
+        return { create: { status } };
+      });
+      return breaks(3) ? assert.fail("lost") : Response.json({ items });
+    };
+    for (let lives = 4; lives > 0; lives--) {
+      isCalm = lives === 1;
+      const deps = world(output);
+      const follower = new Follower("k", { ...deps, transport, positions });
+      follower.update({ pod, status });
+      for (let turns = isCalm ? 6 : random.int(3); turns >= 0; turns--) {
+        await settle();
+        await deps.time.advance(500);
+      }
+      deps.life.abort();
+      await Promise.all([follower.end(), deps.shipper.idle()]);
+    }
+    assert.deepEqual([...stored.values()], lines.map(({ text }) => text), `seed ${seed}`);
+  }
+});
+
+Deno.test("a line whose fields a mapping refuses is stored as its text", async () => {
+  await using test = await testStore();
+  await test.ask("PUT /_template/t", { index_patterns: "*", mappings: { properties: { "json.a": { type: "long" } } } });
+  const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
+  await shipper.ship(entriesOf('{"a":1}', '{"a":"word"}'), () => {});
+  await shipper.idle();
+  for (const query of ["json.a:>0", "message:word+AND+ns:web"]) {
+    assert.equal((await test.ask(`GET /_count?q=${query}`)).count, 1);
+  }
+});
+
+Deno.test("while the output is away nothing is acknowledged, and reading waits once the queue is full", async () => {
+  const { shipper, life } = world(async () => new Response("", { status: 429 }));
+  const many = entriesOf(...Array(Math.ceil(1.5 * limits.queueLengthMax / 60_000)).fill("x".repeat(60_000)));
+  const shipping = shipper.ship(many, () => assert.fail("acknowledged"));
+  assert.equal(await Promise.race([shipping, settle().then(() => "waits")]), "waits");
+  life.abort();
+  await shipper.idle();
+});
+
+Deno.test("Loki gets equal lines of one time a nanosecond apart, in halves when it finds them too large", async () => {
+  const pushed: unknown[] = [];
+  const { shipper } = world(async (path, init) => {
+    const [stream] = JSON.parse(bodyOf(init)).streams;
+    if (stream.values.length === 1) pushed.push([path, stream]);
+    return new Response(null, { status: stream.values.length === 1 ? 204 : 413 });
+  }, protocols.loki);
+  await shipper.ship(entriesOf("same", "same"), () => {});
+  await shipper.idle();
+  const stream = { namespace: "web", pod: "a", container: "c", node: "n" };
+  assert.deepEqual(
+    pushed,
+    [0, 1].map((n) => ["/loki/api/v1/push", { stream, values: [[`177465600000000000${n}`, "same"]] }]),
+  );
+});

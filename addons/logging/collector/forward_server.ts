@@ -1,0 +1,109 @@
+import { items } from "../../../api/json_value.ts";
+import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import type { Address, ByteConnection, Listener, Platform } from "../../../platform/mod.ts";
+import { entriesOf, type ForwardMessage, readMessage } from "../core/forward.ts";
+import { decodeValues, encodeReply, ForwardError, type Reply, ValueSplitter } from "../core/msgpack.ts";
+import * as limits from "../limits.ts";
+import { logCollector } from "../names.ts";
+import type { Shipper } from "./shipper.ts";
+
+export interface ForwardOptions {
+  readonly address: Address;
+  /** "": everybody may send. */
+  readonly sharedKey: string;
+}
+
+/** Of several members too, which Fluentd sends and the web's DecompressionStream refuses. Throws beyond `maxBytes`. */
+export type Gunzip = (bytes: Uint8Array, maxBytes: number) => Uint8Array;
+
+type Deps = Pick<Platform, "clock" | "timers" | "random" | "network" | "log"> & {
+  readonly shipper: Shipper;
+  readonly gunzip: Gunzip;
+};
+
+const readBytes = 64 * 1024;
+
+/** Takes in Fluentd's forward protocol. A chunk is acknowledged when the output has it. */
+export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps): Promise<Listener> {
+  /** Bytes that each connection has sent and that are not yet with the shipper. */
+  const held = new Map<ByteConnection, number>();
+
+  async function* valuesOf(connection: ByteConnection): AsyncGenerator<unknown> {
+    const [splitter, buffer] = [new ValueSplitter(), new Uint8Array(readBytes)];
+    for (let count; (count = await connection.read(buffer)) !== null; held.set(connection, splitter.heldBytes)) {
+      if (held.values().reduce((sum, each) => sum + each, count) > limits.forwardHeldBytesMax) {
+        throw new ForwardError("too many large messages at once");
+      }
+      for (const bytes of splitter.push(buffer.subarray(0, count))) yield* decodeValues(bytes);
+    }
+  }
+
+  async function talk(connection: ByteConnection): Promise<void> {
+    let written = Promise.resolve();
+    let unwritten = 0;
+    function say(reply: Reply): Promise<void> {
+      if (++unwritten > limits.forwardUnreadAcksMax) connection.close();
+      return written = written.then(() => connection.write(encodeReply(reply))).then(() => void unwritten--, () => {});
+    }
+    const values = valuesOf(connection);
+    if (sharedKey !== "") {
+      const timer = deps.timers.schedule(limits.handshakeMs, () => connection.close());
+      const isKnown = await shakeHands({ sharedKey, nonce: deps.random.uuid() }, values, say).finally(() =>
+        timer.cancel()
+      );
+      if (!isKnown) return;
+    }
+    for await (const value of values) {
+      const message = readMessage(value);
+      if (message === null) continue;
+      const { tag, chunk } = message;
+      const sending = {
+        tag,
+        id: chunk ? encodeURIComponent(chunk) : deps.random.uuid(),
+        isTrusted: sharedKey !== "",
+        nowMs: deps.clock.now(),
+      };
+      await deps.shipper.ship(entriesOf(eventsOf(message, deps.gunzip), sending), () => chunk && say({ ack: chunk }));
+    }
+  }
+
+  return deps.network.streams.listen(address, {}, (connection) => {
+    if (held.size >= limits.forwardConnectionsMax) return connection.close();
+    held.set(connection, 0);
+    talk(connection).catch((error) => {
+      deps.log.warn("a forward connection ends", { from: connection.remote, error: String(error) });
+    }).finally(() => {
+      held.delete(connection);
+      connection.close();
+    });
+  });
+}
+
+/** False: the other side went without a word, as probes do. @throws ForwardError */
+async function shakeHands(
+  { sharedKey, nonce }: { sharedKey: string; nonce: string },
+  values: AsyncGenerator<unknown>,
+  say: (reply: Reply) => Promise<void>,
+): Promise<boolean> {
+  await say(["HELO", { nonce, auth: "", keepalive: true }]);
+  const { done, value } = await values.next();
+  if (done) return false;
+  const [word, host, salt, shown] = items(value).filter((each) => each instanceof Uint8Array);
+  if (!word || fromUtf8(word) !== "PING" || !host || !salt || !shown) {
+    throw new ForwardError("the sender has no shared key");
+  }
+  const digestFor = async (name: Uint8Array) =>
+    new Uint8Array(await crypto.subtle.digest("SHA-512", concatBytes([salt, name, utf8(nonce + sharedKey)]))).toHex();
+  // The nonce is good for one try, so the time that this comparison takes tells nothing.
+  if (fromUtf8(shown) !== await digestFor(host)) {
+    await say(["PONG", false, "shared_key mismatch", "", ""]);
+    throw new ForwardError("the sender has another shared key");
+  }
+  await say(["PONG", true, "", logCollector.name, await digestFor(utf8(logCollector.name))]);
+  return true;
+}
+
+function eventsOf({ events, isCompressed }: ForwardMessage, gunzip: Gunzip): readonly unknown[] {
+  if (!(events instanceof Uint8Array)) return events;
+  return decodeValues(isCompressed ? gunzip(events, limits.forwardBytesMax) : events);
+}

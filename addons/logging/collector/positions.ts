@@ -1,0 +1,45 @@
+import { dig, record, whole } from "../../../api/json_value.ts";
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { DiskError, type Platform } from "../../../platform/mod.ts";
+
+/** Up to where a container's log is stored. */
+export interface Position {
+  /** Of the last line. */
+  readonly timeMs: number;
+  /** The restart count of the run that was being read. */
+  readonly run: number;
+}
+
+export interface Positions {
+  /** By the pod's uid and the container's name. */
+  readonly known: Map<string, Position>;
+  save(): Promise<void>;
+}
+
+/** They only save work: without them every log is sent again from its beginning, under the same ids. */
+export async function openPositions(
+  directory: string,
+  { disk, log }: Pick<Platform, "disk" | "log">,
+): Promise<Positions> {
+  const path = `${directory}/positions.json`;
+  const known = new Map<string, Position>();
+  let saved = "";
+  await disk.mkdir(directory);
+  try {
+    for (const [key, each] of Object.entries(record(JSON.parse(fromUtf8(await disk.readFile(path)))))) {
+      known.set(key, { timeMs: whole(dig(each, "timeMs")), run: whole(dig(each, "run")) });
+    }
+  } catch (error) {
+    const isNew = error instanceof DiskError && error.kind === "notFound";
+    if (!isNew) log.warn("cannot read positions: all logs are sent again", { error: String(error) });
+  }
+  return {
+    known,
+    async save() {
+      const text = JSON.stringify(Object.fromEntries(known));
+      if (text === saved) return;
+      await disk.writeFileAtomic(path, utf8(saved = text))
+        .catch((error) => log.warn("cannot save positions", { error: String(error) }));
+    },
+  };
+}

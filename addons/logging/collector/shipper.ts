@@ -1,0 +1,119 @@
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import type { Transport } from "../../../client/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { readUpTo } from "../../common/bodies.ts";
+import type { Protocol, Verdict } from "../core/outputs.ts";
+import * as limits from "../limits.ts";
+import type { Entry } from "../types.ts";
+
+export interface Output {
+  readonly protocol: Protocol;
+  readonly transport: Transport;
+}
+
+type Deps = Pick<Platform, "clock" | "timers" | "log">;
+
+interface Batch {
+  readonly entries: Entry[];
+  readonly whenStored: (() => void)[];
+  length: number;
+}
+
+/** What an entry takes in a request beside its text and its origin. */
+const overhead = 160;
+
+/** Sends entries in order, one batch at a time, each until it is taken. What comes meanwhile is the next batch. */
+export class Shipper {
+  readonly #output: Output;
+  readonly #deps: Deps;
+  readonly #stopped: AbortSignal;
+  readonly #queue: Batch[] = [];
+  #working: Promise<void> | null = null;
+  #progress = Promise.withResolvers<void>();
+
+  constructor(output: Output, stopped: AbortSignal, deps: Deps) {
+    this.#output = output;
+    this.#stopped = stopped;
+    this.#deps = deps;
+  }
+
+  /**
+   * Resolves when there is room for more, which may be before they are stored.
+   * @param entries of one origin @param stored is called when the output has them, and all that came before
+   */
+  async ship(entries: readonly Entry[], stored: () => void): Promise<void> {
+    const each = overhead + JSON.stringify(entries[0]?.origin.fields ?? {}).length;
+    for (const entry of entries) this.#batchWithRoom(each + entry.text.length).entries.push(entry);
+    this.#batchWithRoom(0).whenStored.push(stored);
+    this.#working ??= this.#work();
+    while (this.#queue.length * limits.batchLengthMax > limits.queueLengthMax) await this.#progress.promise;
+  }
+
+  /** Resolves when all is stored, or given up after the stop. */
+  async idle(): Promise<void> {
+    await this.#working;
+  }
+
+  #batchWithRoom(length: number): Batch {
+    let batch = this.#queue.at(-1);
+    if (batch === undefined || batch.length + length > limits.batchLengthMax) {
+      this.#queue.push(batch = { entries: [], whenStored: [], length: 0 });
+    }
+    batch.length += length;
+    return batch;
+  }
+
+  async #work(): Promise<void> {
+    for (let batch; (batch = this.#queue.shift()) !== undefined;) {
+      this.#progress.resolve();
+      this.#progress = Promise.withResolvers();
+      if (await this.#deliver(batch.entries)) batch.whenStored.forEach((stored) => stored());
+    }
+    this.#working = null;
+  }
+
+  /** False: it was stopped first. */
+  async #deliver(entries: readonly Entry[]): Promise<boolean> {
+    const { log, timers } = this.#deps;
+    for (let failures = 0; entries.length > 0 && !this.#stopped.aborted; failures++) {
+      const { again, refused, reason } = await this.#send(entries)
+        .catch((error) => ({ again: entries, refused: 0, reason: String(error) }));
+      if (refused > 0) log.error("the output refuses lines, which are dropped", { atMost: refused, reason });
+      if (again.length === 0 && failures > 1) log.info("the output takes lines again");
+      entries = again;
+      // The first try again is at once: for lines that were made plainer, and for a connection that had gone stale.
+      if (again.length === 0 || failures === 0) continue;
+      if (failures === 1) log.warn("cannot send lines, and keeps trying", { reason });
+      const pauseMs = Math.min(limits.retry.maxMs, limits.retry.firstMs * 2 ** (failures - 1));
+      await timers.sleep(pauseMs, this.#stopped).catch(() => {});
+    }
+    return !this.#stopped.aborted;
+  }
+
+  async #send(entries: readonly Entry[]): Promise<Verdict> {
+    const { protocol, transport } = this.#output;
+    const attempt = new AbortController();
+    const abort = () => attempt.abort(new Error("no answer in time"));
+    const timer = this.#deps.timers.schedule(limits.sendTimeoutMs, abort);
+    this.#stopped.addEventListener("abort", abort);
+    try {
+      const body = utf8(protocol.body(entries, this.#deps.clock.now()));
+      if (body.length > limits.sendBytesMax && entries.length > 1) return await this.#sendHalves(entries);
+      const headers = { "content-type": protocol.contentType };
+      const response = await transport(protocol.path, { method: "POST", headers, body, signal: attempt.signal });
+      const answer = await readUpTo(response.body, limits.bulkBytesMax);
+      if (response.status === 413) return await this.#sendHalves(entries);
+      return protocol.verdict(entries, response.status, answer === null ? "" : fromUtf8(answer));
+    } finally {
+      timer.cancel();
+      this.#stopped.removeEventListener("abort", abort);
+    }
+  }
+
+  async #sendHalves(entries: readonly Entry[]): Promise<Verdict> {
+    if (entries.length === 1) return { again: [], refused: 1, reason: "the line is too large for the output" };
+    const half = entries.length >> 1;
+    const [a, b] = [await this.#send(entries.slice(0, half)), await this.#send(entries.slice(half))];
+    return { again: [...a.again, ...b.again], refused: a.refused + b.refused, reason: a.reason || b.reason };
+  }
+}

@@ -1,0 +1,264 @@
+import { dig, type Json, record, whole } from "../../../api/json_value.ts";
+import * as limits from "../limits.ts";
+import type { Field, Fields, FieldType, Line, Span, Value } from "../types.ts";
+import { calendarUnit, dateMath, dateOptions, dateText, intervalMs, spanAround } from "./dates.ts";
+import { countOf, illegal, listOf, objectOf, oneOf, onlyEntry, Refusal, textOf, unreadable } from "./errors.ts";
+import { firstFields, isString, wholeField } from "./fields.ts";
+import type { Filter } from "./filter.ts";
+import { compileQuery } from "./query.ts";
+
+/** Is shown every line that matches, in any order. */
+export interface Aggregator {
+  add(line: Line): void;
+  result(): Json;
+}
+
+/** An aggregation that was read: each bucket above it gets an aggregator of its own. */
+type Begin = () => Aggregator;
+
+interface Bucket extends Aggregator {
+  count: number;
+}
+
+interface Context {
+  readonly nowMs: number;
+  /** Counts one more thing that is kept in memory, or one more bucket of the answer. */
+  hold(): void;
+  show(): void;
+}
+
+/** @throws Refusal, and so do the aggregator's methods */
+export function readAggregations(given: unknown, nowMs: number): Aggregator {
+  function counter(max: number): () => void {
+    let count = 0;
+    return () => {
+      if (++count > max) throw new Refusal(400, "too_many_buckets_exception", `more than ${max} buckets or values`);
+    };
+  }
+  return readAll(given, { nowMs, hold: counter(limits.heldValuesMax), show: counter(limits.bucketsMax) }, 0)();
+}
+
+function readAll(given: unknown, context: Context, depth: number): Begin {
+  if (depth > limits.depthMax) throw illegal(`aggregations may be ${limits.depthMax} levels deep`);
+  const named = Object.entries(objectOf(given ?? {}, "aggs"))
+    .map(([name, each]) => ({ name, begin: readOne(objectOf(each, name), context, depth) }));
+  return () => together(named, context);
+}
+
+function together(named: readonly { name: string; begin: Begin }[], context: Context): Aggregator {
+  named.forEach(context.hold);
+  const all = named.map(({ name, begin }) => ({ name, aggregator: begin() }));
+  return {
+    add: (line) => all.forEach(({ aggregator }) => aggregator.add(line)),
+    result: () => Object.fromEntries(all.map(({ name, aggregator }) => [name, aggregator.result()])),
+  };
+}
+
+function readOne({ aggs, aggregations = aggs, meta: _meta, ...rest }: Json, context: Context, depth: number): Begin {
+  const [kind, body] = onlyEntry(rest, "aggregation");
+  const beginInner = readAll(aggregations, context, depth + 1);
+  function bucket(): Bucket {
+    context.hold();
+    const inner = beginInner();
+    let result: Json | undefined;
+    return {
+      count: 0,
+      add(line) {
+        this.count++;
+        inner.add(line);
+      },
+      result() {
+        if (result === undefined) context.show();
+        return result ??= { doc_count: this.count, ...inner.result() };
+      },
+    };
+  }
+  switch (kind) {
+    case "terms":
+      return terms(
+        objectOf(body, kind, "field size shard_size order min_doc_count missing"),
+        bucket,
+        record(aggregations),
+      );
+    case "date_histogram": {
+      const known = "field fixed_interval calendar_interval interval time_zone min_doc_count extended_bounds format";
+      return dateHistogram(objectOf(body, kind, known), bucket, context);
+    }
+    case "filter":
+      return filtered(body, bucket, context);
+    case "filters": {
+      const named = Object.entries(objectOf(objectOf(body, kind, kind).filters, kind))
+        .map(([name, query]) => ({ name, begin: filtered(query, bucket, context) }));
+      return () => {
+        const { add, result } = together(named, context);
+        return { add, result: () => ({ buckets: result() }) };
+      };
+    }
+    case "cardinality":
+      return cardinality(new Column(objectOf(body, kind, "field precision_threshold"), "any"), context);
+    case "value_count":
+      return statistics(new Column(objectOf(body, kind, "field"), "any"), "count");
+    case "min":
+    case "max":
+    case "sum":
+    case "avg":
+    case "stats":
+      return statistics(new Column(objectOf(body, kind, "field"), "numbers"), kind);
+    default:
+      throw unreadable(`the aggregation [${kind}] is not supported`);
+  }
+}
+
+/** A field's values over indices that each have their own mapping. */
+class Column {
+  /** In the last index that had it. */
+  type: FieldType | undefined;
+  readonly #fields = new Map<Fields, Field | undefined>();
+  readonly #find: (fields: Fields) => Field | undefined;
+
+  constructor(given: Json, wanted: "any" | "numbers") {
+    const name = textOf(given.field, "field");
+    this.#find = (fields) => {
+      const field = wholeField(fields, name);
+      if (field && wanted === "numbers" && isString(field)) throw illegal(`[${name}] is neither a number nor a date`);
+      this.type = field?.type ?? this.type;
+      return field;
+    };
+  }
+
+  of(line: Line): readonly Value[] {
+    const field = this.#fields.getOrInsertComputed(line.fields, this.#find);
+    return field === undefined ? [] : line.values(field);
+  }
+
+  /** Undefined where the value says it itself. */
+  text(value: Value): string | undefined {
+    if (typeof value === "string") return undefined;
+    return this.type === "date" ? dateText(value) : this.type === "boolean" ? String(value === 1) : undefined;
+  }
+}
+
+export function compareValues(a: Value, b: Value): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
+
+function terms(given: Json, bucket: () => Bucket, inner: Json): Begin {
+  const column = new Column(given, "any");
+  const [size, least] = [countOf(given.size ?? 10, "size"), countOf(given.min_doc_count ?? 1, "min_doc_count")];
+  const missing = listOf(given.missing).map((each) => typeof each === "number" ? each : textOf(each, "missing"));
+  type Keyed = readonly [Value, Bucket];
+  const orders = [...listOf(given.order ?? { _count: "desc" }), { _key: "asc" }].map((each) => {
+    const [by, direction] = onlyEntry(each, "order");
+    const sign = oneOf(direction, "order", ["asc", "desc"]) === "asc" ? 1 : -1;
+    const [name = "", part] = by.split(".");
+    if (by !== "_key" && by !== "_count" && !Object.hasOwn(inner, name)) throw illegal(`cannot order by [${by}]`);
+    const metric = (result: Json) => whole(dig(result, name, part ?? "value") ?? dig(result, name, "doc_count"));
+    const rank = ([key, it]: Keyed) => by === "_key" ? key : by === "_count" ? it.count : metric(it.result());
+    return (a: Keyed, b: Keyed) => sign * compareValues(rank(a), rank(b));
+  });
+  return () => {
+    const buckets = new Map<Value, Bucket>();
+    return {
+      add(line) {
+        const values = column.of(line);
+        for (const key of values.length === 0 ? missing : new Set(values)) {
+          buckets.getOrInsertComputed(key, bucket).add(line);
+        }
+      },
+      result() {
+        const sorted = [...buckets].filter(([, { count }]) => count >= least)
+          .sort((a, b) => orders.reduce((found, order) => found || order(a, b), 0));
+        return {
+          doc_count_error_upper_bound: 0,
+          sum_other_doc_count: sorted.slice(size).reduce((sum, [, { count }]) => sum + count, 0),
+          buckets: sorted.slice(0, size).map(([key, it]) => ({ key, key_as_string: column.text(key), ...it.result() })),
+        };
+      },
+    };
+  };
+}
+
+function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): Begin {
+  const column = new Column(given, "numbers");
+  const dates = dateOptions(given);
+  const calendar = calendarUnit(textOf(given.calendar_interval ?? given.interval ?? "", "calendar_interval"));
+  const unit = calendar ?? intervalMs(given.fixed_interval ?? given.interval ?? "0s", "fixed_interval");
+  if (unit === 0) {
+    throw illegal("[date_histogram] needs a fixed_interval such as 30s, or a calendar_interval such as 1d");
+  }
+  const least = countOf(given.min_doc_count ?? 0, "min_doc_count");
+  // Lines come in the order of time, so most lie in the span of the one before.
+  let span: Span = { from: 1, to: 0 };
+  const around = (ms: number) => ms >= span.from && ms <= span.to ? span : span = spanAround(ms, unit, dates.zone);
+  const bounds = Object.values(objectOf(given.extended_bounds ?? {}, "extended_bounds", "min max"))
+    .map((each) => around(dateMath(textOf(each, "extended_bounds"), nowMs, dates)).from);
+  const isNumeric = String(given.format).startsWith("epoch_");
+  const keyText = (key: number) => isNumeric ? String(key / dates.numberMs) : dateText(key, dates.zone);
+  return () => {
+    const buckets = new Map<number, Bucket>();
+    return {
+      add(line) {
+        const keys = column.of(line).map((each) => around(Math.floor(Number(each))).from);
+        for (const key of keys.length > 1 ? new Set(keys) : keys) buckets.getOrInsertComputed(key, bucket).add(line);
+      },
+      result() {
+        const ends = least > 0 ? [] : [...buckets.keys(), ...bounds].sort(compareValues);
+        for (let key = ends[0] ?? 1; key <= (ends.at(-1) ?? 0); key = around(key).to + 1) {
+          // Its result is counted against the bound, which ends a loop over years of milliseconds.
+          buckets.getOrInsertComputed(key, bucket).result();
+        }
+        const shown = [...buckets].filter(([, { count }]) => count >= least).sort(([a], [b]) => a - b);
+        return { buckets: shown.map(([key, it]) => ({ key_as_string: keyText(key), key, ...it.result() })) };
+      },
+    };
+  };
+}
+
+function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): Begin {
+  const filters = new Map<Fields, Filter>();
+  const compile = (fields: Fields) => compileQuery(query, fields, nowMs);
+  // A mistake is reported even if no line comes.
+  compile(firstFields());
+  return () => {
+    const passed = bucket();
+    return {
+      add: (line) => filters.getOrInsertComputed(line.fields, compile).test(line) ? passed.add(line) : undefined,
+      result: () => passed.result(),
+    };
+  };
+}
+
+function cardinality(column: Column, context: Context): Begin {
+  return () => {
+    const seen = new Map<Value, void>();
+    return {
+      add: (line) => column.of(line).forEach((value) => seen.getOrInsertComputed(value, context.hold)),
+      result: () => ({ value: seen.size }),
+    };
+  };
+}
+
+function statistics(column: Column, wanted: "count" | "min" | "max" | "sum" | "avg" | "stats"): Begin {
+  return () => {
+    let [count, sum, min, max] = [0, 0, Infinity, -Infinity];
+    return {
+      add(line) {
+        for (const value of column.of(line).map(Number)) {
+          [count, sum, min, max] = [count + 1, sum + value, Math.min(min, value), Math.max(max, value)];
+        }
+      },
+      result() {
+        const all = {
+          count,
+          sum,
+          ...count === 0 ? { min: null, max: null, avg: null } : { min, max, avg: sum / count },
+        };
+        if (wanted === "stats") return all;
+        const value = all[wanted];
+        return value === null || wanted === "count" || wanted === "sum"
+          ? { value }
+          : { value, value_as_string: column.text(value) };
+      },
+    };
+  };
+}

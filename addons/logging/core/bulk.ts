@@ -1,0 +1,72 @@
+import type { Json } from "../../../api/json_value.ts";
+import { bulkDocumentsMax } from "../limits.ts";
+import { illegal, objectOf, oneOf, onlyEntry, parseObject, Refusal, textOf } from "./errors.ts";
+
+export interface Write {
+  readonly action: "create" | "index" | "update" | "delete";
+  readonly index: string;
+  /** Null: the store gives it one. */
+  readonly id: string | null;
+  readonly source: string;
+}
+
+/** The arrival of what was stored, or why it was not. */
+export type Outcome = number | Refusal;
+
+export const oneShard = { total: 1, successful: 1, failed: 0 };
+
+/** The body of `_bulk`. Documents are read later, since a bad one spoils only its own item. @throws Refusal */
+export function readBulk(body: string, defaultIndex: string): Write[] {
+  if (!body.endsWith("\n")) throw illegal("a bulk request must end with a newline");
+  const writes: Write[] = [];
+  let at = 0;
+  const nextLine = () => body.slice(at, (at = body.indexOf("\n", at) + 1) - 1);
+  while (at < body.length) {
+    const line = nextLine();
+    if (line.trim() === "") continue;
+    const what = `action ${writes.length + 1}`;
+    const [verb, target] = onlyEntry(parseObject(line, what), what);
+    const action = oneOf(verb, what, ["create", "index", "update", "delete"]);
+    const { _index = defaultIndex, _id = null, pipeline } = objectOf(target, what);
+    if (pipeline) throw illegal("ingest pipelines are not supported");
+    if (action !== "delete" && at === body.length) throw illegal(`[${what}] has no document`);
+    const id = _id === null ? null : textOf(_id, "_id");
+    writes.push({ action, index: textOf(_index, "_index"), id, source: action === "delete" ? "" : nextLine() });
+    if (writes.length > bulkDocumentsMax) throw illegal(`a bulk request may have ${bulkDocumentsMax} documents`);
+  }
+  return writes;
+}
+
+/** @throws Refusal */
+export function checkWrite({ action, id }: Write): void {
+  if (action === "update" || action === "delete") throw illegal(`cannot [${action}] a document: logs are append-only`);
+  if (id !== null && (!/^\P{C}{1,512}$/u.test(id) || arrivalOfId(id) !== null)) {
+    throw illegal("[_id] must have 1 to 512 printable characters, and not be ~ with a number");
+  }
+}
+
+/** An id that the store gives takes no room. */
+export function idOfArrival(arrival: number): string {
+  return `~${arrival}`;
+}
+
+export function arrivalOfId(id: string): number | null {
+  return /^~\d{1,15}$/.test(id) ? Number(id.slice(1)) : null;
+}
+
+export function itemOf({ index: _index, id }: Write, outcome: Outcome): Json {
+  if (outcome instanceof Refusal) {
+    return { _index, _id: id, status: outcome.status, error: { type: outcome.type, reason: outcome.message } };
+  }
+  const _id = id ?? idOfArrival(outcome);
+  return {
+    _index,
+    _id,
+    _version: 1,
+    result: "created",
+    _shards: oneShard,
+    _seq_no: outcome,
+    _primary_term: 1,
+    status: 201,
+  };
+}

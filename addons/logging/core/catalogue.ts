@@ -1,0 +1,136 @@
+import { dig, type Json, record } from "../../../api/json_value.ts";
+import { namesMax } from "../limits.ts";
+import type { Field, Fields } from "../types.ts";
+import { intervalMs } from "./dates.ts";
+import { countOf, illegal, listOf, objectOf, Refusal, textOf } from "./errors.ts";
+import { firstFields, flatten, readMapping, withTypes } from "./fields.ts";
+import { wildcard } from "./words.ts";
+
+/** All that the store knows beside its lines: indices, templates and lifecycle policies. */
+
+export interface Index {
+  readonly name: string;
+  /** Names its files, and is never used again. */
+  readonly number: number;
+  readonly fields: Fields;
+  /** Its `index.lifecycle.name`, or "". */
+  readonly policy: string;
+  /** Made by a write: it goes with its last line. */
+  readonly isImplicit: boolean;
+}
+
+/** By their paths in the API. */
+export type Shelf = "_index_template" | "_template" | "_ilm/policy";
+
+export interface Catalogue {
+  readonly indices: Map<string, Index>;
+  readonly shelves: Readonly<Record<Shelf, Map<string, Json>>>;
+  nextIndex: number;
+  /** At least: segments may know of later ones. */
+  nextArrival: number;
+}
+
+interface Stored extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
+  readonly format: number;
+  readonly indices: [string, Omit<Index, "fields"> & { fields: [string, Field][] }][];
+  readonly shelves: Partial<Record<Shelf, [string, Json][]>>;
+}
+
+/** @param text null: of a new store */
+export function readCatalogue(text: string | null): Catalogue {
+  const { format, indices, shelves, ...counters }: Stored = text === null
+    ? { format: 1, indices: [], shelves: {}, nextIndex: 1, nextArrival: 0 }
+    : JSON.parse(text);
+  if (format !== 1) throw new Error(`Cannot read logs of format ${format}: they are of a newer program`);
+  return {
+    ...counters,
+    indices: new Map(indices.map(([name, index]) => [name, { ...index, fields: new Map(index.fields) }])),
+    shelves: {
+      _index_template: new Map(shelves._index_template),
+      _template: new Map(shelves._template),
+      "_ilm/policy": new Map(shelves["_ilm/policy"]),
+    },
+  };
+}
+
+export function catalogueText(catalogue: Catalogue): string {
+  return JSON.stringify({ format: 1, ...catalogue }, (_, value) => value instanceof Map ? [...value] : value);
+}
+
+/** Adds an index as its templates say. @param given its own `mappings` and `settings`; null: a write makes it */
+export function addIndex(catalogue: Catalogue, name: string, given: Json | null): Index {
+  if (!/^(?![-_+]|\.\.?$)[^\p{Lu}\p{C}\s\\/*?"<>|,#:]{1,255}$/u.test(name)) {
+    const rule = 'must be in lower case, not begin with - _ +, and have none of \\ / * ? " < > | , # : or blanks';
+    throw new Refusal(400, "invalid_index_name_exception", `Invalid index name [${name}]: ${rule}`);
+  }
+  if (catalogue.indices.has(name)) {
+    throw new Refusal(400, "resource_already_exists_exception", `index [${name}] already exists`);
+  }
+  if (catalogue.indices.size >= namesMax) throw illegal(`the store may have ${namesMax} indices`);
+  const fitting = (shelf: Shelf, rank: string) =>
+    [...catalogue.shelves[shelf].values()].filter((each) => patternsOf(each).some((fits) => fits(name)))
+      .sort((a, b) => Number(a[rank] ?? 0) - Number(b[rank] ?? 0));
+  // The first of the composable ones alone, or else all of the older kind.
+  const composable = fitting("_index_template", "priority").at(-1);
+  const layers = [...composable ? [record(composable.template)] : fitting("_template", "order"), given ?? {}];
+  const index = { name, ...definitionOf(layers), number: catalogue.nextIndex++, isImplicit: given === null };
+  catalogue.indices.set(name, index);
+  return index;
+}
+
+/** Later layers win. */
+function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy"> {
+  if (layers.some(({ aliases }) => Object.keys(record(aliases)).length > 0)) {
+    throw illegal("[aliases] are not supported");
+  }
+  const settings = new Map(layers.flatMap((each) => [...flatten(record(each.settings))]));
+  return {
+    fields: withTypes(firstFields(), new Map(layers.flatMap(({ mappings }) => readMapping(mappings)))),
+    policy: String((settings.get("index.lifecycle.name") ?? settings.get("lifecycle.name"))?.[0] ?? ""),
+  };
+}
+
+/** Checks a template or a policy now, so that no write is refused for it later. */
+export function shelve({ shelves }: Catalogue, shelf: Shelf, name: string, body: Json): void {
+  if (shelves[shelf].size >= namesMax && !shelves[shelf].has(name)) {
+    throw illegal(`[${shelf}] may have ${namesMax} entries`);
+  }
+  // Refuses what is too deep to be written again.
+  flatten(body);
+  if (shelf === "_ilm/policy") {
+    objectOf(dig(body, "policy", "phases"), "policy.phases");
+    deletesAfterMs(body);
+    return void shelves[shelf].set(name, body);
+  }
+  if (patternsOf(body).length === 0) throw illegal("[index_patterns] is missing");
+  if (listOf(body.composed_of).length > 0) throw illegal("[composed_of] is not supported");
+  for (const rank of ["priority", "order"]) countOf(body[rank] ?? 0, rank);
+  definitionOf([shelf === "_template" ? body : objectOf(body.template ?? {}, "template")]);
+  shelves[shelf].set(name, { ...body, index_patterns: listOf(body.index_patterns) });
+}
+
+/** Undefined: the policy has no delete phase. */
+export function deletesAfterMs(policy: Json | undefined): number | undefined {
+  const phase = dig(policy, "policy", "phases", "delete");
+  return dig(phase, "actions", "delete") === undefined
+    ? undefined
+    : intervalMs(dig(phase, "min_age") ?? "0s", "min_age");
+}
+
+/** `logstash-*,audit,-logstash-2026.01.*` @param mayMiss a name without a pattern need not be there */
+export function findIndices({ indices }: Catalogue, names: string, mayMiss: boolean): Index[] {
+  const found = new Set<Index>();
+  for (const name of (names === "" || names === "_all" ? "*" : names).split(",", namesMax)) {
+    const removes = name.startsWith("-");
+    if (!mayMiss && !removes && !name.includes("*") && !indices.has(name)) {
+      throw new Refusal(404, "index_not_found_exception", `no such index [${name}]`);
+    }
+    const fits = wildcard(removes ? name.slice(1) : name);
+    for (const index of indices.values()) if (fits(index.name)) found[removes ? "delete" : "add"](index);
+  }
+  return [...found];
+}
+
+function patternsOf(template: Json): ((name: string) => boolean)[] {
+  return listOf(template.index_patterns).map((each) => wildcard(textOf(each, "index_patterns")));
+}

@@ -1,0 +1,141 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import { type Json, record } from "../../../api/json_value.ts";
+import { utf8 } from "../../../base/bytes.ts";
+import { crc32c } from "../../../base/crc32c.ts";
+import { lineFieldsMax, lineLengthMax } from "../limits.ts";
+import type { Entry, Origin } from "../types.ts";
+
+/** By the names that Fluent Bit and Fluentd give them, which people's searches and dashboards have. */
+export function originOf({ metadata, spec }: Readonly<Pod>, container: { name: string; image?: string }): Origin {
+  const { namespace = "", name = "", uid, labels = {} } = metadata ?? {};
+  const node = spec?.nodeName ?? "";
+  const kubernetes = {
+    namespace_name: namespace,
+    pod_name: name,
+    pod_id: uid,
+    container_name: container.name,
+    container_image: container.image,
+    host: node,
+    labels: withoutDots(Object.entries(labels)),
+  };
+  return {
+    prefix: "logstash",
+    fields: { kubernetes },
+    labels: { namespace, pod: name, container: container.name, node },
+  };
+}
+
+const stamp = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d) /;
+
+/**
+ * Reads one answer of `pods/log?timestamps=true`. However that is cut into pieces, and from whichever second it begins,
+ * a line gets the same id: of its container, its time, its place among the lines of that time, and its text.
+ */
+export class ContainerLog {
+  readonly #origin: Origin;
+  readonly #idStart: string;
+  #held = "";
+  /** What is held continues a line that was too long. */
+  #goesOn = false;
+  #stamp = "";
+  #secondMs = NaN;
+  #nanos = 0;
+
+  /** @param key the pod's uid and the container's name */
+  constructor(key: string, origin: Origin) {
+    this.#origin = origin;
+    this.#idStart = key.slice(0, 8) + checksum(key);
+  }
+
+  push(text: string): Entry[] {
+    const entries: Entry[] = [];
+    const all = this.#held + text;
+    for (let at = 0;;) {
+      const feed = all.indexOf("\n", at);
+      const isLong = (feed < 0 ? all.length : feed) - at > lineLengthMax;
+      if (feed < 0 && !isLong) {
+        this.#held = all.slice(at);
+        return entries;
+      }
+      // Not between the halves of a character.
+      const end = isLong
+        ? at + lineLengthMax - ((all.codePointAt(at + lineLengthMax - 1) ?? 0) > 0xffff ? 1 : 0)
+        : feed;
+      const entry = this.#entryOf(all.slice(at, end));
+      if (entry !== null) entries.push(entry);
+      this.#goesOn = isLong;
+      at = isLong ? end : end + 1;
+    }
+  }
+
+  /** The last words of a container need not end with a line feed. */
+  end(): Entry[] {
+    return this.#held === "" ? [] : this.push("\n");
+  }
+
+  #entryOf(line: string): Entry | null {
+    if (this.#goesOn || (this.#stamp !== "" && line.startsWith(this.#stamp))) this.#nanos++;
+    else {
+      const [whole = "", second, fraction = "", zone] = stamp.exec(line) ?? [];
+      [this.#stamp, this.#secondMs, this.#nanos] = [
+        whole,
+        Date.parse(`${second}${zone}`),
+        Number(fraction.padEnd(9, "0")),
+      ];
+    }
+    // A line without a time is a kubelet's own, such as its complaint about a file that has gone.
+    if (Number.isNaN(this.#secondMs)) return null;
+    const text = line.slice(this.#goesOn ? 0 : this.#stamp.length, line.endsWith("\r") ? -1 : undefined);
+    const [timeMs, nanos] = [this.#secondMs + Math.floor(this.#nanos / 1e6), this.#nanos % 1e6];
+    // The time comes first, so that new ids lie side by side in a store's index.
+    const id = `${timeMs.toString(36)}${this.#idStart}-${nanos.toString(36)}-${checksum(text)}`;
+    return { id, timeMs, nanos, text, fields: fieldsOf(text), origin: this.#origin };
+  }
+}
+
+function checksum(text: string): string {
+  return crc32c(utf8(text)).toString(36);
+}
+
+/** Words, klog's letters and the numbers of pino and Bunyan. */
+const levels = new Map(
+  [
+    "trace 10",
+    "debug 20",
+    "info notice i 30",
+    "warn warning w 40",
+    "error err e 50",
+    "fatal panic crit critical emerg f 60",
+  ]
+    .map((each) => each.split(" ")).flatMap((names) => names.map((name) => [name, names[0]])),
+);
+const levelInText =
+  /^([IWEF])\d{4} |\b(?:level|lvl|severity)="?(\w+)|\b(TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR|FATAL|PANIC|CRITICAL)\b|\[([a-z]{4,7})\]|^(\w{4,7}):/g;
+
+function fieldsOf(message: string): Json {
+  const json = message.startsWith("{") ? tryJson(message) : {};
+  // As text, so that two programs cannot disagree on a field's type.
+  const simple = Object.entries(json).filter(([key, value]) => key !== "" && typeof value !== "object")
+    .map(([key, value]) => [key, String(value)] as const);
+  if (simple.length > 0) {
+    const level = simple.find(([key]) => /^((log\.)?level|lvl|severity)$/.test(key))?.[1] ?? "";
+    return { message, level: levels.get(level.toLowerCase()), json: withoutDots(simple.slice(0, lineFieldsMax)) };
+  }
+  const said = message.slice(0, 120).matchAll(levelInText).map((found) =>
+    levels.get(found.slice(1).join("").toLowerCase())
+  );
+  return { message, level: said.find((level) => level !== undefined) };
+}
+
+function tryJson(text: string): Json {
+  try {
+    return record(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}
+
+/** To Elasticsearch `app` is a value and `app.kubernetes.io/name` makes it an object, which cannot both be. */
+function withoutDots(entries: readonly (readonly [string, string])[]): Json {
+  return Object.fromEntries(entries.map(([key, value]) => [key.replaceAll(".", "_"), value]));
+}

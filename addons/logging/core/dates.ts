@@ -1,0 +1,118 @@
+import type { Span } from "../types.ts";
+import { illegal, textOf } from "./errors.ts";
+
+/** Dates as Elasticsearch reads them: ISO 8601, time since the epoch, and its date math. */
+
+/** Until the year 2248: 43 bits, which leave 20 of a row's id to tell the lines of one millisecond apart. */
+export const allTime: Span = { from: -(2 ** 43), to: 2 ** 43 - 1 };
+
+const units = { y: "year", q: "quarter", M: "month", w: "week", d: "day", h: "hour", m: "minute", s: "second" };
+const iso = /^\d{4}-\d\d-\d\d(T\d\d(?::\d\d(?::\d\d(?:[.,]\d{1,9})?)?)?)?(Z|[+-]\d\d(?::?\d\d)?)?$/;
+const formats = /^(epoch_(millis|second)|(strict_)?date(_optional_time(_nanos)?|_time)?)$/;
+
+export interface DateOptions {
+  readonly zone: string;
+  /** What a number counts. */
+  readonly numberMs: number;
+  /** What is left unsaid is the last of its kind, as `lte` and `gt` want it. */
+  readonly roundsUp: boolean;
+}
+
+export const plainDates: DateOptions = { zone: "UTC", numberMs: 1, roundsUp: false };
+
+export function dateOptions({ format = "epoch_millis", time_zone = "UTC" }: Record<string, unknown>): DateOptions {
+  const names = textOf(format, "format").split("||");
+  if (!names.every((each) => formats.test(each))) throw illegal(`the date format [${format}] is not supported`);
+  const zone = inCalendar(`time zone`, () => zoned(0, textOf(time_zone, "time_zone").replace(/^Z$/, "UTC")).timeZoneId);
+  return { zone, numberMs: names.includes("epoch_second") ? 1000 : 1, roundsUp: false };
+}
+
+/** Milliseconds since the epoch; NaN: it is no date. */
+export function readDate(text: string, { zone, numberMs, roundsUp }: DateOptions = plainDates): number {
+  if (/^-?\d{1,16}(\.\d+)?$/.test(text)) return Math.floor(Number(text) * numberMs);
+  const [whole, time = "", offset] = iso.exec(text) ?? [];
+  if (whole === undefined) return NaN;
+  const rest = time.length > 9 ? "" : (roundsUp ? "T23:59:59.999" : "T00:00:00").slice(time.length);
+  const local = text.slice(0, 10) + time + rest;
+  try {
+    const exact = offset ? Temporal.Instant.from(local + offset) : Temporal.ZonedDateTime.from(`${local}[${zone}]`);
+    return exact.epochMilliseconds;
+  } catch {
+    return NaN;
+  }
+}
+
+/** Also `now-1h`, `now/d` and `2026-01-01||+1M/d`. */
+export function dateMath(text: string, nowMs: number, options: DateOptions): number {
+  const [, anchor, math] = /^(?:now|([^|]+)\|\|)((?:[+-]\d{0,9}[yMwdhHms]|\/[yMwdhHms]){0,8})$/.exec(text) ?? [];
+  let at = math === undefined ? readDate(text, options) : nowMs;
+  if (anchor !== undefined) at = readDate(anchor, { ...options, roundsUp: false });
+  if (Number.isNaN(at)) throw illegal(`failed to parse date [${text}]`);
+  for (const [, sign, count, letter = ""] of (math ?? "").replaceAll("H", "h").matchAll(/(.)(\d*)(.)/g)) {
+    const unit = calendarUnit(`1${letter}`) ?? "";
+    const moved = () => zoned(at, options.zone).add({ [`${unit}s`]: Number(`${sign}${count || 1}`) }).epochMilliseconds;
+    at = sign === "/" ? spanAround(at, unit, options.zone)[options.roundsUp ? "to" : "from"] : inCalendar(text, moved);
+  }
+  return at;
+}
+
+/** `1M` and `month` are "month". */
+export function calendarUnit(text: string): string | undefined {
+  return Object.entries(units).find(([letter, name]) => text === name || text === `1${letter}`)?.[1];
+}
+
+const fixedMs = new Map([["ms", 1], ["s", 1e3], ["m", 6e4], ["h", 36e5], ["d", 864e5]]);
+
+/** `30s`, `7d` */
+export function intervalMs(value: unknown, what: string): number {
+  const [, count, unit = ""] = /^(\d{1,9})([a-z]+)$/.exec(textOf(value, what)) ?? [];
+  const ms = fixedMs.get(unit);
+  if (ms === undefined) throw illegal(`[${what}] must be a time such as 30s or 7d, not [${value}]`);
+  return Number(count) * ms;
+}
+
+/** The day, month and so on that a time lies in. @param unit of the calendar, or milliseconds on the zone's clocks */
+export function spanAround(ms: number, unit: string | number, zone: string): Span {
+  if (unit === "hour" || unit === "minute" || unit === "second") unit = intervalMs(`1${unit[0]}`, unit);
+  return inCalendar("date", () => {
+    const at = zoned(ms, zone);
+    if (typeof unit === "number") return fixedSpan(at, unit);
+    let first = at.toPlainDate();
+    const months = { year: 12, quarter: 3, month: 1 }[unit];
+    if (unit === "week") first = first.subtract({ days: first.dayOfWeek - 1 });
+    if (months !== undefined) first = first.with({ day: 1, month: first.month - (first.month - 1) % months });
+    const next = first.add(months === undefined ? { days: unit === "week" ? 7 : 1 } : { months });
+    return {
+      from: first.toZonedDateTime(zone).epochMilliseconds,
+      to: next.toZonedDateTime(zone).epochMilliseconds - 1,
+    };
+  });
+}
+
+function fixedSpan(at: Temporal.ZonedDateTime, lengthMs: number): Span {
+  const offsetMs = at.offsetNanoseconds / 1e6;
+  const start = Math.floor((at.epochMilliseconds + offsetMs) / lengthMs) * lengthMs;
+  // A longer span may have a change to summer time inside it, and then each end has its own offset.
+  const instant = (local: number) =>
+    lengthMs <= 36e5
+      ? local - offsetMs
+      : zoned(local, "UTC").toPlainDateTime().toZonedDateTime(at.timeZoneId).epochMilliseconds;
+  return { from: instant(start), to: Math.max(at.epochMilliseconds, instant(start + lengthMs) - 1) };
+}
+
+export function dateText(ms: number, zone = "UTC"): string {
+  const options = { timeZoneName: "never", fractionalSecondDigits: 3 } as const;
+  return inCalendar("date", () => zoned(Math.floor(ms), zone).toString(options).replace("+00:00", "Z"));
+}
+
+function zoned(ms: number, zone: string): Temporal.ZonedDateTime {
+  return Temporal.Instant.fromEpochMilliseconds(ms).toZonedDateTimeISO(zone);
+}
+
+function inCalendar<T>(what: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw error instanceof RangeError ? illegal(`cannot use [${what}]: ${error.message}`) : error;
+  }
+}

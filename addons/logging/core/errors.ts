@@ -1,0 +1,82 @@
+import { isRecord, type Json } from "../../../api/json_value.ts";
+
+/** A refusal, with the status and the type that Elasticsearch's clients go by. */
+export class Refusal extends Error {
+  override readonly name = "Refusal";
+  readonly status: number;
+  readonly type: string;
+
+  constructor(status: number, type: string, reason: string) {
+    super(reason.slice(0, 500));
+    this.status = status;
+    this.type = type;
+  }
+
+  get body() {
+    const cause = { type: this.type, reason: this.message };
+    return { error: { root_cause: [cause], ...cause }, status: this.status };
+  }
+}
+
+export function illegal(reason: string): Refusal {
+  return new Refusal(400, "illegal_argument_exception", reason);
+}
+
+export function unreadable(reason: string): Refusal {
+  return new Refusal(400, "parsing_exception", reason);
+}
+
+/** For one of many, whose refusal is its own answer. */
+export function orRefusal<T>(work: () => T): T | Refusal {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof Refusal) return error;
+    throw error;
+  }
+}
+
+/** @param known its keys, separated by blanks: to pass over another would give a wrong answer without a word */
+export function objectOf(value: unknown, what: string, known?: string): Json {
+  if (!isRecord(value)) throw unreadable(`[${what}] must be an object`);
+  const other = known && Object.keys(value).find((key) => !known.split(" ").includes(key));
+  if (other !== undefined) throw unreadable(`[${what}] does not support [${other}]`);
+  return value;
+}
+
+export function parseObject(text: string, what: string): Json {
+  try {
+    return objectOf(JSON.parse(text), what);
+  } catch (error) {
+    throw error instanceof SyntaxError ? unreadable(`[${what}] is not JSON: ${error.message}`) : error;
+  }
+}
+
+export function onlyEntry(value: unknown, what: string): [string, unknown] {
+  const [first, second] = Object.entries(objectOf(value, what));
+  if (first === undefined || second !== undefined) throw unreadable(`[${what}] must have exactly one key`);
+  return first;
+}
+
+export function textOf(value: unknown, what: string): string {
+  if (["string", "number", "boolean"].includes(typeof value)) return String(value);
+  throw unreadable(`[${what}] must be a string, a number or a boolean`);
+}
+
+export function countOf(value: unknown, what: string): number {
+  const text = textOf(value, what);
+  if (!/^\d{1,15}$/.test(text)) throw illegal(`[${what}] must be a whole number, not [${text}]`);
+  return Number(text);
+}
+
+export function oneOf<const T extends string>(value: unknown, what: string, choices: readonly T[]): T {
+  const text = textOf(value, what).toLowerCase();
+  const found = choices.find((each) => each === text);
+  if (found === undefined) throw illegal(`[${what}] must be one of [${choices.join(", ")}], not [${text}]`);
+  return found;
+}
+
+/** Where a list is wanted, one item may stand alone. */
+export function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : value === undefined ? [] : [value];
+}

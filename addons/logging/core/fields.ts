@@ -1,0 +1,176 @@
+import { isRecord, type Json } from "../../../api/json_value.ts";
+import * as limits from "../limits.ts";
+import type { Field, Fields, FieldType, Value } from "../types.ts";
+import { allTime, readDate } from "./dates.ts";
+import { illegal, objectOf, parseObject, Refusal, textOf } from "./errors.ts";
+import { everyLine, tokenOf, wordsOf } from "./words.ts";
+
+/** Mappings, and what they make of a document. */
+
+export const timeField: Field = { name: "@timestamp", type: "date", id: 0 };
+/** Decides who may read a line, so no template may change how it is matched. */
+export const namespaceField: Field = { name: "kubernetes.namespace_name", type: "keyword", id: 1 };
+export const arrivalField: Field = { name: "_seq_no", type: "long", id: -1 };
+export const idField: Field = { name: "_id", type: "keyword", id: -2 };
+export const indexField: Field = { name: "_index", type: "keyword", id: -3 };
+
+/** Short names for queries, where an index has no field of that name. */
+const aliases = new Map([
+  ["ns", namespaceField.name],
+  ["namespace", namespaceField.name],
+  ["pod", "kubernetes.pod_name"],
+  ["container", "kubernetes.container_name"],
+  ["node", "kubernetes.host"],
+]);
+/** There is room for these however many fields other lines have brought. */
+const essential = new Set([...aliases.values(), "message", "level", "tag"]);
+
+export function firstFields(): Map<string, Field> {
+  return new Map([timeField, namespaceField].map((each) => [each.name, each]));
+}
+
+/** Every text has its whole value as `NAME.keyword`, as under Elasticsearch's dynamic mapping. */
+export function findField(fields: Fields, name: string): Field | undefined {
+  const found = [arrivalField, idField, indexField].find((each) => each.name === name) ?? fields.get(name) ??
+    fields.get(aliases.get(name) ?? name);
+  if (found !== undefined) return found;
+  const whole = fields.get(name.replace(/\.keyword$/, ""));
+  return whole && isString(whole) ? { ...whole, type: "keyword" } : undefined;
+}
+
+/** For sorting and aggregating, which take whole values. */
+export function wholeField(fields: Fields, name: string): Field | undefined {
+  const field = findField(fields, name);
+  if (field?.type === "text") throw illegal(`[${name}] is text: sort and aggregate by [${name}.keyword]`);
+  return field;
+}
+
+export function isString({ type }: Field): boolean {
+  return type === "text" || type === "keyword";
+}
+
+export type Scalar = string | number | boolean;
+
+/** The values of a document by their names with dots, however it nests them. */
+export function flatten(document: Json): Map<string, Scalar[]> {
+  const found = new Map<string, Scalar[]>();
+  function visit(value: unknown, name: string, depth: number): void {
+    if (depth > limits.depthMax) throw malformed(`a document may be ${limits.depthMax} levels deep`);
+    if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") {
+      if (name.length <= limits.fieldNameMax) found.getOrInsert(name, []).push(value);
+    } else if (isRecord(value)) {
+      for (const key of Object.keys(value)) visit(value[key], depth === 0 ? key : `${name}.${key}`, depth + 1);
+    } else if (Array.isArray(value)) {
+      for (const each of value) visit(each, name, depth + 1);
+    }
+  }
+  visit(document, "", 0);
+  return found;
+}
+
+/** NaN: it is not of that type. */
+export function valueOf(type: FieldType, given: Scalar): Value {
+  const text = String(given);
+  if (type === "text" || type === "keyword") return text;
+  if (type === "boolean") return text === "true" ? 1 : text === "false" ? 0 : NaN;
+  if (type === "date") {
+    const ms = readDate(text);
+    return ms >= allTime.from && ms <= allTime.to ? ms : NaN;
+  }
+  const number = text.trim() !== "" && Number.isFinite(Number(text)) ? Number(text) : NaN;
+  return type === "long" ? Math.trunc(number) : number;
+}
+
+export interface Indexed {
+  readonly timeMs: number;
+  /** Separated by blanks. */
+  readonly tokens: string;
+}
+
+/** Adds to `fields` what is new, unless the document is refused. One without a time gets `nowMs`. */
+export function indexDocument(source: string, fields: Map<string, Field>, nowMs: number): Indexed {
+  if (source.length > limits.documentLengthMax) {
+    throw malformed(`a document may have ${limits.documentLengthMax} characters`);
+  }
+  const added: Field[] = [];
+  let [timeMs, tokens] = [Math.floor(nowMs), everyLine];
+  for (const [name, values] of flatten(parseObject(source, "document"))) {
+    let field = fields.get(name);
+    if (field === undefined) {
+      const id = fields.size + added.length;
+      if (id >= limits.fieldsMax && !essential.has(name)) continue;
+      added.push(field = { name, id, type: guessType(name, values[0]) });
+    }
+    for (const given of values) {
+      const value = valueOf(field.type, given);
+      if (Number.isNaN(value)) throw malformed(`failed to parse field [${name}] of type [${field.type}]: [${given}]`);
+      if (field.id === timeField.id) timeMs = Number(value);
+      else if (field.type === "text") {
+        for (const word of wordsOf(String(value))) tokens += ` ${tokenOf(field, word)}`;
+        // No phrase reaches from one value into the next.
+        if (values.length > 1) tokens += ` ${everyLine}`;
+      } else if (field.type !== "date") tokens += ` ${tokenOf(field, String(value))}`;
+    }
+  }
+  for (const field of added) fields.set(field.name, field);
+  return { timeMs, tokens };
+}
+
+function guessType(name: string, value: Scalar | undefined): FieldType {
+  if (typeof value === "boolean") return "boolean";
+  // Not long: a first 0 would cut the fraction off all that follow.
+  if (typeof value === "number") return "double";
+  return /^(kubernetes\.|(level|tag|stream)$)/.test(name) ? "keyword" : "text";
+}
+
+const mappedTypes: readonly (readonly [FieldType, RegExp])[] = [
+  ["text", /^(match_only_)?text$/],
+  ["keyword", /^((constant_)?keyword|wildcard|ip|version)$/],
+  ["long", /^((unsigned_)?long|integer|short|byte)$/],
+  ["double", /^(double|(half_|scaled_)?float)$/],
+  ["date", /^date(_nanos)?$/],
+  ["boolean", /^boolean$/],
+];
+
+/** The types that the `properties` of a mapping name. */
+export function readMapping(mapping: unknown, path: readonly string[] = []): [string, FieldType][] {
+  if (path.length > limits.depthMax) throw illegal(`a mapping may be ${limits.depthMax} levels deep`);
+  const { type = "object", properties = {} } = objectOf(mapping ?? {}, "mappings");
+  const name = path.join(".");
+  if (name.length > limits.fieldNameMax) throw illegal(`a field's name may have ${limits.fieldNameMax} characters`);
+  if (type === "object" || type === "flattened") {
+    return Object.entries(objectOf(properties, "properties")).flatMap(([key, it]) => readMapping(it, [...path, key]));
+  }
+  const found = mappedTypes.find(([, names]) => names.test(textOf(type, "type")));
+  if (found !== undefined) return [[name, found[0]]];
+  throw new Refusal(400, "mapper_parsing_exception", `the type [${type}] of field [${name}] is not supported`);
+}
+
+/** `fields` with those types. One that is there cannot change. */
+export function withTypes(fields: Fields, types: Iterable<readonly [string, FieldType]>): Map<string, Field> {
+  const all = new Map(fields);
+  for (const [name, type] of types) {
+    const field = all.getOrInsert(name, { name, type, id: all.size });
+    if (field.type !== type) throw illegal(`mapper [${name}] cannot be changed from type [${field.type}] to [${type}]`);
+  }
+  if (all.size > Math.max(fields.size, limits.fieldsMax)) throw illegal(`an index may have ${limits.fieldsMax} fields`);
+  return all;
+}
+
+interface Mapping {
+  properties?: Record<string, Mapping>;
+}
+
+export function writeMapping(fields: Fields): Mapping {
+  const root: Mapping = {};
+  for (const { name, type } of fields.values()) {
+    let at = root;
+    for (const key of name.split(".")) at = (at.properties ??= Object.create(null))[key] ??= {};
+    Object.assign(at, { type }, type === "text" ? { fields: { keyword: { type: "keyword" } } } : {});
+  }
+  return root;
+}
+
+function malformed(reason: string): Refusal {
+  return new Refusal(400, "document_parsing_exception", reason);
+}

@@ -1,0 +1,89 @@
+import { depthMax } from "../limits.ts";
+import type { Line, Span } from "../types.ts";
+import { allTime } from "./dates.ts";
+import { everyLine } from "./words.ts";
+
+type Test = (line: Line) => boolean;
+
+/**
+ * A query for one index, said twice: as a test of a line, and as what the index can find.
+ * Invariant: `test` holds exactly for the lines that `match` finds within `time` and `arrivals`, and that pass `rest`.
+ */
+export interface Filter {
+  readonly test: Test;
+  /** In the query language of FTS5. */
+  readonly match: string;
+  readonly time: Span;
+  readonly arrivals: Span;
+  /** Null: the index has said it all. */
+  readonly rest: Test | null;
+}
+
+const allArrivals: Span = { from: 0, to: Infinity };
+
+export const everything: Filter = {
+  test: () => true,
+  match: everyLine,
+  time: allTime,
+  arrivals: allArrivals,
+  rest: null,
+};
+export const nothing: Filter = { ...everything, test: () => false, match: "none" };
+
+/** @param match finds at least what passes @param isExact and no more */
+export function filterOf(test: Test, match = everyLine, isExact = false): Filter {
+  return { ...everything, test, match, rest: isExact ? null : test };
+}
+
+export function allOf(filters: readonly Filter[]): Filter {
+  if (filters.includes(nothing)) return nothing;
+  if (filters.length < 2) return filters[0] ?? everything;
+  const matches = filters.map(({ match }) => match).filter((each) => each !== everyLine);
+  const rests = filters.flatMap(({ rest }) => rest ?? []);
+  return {
+    test: (line) => filters.every(({ test }) => test(line)),
+    match: matches.length === 0 ? everyLine : `(${matches.join(" AND ")})`,
+    time: filters.map(({ time }) => time).reduce(overlap),
+    arrivals: filters.map(({ arrivals }) => arrivals).reduce(overlap),
+    rest: rests.length === 0 ? null : (line) => rests.every((rest) => rest(line)),
+  };
+}
+
+export function anyOf(given: readonly Filter[], atLeast = 1): Filter {
+  const filters = given.filter((each) => each !== nothing);
+  if (atLeast <= 0) return everything;
+  if (atLeast >= filters.length) return atLeast === filters.length ? allOf(filters) : nothing;
+  function test(line: Line): boolean {
+    let passed = 0;
+    return filters.some((each) => each.test(line) && ++passed === atLeast);
+  }
+  return filterOf(
+    test,
+    `(${filters.map(({ match }) => match).join(" OR ")})`,
+    atLeast === 1 && filters.every(isMatchAlone),
+  );
+}
+
+export function not(filter: Filter): Filter {
+  const test = (line: Line) => !filter.test(line);
+  return isMatchAlone(filter) ? filterOf(test, `(${everyLine} NOT ${filter.match})`, true) : filterOf(test);
+}
+
+/** FTS5's parser has a stack for some thirty parentheses. A filter with more tests every line instead. */
+export function shallow(filter: Filter): Filter {
+  let depth = 0;
+  const isDeep = filter.match.match(/[()]/g)?.some((each) => (depth += each === "(" ? 1 : -1) > depthMax);
+  return isDeep ? { ...filter, match: everyLine, rest: filter.test } : filter;
+}
+
+export function overlap(a: Span, b: Span): Span {
+  return { from: Math.max(a.from, b.from), to: Math.min(a.to, b.to) };
+}
+
+export function covers(outer: Span, inner: Span): boolean {
+  return outer.from <= inner.from && outer.to >= inner.to;
+}
+
+function isMatchAlone({ rest, time, arrivals }: Filter): boolean {
+  return rest === null && covers(time, allTime) && covers(arrivals, allArrivals);
+}

@@ -1,0 +1,77 @@
+import { isRecord, items, record, text } from "../../../api/json_value.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { lineLengthMax } from "../limits.ts";
+import type { Entry } from "../types.ts";
+import { EventTime, ForwardError } from "./msgpack.ts";
+
+/** @see https://github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1 */
+
+export interface ForwardMessage {
+  readonly tag: string;
+  /** Pairs of a time and a record; in the packed modes their bytes. */
+  readonly events: readonly unknown[] | Uint8Array;
+  readonly isCompressed: boolean;
+  /** What its sender wants acknowledged, or "". */
+  readonly chunk: string;
+}
+
+const nameLengthMax = 256;
+
+/** Of any of the four modes. Null: a heartbeat. @throws ForwardError */
+export function readMessage(value: unknown): ForwardMessage | null {
+  if (value === null) return null;
+  const [tag, second, third, fourth] = items(value);
+  if (!(tag instanceof Uint8Array)) throw new ForwardError("a message must be a list that begins with its tag");
+  const hasMany = Array.isArray(second) || second instanceof Uint8Array;
+  const { chunk, compressed = "text" } = record(hasMany ? third : fourth);
+  if (compressed !== "text" && compressed !== "gzip") throw new ForwardError("only gzip is supported as compression");
+  if (Math.max(tag.length, text(chunk).length) > nameLengthMax) {
+    throw new ForwardError("the tag or the chunk's id is too long");
+  }
+  return {
+    tag: fromUtf8(tag),
+    events: hasMany ? second : [[second, third]],
+    isCompressed: compressed === "gzip",
+    chunk: text(chunk),
+  };
+}
+
+export interface Sending {
+  readonly tag: string;
+  /** The same when the message is sent again. */
+  readonly id: string;
+  /** The sender has shown the shared key. Nobody else may say which pod a record is of, since that decides who reads it. */
+  readonly isTrusted: boolean;
+  readonly nowMs: number;
+}
+
+/** @throws ForwardError */
+export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowMs }: Sending): Entry[] {
+  const origin = { prefix: "fluentd", fields: { tag }, labels: { tag } };
+  return events.map((event, at) => {
+    const [when, given] = items(event);
+    if (!isRecord(given) || given instanceof Uint8Array) throw new ForwardError("a record must be a map");
+    // Fluent Bit may put metadata beside the time.
+    const time: unknown = Array.isArray(when) ? when[0] : when;
+    const seconds = time instanceof EventTime ? time.seconds : time ?? 0;
+    if (typeof seconds !== "number" || !(seconds >= 0 && seconds < 2 ** 32)) {
+      throw new ForwardError("a time must be an EventTime, or seconds since 1970");
+    }
+    const nanos = time instanceof EventTime ? time.nanos : 0;
+    const isReserved = (key: string) =>
+      key === "tag" || key === "@timestamp" || (!isTrusted && /^kubernetes(\.|$)/.test(key));
+    const fields = Object.fromEntries(
+      Object.entries(given).map(([key, value]) => [isReserved(key) ? `sent_${key}` : key, value]),
+    );
+    const whole = JSON.stringify(given);
+    const text = whole.slice(0, 4 * lineLengthMax);
+    return {
+      id: `${id}-${at}`,
+      timeMs: Math.floor(seconds === 0 ? nowMs : seconds * 1000 + Math.floor(nanos / 1e6)),
+      nanos: nanos % 1e6,
+      text,
+      fields: text === whole ? fields : { message: text, truncated: true },
+      origin,
+    };
+  });
+}

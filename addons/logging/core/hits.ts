@@ -1,0 +1,75 @@
+import { isRecord, type Json } from "../../../api/json_value.ts";
+import { depthMax, fieldsMax } from "../limits.ts";
+import type { Field, Line, Value } from "../types.ts";
+import { dateText } from "./dates.ts";
+import { illegal, listOf, objectOf, textOf } from "./errors.ts";
+import { wildcard } from "./words.ts";
+
+/** How a search wants its lines shown: `_source`, `fields` and what else it may ask of each hit. */
+export function hitWriter(request: Json): (line: Line, stored: ReturnType<Line["stored"]>) => Json {
+  const { _source = true } = request;
+  const { includes, excludes } = isRecord(_source)
+    ? objectOf(_source, "_source", "includes excludes")
+    : { includes: typeof _source === "boolean" ? [] : _source, excludes: [] };
+  const [wanted, unwanted] = [patternsOf(includes), patternsOf(excludes)];
+  const listed = [...listOf(request.fields), ...listOf(request.docvalue_fields)]
+    .map((each) => isRecord(each) ? each : { field: each });
+  const isListed = patternsOf(listed.map(({ field }) => field));
+
+  /** Undefined: nothing of it is left. */
+  function picked(value: unknown, path: readonly string[], isInside: boolean): unknown {
+    const name = path.join(".");
+    if (path.length > depthMax || unwanted.some((is) => is(name))) return undefined;
+    const isWanted = isInside || wanted.some((is) => is(name));
+    if (typeof value !== "object" || value === null || JsonText.isRawJSON(value)) return isWanted ? value : undefined;
+    const left = Object.entries(value)
+      .map(([key, each]) => [key, picked(each, Array.isArray(value) ? path : [...path, key], isWanted)])
+      .filter(([, each]) => each !== undefined);
+    if (left.length === 0 && !isWanted) return undefined;
+    return Array.isArray(value) ? left.map(([, each]) => each) : Object.fromEntries(left);
+  }
+
+  function fieldsOf(line: Line): Json {
+    return Object.fromEntries(
+      line.fields.values().flatMap((field) => {
+        const asked = listed[isListed.findLastIndex((is) => is(field.name))];
+        const values = asked === undefined ? [] : line.values(field).map((each) => shown(each, field, asked.format));
+        return values.length === 0 ? [] : [[field.name, values]];
+      }),
+    );
+  }
+
+  const isWhole = wanted.length + unwanted.length === 0;
+  const sourceOf = (text: string) => isWhole ? exactly(text) : picked(exactly(text), [], wanted.length === 0) ?? {};
+  return (line, { id, source }) => ({
+    _index: line.index,
+    _id: id,
+    ...request.version === true ? { _version: 1 } : {},
+    ...request.seq_no_primary_term === true ? { _seq_no: line.arrival, _primary_term: 1 } : {},
+    ..._source === false ? {} : { _source: sourceOf(source) },
+    ...listed.length === 0 ? {} : { fields: fieldsOf(line) },
+  });
+}
+
+/** JSON's access to source text, which the engine has and TypeScript's library does not declare. */
+const JsonText = JSON as JSON & { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
+
+/** Ids of 64 bits come back with all their digits. */
+function exactly(source: string): unknown {
+  if (!/\d{16}/.test(source)) return JSON.parse(source);
+  return JSON.parse(
+    source,
+    (_key, value, context?: { source: string }) =>
+      typeof value === "number" && context ? JsonText.rawJSON(context.source) : value,
+  );
+}
+
+function shown(value: Value, { type }: Field, format: unknown): unknown {
+  if (type === "date") return format === "epoch_millis" ? String(value) : dateText(Number(value));
+  return type === "boolean" ? value === 1 : value;
+}
+
+function patternsOf(names: unknown): ((name: string) => boolean)[] {
+  if (listOf(names).length > fieldsMax) throw illegal(`a search may name ${fieldsMax} fields`);
+  return listOf(names).map((each) => wildcard(textOf(each, "fields")));
+}

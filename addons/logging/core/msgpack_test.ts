@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { decode, encode, ExtData } from "@msgpack/msgpack";
+import fc from "fast-check";
+import { concatBytes } from "../../../base/bytes.ts";
+import { entriesOf } from "./forward.ts";
+import { decodeValues, encodeReply, ValueSplitter } from "./msgpack.ts";
+
+Deno.test("what the reference library encodes is read the same, however the stream is cut", () => {
+  const sized = fc.constantFrom(20, 300).chain((n) =>
+    fc.constantFrom<unknown>("é".repeat(n), Array(n).fill(-n), { ...Array(n).fill(n) })
+  );
+  const records = fc.array(
+    fc.record({ a: fc.oneof(fc.jsonValue({ maxDepth: 3 }), fc.integer(), fc.maxSafeInteger(), sized) }),
+  );
+  fc.assert(
+    fc.property(records, fc.integer({ min: 1, max: 200 }), (values, step) => {
+      const [bytes, splitter] = [concatBytes(values.map((each) => encode(each))), new ValueSplitter()];
+      const whole: Uint8Array[] = [];
+      for (let at = 0; at < bytes.length; at += step) whole.push(...splitter.push(bytes.subarray(at, at + step)));
+      assert.equal(JSON.stringify(whole.map(decodeValues)), JSON.stringify(values.map((each) => [each])));
+      assert.equal(splitter.heldBytes, 0);
+    }),
+    { seed: 1 },
+  );
+  const reply = ["PONG", true, { ack: "x".repeat(300) }];
+  assert.deepEqual(decode(encodeReply(reply)), reply);
+});
+
+Deno.test("a length that cannot be held is refused before its bytes come", () => {
+  for (const first of [0xc6, 0xdb, 0xdd, 0xdf]) {
+    assert.throws(() => new ValueSplitter().push(Uint8Array.of(first, 9, 0, 0, 0)), /may have/);
+  }
+  assert.throws(() => decodeValues(new Uint8Array(100_000).fill(0x91)), /too deep/);
+});
+
+Deno.test("entriesOf() keeps nanoseconds, and lets only a sender with the key name a namespace", () => {
+  const time = new ExtData(0, Uint8Array.of(0, 0, 0, 2, 0, 0x0f, 0x42, 0x47));
+  const events = decodeValues(encode([[time, {}], { kubernetes: {}, "kubernetes.namespace_name": "web" }]));
+  const [open, trusted] = [false, true].map((isTrusted) =>
+    entriesOf(events, { tag: "t", id: "c", isTrusted, nowMs: 0 })[0]
+  );
+  assert.deepEqual([open?.timeMs, open?.nanos], [2001, 7]);
+  assert.deepEqual(open?.fields, { sent_kubernetes: {}, "sent_kubernetes.namespace_name": "web" });
+  assert.equal(trusted?.fields["kubernetes.namespace_name"], "web");
+});

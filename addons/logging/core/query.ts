@@ -1,0 +1,176 @@
+import { isRecord, type Json } from "../../../api/json_value.ts";
+import { clausesMax, depthMax } from "../limits.ts";
+import type { Field, Fields } from "../types.ts";
+import { illegal, listOf, objectOf, oneOf, onlyEntry, orRefusal, Refusal, textOf, unreadable } from "./errors.ts";
+import { exists, pattern, phrase, range, type Scope, term } from "./field_filters.ts";
+import { findField, idField } from "./fields.ts";
+import { allOf, anyOf, everything, type Filter, not, nothing, shallow } from "./filter.ts";
+import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
+import { wildcard, wordsOf } from "./words.ts";
+
+/** What a query of Elasticsearch's DSL means in an index. Nothing is scored, so boosts are passed over. @throws Refusal */
+export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
+  let clauses = 0;
+  function spend(more: number): void {
+    if ((clauses += more) > clausesMax) {
+      throw illegal(`a query may have ${clausesMax} clauses: name the fields to search`);
+    }
+  }
+  return shallow(compile(query, { fields, nowMs, spend }, 0));
+}
+
+function compile(query: unknown, scope: Scope, depth: number): Filter {
+  if (depth > depthMax) throw illegal(`a query may be ${depthMax} levels deep`);
+  scope.spend(1);
+  const [kind, body] = onlyEntry(query, "query");
+  const options = (known: string, of = body) => objectOf(of, kind, `${known} boost _name`);
+  const inner = (queries: unknown) => listOf(queries).map((each) => compile(each, scope, depth + 1));
+
+  /** `{FIELD: VALUE}` or `{FIELD: {KEY: VALUE, ...}}` */
+  function ofField(key: string, known: string, make: (field: Field, text: string, given: Json) => Filter): Filter {
+    const [name, value] = onlyEntry(body, kind);
+    const given = options(`${key} ${known}`, isRecord(value) ? value : { [key]: value });
+    const text = textOf(given[key], key);
+    return inFields([name], given, scope, (field) => make(field, text, given));
+  }
+
+  switch (kind) {
+    case "match_all":
+      return everything;
+    case "match_none":
+      return nothing;
+    case "bool": {
+      const given = options("must filter should must_not minimum_should_match adjust_pure_negative");
+      const must = [...inner(given.must), ...inner(given.filter)];
+      return bool(must, inner(given.should), inner(given.must_not), given.minimum_should_match);
+    }
+    case "constant_score":
+      return compile(options("filter").filter, scope, depth + 1);
+    case "term":
+      return ofField(
+        "value",
+        "case_insensitive",
+        (field, text, { case_insensitive }) =>
+          case_insensitive === true ? pattern(field, literal(text), true, scope) : term(field, text, scope),
+      );
+    case "terms": {
+      const { boost: _boost, _name, ...rest } = objectOf(body, kind);
+      const [name, values] = onlyEntry(rest, kind);
+      return inFields([name], {}, scope, (field) => terms(field, values, scope));
+    }
+    case "ids":
+      return terms(idField, options("values").values, scope);
+    case "prefix":
+    case "wildcard":
+      return ofField(
+        "value",
+        "case_insensitive rewrite",
+        (field, text, { case_insensitive }) =>
+          pattern(field, kind === "prefix" ? `${literal(text)}*` : text, case_insensitive === true, scope),
+      );
+    case "exists":
+      return inFields([options("field").field], {}, scope, exists);
+    case "range": {
+      const [name, bounds] = onlyEntry(body, kind);
+      const given = options("gt gte lt lte from to include_lower include_upper format time_zone", bounds);
+      return inFields([name], {}, scope, (field) => range(field, given, scope));
+    }
+    case "match":
+    case "match_phrase":
+    case "match_phrase_prefix":
+      return ofField(
+        "query",
+        "operator minimum_should_match lenient",
+        (field, text, given) => match(field, text, { ...given, type: kind.slice("match_".length) }, scope),
+      );
+    case "multi_match": {
+      const given = options("query fields type operator minimum_should_match lenient");
+      const type = oneOf(given.type ?? "best_fields", "type", [
+        "best_fields",
+        "most_fields",
+        "phrase",
+        "phrase_prefix",
+      ]);
+      const text = textOf(given.query, "query");
+      return inFields(listOf(given.fields), given, scope, (field) => match(field, text, { ...given, type }, scope));
+    }
+    case "query_string": {
+      const given = options("query default_field fields default_operator analyze_wildcard lenient time_zone");
+      const operator = oneOf(given.default_operator ?? "or", "default_operator", ["and", "or"]);
+      return ofExpression(parseQueryString(textOf(given.query, "query"), operator), { ...given, operator }, scope);
+    }
+    default:
+      throw unreadable(`the query [${kind}] is not supported`);
+  }
+}
+
+function ofExpression(expression: Expression, given: Json, scope: Scope): Filter {
+  scope.spend(1);
+  if (expression.kind === "group") {
+    const those = (occur: Clause["occur"]) =>
+      expression.clauses.filter((each) => each.occur === occur).map((each) =>
+        ofExpression(each.expression, given, scope)
+      );
+    return expression.clauses.length === 0 ? nothing : bool(those("must"), those("should"), those("must_not"));
+  }
+  const names = listOf(expression.field ?? given.fields ?? given.default_field);
+  const inEach = (make: (field: Field) => Filter) => inFields(names, given, scope, make);
+  if (expression.kind === "range") {
+    return inEach((field) => range(field, { ...expression.bounds, time_zone: given.time_zone }, scope));
+  }
+  const { kind, text } = expression;
+  if (expression.field === "_exists_") return inFields([text], given, scope, exists);
+  if (kind !== "pattern") return inEach((field) => match(field, text, { ...given, type: kind }, scope));
+  if (text === "*") return (names[0] ?? "*") === "*" ? everything : inEach(exists);
+  return inEach((field) => pattern(field, field.type === "text" ? text.toLowerCase() : text, false, scope));
+}
+
+function bool(must: Filter[], should: Filter[], mustNot: Filter[], minimum: unknown = 0): Filter {
+  const atLeast = Math.max(howMany(minimum, should.length), must.length === 0 && should.length > 0 ? 1 : 0);
+  return allOf([...must, anyOf(should, atLeast), ...mustNot.map(not)].filter((each) => each !== everything));
+}
+
+function terms(field: Field, values: unknown, scope: Scope): Filter {
+  return anyOf(listOf(values).map((each) => term(field, textOf(each, "terms"), scope)));
+}
+
+function match(field: Field, text: string, given: Json, scope: Scope): Filter {
+  const { type, operator = "or", minimum_should_match = 1 } = given;
+  if (field.type !== "text") return term(field, text, scope);
+  if (type === "phrase" || type === "phrase_prefix") return phrase(field, text, type !== "phrase", scope);
+  const words = wordsOf(text).map((word) => term(field, word, scope));
+  const needsAll = oneOf(operator, "operator", ["and", "or"]) === "and";
+  return anyOf(words, Math.max(1, needsAll ? words.length : howMany(minimum_should_match, words.length)));
+}
+
+/** In any field that is named, or in any at all. Those that only a pattern names may be of a type that does not fit. */
+function inFields(names: readonly unknown[], { lenient }: Json, scope: Scope, make: (field: Field) => Filter): Filter {
+  function tryIn(field: Field): Filter {
+    const filter = orRefusal(() => make(field));
+    scope.spend(0);
+    return filter instanceof Refusal ? nothing : filter;
+  }
+  return anyOf((names.length === 0 ? ["*"] : names).flatMap((each) => {
+    scope.spend(1);
+    const [name = ""] = textOf(each, "field").split("^");
+    const field = findField(scope.fields, name);
+    if (field !== undefined) return lenient === true ? tryIn(field) : make(field);
+    // An object exists when one of its fields does.
+    const isNamed = wildcard(make === exists && !name.includes("*") ? `${name}.*` : name);
+    // A number would be read as a date too, and then every line would have to be looked at.
+    const fits = ({ name, type }: Field) => isNamed(name) && (type !== "date" || make === exists);
+    return [...scope.fields.values()].filter(fits).map(tryIn);
+  }));
+}
+
+/** `2`, `-1`, `75%` */
+function howMany(minimum: unknown, of: number): number {
+  const [, minus, number, percent] = /^(-?)(\d+)(%?)$/.exec(textOf(minimum, "minimum_should_match")) ?? [];
+  if (number === undefined) throw illegal(`[minimum_should_match] must be a number or a percentage, not [${minimum}]`);
+  const count = percent ? Math.floor(of * Number(number) / 100) : Number(number);
+  return minus ? of - count : count;
+}
+
+function literal(text: string): string {
+  return text.replace(/[*?\\]/g, "\\$&");
+}

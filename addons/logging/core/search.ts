@@ -1,0 +1,151 @@
+import { isRecord, type Json } from "../../../api/json_value.ts";
+import * as limits from "../limits.ts";
+import type { Line, Value } from "../types.ts";
+import { type Aggregator, compareValues, readAggregations } from "./aggregations.ts";
+import { dateMath, intervalMs, plainDates } from "./dates.ts";
+import { countOf, illegal, listOf, objectOf, oneOf, onlyEntry, textOf } from "./errors.ts";
+import { arrivalField, firstFields, timeField, wholeField } from "./fields.ts";
+import { compileQuery } from "./query.ts";
+
+const known = "query from size sort search_after track_total_hits aggs aggregations timeout _source fields " +
+  "docvalue_fields version seq_no_primary_term";
+/** Kibana and Grafana send these with every search. */
+const passedOver = "highlight stored_fields track_scores script_fields runtime_mappings";
+
+interface SortKey {
+  readonly name: string;
+  readonly sign: 1 | -1;
+}
+
+/** Null: the line has no such field, and comes last. */
+type Rank = readonly (Value | null)[];
+
+export interface Hit {
+  readonly line: Line;
+  readonly rank: Rank;
+}
+
+/** One search: is offered the lines that match, keeps the best, and says when more cannot change its answer. */
+export class Search {
+  readonly query: unknown;
+  readonly timeoutMs: number;
+  /** The order of time in which lines are best offered. */
+  readonly direction: 1 | -1;
+  readonly #keys: readonly SortKey[];
+  readonly #after: Rank | null;
+  readonly #from: number;
+  readonly #window: number;
+  /** -1: no total is wanted. */
+  readonly #countsTo: number;
+  readonly #aggregator: Aggregator | null;
+  #best: Hit[] = [];
+  /** Of a full window, when that was last sorted. */
+  #worst: Hit | undefined;
+  #total = 0;
+
+  /** @throws Refusal */
+  constructor(request: Json, nowMs: number) {
+    const { query = { match_all: {} }, aggs, aggregations = aggs, track_total_hits: counts = limits.countedHits } =
+      objectOf(request, "search", `${known} ${passedOver}`);
+    for (const key of ["script_fields", "runtime_mappings"]) {
+      if (Object.keys(objectOf(request[key] ?? {}, key)).length > 0) throw illegal(`[${key}] are not supported`);
+    }
+    // A mistake is reported even if there is no index.
+    compileQuery(this.query = query, firstFields(), nowMs);
+    this.timeoutMs = Math.min(limits.searchMs, intervalMs(request.timeout ?? "1d", "timeout"));
+    this.#from = countOf(request.from ?? 0, "from");
+    this.#window = this.#from + countOf(request.size ?? 10, "size");
+    if (this.#window > limits.windowMax) {
+      throw illegal(`from + size may be ${limits.windowMax}: page with search_after`);
+    }
+    const keys = listOf(request.sort).map(readSortKey);
+    if (keys.length > limits.depthMax) throw illegal(`a search may be sorted by ${limits.depthMax} fields`);
+    this.#keys = keys.length > 0 ? keys : [{ name: timeField.name, sign: -1 }];
+    this.direction = keys[0]?.sign ?? -1;
+    this.#after = request.search_after === undefined ? null : readAfter(listOf(request.search_after), keys, nowMs);
+    this.#countsTo = counts === true ? Infinity : counts === false ? -1 : countOf(counts, "track_total_hits");
+    this.#aggregator = aggregations === undefined ? null : readAggregations(aggregations, nowMs);
+  }
+
+  /** Whether a line of that time, or further in `direction`, may be among the hits or goes into an aggregation. */
+  wantsLines(timeMs: number): boolean {
+    if (this.#aggregator !== null) return true;
+    if (this.#worst === undefined || this.#keys[0]?.name !== timeField.name) return this.#window > 0;
+    return this.direction * (timeMs - this.#worst.line.timeMs) <= 0;
+  }
+
+  /** How many more matches are worth counting. */
+  get uncounted(): number {
+    return Math.max(0, this.#countsTo + 1 - this.#total);
+  }
+
+  /** For matches that are not wanted as lines. */
+  count(matches: number): void {
+    this.#total += matches;
+  }
+
+  offer(line: Line): void {
+    this.#total++;
+    this.#aggregator?.add(line);
+    if (this.#window === 0) return;
+    const hit = { line, rank: this.#keys.map((key) => rankOf(line, key)) };
+    if (this.#after !== null && this.#compareRanks(hit.rank, this.#after) <= 0) return;
+    if (this.#worst !== undefined && this.#compare(hit, this.#worst) > 0) return;
+    if (this.#best.push(hit) % this.#window === 0) this.#trim();
+  }
+
+  result(): { hits: Hit[]; total: { value: number; relation: string } | undefined; aggregations: Json | undefined } {
+    this.#trim();
+    const total = {
+      value: Math.min(this.#total, this.#countsTo),
+      relation: this.#total > this.#countsTo ? "gte" : "eq",
+    };
+    return {
+      hits: this.#best.slice(this.#from),
+      total: this.#countsTo < 0 ? undefined : total,
+      aggregations: this.#aggregator?.result(),
+    };
+  }
+
+  #trim(): void {
+    this.#best = this.#best.sort((a, b) => this.#compare(a, b)).slice(0, this.#window);
+    this.#worst = this.#best[this.#window - 1];
+  }
+
+  #compare(a: Hit, b: Hit): number {
+    return this.#compareRanks(a.rank, b.rank) || this.direction * (a.line.arrival - b.line.arrival);
+  }
+
+  #compareRanks(a: Rank, b: Rank): number {
+    for (const [at, { sign }] of this.#keys.entries()) {
+      const [x = null, y = null] = [a[at], b[at]];
+      if (x !== y) return x === null ? 1 : y === null ? -1 : sign * compareValues(x, y);
+    }
+    return 0;
+  }
+}
+
+function readSortKey(given: unknown): SortKey {
+  const [name, how] = typeof given === "string" ? [given, {}] : onlyEntry(given, "sort");
+  const { order = "asc" } = isRecord(how) ? objectOf(how, "sort", "order unmapped_type format") : { order: how };
+  return {
+    name: name === "_doc" || name === "_shard_doc" ? arrivalField.name : name,
+    sign: oneOf(order, "order", ["asc", "desc"]) === "asc" ? 1 : -1,
+  };
+}
+
+function readAfter(values: readonly unknown[], keys: readonly SortKey[], nowMs: number): Rank {
+  if (values.length !== keys.length) throw illegal("[search_after] must have a value for each field of [sort]");
+  return values.map((value, at) => {
+    if (value === null || typeof value === "number") return value;
+    const text = textOf(value, "search_after");
+    return keys[at]?.name === timeField.name ? dateMath(text, nowMs, plainDates) : text;
+  });
+}
+
+/** Of several values the one that comes first. */
+function rankOf(line: Line, { name, sign }: SortKey): Value | null {
+  const field = wholeField(line.fields, name);
+  const values = field === undefined ? [] : line.values(field);
+  return values.length === 0 ? null : values.reduce((a, b) => sign * compareValues(a, b) <= 0 ? a : b);
+}

@@ -1,0 +1,52 @@
+import { patternLengthMax, tokenLengthMax } from "../limits.ts";
+import type { Field } from "../types.ts";
+import { illegal } from "./errors.ts";
+
+const ideograph = String.raw`[\p{sc=Han}\p{sc=Hiragana}]`;
+const letter = String.raw`[\p{L}--${ideograph}]`;
+const run = String.raw`[${letter}\p{N}\p{M}_]+`;
+const joint = String.raw`(?<=${letter})[.:'’](?=${letter})|(?<=\d)[.,;'](?=\d)`;
+const word = new RegExp(`${ideograph}|${run}(?:(?:${joint})${run})*`, "gv");
+
+/** Close to Elasticsearch's standard analyzer (UAX #29): `10.0.0.1` and `db.local` are one word, `web-1` two. */
+export function wordsOf(text: string): string[] {
+  return text.toLowerCase().match(word) ?? [];
+}
+
+/** Beside letters and digits, what FTS5's tokenizer must leave in one piece. */
+export const tokenCharacters = "%_./:-";
+/** Every line has it: FTS5 can only say "not" of something. */
+export const everyLine = "all";
+
+/** A word or a keyword of a field as FTS5 holds it. Nothing of a user's text is left that means something in a query. */
+export function tokenOf({ id }: Field, text: string): string {
+  const escape = (each: string) => `%${each.charCodeAt(0).toString(36)}%`;
+  return `${id}:${text.slice(0, tokenLengthMax).replace(/[^a-z0-9_./:\u0080-\ud7ff-]/g, escape)}`;
+}
+
+/** `*` is any text and `?` any character, unless a backslash precedes. Never slower than the two lengths multiplied. */
+export function wildcard(pattern: string): (text: string) => boolean {
+  if (pattern.length > patternLengthMax) throw illegal(`a pattern may have ${patternLengthMax} characters`);
+  const parts = pattern.match(/\\?./gs) ?? [];
+  return (text) => {
+    let [part, at, star, resume] = [0, 0, -1, 0];
+    while (at < text.length) {
+      if (parts[part] === "*") {
+        star = part++;
+        resume = at;
+      } else if (parts[part] === "?" || parts[part]?.at(-1) === text[at]) {
+        part++;
+        at++;
+      } else if (star >= 0) {
+        part = star + 1;
+        at = ++resume;
+      } else return false;
+    }
+    while (parts[part] === "*") part++;
+    return part === parts.length;
+  };
+}
+
+export function unescaped(text: string): string {
+  return text.replace(/\\(.)/gs, "$1");
+}

@@ -1,0 +1,87 @@
+import * as kinds from "../../api/resources.ts";
+import { localProvisioner } from "../../api/volume_binding.ts";
+import type { KeyPair } from "../../platform/mod.ts";
+import * as common from "../common/manifests.ts";
+import { excludeAnnotation, logCollector, logDataDirectory, logsApi, logStore, rightsGroup } from "./names.ts";
+
+const { manifest, rule } = common;
+const image = "sauropod.dev/logging:1";
+const resources = { requests: { cpu: "50m", memory: "64Mi" } };
+const dataMount = { name: "data", mountPath: logDataDirectory };
+const writing = rule("create", rightsGroup, "lines");
+
+/** In the order in which they are made. @param serving signed by itself */
+export function loggingObjects(serving: KeyPair): common.Manifest[] {
+  return [...roles(), ...storeObjects(serving), ...collectorObjects()];
+}
+
+function roles(): common.Manifest[] {
+  const apiGroup = kinds.clusterRoles.group;
+  const name = "system:log-store-caller";
+  return [
+    // The API server would take parts of Elasticsearch's paths for names and subresources. It lets every user pass, and the
+    // store asks about what they really do.
+    manifest(kinds.clusterRoles, { name }, { rules: [rule("*", logsApi.group, "*")] }),
+    manifest(kinds.clusterRoleBindings, { name }, {
+      roleRef: { apiGroup, kind: "ClusterRole", name },
+      subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
+    }),
+    manifest(kinds.clusterRoles, { name: "log-writer" }, { rules: [writing] }),
+  ];
+}
+
+function storeObjects(serving: KeyPair): common.Manifest[] {
+  const { name, port, secret, certificateDirectory } = logStore;
+  const labels = common.labelsOf(name);
+  const template = common.podTemplate({
+    name,
+    image,
+    args: ["store"],
+    resources,
+    ports: [{ name: "https", containerPort: port }],
+    volumeMounts: [dataMount, { name: "tls", mountPath: certificateDirectory, readOnly: true }],
+    ...common.probes("https", "HTTPS"),
+  }, [{ name: "data", persistentVolumeClaim: { claimName: name } }, { name: "tls", secret: { secretName: secret } }]);
+  return [
+    ...common.extensionAccount(name, []),
+    common.tlsSecret(secret, serving),
+    // A class of its own, since the cluster may have no default one.
+    manifest(kinds.storageClasses, { name }, { provisioner: localProvisioner, reclaimPolicy: "Delete" }),
+    manifest(kinds.persistentVolumeClaims, { name, labels }, {
+      spec: { storageClassName: name, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } },
+    }),
+    manifest(kinds.services, { name, labels }, { spec: { selector: labels, ports: [{ name: "https", port }] } }),
+    manifest(kinds.deployments, { name, labels }, {
+      spec: { replicas: 1, strategy: { type: "Recreate" }, selector: { matchLabels: labels }, template },
+    }),
+    common.apiService(logsApi, { name, port }, serving),
+  ];
+}
+
+function collectorObjects(): common.Manifest[] {
+  const { name, port } = logCollector;
+  const labels = common.labelsOf(name);
+  const { spec } = common.podTemplate({
+    name,
+    image,
+    args: ["collector"],
+    env: [{ name: "LOG_NODE", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],
+    resources,
+    ports: [{ name: "forward", containerPort: port }],
+    volumeMounts: [dataMount],
+    startupProbe: { tcpSocket: { port: "forward" }, periodSeconds: 1, failureThreshold: 300 },
+  }, [{ name: "data", emptyDir: {} }]);
+  const template = {
+    // Its complaint about a line would be another line.
+    metadata: { labels, annotations: { [excludeAnnotation]: "true" } },
+    spec: { ...spec, priorityClassName: "system-node-critical", tolerations: [{ operator: "Exists" }] },
+  };
+  return [
+    ...common.account(name, {
+      everywhere: [rule("list watch", "", "pods"), rule("get", "", "pods/log"), writing],
+      atHome: [],
+    }),
+    manifest(kinds.services, { name, labels }, { spec: { selector: labels, ports: [{ name: "forward", port }] } }),
+    manifest(kinds.daemonSets, { name, labels }, { spec: { selector: { matchLabels: labels }, template } }),
+  ];
+}

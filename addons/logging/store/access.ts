@@ -1,0 +1,42 @@
+import { ApiError } from "../../../api/status.ts";
+import type { AccessAttributes } from "../../../client/mod.ts";
+import { Refusal } from "../core/errors.ts";
+import { logsApi, rightsGroup } from "../names.ts";
+import type { Readable } from "./reader.ts";
+import type { Right } from "./route.ts";
+
+/** Asks the API server about the caller. @throws ApiError unless they may */
+type Demand = (attributes: AccessAttributes, what: string) => Promise<void>;
+
+const asked = {
+  greet: { verb: "get", group: logsApi.group, resource: logsApi.resource },
+  write: { verb: "create", group: rightsGroup, resource: "lines" },
+  manage: { verb: "update", group: rightsGroup, resource: "indices" },
+};
+
+/**
+ * Whoever may read a namespace's logs with kubectl may read its stored lines.
+ * @param namespaces those that have lines @return what the request may read @throws Refusal, ApiError
+ */
+export async function authorize(right: Right, demand: Demand, namespaces: () => Iterable<string>): Promise<Readable> {
+  if (right !== "read" && right !== "inspect") {
+    const { verb, group, resource } = asked[right];
+    await demand({ resourceAttributes: asked[right] }, `${verb} ${resource}.${group}`);
+    return [];
+  }
+  async function mayRead(namespace: string): Promise<boolean> {
+    try {
+      const resourceAttributes = { verb: "get", resource: "pods", subresource: "log", namespace };
+      await demand({ resourceAttributes }, "get pods/log in all namespaces");
+      return true;
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 403 && right === "read") return false;
+      throw error;
+    }
+  }
+  if (await mayRead("")) return "all";
+  const readable: string[] = [];
+  for (const namespace of namespaces()) if (await mayRead(namespace)) readable.push(namespace);
+  if (readable.length > 0) return readable;
+  throw new Refusal(403, "security_exception", "forbidden: you cannot get pods/log in any namespace that has logs");
+}

@@ -1,0 +1,100 @@
+import type { Json } from "../../../api/json_value.ts";
+import { itemOf, readBulk, type Write } from "../core/bulk.ts";
+import { illegal, listOf, parseObject, Refusal, textOf } from "../core/errors.ts";
+import { searchesMax } from "../limits.ts";
+import { bodyOf, type Call, indicesOf, type Route, route } from "./route.ts";
+
+/** Elasticsearch's API for writing and finding documents. */
+export const documentRoutes: readonly Route[] = [
+  route("POST PUT", "/INDEX?/_bulk", "write", bulk),
+  route("POST PUT", "/INDEX/_(doc|create)/NAME?", "write", writeOne),
+  route("GET POST", "/INDEX?/_search", "read", search),
+  route("GET POST", "/INDEX?/_msearch", "read", searchMany),
+  route("GET POST", "/INDEX?/_count", "read", count),
+  route("GET", "/INDEX/_doc/NAME", "read", (call) => {
+    const [hit] = indicesOf(call).flatMap((index) => call.reader.get(index, call.name) ?? []);
+    return hit
+      ? { ...hit, found: true }
+      : Response.json({ _index: call.index, _id: call.name, found: false }, { status: 404 });
+  }),
+];
+
+async function written({ store, query }: Call, writes: readonly Write[]) {
+  if (query.pipeline) throw illegal("ingest pipelines are not supported");
+  const outcomes = await store.write(writes);
+  return writes.map((write) => ({ write, outcome: outcomes.get(write) ?? illegal("the document was not written") }));
+}
+
+async function bulk(call: Call): Promise<object> {
+  const all = await written(call, readBulk(call.body, call.index));
+  return {
+    errors: all.some(({ outcome }) => outcome instanceof Refusal),
+    took: call.reader.tookMs,
+    items: all.map(({ write, outcome }) => ({ [write.action]: itemOf(write, outcome) })),
+  };
+}
+
+async function writeOne(call: Call): Promise<Response> {
+  const [one] = await written(call, [{
+    action: "create",
+    index: call.index,
+    id: call.name || null,
+    source: call.body,
+  }]);
+  if (typeof one?.outcome !== "number") throw one?.outcome;
+  return Response.json({ ...itemOf(one.write, one.outcome), status: undefined }, { status: 201 });
+}
+
+/** The body, with what the URL says in its place. */
+function requestOf(call: Call): Json {
+  const { q, df, default_operator, sort, scroll, _source_includes: includes, _source_excludes: excludes } = call.query;
+  if (scroll !== undefined) throw illegal("[scroll] is not supported: page with search_after");
+  const request = bodyOf(call);
+  if (q !== undefined) request.query = { query_string: { query: q, default_field: df, default_operator } };
+  if (sort) {
+    request.sort = sort.split(",").map((each) => each.split(":")).map(([name = "", order = "asc"]) => ({
+      [name]: order,
+    }));
+  }
+  for (const key of ["from", "size", "timeout", "track_total_hits", "version", "seq_no_primary_term", "_source"]) {
+    const text = call.query[key];
+    if (text === "true" || text === "false") request[key] = text === "true";
+    else if (text !== undefined) request[key] = key === "_source" ? text.split(",") : text;
+  }
+  if (includes || excludes) request._source = { includes: includes?.split(","), excludes: excludes?.split(",") };
+  return request;
+}
+
+async function search(call: Call): Promise<object> {
+  if (call.query.rest_total_hits_as_int !== "true") return await call.reader.search(indicesOf(call), requestOf(call));
+  const answer = await call.reader.search(indicesOf(call), { ...requestOf(call), track_total_hits: true });
+  return { ...answer, hits: { ...answer.hits, total: answer.hits.total?.value } };
+}
+
+async function count(call: Call): Promise<object> {
+  const request = { ...requestOf(call), size: 0, track_total_hits: true };
+  const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request);
+  // Its answer has no place to say that it is only a part.
+  if (timed_out) throw new Refusal(504, "timeout_exception", "not all lines were counted in time");
+  return { count: hits.total?.value, _shards };
+}
+
+async function searchMany(call: Call): Promise<object> {
+  const lines = call.body.trimEnd().split("\n");
+  if (lines.length % 2 !== 0) throw illegal("[_msearch] takes two lines for each search: a header and a body");
+  if (lines.length > 2 * searchesMax) throw illegal(`[_msearch] takes ${searchesMax} searches`);
+  const responses: object[] = [];
+  while (lines.length > 0) {
+    const [header, body = ""] = lines.splice(0, 2);
+    const { index: names = call.index, ignore_unavailable } = parseObject(header || "{}", "header");
+    const index = listOf(names).map((each) => textOf(each, "index")).join(",");
+    const query = { ...call.query, ...ignore_unavailable === true ? { ignore_unavailable: "true" } : {} };
+    try {
+      responses.push({ ...await search({ ...call, index, query, body }), status: 200 });
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      responses.push(error.body);
+    }
+  }
+  return { took: call.reader.tookMs, responses };
+}

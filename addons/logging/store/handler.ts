@@ -1,0 +1,111 @@
+import { ApiError } from "../../../api/status.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { DiskError, type HttpHandler, type Platform, type RequestContext } from "../../../platform/mod.ts";
+import { readUpTo } from "../../common/bodies.ts";
+import { demandAccess, type Gate } from "../../common/extension_server.ts";
+import { illegal, oneOf, Refusal } from "../core/errors.ts";
+import * as limits from "../limits.ts";
+import { logsApi, logsPath } from "../names.ts";
+import { authorize } from "./access.ts";
+import { documentRoutes } from "./document_routes.ts";
+import { indexRoutes } from "./index_routes.ts";
+import { Reader } from "./reader.ts";
+import type { LogStore } from "./store.ts";
+
+const routes = [...documentRoutes, ...indexRoutes];
+const groupVersion = `${logsApi.group}/${logsApi.version}`;
+/** kubectl complains of a group without resources. Without verbs, no controller asks for it. */
+const resources = [{ name: logsApi.resource, singularName: "", namespaced: false, kind: "LogStore", verbs: [] }];
+
+/** Elasticsearch's API: at the root for those who come directly, and below `logsPath` through the API server. */
+export function createHandler(
+  store: LogStore,
+  gate: Gate,
+  deps: Pick<Platform, "clock" | "timers" | "log">,
+): HttpHandler {
+  // Apart, so that long searches cannot keep lines out.
+  const underWay = { searches: 0, others: 0 };
+
+  async function answer(request: Request, context: RequestContext): Promise<object> {
+    const { pathname, searchParams } = new URL(request.url);
+    if (pathname === "/livez" || pathname === "/readyz") return new Response("ok");
+    if (pathname === `/apis/${groupVersion}`) {
+      return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources };
+    }
+    // An API server looks for other documents of discovery, and goes on after a 404.
+    if (/^\/(apis$|openapi\/)/.test(pathname)) return new Response("not found", { status: 404 });
+    const path = pathname.startsWith(logsPath) ? pathname.slice(logsPath.length) : pathname;
+    const method = request.method === "HEAD" ? "GET" : request.method;
+    const route = routes.find((each) => each.methods.split(" ").includes(method) && each.path.test(path));
+    if (route === undefined) throw illegal(`no handler found for uri [${path}] and method [${request.method}]`);
+    const caller = { request: withBearer(request), context };
+    const readable = await authorize(
+      route.right,
+      (...asked) => demandAccess(gate, caller, ...asked),
+      () => store.namespaces(),
+    );
+    const kind = route.right === "write" || route.right === "manage" ? "others" : "searches";
+    if (underWay[kind] >= limits.requestsMax) {
+      throw new Refusal(429, "es_rejected_execution_exception", "too many requests");
+    }
+    underWay[kind]++;
+    try {
+      const { index = "", name = "" } = route.path.exec(path)?.groups ?? {};
+      return await route.answer({
+        body: await textOf(request, route.right === "write" ? limits.bulkBytesMax : limits.requestBytesMax),
+        index: decodeURIComponent(index),
+        name: decodeURIComponent(name),
+        query: Object.fromEntries(searchParams),
+        store,
+        reader: new Reader(store, readable, deps),
+      });
+    } finally {
+      underWay[kind]--;
+    }
+  }
+
+  function refusalOf(error: unknown): Refusal {
+    if (error instanceof Refusal) return error;
+    if (error instanceof ApiError) return new Refusal(error.code, "security_exception", error.message);
+    if (error instanceof URIError) return illegal("the path is not percent-encoded UTF-8");
+    if (!(error instanceof DiskError)) throw error;
+    deps.log.error("cannot use the disk", { error: error.message });
+    return new Refusal(500, "i_o_exception", error.message);
+  }
+
+  return async (request, context) => {
+    const body = await answer(request, context).catch((error) => {
+      const { body, status } = refusalOf(error);
+      return Response.json(body, { status });
+    });
+    const response = body instanceof Response ? body : Response.json(body);
+    // Elastic's clients refuse an answer without it.
+    response.headers.set("x-elastic-product", "Elasticsearch");
+    return request.method === "HEAD" ? new Response(null, response) : response;
+  };
+}
+
+/** Many shippers know only a user and a password: the password is taken for a token. */
+function withBearer(request: Request): Request {
+  const basic = /^Basic (.*)/i.exec(request.headers.get("authorization") ?? "")?.[1];
+  if (basic === undefined) return request;
+  try {
+    return new Request(request.url, { headers: { authorization: `Bearer ${atob(basic).replace(/^[^:]*:/, "")}` } });
+  } catch {
+    throw new Refusal(401, "security_exception", "the Authorization header cannot be read");
+  }
+}
+
+async function textOf({ body, headers }: Request, maxBytes: number): Promise<string> {
+  const encoding = oneOf(headers.get("content-encoding") ?? "identity", "Content-Encoding", [
+    "identity",
+    "gzip",
+    "deflate",
+  ]);
+  const plain = encoding === "identity" ? body : body?.pipeThrough(new DecompressionStream(encoding));
+  const bytes = await readUpTo(plain ?? null, maxBytes).catch((error) => {
+    throw illegal(`cannot read the body: ${error}`);
+  });
+  if (bytes === null) throw new Refusal(413, "content_too_long_exception", `this request may have ${maxBytes} bytes`);
+  return fromUtf8(bytes);
+}

@@ -1,0 +1,128 @@
+import type { Json } from "../../../api/json_value.ts";
+import { oneShard } from "../core/bulk.ts";
+import { addIndex, type Catalogue, findIndices, type Index, type Shelf, shelve } from "../core/catalogue.ts";
+import { illegal, listOf, Refusal, textOf } from "../core/errors.ts";
+import { readMapping, withTypes, writeMapping } from "../core/fields.ts";
+import { wildcard } from "../core/words.ts";
+import { bodyOf, type Call, indicesOf, type Route, route } from "./route.ts";
+
+/** Clients choose their dialect by this number. */
+const version = { number: "8.17.0", build_flavor: "default", minimum_wire_compatibility_version: "7.17.0" };
+
+/** Elasticsearch's API for indices, templates and lifecycle policies. */
+export const indexRoutes: readonly Route[] = [
+  route("GET", "", "greet", () => ({ name: "log-store", cluster_name: "sauropod", version })),
+  route(
+    "GET",
+    "/_cluster/health",
+    "greet",
+    () => ({ cluster_name: "sauropod", status: "green", timed_out: false, number_of_nodes: 1 }),
+  ),
+  // What was acknowledged is on the disk and can be found.
+  route("GET POST", "/INDEX?/_(refresh|flush)", "greet", () => ({ _shards: oneShard })),
+  route("GET", "/_cat/indices/INDEX?", "inspect", listIndices),
+  route("GET POST", "/INDEX?/_field_caps", "inspect", fieldCapabilities),
+  route(
+    "GET",
+    "/INDEX?/_mapping",
+    "inspect",
+    (call) => byIndex(call, ({ fields }) => ({ mappings: writeMapping(fields) })),
+  ),
+  route("GET", "/INDEX", "inspect", (call) =>
+    byIndex(call, ({ fields, policy }) => ({
+      aliases: {},
+      mappings: writeMapping(fields),
+      settings: { index: { number_of_shards: "1", ...policy === "" ? {} : { lifecycle: { name: policy } } } },
+    }))),
+  changing("PUT POST", "/INDEX/_mapping", (catalogue, call) => {
+    for (const index of findIndices(catalogue, call.index, false)) {
+      catalogue.indices.set(index.name, { ...index, fields: withTypes(index.fields, readMapping(bodyOf(call))) });
+    }
+  }),
+  route("PUT", "/INDEX", "manage", async (call) => {
+    await call.store.change((catalogue) => addIndex(catalogue, call.index, bodyOf(call)));
+    return { acknowledged: true, shards_acknowledged: true, index: call.index };
+  }),
+  changing("DELETE", "/INDEX", ({ indices }, call) => {
+    if (/[*?]|^_all$/.test(call.index)) throw illegal("indices are deleted by their names, not by a pattern");
+    for (const { name } of indicesOf(call)) indices.delete(name);
+  }),
+  ...shelfRoutes(
+    "_index_template",
+    (all) => ({ index_templates: all.map(([name, index_template]) => ({ name, index_template })) }),
+  ),
+  ...shelfRoutes("_template", Object.fromEntries),
+  ...shelfRoutes("_ilm/policy", Object.fromEntries),
+];
+
+function changing(methods: string, path: string, edit: (catalogue: Catalogue, call: Call) => void): Route {
+  return route(methods, path, "manage", async (call) => {
+    await call.store.change((catalogue) => edit(catalogue, call));
+    return { acknowledged: true };
+  });
+}
+
+function shelfRoutes(shelf: Shelf, show: (entries: [string, Json][]) => object): Route[] {
+  const missing = (name: string) => new Refusal(404, "resource_not_found_exception", `[${shelf}] has no [${name}]`);
+  return [
+    route("GET", `/${shelf}/NAME?`, "greet", ({ store, name }) => {
+      const fits = wildcard(name || "*");
+      const found = [...store.catalogue.shelves[shelf]].filter(([each]) => fits(each));
+      if (found.length === 0 && name !== "") throw missing(name);
+      return show(found);
+    }),
+    changing("PUT POST", `/${shelf}/NAME`, (catalogue, call) => {
+      if (call.query.create === "true" && catalogue.shelves[shelf].has(call.name)) {
+        throw illegal(`[${call.name}] already exists`);
+      }
+      shelve(catalogue, shelf, call.name, bodyOf(call));
+    }),
+    changing("DELETE", `/${shelf}/NAME`, ({ shelves }, { name }) => {
+      if (!shelves[shelf].delete(name)) throw missing(name);
+    }),
+  ];
+}
+
+function byIndex(call: Call, show: (index: Index) => object): object {
+  return Object.fromEntries(indicesOf(call).map((index) => [index.name, show(index)]));
+}
+
+function listIndices(call: Call): object {
+  const rows = indicesOf(call).map((index) => {
+    const sum = (of: "lines" | "bytes") =>
+      call.store.segmentsOf(index).reduce((all, { summary }) => all + summary[of], 0);
+    return {
+      health: "green",
+      status: "open",
+      index: index.name,
+      "docs.count": `${sum("lines")}`,
+      "store.size": `${sum("bytes")}b`,
+    };
+  });
+  if (call.query.format === "json") return rows;
+  const lines = [..."v" in call.query ? rows.slice(0, 1).map(Object.keys) : [], ...rows.map(Object.values)];
+  return new Response(lines.map((cells) => `${cells.join(" ")}\n`).join(""));
+}
+
+function fieldCapabilities(call: Call): object {
+  const wanted = listOf(call.query.fields ?? bodyOf(call).fields ?? "*")
+    .flatMap((each) => textOf(each, "fields").split(",")).map(wildcard);
+  const indices = indicesOf(call);
+  const found = new Map<string, Json>();
+  for (const field of indices.flatMap(({ fields }) => [...fields.values()])) {
+    for (
+      const { name, type } of field.type === "text"
+        ? [field, { name: `${field.name}.keyword`, type: "keyword" }]
+        : [field]
+    ) {
+      if (!wanted.some((fits) => fits(name))) continue;
+      found.getOrInsert(name, {})[type] = {
+        type,
+        metadata_field: false,
+        searchable: true,
+        aggregatable: type !== "text",
+      };
+    }
+  }
+  return { indices: indices.map(({ name }) => name), fields: Object.fromEntries(found) };
+}

@@ -1,0 +1,179 @@
+import type { Json } from "../../../api/json_value.ts";
+import type { Platform } from "../../../platform/mod.ts";
+import { oneShard } from "../core/bulk.ts";
+import type { Index } from "../core/catalogue.ts";
+import { illegal } from "../core/errors.ts";
+import { term } from "../core/field_filters.ts";
+import {
+  arrivalField,
+  flatten,
+  idField,
+  indexField,
+  namespaceField,
+  type Scalar,
+  timeField,
+  valueOf,
+} from "../core/fields.ts";
+import { allOf, anyOf, everything, type Filter } from "../core/filter.ts";
+import { hitWriter } from "../core/hits.ts";
+import { compileQuery } from "../core/query.ts";
+import { Search } from "../core/search.ts";
+import * as limits from "../limits.ts";
+import type { Field, Fields, Line, Value } from "../types.ts";
+import type { Place, Segment } from "./segment.ts";
+import type { LogStore } from "./store.ts";
+
+/** The namespaces whose lines somebody may read. */
+export type Readable = "all" | readonly string[];
+
+type Time = Pick<Platform, "clock" | "timers">;
+
+/** The store as one request sees it: the lines that were there when it came, of the namespaces that its caller may read. */
+export class Reader {
+  readonly #store: LogStore;
+  readonly #readable: Readable;
+  readonly #time: Time;
+  readonly #lastArrival: number;
+  readonly #begunMs: number;
+  #turnEndsMs: number;
+  #answerLength = 0;
+
+  constructor(store: LogStore, readable: Readable, time: Time) {
+    this.#store = store;
+    this.#readable = readable;
+    this.#time = time;
+    this.#lastArrival = store.catalogue.nextArrival - 1;
+    this.#begunMs = time.clock.monotonic();
+    this.#turnEndsMs = this.#begunMs + limits.turnMs;
+  }
+
+  get tookMs(): number {
+    return Math.round(this.#time.clock.monotonic() - this.#begunMs);
+  }
+
+  /** The answer to `_search`. @throws Refusal */
+  async search(indices: readonly Index[], request: Json) {
+    const nowMs = this.#time.clock.now();
+    const search = new Search(request, nowMs);
+    const write = hitWriter(request);
+    const parts = indices.flatMap((index) => {
+      const filter = allOf([compileQuery(search.query, index.fields, nowMs), this.#visible(index)]);
+      return this.#store.segmentsOf(index).map((segment) => ({ index, segment, filter }));
+    }).sort((a, b) => search.direction * (a.segment.summary.time.to - b.segment.summary.time.to));
+    let isInTime = true;
+    for (const part of parts) isInTime &&= await this.#scan(part, search);
+    const { hits, total, aggregations } = search.result();
+    const score = request.sort === undefined ? 1 : null;
+    const shown = hits.flatMap(({ line, rank }) => {
+      if (line instanceof StoredLine && line.isGone) return [];
+      const stored = line.stored();
+      this.#answerLength += stored.source.length;
+      if (this.#answerLength > limits.answerLengthMax) {
+        throw illegal("the answer is too large: ask for a smaller [size]");
+      }
+      return { ...write(line, stored), _score: score, sort: score === null ? rank : undefined };
+    });
+    return {
+      took: this.tookMs,
+      timed_out: !isInTime,
+      _shards: { ...oneShard, skipped: 0 },
+      hits: { total, max_score: shown.length === 0 ? null : score, hits: shown },
+      aggregations,
+      // Ours: who follows the log goes on from here.
+      max_seq_no: this.#lastArrival,
+    };
+  }
+
+  get(index: Index, id: string): Json | undefined {
+    for (const segment of this.#store.segmentsOf(index)) {
+      const place = segment.placeOf(id);
+      const line = place && new StoredLine(index, segment, place);
+      if (line === undefined || !this.#visible(index).test(line)) continue;
+      return hitWriter({ version: true, seq_no_primary_term: true })(line, line.stored());
+    }
+    return undefined;
+  }
+
+  #visible({ fields }: Index): Filter {
+    const scope = { fields, nowMs: 0, spend() {} };
+    const readable = this.#readable;
+    const allowed = readable === "all" ? everything : anyOf(readable.map((name) => term(namespaceField, name, scope)));
+    return { ...allowed, arrivals: { from: 0, to: this.#lastArrival } };
+  }
+
+  /** False: the time is up. */
+  async #scan(
+    { index, segment, filter }: { index: Index; segment: Segment; filter: Filter },
+    search: Search,
+  ): Promise<boolean> {
+    const { clock } = this.#time;
+    if (clock.monotonic() > this.#turnEndsMs && !await this.#giveWay(search)) return false;
+    const cursor = segment.isGone ? null : segment.cursor(filter, search.direction);
+    if (cursor === null) return true;
+    let reachedMs = cursor.startMs;
+    for (let size = limits.page.first;; size = Math.min(size * 4, limits.page.max)) {
+      if (!search.wantsLines(reachedMs) && (filter.rest === null || search.uncounted === 0)) {
+        if (search.uncounted > 0) search.count(cursor.countRest(search.uncounted));
+        return true;
+      }
+      const places = cursor.next(size);
+      for (const place of places) {
+        const line = new StoredLine(index, segment, place);
+        if (filter.rest?.(line) ?? true) search.offer(line);
+        line.release();
+        reachedMs = place.timeMs;
+        if (clock.monotonic() <= this.#turnEndsMs) continue;
+        if (!await this.#giveWay(search)) return false;
+        if (segment.isGone) return true;
+      }
+      if (places.length < size) return true;
+    }
+  }
+
+  /** SQLite holds the only thread, and writes and probes need it too. */
+  async #giveWay({ timeoutMs }: Search): Promise<boolean> {
+    const { clock, timers } = this.#time;
+    await timers.sleep(0);
+    this.#turnEndsMs = clock.monotonic() + limits.turnMs;
+    return this.tookMs < timeoutMs;
+  }
+}
+
+class StoredLine implements Line {
+  readonly index: string;
+  readonly fields: Fields;
+  readonly timeMs: number;
+  readonly arrival: number;
+  readonly #segment: Segment;
+  #values: Map<string, Scalar[]> | undefined;
+
+  constructor({ name, fields }: Index, segment: Segment, { timeMs, arrival }: Place) {
+    this.index = name;
+    this.fields = fields;
+    this.timeMs = timeMs;
+    this.arrival = arrival;
+    this.#segment = segment;
+  }
+
+  get isGone(): boolean {
+    return this.#segment.isGone;
+  }
+
+  stored(): { id: string; source: string } {
+    return this.#segment.read(this.arrival);
+  }
+
+  values({ id, name, type }: Field): readonly Value[] {
+    if (id === timeField.id) return [this.timeMs];
+    if (id === arrivalField.id) return [this.arrival];
+    if (id === indexField.id) return [this.index];
+    if (id === idField.id) return [this.stored().id];
+    this.#values ??= flatten(JSON.parse(this.stored().source));
+    return this.#values.get(name)?.map((each) => valueOf(type, each)) ?? [];
+  }
+
+  /** A search may keep thousands of lines, and need not keep their documents. */
+  release(): void {
+    this.#values = undefined;
+  }
+}

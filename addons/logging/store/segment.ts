@@ -1,0 +1,249 @@
+import type { Database, OpenDatabase } from "../../../platform/database.ts";
+import { arrivalOfId, idOfArrival } from "../core/bulk.ts";
+import { type Indexed, namespaceField } from "../core/fields.ts";
+import { covers, type Filter, overlap } from "../core/filter.ts";
+import { tokenCharacters, tokenOf } from "../core/words.ts";
+import { openSegmentsMax } from "../limits.ts";
+import type { Span } from "../types.ts";
+
+/**
+ * A row of the full-text index is numbered by its line's time and then its slot, which is its arrival counted from the
+ * segment's first. So FTS5 finds lines in the order of time, and within a span of it, without reading one.
+ */
+const slotBits = 20;
+export const slotsMax = 2 ** slotBits;
+
+/** `endings` has once what all documents of a container end with. */
+const schema = `
+  CREATE TABLE lines (slot INTEGER PRIMARY KEY, time INTEGER, id TEXT, ending INTEGER, source TEXT);
+  CREATE UNIQUE INDEX ids ON lines (id) WHERE id IS NOT NULL;
+  CREATE TABLE endings (ending INTEGER PRIMARY KEY, text TEXT UNIQUE);
+  CREATE TABLE summary (json TEXT);
+  CREATE VIRTUAL TABLE words USING fts5 (tokens, content='', columnsize=0, tokenize="ascii tokenchars '${tokenCharacters}'");
+  CREATE VIRTUAL TABLE vocabulary USING fts5vocab (words, row)`;
+const found = `FROM words WHERE words MATCH ? AND rowid >= ? AND rowid <= ? AND rowid & ${
+  slotsMax - 1
+} BETWEEN ? AND ?`;
+
+export interface NewLine extends Indexed {
+  readonly id: string | null;
+  readonly source: string;
+}
+
+export interface Place {
+  readonly timeMs: number;
+  readonly arrival: number;
+}
+
+/** What is known of a segment without opening it. */
+interface Summary {
+  readonly lines: number;
+  readonly bytes: number;
+  readonly time: Span;
+  readonly arrivals: Span;
+  /** By the store's clock, since a line may claim any time. */
+  readonly written: Span;
+}
+
+/** Keeps the files open that were used last. */
+export class OpenFiles {
+  readonly #open: OpenDatabase;
+  readonly #files = new Map<string, Database>();
+  #last: Database | undefined;
+
+  constructor(open: OpenDatabase) {
+    this.#open = open;
+  }
+
+  get(path: string): Database {
+    const database = this.#files.get(path) ?? this.#open(path);
+    if (database === this.#last) return database;
+    this.#files.delete(path);
+    this.#files.set(path, this.#last = database);
+    const [oldest = ""] = this.#files.keys();
+    if (this.#files.size > openSegmentsMax) this.close(oldest);
+    return database;
+  }
+
+  close(path: string): void {
+    const database = this.#files.get(path);
+    this.#files.delete(path);
+    database?.close();
+  }
+}
+
+const never: Span = { from: Infinity, to: -Infinity };
+
+/** One SQLite file with a run of an index's lines. It is only added to, and removed as a whole. */
+export class Segment {
+  readonly path: string;
+  readonly index: number;
+  readonly firstArrival: number;
+  summary: Summary = { lines: 0, bytes: 0, time: never, arrivals: never, written: never };
+  /** Searches under way must not touch it any more. */
+  isGone = false;
+  readonly #files: OpenFiles;
+  #namespaces: string[] | undefined;
+
+  constructor(directory: string, { index, firstArrival }: Pick<Segment, "index" | "firstArrival">, files: OpenFiles) {
+    this.path = `${directory}/${index}-${firstArrival}.db`;
+    this.index = index;
+    this.firstArrival = firstArrival;
+    this.#files = files;
+  }
+
+  get #database(): Database {
+    return this.#files.get(this.path);
+  }
+
+  /** Of a file that is there. It has no tables if its first write did not end. */
+  load(): void {
+    if (this.#database.rows("SELECT 1 FROM sqlite_schema").length === 0) return;
+    for (const { json } of this.#database.rows<{ json: string }>("SELECT json FROM summary")) {
+      this.summary = JSON.parse(json);
+    }
+  }
+
+  close(): void {
+    this.#files.close(this.path);
+  }
+
+  /** All or none, and durable. @param arrival of the first */
+  append(lines: readonly NewLine[], arrival: number, nowMs: number): void {
+    const database = this.#database;
+    const endings = new Map<string, number>();
+    function endingOf(text: string): number {
+      database.run("INSERT OR IGNORE INTO endings (text) VALUES (?)", text);
+      return database.rows<{ ending: number }>("SELECT ending FROM endings WHERE text = ?", text)[0]?.ending ?? 0;
+    }
+    let { summary } = this;
+    database.transaction(() => {
+      if (summary.lines === 0) database.script(schema);
+      const rows = lines.map(({ id, source, timeMs, tokens }, at) => {
+        const slot = arrival + at - this.firstArrival;
+        const cut = source.endsWith("}}") ? source.lastIndexOf(',"kubernetes":{') : -1;
+        const ending = cut < 0 ? null : endings.getOrInsertComputed(source.slice(cut), endingOf);
+        database.run(
+          "INSERT INTO lines VALUES (?, ?, ?, ?, ?)",
+          slot,
+          timeMs,
+          id,
+          ending,
+          cut < 0 ? source : source.slice(0, cut),
+        );
+        return { timeMs, slot, tokens };
+      });
+      // FTS5 writes out what it has gathered whenever a row's number is below the last.
+      for (const { timeMs, slot, tokens } of rows.sort((a, b) => a.timeMs - b.timeMs)) {
+        database.run("INSERT INTO words (rowid, tokens) VALUES (?, ?)", rowOf(timeMs, slot), tokens);
+      }
+      // A savepoint makes it write the rest, which belongs to the size.
+      database.script("SAVEPOINT written");
+      summary = {
+        lines: summary.lines + lines.length,
+        bytes: this.#number("SELECT page_count * page_size AS n FROM pragma_page_count, pragma_page_size"),
+        time: rows.reduce((span, { timeMs }) => widened(span, timeMs), summary.time),
+        arrivals: { from: this.firstArrival, to: arrival + lines.length - 1 },
+        written: widened(summary.written, nowMs),
+      };
+      database.run("REPLACE INTO summary (rowid, json) VALUES (1, ?)", JSON.stringify(summary));
+    });
+    this.summary = summary;
+    this.#namespaces = undefined;
+  }
+
+  /** Those of the ids that it has. @param ids a list in JSON */
+  knownIds(ids: string): string[] {
+    const sql = "SELECT lines.id AS id FROM json_each(?) CROSS JOIN lines ON lines.id = value";
+    return this.#database.rows<{ id: string }>(sql, ids).map(({ id }) => id);
+  }
+
+  placeOf(id: string): Place | undefined {
+    const sql = "SELECT time AS timeMs, slot + ? AS arrival FROM lines WHERE id = ? OR (slot = ? AND id IS NULL)";
+    const first = this.firstArrival;
+    return this.#database.rows<{ timeMs: number; arrival: number }>(sql, first, id, (arrivalOfId(id) ?? -1) - first)[0];
+  }
+
+  read(arrival: number): { id: string; source: string } {
+    const sql =
+      "SELECT id, source || ifnull(text, '') AS source FROM lines LEFT JOIN endings USING (ending) WHERE slot = ?";
+    const [row] = this.#database.rows<{ id: string | null; source: string }>(sql, arrival - this.firstArrival);
+    return { id: row?.id ?? idOfArrival(arrival), source: row?.source ?? "{}" };
+  }
+
+  /** That its lines are of. */
+  namespaces(): string[] {
+    const start = tokenOf(namespaceField, "");
+    return this.#namespaces ??= this.#database
+      .rows<{ term: string }>("SELECT term FROM vocabulary WHERE term > ? AND term < ?", start, `${start}~`)
+      .map(({ term }) => term.slice(start.length)).filter((name) => /^[a-z0-9-]{1,63}$/.test(name));
+  }
+
+  /** What the index finds for a filter, piece by piece; null: its spans have nothing here. */
+  cursor(filter: Filter, direction: 1 | -1): Cursor | null {
+    const arrivals = overlap(filter.arrivals, this.summary.arrivals);
+    let time = overlap(filter.time, this.summary.time);
+    if (arrivals.from > arrivals.to || time.from > time.to) return null;
+    const slots = [arrivals.from - this.firstArrival, arrivals.to - this.firstArrival];
+    if (!covers({ ...arrivals, to: Infinity }, this.summary.arrivals)) {
+      // Who follows the log asks for the last few lines again and again.
+      time = overlap(time, {
+        from: this.#number("SELECT min(time) AS n FROM lines WHERE slot BETWEEN ? AND ?", ...slots),
+        to: time.to,
+      });
+    }
+    let [low, high] = [rowOf(time.from, 0), rowOf(time.to, slotsMax - 1)];
+    // As one text, which costs a tenth of as many rows.
+    const page = `SELECT json_group_array(rowid >> ${slotBits}) AS times, json_group_array(rowid & ${
+      slotsMax - 1
+    }) AS slots
+      FROM (SELECT rowid ${found} ORDER BY rowid ${direction === 1 ? "ASC" : "DESC"} LIMIT ?)`;
+    return {
+      startMs: direction === 1 ? time.from : time.to,
+      next: (count) => {
+        const [row] = this.#database.rows<{ times: string; slots: string }>(
+          page,
+          filter.match,
+          low,
+          high,
+          ...slots,
+          count,
+        );
+        const [times, at]: [number[], number[]] = JSON.parse(`[${row?.times},${row?.slots}]`);
+        const last = rowOf(times.at(-1) ?? 0, at.at(-1) ?? 0);
+        if (direction === 1) low = last + 1n;
+        else high = last - 1n;
+        return times.map((timeMs, each) => ({ timeMs, arrival: this.firstArrival + (at[each] ?? 0) }));
+      },
+      countRest: (atMost) =>
+        this.#number(
+          `SELECT count(*) AS n FROM (SELECT 1 ${found} LIMIT ?)`,
+          filter.match,
+          low,
+          high,
+          ...slots,
+          Math.min(atMost, slotsMax),
+        ),
+    };
+  }
+
+  #number(...query: Parameters<Database["rows"]>): number {
+    return this.#database.rows<{ n: number | null }>(...query)[0]?.n ?? 0;
+  }
+}
+
+export interface Cursor {
+  /** No line comes before this. */
+  readonly startMs: number;
+  /** Fewer than `count` are the last: the cursor is of no use afterwards. */
+  next(count: number): Place[];
+  countRest(atMost: number): number;
+}
+
+function rowOf(timeMs: number, slot: number): bigint {
+  return BigInt(timeMs) << BigInt(slotBits) | BigInt(slot);
+}
+
+function widened({ from, to }: Span, by: number): Span {
+  return { from: Math.min(from, by), to: Math.max(to, by) };
+}

@@ -1,0 +1,282 @@
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import type { OpenDatabase } from "../../../platform/database.ts";
+import { DiskError, type DiskLock, type Platform } from "../../../platform/mod.ts";
+import { checkWrite, type Outcome, type Write } from "../core/bulk.ts";
+import {
+  addIndex,
+  type Catalogue,
+  catalogueText,
+  deletesAfterMs,
+  type Index,
+  readCatalogue,
+} from "../core/catalogue.ts";
+import { dateText } from "../core/dates.ts";
+import { orRefusal, Refusal } from "../core/errors.ts";
+import { indexDocument } from "../core/fields.ts";
+import * as limits from "../limits.ts";
+import { type NewLine, OpenFiles, Segment, slotsMax } from "./segment.ts";
+
+export interface StoreOptions {
+  readonly directory: string;
+  readonly maxBytes: number;
+  /** Of indices without a policy. */
+  readonly retentionMs: number;
+}
+
+export type StoreDeps = Pick<Platform, "clock" | "disk"> & {
+  readonly openDatabase: OpenDatabase;
+  /** Tells people that lines went before their time. */
+  readonly warn: (reason: "DiskFull" | "SizeLimit" | "DamagedFile", message: string) => void;
+};
+
+/**
+ * The lines on the disk: `catalogue.json`, and segments. Changes take turns. Invariant: the catalogue on the disk has the
+ * index and the fields of every line that is stored.
+ */
+export class LogStore {
+  readonly #options: StoreOptions;
+  readonly #deps: StoreDeps;
+  readonly #files: OpenFiles;
+  readonly #lock: DiskLock;
+  #catalogue = readCatalogue(null);
+  /** By their first arrival. None is empty. */
+  #segments: Segment[] = [];
+  #turn: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  private constructor(options: StoreOptions, deps: StoreDeps, lock: DiskLock) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#lock = lock;
+    this.#files = new OpenFiles(deps.openDatabase);
+  }
+
+  static async open(options: StoreOptions, deps: StoreDeps): Promise<LogStore> {
+    await deps.disk.mkdir(options.directory);
+    const lock = await deps.disk.tryLock(`${options.directory}/lock`, { shared: false });
+    if (lock === null) throw new Error(`Cannot open ${options.directory}: another log store has it`);
+    const store = new LogStore(options, deps, lock);
+    try {
+      await store.#load();
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
+    return store;
+  }
+
+  /** To read. */
+  get catalogue(): Catalogue {
+    return this.#catalogue;
+  }
+
+  segmentsOf({ number }: Index): Segment[] {
+    return this.#segments.filter(({ index }) => index === number);
+  }
+
+  namespaces(): Set<string> {
+    return new Set(this.#segments.flatMap((each) => each.namespaces()));
+  }
+
+  /** What has an arrival is on the disk, and is found from now on. */
+  write(writes: readonly Write[]): Promise<Map<Write, Outcome>> {
+    return this.#inTurn(async () => {
+      const outcomes = new Map<Write, Outcome>();
+      for (const [name, ofIndex] of Map.groupBy(writes, ({ index }) => index)) {
+        try {
+          for (const part of partsOf(ofIndex, this.#segmentBytes)) await this.#writeTo(name, part, outcomes);
+        } catch (error) {
+          if (!(error instanceof Refusal)) throw error;
+          for (const write of ofIndex) outcomes.getOrInsert(write, error);
+        }
+      }
+      return outcomes;
+    });
+  }
+
+  /** Nothing changes if `edit` throws. An index that it removes takes its lines along. */
+  change(edit: (catalogue: Catalogue) => void): Promise<void> {
+    return this.#inTurn(() => this.#change(edit));
+  }
+
+  /** Removes what is past its retention. */
+  sweep(): Promise<void> {
+    return this.#inTurn(async () => {
+      const segments = this.#segments.length;
+      for (const index of this.#catalogue.indices.values()) {
+        const before = this.#deps.clock.now() - this.#retentionOf(index);
+        for (const each of this.segmentsOf(index)) if (each.summary.written.to < before) await this.#remove(each);
+      }
+      await this.#keepSize();
+      const empty = [...this.#catalogue.indices.values()].filter((it) => it.isImplicit && !this.segmentsOf(it).length);
+      if (empty.length === 0 && this.#segments.length === segments) return;
+      // Also writes down the count of arrivals, which may have gone with the last segment.
+      await this.#change(({ indices }) => empty.forEach(({ name }) => indices.delete(name)));
+    });
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    await this.#turn;
+    for (const segment of this.#segments) this.#forget(segment);
+    this.#lock.release();
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#isClosed) return Promise.reject(new Refusal(503, "node_closed_exception", "the log store is stopping"));
+    const result = this.#turn.then(work);
+    this.#turn = result.catch(() => {});
+    return result;
+  }
+
+  get #segmentBytes(): number {
+    return this.#options.maxBytes * limits.segmentShare;
+  }
+
+  #retentionOf({ policy }: Index): number {
+    return deletesAfterMs(this.#catalogue.shelves["_ilm/policy"].get(policy)) ?? this.#options.retentionMs;
+  }
+
+  async #load(): Promise<void> {
+    const [{ directory }, { disk }] = [this.#options, this.#deps];
+    const names = await disk.list(directory);
+    const files = names.flatMap((name) => {
+      const [, index, first] = /^(\d+)-(\d+)\.db$/.exec(name) ?? [];
+      return index === undefined ? [] : [{ index: Number(index), firstArrival: Number(first) }];
+    });
+    if (files.length === 0 && !names.includes("catalogue.json")) return;
+    const catalogue = this.#catalogue = readCatalogue(fromUtf8(await disk.readFile(`${directory}/catalogue.json`)));
+    for (const file of files.sort((a, b) => a.firstArrival - b.firstArrival)) {
+      const segment = new Segment(directory, file, this.#files);
+      try {
+        // An empty file cannot be opened on a full disk.
+        if ((await disk.stat(segment.path))?.size !== 0) segment.load();
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        this.#deps.warn("DamagedFile", `${error.message}. Its lines are left out, and the file is left as it is`);
+        catalogue.nextArrival = Math.max(catalogue.nextArrival, file.firstArrival + slotsMax);
+        continue;
+      } finally {
+        segment.close();
+      }
+      if (segment.summary.lines === 0) await this.#remove(segment);
+      else this.#segments.push(segment);
+      catalogue.nextArrival = Math.max(catalogue.nextArrival, segment.summary.arrivals.to + 1);
+    }
+  }
+
+  async #change<T>(edit: (catalogue: Catalogue) => T): Promise<T> {
+    const next = readCatalogue(catalogueText(this.#catalogue));
+    const result = edit(next);
+    // First, so that deleting an index makes room on a full disk.
+    const kept = new Set(next.indices.values().map(({ number }) => number));
+    for (const segment of this.#segments) if (!kept.has(segment.index)) await this.#remove(segment);
+    const path = `${this.#options.directory}/catalogue.json`;
+    await this.#withRoom(() => this.#deps.disk.writeFileAtomic(path, utf8(catalogueText(next))));
+    this.#catalogue = next;
+    return result;
+  }
+
+  async #writeTo(name: string, writes: readonly Write[], outcomes: Map<Write, Outcome>): Promise<void> {
+    const index = this.#catalogue.indices.get(name) ?? await this.#change((next) => addIndex(next, name, null));
+    const fields = new Map(index.fields);
+    const ids = JSON.stringify(writes.flatMap(({ id }) => id ?? []));
+    const taken = new Set(ids === "[]" ? [] : this.segmentsOf(index).flatMap((each) => each.knownIds(ids)));
+    const conflict = new Refusal(409, "version_conflict_engine_exception", "version conflict, document already exists");
+    const nowMs = this.#deps.clock.now();
+    const accepted = new Map<Write, NewLine>();
+    for (const write of writes) {
+      const { id, source } = write;
+      const indexed = orRefusal(() => {
+        checkWrite(write);
+        return id !== null && taken.has(id) ? conflict : indexDocument(source, fields, nowMs);
+      });
+      if (indexed instanceof Refusal) outcomes.set(write, indexed);
+      else {
+        accepted.set(write, { id, source, ...indexed });
+        if (id !== null) taken.add(id);
+      }
+    }
+    if (accepted.size === 0) return;
+    if (fields.size > index.fields.size) await this.#change(({ indices }) => indices.set(name, { ...index, fields }));
+    let arrival = this.#catalogue.nextArrival;
+    await this.#withRoom(() => this.#append(index, [...accepted.values()], nowMs));
+    for (const write of accepted.keys()) outcomes.set(write, arrival++);
+    await this.#keepSize();
+  }
+
+  async #append(index: Index, lines: readonly NewLine[], nowMs: number): Promise<void> {
+    const { directory } = this.#options;
+    const firstArrival = this.#catalogue.nextArrival;
+    const last = this.segmentsOf(index).at(-1);
+    // On a disk smaller than the store's limit, too, there must be older segments to give way.
+    const room = (await this.#deps.disk.space(directory)).freeBytes + this.#bytes();
+    const hasRoom = last !== undefined && firstArrival + lines.length <= last.firstArrival + slotsMax &&
+      last.summary.bytes < Math.min(this.#segmentBytes, room * limits.segmentShare) &&
+      nowMs - last.summary.written.from < Math.max(limits.sweepMs, this.#retentionOf(index) * limits.segmentShare);
+    // Closing gives the room of its write-ahead log back.
+    if (!hasRoom) last?.close();
+    const segment = hasRoom ? last : new Segment(directory, { index: index.number, firstArrival }, this.#files);
+    try {
+      segment.append(lines, firstArrival, nowMs);
+    } catch (error) {
+      if (hasRoom) segment.close();
+      else await this.#remove(segment);
+      throw error;
+    }
+    if (!hasRoom) this.#segments.push(segment);
+    this.#catalogue.nextArrival += lines.length;
+  }
+
+  /** On a full disk the oldest lines go until `write` succeeds. */
+  async #withRoom(write: () => Promise<void>): Promise<void> {
+    for (;;) {
+      try {
+        return await write();
+      } catch (error) {
+        if (!(error instanceof DiskError) || error.kind !== "noSpace") throw error;
+        if (await this.#dropOldest("DiskFull", "The disk is full")) continue;
+        this.#deps.warn("DiskFull", "The disk is full and no logs are left to remove: new lines are refused");
+        throw new Refusal(429, "cluster_block_exception", "the disk of the log store is full");
+      }
+    }
+  }
+
+  #bytes(): number {
+    return this.#segments.reduce((sum, { summary }) => sum + summary.bytes, 0);
+  }
+
+  async #keepSize(): Promise<void> {
+    while (this.#bytes() > this.#options.maxBytes) {
+      await this.#dropOldest("SizeLimit", "The logs have reached --max-size");
+    }
+  }
+
+  async #dropOldest(reason: "DiskFull" | "SizeLimit", why: string): Promise<boolean> {
+    const [oldest] = this.#segments.toSorted((a, b) => a.summary.arrivals.to - b.summary.arrivals.to);
+    if (oldest === undefined) return false;
+    await this.#remove(oldest);
+    const { lines, written } = oldest.summary;
+    this.#deps.warn(reason, `${why}: removed the oldest ${lines} lines, stored until ${dateText(written.to)}`);
+    return true;
+  }
+
+  #forget(segment: Segment): void {
+    this.#segments = this.#segments.filter((each) => each !== segment);
+    segment.isGone = true;
+    segment.close();
+  }
+
+  async #remove(segment: Segment): Promise<void> {
+    this.#forget(segment);
+    for (const end of ["-wal", "-journal", ""]) await this.#deps.disk.remove(segment.path + end);
+  }
+}
+
+/** A large bulk is written in parts: searches get their turn between them, and no segment outgrows its share. */
+function partsOf(writes: readonly Write[], segmentBytes: number): Iterable<Write[]> {
+  const size = Math.min(segmentBytes, 2 * limits.batchLengthMax);
+  let length = 0;
+  return Map.groupBy(writes, ({ source }) => Math.floor((length += source.length) / size)).values();
+}

@@ -1,0 +1,98 @@
+import { gunzipSync } from "node:zlib";
+import * as logging from "../../addons/logging/mod.ts";
+import { byteCount, duration, portNumber, ValueError } from "../../base/values/mod.ts";
+import { loadDatabase } from "../../platform/deno/mod.ts";
+import {
+  extensionFlags,
+  extensionOptions,
+  inContainer,
+  type InPod,
+  listenAddress,
+  outsideFlags,
+  runInPod,
+} from "./_pod.ts";
+import { atLeast, readSettings, refuse, type Settings } from "./_settings.ts";
+
+/** `sauropod.dev/logging`. argv: `store FLAGS` or `collector FLAGS`, as docs/logging.md lists them. */
+
+const storeFlags = {
+  ...extensionFlags,
+  "data-dir": String,
+  "max-size": atLeast(byteCount, "4Mi"),
+  retention: atLeast(duration, "1m"),
+};
+
+const collectorFlags = {
+  ...outsideFlags,
+  "data-dir": String,
+  node: String,
+  "forward-port": portNumber,
+  "shared-key": String,
+  elasticsearch: httpUrl,
+  loki: httpUrl,
+  "output-ca": String,
+  "output-authorization": (text: string) => text.trim(),
+  "loki-tenant": String,
+};
+
+function httpUrl(text: string): URL {
+  const url = URL.parse(text);
+  if (url === null || !/^https?:$/.test(url.protocol)) {
+    throw new ValueError("Not a URL such as http://logs.example:9200.");
+  }
+  if (url.username !== "") throw new ValueError("Give the user and the password by LOG_OUTPUT_AUTHORIZATION.");
+  return url;
+}
+
+function directoryOf(given: { "data-dir"?: string; kubeconfig?: string }): string {
+  if (given.kubeconfig !== undefined) return given["data-dir"] ?? refuse("--kubeconfig needs --data-dir");
+  return inContainer(given["data-dir"] ?? logging.logDataDirectory);
+}
+
+async function store(given: Settings<typeof storeFlags>): Promise<void> {
+  const openDatabase = await loadDatabase();
+  await runInPod(logging.logStore.name, (pod) =>
+    logging.startLogStore({
+      ...extensionOptions(logging.logStore, given, pod),
+      directory: directoryOf(given),
+      maxBytes: given["max-size"] ?? logging.storeBytes,
+      retentionMs: given.retention ?? logging.retentionMs,
+    }, { ...pod.platform, client: pod.client, openDatabase }), given);
+}
+
+async function collector(given: Settings<typeof collectorFlags>): Promise<void> {
+  if (given.elasticsearch && given.loki) refuse("Give --elasticsearch or --loki, not both");
+  const port = given["forward-port"] ?? (given.kubeconfig === undefined ? logging.logCollector.port : null);
+  const gunzip = (bytes: Uint8Array, maxOutputLength: number) => gunzipSync(bytes, { maxOutputLength });
+  await runInPod(logging.logCollector.name, (pod) =>
+    logging.startCollector({
+      node: given.node ?? "",
+      directory: directoryOf(given),
+      output: outputOf(given, pod),
+      forward: port === null ? null : { address: listenAddress(pod, port), sharedKey: given["shared-key"] ?? "" },
+    }, { ...pod.platform, client: pod.client, transport: pod.transport, gunzip }), given);
+}
+
+function outputOf(given: Settings<typeof collectorFlags>, pod: InPod): logging.Output {
+  const { elasticsearch, loki, "output-ca": ca, "output-authorization": authorization, "loki-tenant": tenant } = given;
+  const protocol = logging.protocols[loki ? "loki" : "elasticsearch"];
+  const url = (loki ?? elasticsearch)?.href.replace(/\/$/, "").replace(protocol.path, "");
+  if (url === undefined) return { protocol, transport: (path, init) => pod.transport(logging.logsPath + path, init) };
+  const http = pod.platform.network.http.client({ http2: false, ...ca && { tls: { ca: pod.read(ca) } } });
+  const own = { ...authorization && { authorization }, ...tenant && { "x-scope-orgid": tenant } };
+  return {
+    protocol,
+    transport: (path, { body, ...init }) =>
+      http.fetch(url + path, {
+        ...init,
+        body: body?.slice() ?? null,
+        headers: { ...init.headers, ...own },
+        redirect: "manual",
+      }),
+  };
+}
+
+const [role, ...args] = Deno.args;
+if (role === "store") await store(readSettings(args, "LOG", storeFlags));
+else if (role === "collector") await collector(readSettings(args, "LOG", collectorFlags));
+else refuse('The first argument is "store" or "collector"');

@@ -1,0 +1,49 @@
+import { DatabaseSync, type StatementSync } from "node:sqlite";
+import type { Database, SqlValue } from "../database.ts";
+import { DiskError } from "../mod.ts";
+
+/**
+ * With an exclusive lock the write-ahead log needs no shared file, so that a full disk can still be read. The cache is
+ * small because the kernel has one too, and many databases may be open.
+ */
+const settings = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
+  PRAGMA temp_store = MEMORY; PRAGMA cache_size = -512`;
+
+export function openDatabase(path: string): Database {
+  function mapped<T>(work: () => T): T {
+    try {
+      return work();
+    } catch (cause) {
+      if (!(cause instanceof Error) || cause instanceof DiskError) throw cause;
+      const kind = cause.message.includes("disk is full") ? "noSpace" : "io";
+      throw new DiskError(kind, `Cannot use ${path}: ${cause.message}`, { cause });
+    }
+  }
+  const sqlite = mapped(() => new DatabaseSync(path));
+  const statements = new Map<string, StatementSync>();
+  const prepared = (sql: string) => statements.getOrInsertComputed(sql, () => sqlite.prepare(sql));
+  const script = (sql: string) => mapped(() => sqlite.exec(sql));
+  try {
+    script(settings);
+  } catch (error) {
+    sqlite.close();
+    throw error;
+  }
+  return {
+    script,
+    run: (sql, ...parameters) => void mapped(() => prepared(sql).run(...parameters)),
+    // The statement's author knows its columns.
+    rows: <Row>(sql: string, ...parameters: SqlValue[]) => mapped(() => prepared(sql).all(...parameters) as Row[]),
+    transaction(work) {
+      script("BEGIN");
+      try {
+        work();
+        script("COMMIT");
+      } finally {
+        // After some failures SQLite has rolled back by itself.
+        if (sqlite.isTransaction) script("ROLLBACK");
+      }
+    },
+    close: () => mapped(() => sqlite.close()),
+  };
+}

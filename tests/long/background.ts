@@ -1,0 +1,52 @@
+import { root } from "../e2e/harness.ts";
+
+/** A program that runs beside a test, and is killed at its end. */
+export class Background implements AsyncDisposable {
+  /** The end of its output and its errors. */
+  said = "";
+  readonly pid: number;
+  readonly #process: Deno.ChildProcess;
+  readonly #ended: Promise<unknown>;
+  #hasEnded = false;
+
+  constructor([program = "", ...args]: readonly string[], options: Pick<Deno.CommandOptions, "cwd" | "env"> = {}) {
+    this.#process = new Deno.Command(program, { ...options, args, stdin: "null", stdout: "piped", stderr: "piped" })
+      .spawn();
+    const { pid, stdout, stderr, status } = this.#process;
+    this.pid = pid;
+    const heard = [stdout, stderr].map(async (stream) => {
+      for await (const text of stream.pipeThrough(new TextDecoderStream())) this.said = (this.said + text).slice(-1e6);
+    });
+    this.#ended = Promise.all([...heard, status.then(() => this.#hasEnded = true)]);
+  }
+
+  /** Polls until `condition` holds, and fails with the program's last words. A condition that throws does not hold yet. */
+  async until(condition: () => Promise<boolean>, timeoutMs = 120_000): Promise<void> {
+    for (const deadline = performance.now() + timeoutMs;; await new Promise((resolve) => setTimeout(resolve, 200))) {
+      const result = await condition().catch(String);
+      if (result === true) return;
+      if (this.#hasEnded || performance.now() > deadline) {
+        throw new Error(`${condition} is ${result}\n${this.said.slice(-3_000)}`);
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (!this.#hasEnded) this.#process.kill("SIGKILL");
+    await this.#ended;
+  }
+}
+
+/** The command that runs a module of this repository. */
+export function ownModule(path: string, ...args: string[]): string[] {
+  return [
+    Deno.execPath(),
+    "run",
+    "--allow-all",
+    "--quiet",
+    "--no-check",
+    `--config=${root}deno.json`,
+    root + path,
+    ...args,
+  ];
+}
