@@ -1,6 +1,6 @@
 import { createRestClient, createTransport } from "../client/mod.ts";
 import type { RestClient, Transport } from "../client/types.ts";
-import type { Platform } from "../platform/mod.ts";
+import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { dataDirectory, layout } from "./home.ts";
 import { balancerUrl } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
@@ -11,9 +11,12 @@ export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
 }
 
 export function adminTransport(spec: ClusterSpec, platform: Platform): Transport {
+  return createTransport({ endpoints: [balancerUrl(spec)], tls: adminTls(spec) }, platform);
+}
+
+export function adminTls(spec: ClusterSpec): TlsIdentity {
   const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(spec.name)}/${layout.pki}/${file}`);
   // A machine that has joined is nobody's administrator: it sees what its node may.
   const who = spec.joined?.node ?? "admin";
-  const tls = { ca: read("ca.crt"), cert: read(`${who}.crt`), key: read(`${who}.key`) };
-  return createTransport({ endpoints: [balancerUrl(spec)], tls }, platform);
+  return { ca: read("ca.crt"), cert: read(`${who}.crt`), key: read(`${who}.key`) };
 }

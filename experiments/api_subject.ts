@@ -4,8 +4,8 @@ import { parseTime } from "../api/time.ts";
 import { createRestClient, createTransport, isNotFound, type LeaseObject } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import type { Platform } from "../platform/mod.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
-import { apiServerUrls } from "../cluster/plan.ts";
+import { adminTls } from "../cluster/api_access.ts";
+import { apiServerUrls, balancerUrl } from "../cluster/plan.ts";
 import type { ClusterSpec } from "../cluster/spec.ts";
 import { apiRegisters } from "./api_registers.ts";
 import { Breaker, type Election } from "./breaker.ts";
@@ -71,10 +71,9 @@ function electionOf(scenario: Scenario, client: RestClient): Election | null {
  * for everything else.
  */
 function connect(spec: ClusterSpec, platform: Platform) {
-  const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(spec.name)}/${layout.pki}/${file}`);
-  const tls = { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
-  const urls = apiServerUrls(spec);
-  const options = { tls, requestTimeoutMs: limits.requestTimeoutMs };
+  // An enclosed cluster has one door, which leads to its apiservers by turns.
+  const urls = apiServerUrls(spec).map((url) => spec.enclosed === true ? balancerUrl(spec) : url);
+  const options = { tls: adminTls(spec), requestTimeoutMs: limits.requestTimeoutMs };
   const rotated = (i: number) => [...urls.slice(i), ...urls.slice(0, i)];
   // Each begins at the first of its list, rather than at a random one.
   const first = { ...platform, random: { next: () => platform.random.next(), int: () => 0 } };

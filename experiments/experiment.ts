@@ -3,6 +3,7 @@ import type { Platform } from "../platform/mod.ts";
 import type { FaultRecord, Recording } from "./analysis.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
+import type { LoadRecord } from "./load.ts";
 import { strikeUnderLoad } from "./strikes.ts";
 import type { Subject } from "./subject.ts";
 import { startWatcher, type Watcher } from "./watchers.ts";
@@ -14,6 +15,8 @@ export interface ExperimentConfig {
   readonly rate: number;
   readonly seed: number;
   readonly onRun: (run: number, fault: FaultRecord) => void;
+  /** An operation of the load has ended. */
+  readonly onRecord?: (record: LoadRecord) => void;
   /** Ends it early; what was broken is healed all the same. */
   readonly signal: AbortSignal;
 }

@@ -13,6 +13,7 @@ export interface StrikesConfig extends Pick<LoadConfig, "pace" | "writesOnly"> {
   /** Undisturbed load before each strike; {@linkcode limits.settleMs} when left out. */
   readonly settleMs?: number;
   readonly nextKey?: LoadConfig["nextKey"];
+  readonly onRecord?: LoadConfig["onRecord"];
   /** It was struck. */
   readonly onRun?: (run: number, fault: FaultRecord) => void;
   /** It has been whole again for a while. @param gapMs see {@linkcode gapAfter} */
@@ -42,6 +43,7 @@ export async function strikeUnderLoad(
       nextKey: config.nextKey ?? ((draw) => `register-${draw(limits.keys)}`),
       onRecord: (record) => {
         if (operations.length < limits.operationsMax) operations.push(record);
+        config.onRecord?.(record);
       },
       doubted: () => subject.doubted?.() ?? null,
     },

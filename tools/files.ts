@@ -1,10 +1,17 @@
-/** Repo-relative paths of the TypeScript files under `root`, sorted; hidden directories, test data and node_modules left out. */
+/** Deno projects of their own, so that only their users download their packages (ADR 47). */
+export const sideProjects: readonly string[] = ["addons/dashboard/page", "tests/browser"];
+
+/**
+ * Repo-relative paths of the TypeScript files under `root`, sorted; hidden directories, test data, node_modules and
+ * {@linkcode sideProjects} left out.
+ */
 export function sourceFiles(root: string): string[] {
   const found: string[] = [];
   function walk(directory: string): void {
     for (const entry of Deno.readDirSync(`${root}/${directory}`)) {
       if (entry.name.startsWith(".") || entry.name === "node_modules" || entry.name === "testdata") continue;
       const path = directory === "" ? entry.name : `${directory}/${entry.name}`;
+      if (sideProjects.includes(path)) continue;
       if (entry.isDirectory) walk(path);
       else if (entry.isFile && entry.name.endsWith(".ts") && !entry.name.endsWith(".d.ts")) found.push(path);
     }

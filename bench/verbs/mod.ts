@@ -2,6 +2,7 @@ import type { Verb } from "../../cluster/cli/verb.ts";
 import { apiserver } from "./apiserver.ts";
 import { containers } from "./containers.ts";
 import { controllers } from "./controllers.ts";
+import { dashboard } from "./dashboard.ts";
 import { failover } from "./failover.ts";
 import { ingress } from "./ingress.ts";
 import { network } from "./network.ts";
@@ -18,4 +19,5 @@ export const benchmarks: readonly Verb[] = [
   containers,
   network,
   ingress,
+  dashboard,
 ];

@@ -71,7 +71,7 @@ export async function chaosResume(spec: ClusterSpec, target: string | null): Pro
 }
 
 /** Whether the process is stopped by a signal (state T of /proc/PID/stat). Where there is no /proc: assume so. */
-function isStopped(pid: number): boolean {
+export function isStopped(pid: number): boolean {
   try {
     return procStatField(Deno.readTextFileSync(`/proc/${pid}/stat`), 3) === "T";
   } catch {

@@ -113,7 +113,7 @@ async function forward(spec: ClusterSpec, args: string[], show: (place: string) 
   return isEnded ? 0 : code;
 }
 
-function startBrowser(url: string): void {
+export function startBrowser(url: string): void {
   const usual = Deno.build.os === "darwin" ? ["open"] : ["wslview", "xdg-open"];
   for (const program of [...Deno.env.get("BROWSER")?.split(":") ?? [], ...usual]) {
     try {

@@ -10,6 +10,7 @@ import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { compiled, filesOf, rewritten } from "./compile.ts";
 import { declarationsOf } from "./declarations.ts";
+import { packedPage } from "./page.ts";
 import { packageProblems, runtimeSettings, writeExplanations } from "./manifest.ts";
 
 /** What programs import; package.json has a name for each. */
@@ -28,7 +29,8 @@ async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
   const edges = edgesOf(await readGraph(root), root);
   const started = sourceFiles(root).filter((path) => programs.test(path));
-  const files = filesOf([...libraries, ...started], edges);
+  const page = packedPage(root);
+  const files = filesOf([...libraries, ...started, ...page.imported], edges);
   const settings = JSON.parse(read("deno.json"));
   const from = (paths: readonly string[]) => edges.filter((edge) => paths.includes(edge.from));
   const problems = packageProblems(JSON.parse(read("package.json")), settings, from(filesOf(libraries, edges)));
@@ -46,6 +48,7 @@ async function build(root: string): Promise<string> {
     else await write(path, await Deno.readFile(`${root}/${path}`));
   }
   for (const [path, text] of declarationsOf(libraries, read)) await write(path.replace(/ts$/, "d.ts"), rewritten(text));
+  for (const [path, text] of page.files) await write(path, text);
   await writeExplanations(write);
   await write("deno.json", JSON.stringify(runtimeSettings(settings, from(files)), null, 2));
   await write("deno.lock", read("deno.lock"));

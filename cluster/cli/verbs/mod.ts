@@ -17,6 +17,7 @@ import { configSchema } from "./config/schema.ts";
 import { configView } from "./config/view.ts";
 import { containerCommit } from "./container/commit.ts";
 import { containerDiff } from "./container/diff.ts";
+import { dashboard } from "./dashboard.ts";
 import { dns } from "./dns.ts";
 import { doctor } from "./doctor.ts";
 import { down } from "./down.ts";
@@ -89,6 +90,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   },
   kubeconfig,
   kubectl,
+  dashboard,
   open,
   dns,
   logs,

@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import type { Pod } from "../../../api/gen/types.ts";
+import { prng } from "../../../base/prng.ts";
+import { type Cell, Census, isEmpty } from "./census.ts";
+
+Deno.test("Census: its news add up to a count from scratch, whatever comes, moves, ends and is listed anew", () => {
+  const random = prng(7);
+  const census = new Census();
+  const told = new Map<string, Cell>();
+  const pods = new Map<string, { nodeName: string; cpu: number }>();
+  const nodes = new Set<string>();
+  const names = ["", "a", "b", "c"];
+  for (let step = 0; step < 3_000; step++) {
+    const [draw, isGone, nodeName] = [random.int(50), random.int(3) === 0, names[random.int(4)] ?? ""];
+    if (draw === 0) {
+      census.forgetPods();
+      pods.clear();
+    } else if (draw === 1) {
+      census.forgetNodes();
+      nodes.clear();
+    } else if (draw < 10 && nodeName !== "") {
+      census.node({ metadata: { name: nodeName } }, isGone);
+      nodes[isGone ? "delete" : "add"](nodeName);
+    } else {
+      const [name, cpu, phase] = [`p${random.int(8)}`, random.int(900), draw > 45 ? "Succeeded" : "Running"];
+      const containers = [{ name, resources: { requests: { cpu: `${cpu}m` } } }];
+      const pod: Pod = { metadata: { name }, spec: { nodeName, containers }, status: { phase } };
+      census.pod(pod, isGone);
+      if (isGone || phase === "Succeeded") pods.delete(name);
+      else pods.set(name, { nodeName, cpu });
+    }
+    if (random.int(3) > 0) continue;
+    for (const cell of census.takeChanged()) told.set(cell.name, structuredClone(cell));
+    for (const name of names) {
+      const own = [...pods.values()].filter((each) => each.nodeName === name);
+      const cell = told.get(name);
+      assert.equal(cell === undefined || isEmpty(cell), own.length === 0 && !nodes.has(name));
+      assert.equal(cell?.requested.cpu ?? 0, own.reduce((sum, { cpu }) => sum + cpu, 0));
+      assert.equal(cell?.unready ?? 0, own.length);
+    }
+  }
+});

@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { logCharsMax, logLinesMax } from "../limits.ts";
+import { editable, rebase, replacement } from "./edit.ts";
+import { refusal } from "./guard.ts";
+import { logTail, plainText } from "./log_tail.ts";
+import { rolloutsOf } from "./rollout.ts";
+
+Deno.test("rebase() keeps both sides' changes and removals, and names what clashes", () => {
+  const { value, clashes } = rebase({
+    base: { spec: { a: 1, b: 1, c: 1, d: 1, list: [1] } },
+    mine: { spec: { a: 2, b: 1, d: 1, list: [2] }, labels: { mine: "" } },
+    theirs: { spec: { a: 1, b: 3, c: 1, list: [3] }, labels: { constructor: "" } },
+  });
+  assert.deepEqual(value, { spec: { a: 2, b: 3, list: [2] }, labels: { mine: "", constructor: "" } });
+  assert.deepEqual(clashes, ["spec.list"]);
+});
+
+Deno.test("replacement() puts back the status and the version that editable() hides", () => {
+  const current = { metadata: { name: "a", resourceVersion: "7" }, status: { ready: true } };
+  assert.deepEqual(editable(current), { metadata: { name: "a" } });
+  assert.deepEqual(replacement(editable(current), current), current);
+});
+
+Deno.test("refusal() lets in the page itself, and no other name, port or sandbox", () => {
+  const passes = (host: string, origin: string | null, isLocal = true) => refusal({ host, origin }, isLocal) === null;
+  assert.ok(passes("127.0.0.1:8801", null) && passes("localhost:9", "http://localhost:9"));
+  assert.ok(passes("dash.example", "https://dash.example", false));
+  assert.ok(!passes("dash.example", "https://other.example", false));
+  for (const host of ["other.example", "127.0.0.1.example", "localhost.example:80"]) assert.ok(!passes(host, null));
+  for (const origin of ["null", "http://127.0.0.1:8802"]) assert.ok(!passes("127.0.0.1:8801", origin));
+});
+
+Deno.test("logTail() keeps the end of a log, of many lines or of one", () => {
+  assert.equal(logTail("\na", "b\n"), "\nab\n");
+  assert.equal(logTail("old\n", "new\n".repeat(logLinesMax)), "new\n".repeat(logLinesMax));
+  assert.equal(logTail("", "x".repeat(2 * logCharsMax)).length, logCharsMax);
+  assert.equal(plainText("\x1b[1;31mred\x1b[0m [0m"), "red [0m");
+});
+
+Deno.test("rolloutsOf() reads its owner's ControllerRevisions, the newest first", () => {
+  const template = { metadata: { labels: { app: "db" } }, spec: { containers: [{ image: "db:1" }] } };
+  const record = (uid: string, revision: number) => ({
+    metadata: { ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid, controller: true }] },
+    revision,
+    data: { spec: { template: { $patch: "replace", ...template } } },
+  });
+  const rollouts = rolloutsOf("own", [record("own", 2), record("other", 3), record("own", 10)]);
+  assert.deepEqual(rollouts.map(({ revision, images }) => [revision, ...images]), [[10, "db:1"], [2, "db:1"]]);
+  assert.deepEqual(rollouts[0]?.patch.at(-1), { op: "replace", path: "/spec/template", value: template });
+});

@@ -1,0 +1,30 @@
+/** What keeps other sites away from the page. */
+
+export interface Provenance {
+  readonly host: string;
+  readonly origin: string | null;
+}
+
+/**
+ * Why a request is refused; null: it is not.
+ * @param isLocal the server holds a kubeconfig's credentials. A site that points its own name at 127.0.0.1 is its own
+ * origin there, so the name counts too. The port does not: `ssh -L` changes it
+ */
+export function refusal({ host, origin }: Provenance, isLocal: boolean): string | null {
+  if (isLocal && !/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)) {
+    return "The dashboard answers only as 127.0.0.1 or localhost";
+  }
+  const isOwn = origin === null || origin === `http://${host}` || origin === `https://${host}`;
+  return isOwn ? null : "The dashboard answers only its own page";
+}
+
+/** Of every answer. Styles may be inline because the editor and the terminal write their own; they can fetch nothing. */
+export const guardHeaders = {
+  "content-security-policy": "default-src 'none'; script-src 'self'; connect-src 'self'; img-src 'self'; " +
+    "style-src 'self' 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  "cross-origin-opener-policy": "same-origin",
+  "cross-origin-resource-policy": "same-origin",
+  "referrer-policy": "same-origin",
+  "x-content-type-options": "nosniff",
+  "cache-control": "no-store",
+} as const;

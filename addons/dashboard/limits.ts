@@ -1,0 +1,24 @@
+/** Beyond it the session that was used longest ago ends. */
+export const sessionsMax = 1_000;
+/** So that one user cannot end everybody else's. */
+export const sessionsOfUserMax = 20;
+export const sessionIdleMs = 12 * 3_600_000;
+/** Watches, logs and terminals of one session. */
+export const socketsMax = 100;
+/** What an apiserver takes. */
+export const bodyBytesMax = 3 * 1024 * 1024;
+/** Of a sign-in or a fault. */
+export const ownBodyBytesMax = 64 * 1024;
+/** A stream waits while the browser is so far behind. */
+export const backlogBytes = 1024 * 1024;
+export const backlogPollMs = 20;
+/** A terminal cannot be made to wait: it is cut off. */
+export const terminalBacklogBytesMax = 16 * 1024 * 1024;
+export const reviewTimeoutMs = 5_000;
+/** How often the right to see the control plane is asked for again. */
+export const rightFreshMs = 5_000;
+/** While no apiserver answers, its last word counts so long for looking and healing. */
+export const rightStaleMs = 3_600_000;
+/** What the page keeps of a log. */
+export const logLinesMax = 2_000;
+export const logCharsMax = 500_000;

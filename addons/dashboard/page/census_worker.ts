@@ -1,0 +1,59 @@
+/** Reads every node and pod beside the page's thread, and tells it the cells that changed. */
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { type Cell, Census } from "../core/census.ts";
+import { session } from "./data/api.ts";
+import { follow } from "./data/follow.ts";
+import { corePath } from "./data/kinds.ts";
+
+export interface CensusOrder {
+  readonly session: string;
+  readonly namespace: string;
+  readonly at: number | null;
+}
+
+export interface CensusNews {
+  readonly cells: readonly Cell[];
+  /** Null: still loading; "": all is well. */
+  readonly errors: Record<"nodes" | "pods", string | null>;
+  /** Of pods, in the last second. */
+  readonly changesPerSecond: number;
+}
+
+const newsMs = 100;
+
+onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) => {
+  session.id = order.session;
+  const census = new Census();
+  const errors: CensusNews["errors"] = { nodes: null, pods: null };
+  // The page ends the whole worker.
+  const { signal } = new AbortController();
+  let [changes, changesPerSecond, countedAt, told] = [0, 0, performance.now(), ""];
+
+  function tell(): void {
+    const [cells, rest] = [census.takeChanged(), { errors, changesPerSecond }];
+    if (cells.length > 0 || told !== JSON.stringify(rest)) postMessage({ cells, ...rest } satisfies CensusNews);
+    told = JSON.stringify(rest);
+  }
+
+  void follow<Node>({ path: corePath("nodes"), at }, {
+    reset: () => census.forgetNodes(),
+    put: (node, isGone) => census.node(node, isGone),
+    settled: (error) => errors.nodes = error,
+  }, signal);
+  void follow<Pod>({ path: corePath("pods", { namespace }), at }, {
+    reset() {
+      census.forgetPods();
+      errors.pods = null;
+    },
+    put(pod, isGone) {
+      census.pod(pod, isGone);
+      if (errors.pods !== null) changes++;
+    },
+    settled: (error) => errors.pods = error,
+  }, signal);
+  setInterval(tell, newsMs);
+  setInterval(() => {
+    const now = performance.now();
+    [changesPerSecond, changes, countedAt] = [changes * 1000 / (now - countedAt), 0, now];
+  }, 1000);
+};

@@ -1,0 +1,88 @@
+import { jsonText, parseExact } from "../../../../api/codec/json.ts";
+import { ApiError, errorFromBody } from "../../../../api/status.ts";
+import { sessionHeader, socketProtocol } from "../../types.ts";
+
+/** Set once by the page, and once by its worker. */
+export const session = { id: "", onEnded: () => {} };
+
+export interface Asking {
+  readonly method?: string;
+  readonly body?: unknown;
+  readonly type?: string;
+  readonly accept?: string;
+  readonly signal?: AbortSignal;
+}
+
+/** Asks the dashboard's own server. @throws {ApiError} */
+export async function ask<T>(path: string, { method, body, type, accept, signal }: Asking = {}): Promise<T> {
+  const json = "application/json";
+  const response = await fetch(path, {
+    method: method ?? (body === undefined ? "GET" : "POST"),
+    headers: { [sessionHeader]: session.id, accept: accept ?? json, "content-type": type ?? json },
+    body: body === undefined ? null : jsonText(body),
+    signal,
+  });
+  const text = await response.text();
+  const value = response.headers.get("content-type")?.includes("json") ? parseExact(text) : text;
+  if (response.status === 401) session.onEnded();
+  if (!response.ok) throw errorFromBody(response.status, value);
+  // What a path answers is the API's contract.
+  return value as T;
+}
+
+/** Asks the Kubernetes API as the user. */
+export function api<T>(path: string, asking?: Asking): Promise<T> {
+  return ask<T>(`k8s${path}`, asking);
+}
+
+export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
+
+/** Empty values are left out. */
+export function withQuery(path: string, query: Query): string {
+  const given = Object.entries(query).flatMap(([name, value]) => value ? [[name, String(value)]] : []);
+  return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
+}
+
+export interface Listening {
+  readonly path: string;
+  readonly accept?: string;
+  readonly signal: AbortSignal;
+  onBytes(bytes: Uint8Array, socket: WebSocket): void;
+}
+
+/** Resolves at the end of the stream; rejects when it was refused or broke, or `onBytes` threw. */
+export function listen(route: "stream" | "exec", { path, accept, signal, onBytes }: Listening): Promise<void> {
+  const url = new URL(withQuery(route, { path, accept }), location.href).href.replace(/^http/, "ws");
+  const socket = new WebSocket(url, [socketProtocol, session.id]);
+  const close = () => socket.close();
+  socket.binaryType = "arraybuffer";
+  signal.addEventListener("abort", close);
+  if (signal.aborted) close();
+  return new Promise<void>((resolve, reject) => {
+    socket.onmessage = ({ data }) => {
+      try {
+        if (typeof data === "string") throw errorFromBody(500, JSON.parse(data));
+        onBytes(new Uint8Array(data), socket);
+      } catch (error) {
+        reject(error);
+      }
+    };
+    socket.onclose = ({ code }) => code === 1000 || signal.aborted ? resolve() : reject(new Error("Connection lost"));
+  }).finally(() => {
+    signal.removeEventListener("abort", close);
+    close();
+  });
+}
+
+/** Of HTTP; 0: no answer came. */
+export function codeOf(error: unknown): number {
+  return error instanceof ApiError ? error.code : 0;
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}

@@ -1,0 +1,109 @@
+import { parseExact } from "../../../../api/codec/json.ts";
+import { errorFromBody } from "../../../../api/status.ts";
+import { fromUtf8 } from "../../../../base/bytes.ts";
+import { lineSplitter } from "../../../../client/wire.ts";
+import { api, codeOf, listen, messageOf, pause, type Query, withQuery } from "./api.ts";
+
+export interface Source {
+  readonly path: string;
+  readonly labelSelector?: string;
+  readonly fieldSelector?: string;
+  /** The items are the rows of `kubectl get`. */
+  readonly asTable?: boolean;
+  /** A revision of the store; null: now, and from now on. */
+  readonly at: number | null;
+}
+
+export interface Column {
+  readonly name: string;
+  readonly priority?: number;
+}
+
+export interface Sink<T> {
+  /** A list begins: forget all. */
+  reset(columns: readonly Column[]): void;
+  put(item: T, isGone: boolean): void;
+  /** "": all is there, and up to date. */
+  settled(error: string): void;
+}
+
+interface Part<T> {
+  readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
+  readonly columnDefinitions?: readonly Column[];
+  readonly items?: readonly T[];
+  readonly rows?: readonly T[];
+}
+
+const pageSize = 2_000;
+const retryMs = 1_000;
+/** Of what cannot be watched. */
+const pollMs = 5_000;
+const watchSeconds = 120;
+
+export function atRevision(at: number | null): Query {
+  return at === null ? {} : { resourceVersion: at, resourceVersionMatch: "Exact" };
+}
+
+/** List and watch until `signal` aborts, or the request proves wrong. Unlike an informer it keeps nothing. */
+export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSignal): Promise<void> {
+  const { path, at, asTable, ...selectors } = source;
+  const accept = asTable ? "application/json;as=Table;v=v1;g=meta.k8s.io,application/json" : "application/json";
+  let version = "";
+
+  async function list(): Promise<void> {
+    let part: Part<T> | undefined;
+    do {
+      const from = part === undefined ? atRevision(at) : { continue: part.metadata?.continue };
+      const next = await api<Part<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), { accept, signal });
+      if (part === undefined) sink.reset(next.columnDefinitions ?? []);
+      part = next;
+      for (const item of part.rows ?? part.items ?? []) sink.put(item, false);
+    } while (part.metadata?.continue);
+    version = part.metadata?.resourceVersion ?? "";
+  }
+
+  function watch(): Promise<void> {
+    const lines = lineSplitter();
+    const query = { watch: true, resourceVersion: version, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
+    return listen("stream", {
+      path: withQuery(path, { ...selectors, ...query }),
+      accept,
+      // A frozen apiserver does not end it.
+      signal: AbortSignal.any([signal, AbortSignal.timeout((watchSeconds + 10) * 1000)]),
+      onBytes(bytes) {
+        for (const line of lines.push(bytes)) {
+          const { type, object } = parseExact(fromUtf8(line)) as { type: string; object: T & Part<T> };
+          if (type === "ERROR") throw errorFromBody(500, object);
+          version = object.metadata?.resourceVersion || version;
+          if (type === "BOOKMARK") continue;
+          for (const item of (asTable && object.rows) || [object]) sink.put(item, type === "DELETED");
+        }
+      },
+    });
+  }
+
+  let isBroken = false;
+  while (!signal.aborted) {
+    try {
+      if (version === "") await list();
+      // A quiet watch would never say that the API is back, nor a refused WebSocket why.
+      else if (isBroken) await api(withQuery(path, { ...selectors, limit: 1 }), { signal });
+      isBroken = false;
+      sink.settled("");
+      if (at !== null) return;
+      await (version === "" ? pause(pollMs) : watch());
+    } catch (error) {
+      if (signal.aborted) return;
+      const code = codeOf(error);
+      if (version !== "" && [403, 405, 410].includes(code)) {
+        version = "";
+        if (code !== 410) await pause(pollMs);
+        continue;
+      }
+      if (isBroken || version === "") sink.settled(messageOf(error));
+      if (version === "" && (at !== null || [400, 403, 404, 405].includes(code))) return;
+      isBroken = true;
+    }
+    await pause(retryMs);
+  }
+}

@@ -1,0 +1,132 @@
+import { createContext } from "preact";
+import { useContext, useEffect, useState } from "preact/hooks";
+import type { ResourceAttributes, SelfSubjectAccessReview } from "../../../../api/gen/types.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import type { Identity } from "../../types.ts";
+import { api, messageOf } from "./api.ts";
+import { type Column, follow, type Source } from "./follow.ts";
+import type { Kind } from "./kinds.ts";
+
+/** What every view is seen through. */
+export interface Scope {
+  readonly identity: Identity;
+  readonly kinds: readonly Kind[];
+  /** "": all. */
+  readonly namespace: string;
+  /** The revision that is shown; null: the present. */
+  readonly at: number | null;
+  /** Tells the user that something was done. */
+  say(text: string): void;
+}
+
+export const ScopeContext = createContext<Scope | null>(null);
+
+export function useScope(): Scope {
+  const scope = useContext(ScopeContext);
+  if (scope === null) throw new Error("A view needs the shell around it");
+  return scope;
+}
+
+/** An effect whose signal aborts when it is cleaned up. */
+export function useTask(task: (signal: AbortSignal) => unknown, inputs: readonly unknown[]): void {
+  useEffect(() => {
+    const ended = new AbortController();
+    task(ended.signal);
+    return () => ended.abort();
+  }, inputs);
+}
+
+/** The last answer stays until the next has come. */
+export function useAnswer<T>(asking: (signal: AbortSignal) => Promise<T>, inputs: readonly unknown[]) {
+  const [state, set] = useState<{ value?: T; error?: string }>({});
+  useTask(async (signal) => {
+    const next = await asking(signal).then((value) => ({ value }), (error) => ({ error: messageOf(error) }));
+    if (!signal.aborted) set(next);
+  }, inputs);
+  return state;
+}
+
+/** Something that the user starts, and what became of it. */
+export function useAction() {
+  const [state, set] = useState({ isBusy: false, error: "" });
+  async function run(action: () => Promise<unknown>): Promise<void> {
+    set({ isBusy: true, error: "" });
+    set({ isBusy: false, error: await action().then(() => "", messageOf) });
+  }
+  return { ...state, run };
+}
+
+/** Counts up every so often. */
+export function useTick(periodMs: number): number {
+  const [tick, set] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || set((before) => before + 1), periodMs);
+    return () => clearInterval(timer);
+  }, [periodMs]);
+  return tick;
+}
+
+/** Whether to offer something; the API decides when it is tried. The past cannot be changed. */
+export function useMay(resourceAttributes: ResourceAttributes): boolean {
+  const { value } = useAnswer(
+    (signal) => review<SelfSubjectAccessReview>("SelfSubjectAccessReview", { resourceAttributes }, signal),
+    [JSON.stringify(resourceAttributes)],
+  );
+  return useScope().at === null && value?.status?.allowed === true;
+}
+
+export function review<T>(kind: string, spec: object, signal: AbortSignal): Promise<T> {
+  const apiVersion = "authorization.k8s.io/v1";
+  return api<T>(`/apis/${apiVersion}/${kind.toLowerCase()}s`, { body: { apiVersion, kind, spec }, signal });
+}
+
+/** A row of a Table, or an object from a server that makes none. */
+export type Row = KubeObject & { readonly cells?: readonly unknown[]; readonly object?: KubeObject };
+
+export function metadataOf(row: Row) {
+  return row.metadata ?? row.object?.metadata ?? {};
+}
+
+export interface Live<T> {
+  readonly items: readonly T[];
+  readonly columns: readonly Column[];
+  readonly isLoading: boolean;
+  readonly error: string;
+}
+
+export function useLive<T extends Row>(source: Source): Live<T> {
+  const [state, set] = useState<Live<T>>({ items: [], columns: [], isLoading: true, error: "" });
+  useTask((signal) => {
+    const all = new Map<string, T>();
+    let rest: Omit<Live<T>, "items"> = { columns: [], isLoading: true, error: "" };
+    let isDue = false;
+    function changed(): void {
+      if (isDue) return;
+      isDue = true;
+      // A view sorts all its items: the more there are, the less often.
+      setTimeout(() => {
+        isDue = false;
+        if (!signal.aborted) set({ ...rest, items: [...all.values()] });
+      }, 30 + all.size / 25);
+    }
+    return follow<T>(source, {
+      reset(columns) {
+        all.clear();
+        rest = { columns, isLoading: true, error: "" };
+      },
+      put(item, isGone) {
+        const metadata = metadataOf(item);
+        delete metadata.managedFields;
+        const key = `${metadata.namespace}/${metadata.name}`;
+        if (isGone) all.delete(key);
+        else all.set(key, item);
+        changed();
+      },
+      settled(error) {
+        rest = { ...rest, isLoading: false, error };
+        changed();
+      },
+    }, signal);
+  }, [JSON.stringify(source)]);
+  return state;
+}

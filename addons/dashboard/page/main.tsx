@@ -1,0 +1,32 @@
+import { render } from "preact";
+import type { Identity } from "../types.ts";
+import { ask, codeOf, messageOf, session } from "./data/api.ts";
+import { Shell } from "./shell/shell.tsx";
+import { SignIn, signIn, signOut } from "./shell/sign_in.tsx";
+import { language } from "./ui/words.ts";
+
+const root = document.documentElement;
+root.lang = language;
+root.dataset.theme = localStorage.getItem("theme") ??
+  (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
+
+function keyInAddress(): string | undefined {
+  return /^#key=(.*)/.exec(location.hash)?.[1];
+}
+
+// A link that is pasted into an open tab changes the fragment alone.
+addEventListener("hashchange", () => keyInAddress() === undefined || location.reload());
+
+const key = keyInAddress();
+try {
+  if (key !== undefined) {
+    history.replaceState(null, "", "#/");
+    await signIn({ key });
+  }
+  session.id = localStorage.getItem("session") ?? "";
+  const identity = await ask<Identity>("session");
+  session.onEnded = signOut;
+  render(<Shell identity={identity} />, document.body);
+} catch (error) {
+  render(<SignIn problem={key === undefined && codeOf(error) === 401 ? "" : messageOf(error)} />, document.body);
+}

@@ -1,0 +1,101 @@
+import type { Amounts, Cell } from "../../core/census.ts";
+import { percent, t } from "../ui/words.ts";
+
+export type Measure = keyof Amounts;
+
+/** Shades of theme.css, `--heat-0` and up. */
+export const shades = 8;
+/** A cell of this width has room for words. */
+const labelledPx = 96;
+const cellPxMax = 200;
+
+/** Draws nodes as a grid on a canvas, each again only when it looks different. */
+export class HeatPainter {
+  readonly columns: number;
+  readonly #width: number;
+  readonly #height: number;
+  readonly #context: CanvasRenderingContext2D | null;
+  readonly #colours: Readonly<Record<string, string>>;
+  readonly #font: string;
+  readonly #drawn: (string | number)[] = [];
+
+  constructor(canvas: HTMLCanvasElement, { width, height }: { width: number; height: number }, cells: number) {
+    let side = cellPxMax;
+    const heightOf = (side: number) => side >= labelledPx ? Math.min(side, 96) : side;
+    while (side > 1 && Math.floor(width / side) * Math.floor(height / heightOf(side)) < cells) side--;
+    this.columns = Math.max(1, Math.floor(width / side));
+    // Small cells lie on whole pixels, or the gaps between them would flicker.
+    this.#width = side > 12 ? width / this.columns : side;
+    this.#height = heightOf(side);
+    canvas.width = width * devicePixelRatio;
+    canvas.height = height * devicePixelRatio;
+    this.#context = canvas.getContext("2d");
+    this.#context?.scale(devicePixelRatio, devicePixelRatio);
+    const style = getComputedStyle(canvas);
+    const names = ["bad", "warn", "text", "surface", ...Array.from({ length: shades }, (_, i) => `heat-${i}`)];
+    this.#colours = Object.fromEntries(names.map((name) => [name, style.getPropertyValue(`--${name}`)]));
+    this.#font = style.fontFamily;
+  }
+
+  box(index: number) {
+    const gap = Math.min(6, Math.round(this.#height / 8));
+    const edge = (column: number) => Math.round(column * this.#width);
+    const column = index % this.columns;
+    const top = Math.floor(index / this.columns) * this.#height;
+    return { left: edge(column), top, width: edge(column + 1) - edge(column) - gap, height: this.#height - gap };
+  }
+
+  indexAt(x: number, y: number): number {
+    const column = Math.floor(x / this.#width);
+    return column < this.columns ? Math.floor(y / this.#height) * this.columns + column : -1;
+  }
+
+  /** @param heat 0 to 1 */
+  paint(index: number, cell: Cell, measure: Measure, heat: number): void {
+    const shade = Math.min(shades - 1, Math.ceil(heat * (shades - 1)));
+    const trouble = cell.state === "notReady" ? "bad" : cell.state === "cordoned" ? "warn" : null;
+    const words = this.#height >= labelledPx ? wordsOf(cell, measure) : "";
+    const look = words || trouble ? `${trouble}${shade}${words}` : shade;
+    const context = this.#context;
+    if (context === null || this.#drawn[index] === look) return;
+    this.#drawn[index] = look;
+
+    const { left, top, width, height } = this.box(index);
+    context.fillStyle = this.#colours[trouble ?? `heat-${shade}`] ?? "";
+    if (width < 10) return context.fillRect(left, top, width, height);
+    context.clearRect(left, top, width, height);
+    context.beginPath();
+    context.roundRect(left, top, width, height, Math.min(8, width / 5));
+    context.fill();
+    context.fillStyle = this.#colours[trouble || shade > 4 ? "surface" : "text"] ?? "";
+    if (words !== "") {
+      context.font = `500 13px ${this.#font}`;
+      const fits = Math.floor((width - 24) / 7);
+      context.fillText(
+        cell.name.length > fits ? `…${cell.name.slice(1 - fits)}` : cell.name,
+        left + 12,
+        top + 24,
+        width - 24,
+      );
+      context.font = `600 20px ${this.#font}`;
+      context.fillText(words, left + 12, top + height - 14, width - 24);
+    } else if (trouble !== null) {
+      // Not by colour alone.
+      const [across, down] = trouble === "bad" ? [2, height / 2] : [width / 2, 2];
+      context.fillRect(left + (width - across) / 2, top + (height - down) / 2, across, down);
+    }
+  }
+}
+
+export function troubleOf({ state }: Cell): string {
+  return state === "notReady" ? t("Not ready") : state === "cordoned" ? t("Cordoned") : "";
+}
+
+function wordsOf(cell: Cell, measure: Measure): string {
+  const { requested, allocatable } = cell;
+  return troubleOf(cell) || (measure === "pods" ? podsOf(cell) : percent(requested[measure], allocatable[measure]));
+}
+
+export function podsOf({ requested: { pods } }: Cell): string {
+  return pods === 1 ? t("1 pod") : t("{0} pods", pods);
+}

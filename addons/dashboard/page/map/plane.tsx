@@ -1,0 +1,187 @@
+import { useState } from "preact/hooks";
+import type { Lease } from "../../../../api/gen/types.ts";
+import { type Fault, type PlaneComponent, planeRights, type PlaneView } from "../../types.ts";
+import { ask, codeOf, messageOf, pause } from "../data/api.ts";
+import { useAction, useLive, useMay, useScope, useTask } from "../data/hooks.ts";
+import { Badge, Button, Card, Dialog, Problem, Table, Waiting } from "../ui/parts.tsx";
+import { count, t } from "../ui/words.ts";
+import { Failover } from "./failover.tsx";
+
+const pollMs = { calm: 700, trial: 150, refused: 5_000 };
+
+const troubles = { ready: "", starting: t("starting"), down: t("down"), paused: t("paused"), isolated: t("isolated") };
+const ranks = [
+  ["apiserver", t("API servers")],
+  ["scheduler", t("Schedulers")],
+  ["controller-manager", t("Controller managers")],
+] as const;
+
+/** The cluster's processes, and what can be done to them. */
+export function ControlPlane() {
+  const [{ view, error }, set] = useState<{ view?: PlaneView; error?: string }>({});
+  const [chosen, choose] = useState("");
+  const mayBreak = useMay(planeRights.inject);
+  const action = useAction();
+  useTask(async (signal) => {
+    while (!signal.aborted) {
+      try {
+        const view = await ask<PlaneView>("plane", { signal });
+        set({ view });
+        do await pause(view.trial?.outcome === null ? pollMs.trial : pollMs.calm); while (document.hidden);
+      } catch (error) {
+        if (!signal.aborted) set({ error: messageOf(error) });
+        await pause(codeOf(error) === 403 ? pollMs.refused : pollMs.calm);
+      }
+    }
+  }, [action.isBusy]);
+  const title = t("Control plane");
+  if (view === undefined) return <Card title={title}>{error ? <p class="notice plain">{error}</p> : <Waiting />}</Card>;
+
+  function inject(fault: Fault["action"], target: string): void {
+    choose("");
+    void action.run(() => ask("faults", { body: { action: fault, target } satisfies Fault }));
+  }
+  const { components, faults } = view;
+  const ofKind = (kind: string) => components.filter((each) => each.kind === kind);
+  const others = components.filter(({ kind }) => kind !== "store" && !ranks.some(([each]) => each === kind));
+  const target = components.find(({ name }) => name === chosen);
+  const ready = components.filter(({ state }) => state === "ready").length;
+  const isBroken = faults.length > 0 || components.some(({ state }) => state === "paused");
+  const process = (each: PlaneComponent) => <Process key={each.name} of={each} onChoose={choose} />;
+  const tools = (
+    <>
+      {isBroken && <Button look="primary" onClick={() => inject("heal", "")}>{t("Heal all")}</Button>}
+      <Badge tone={ready === components.length ? "good" : "warn"}>
+        {t("{0} of {1} ready", ready, components.length)}
+      </Badge>
+    </>
+  );
+  return (
+    <>
+      <Card title={title} tools={tools}>
+        <Problem text={action.error} />
+        <div class="plane">
+          {ofKind("store").length > 0 && <Ring members={ofKind("store")} onChoose={choose} />}
+          <div class="ranks">
+            {ranks.map(([kind, words]) =>
+              ofKind(kind).length > 0 && (
+                <div key={kind}>
+                  <small>{words}</small>
+                  <div class="rank">{ofKind(kind).map(process)}</div>
+                </div>
+              )
+            )}
+          </div>
+        </div>
+        {faults.length > 0 && <p class="notice warn">{faults.join("\n")}</p>}
+        <details>
+          <summary>{t("Other processes")}</summary>
+          <div class="rank named">{others.map(process)}</div>
+        </details>
+        {target && (
+          <Dialog title={target.name} onClose={() => choose("")}>
+            <p>{roleOf(target)} · {t("restarts: {0}", target.restarts)}</p>
+            {mayBreak && (
+              <small>{t("A killed process is started again. A pause or an isolation lasts until you heal it.")}</small>
+            )}
+            <div class="row end">
+              <Button onClick={() => choose("")}>{t("Cancel")}</Button>
+              {target.kind === "store" && (
+                <Button disabled={!mayBreak} onClick={() => inject("isolate", chosen)}>{t("Isolate")}</Button>
+              )}
+              <Button disabled={!mayBreak} onClick={() => inject("pause", chosen)}>{t("Pause")}</Button>
+              <Button disabled={!mayBreak} look="danger" onClick={() => inject("kill", chosen)}>{t("Kill")}</Button>
+            </div>
+          </Dialog>
+        )}
+      </Card>
+      {view.scenarios.length > 0 && <Failover view={view} mayRun={mayBreak} onRun={(each) => inject("trial", each)} />}
+    </>
+  );
+}
+
+function roleOf({ state, leads, kind, watches }: PlaneComponent): string {
+  if (state !== "ready") return troubles[state];
+  if (watches !== null) return t("{0} watches", watches);
+  if (leads) return t("leader");
+  return kind === "store"
+    ? t("follower")
+    : kind === "scheduler" || kind === "controller-manager"
+    ? t("standby")
+    : t("ready");
+}
+
+function Process({ of, onChoose }: { of: PlaneComponent; onChoose(name: string): void }) {
+  const { name, kind, state, leads, raft } = of;
+  const tone = state === "ready" ? leads ? "leads" : "" : state === "down" ? "bad" : "warn";
+  const isRanked = ranks.some(([each]) => each === kind);
+  return (
+    <button type="button" class={`process ${tone}`} title={name} onClick={() => onChoose(name)}>
+      <b>
+        {isRanked
+          ? (
+            <>
+              <span class="unseen">{kind}</span> #{name.slice(kind.length + 1)}
+            </>
+          )
+          : name}
+      </b>
+      <span>{roleOf(of)}</span>
+      {raft && (
+        <small>
+          {t("term")} {count(raft.term)}
+          <br />
+          {t("commit")} {count(raft.commit)}
+        </small>
+      )}
+    </button>
+  );
+}
+
+/** The store's members, with a line from the leader to each that it reaches. */
+function Ring({ members, onChoose }: { members: readonly PlaneComponent[]; onChoose(name: string): void }) {
+  const turn = (i: number) => 2 * Math.PI * i / members.length;
+  const widest = Math.max(0.01, ...members.map((_, i) => Math.sin(turn(i))));
+  const lowest = Math.max(...members.map((_, i) => 1 - Math.cos(turn(i))));
+  const placed = members.map((member, i) => ({
+    member,
+    x: `${50 + 50 * Math.sin(turn(i)) / widest}%`,
+    y: `${lowest === 0 ? 50 : 100 * (1 - Math.cos(turn(i))) / lowest}%`,
+  }));
+  return (
+    <div class={members.length > 3 ? "ring large" : "ring"}>
+      <svg aria-hidden="true">
+        {placed.flatMap((a, i) =>
+          placed.slice(i + 1).map((b) => {
+            const ends = [a.member, b.member];
+            const look = ends.some(({ state }) => state !== "ready")
+              ? "cut"
+              : ends.some(({ leads }) => leads)
+              ? "leads"
+              : "";
+            return <line key={a.member.name + b.member.name} class={look} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />;
+          })
+        )}
+      </svg>
+      {placed.map(({ member, x, y }) => (
+        <div key={member.name} style={{ left: x, top: y }}>
+          <Process of={member} onChoose={onChoose} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+/** What any cluster's API tells of its control plane, also of its past. */
+export function Leaders() {
+  const path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+  const { items, error } = useLive<Lease>({ path, at: useScope().at });
+  const rows = items.map(({ metadata, spec }) => [metadata?.name, spec?.holderIdentity, spec?.leaseTransitions ?? 0]);
+  return (
+    <Card title={t("Control plane")}>
+      {error
+        ? <p class="notice plain">{error}</p>
+        : <Table heads={["Lease", t("Holder"), t("Handovers")]} rows={rows} />}
+    </Card>
+  );
+}

@@ -1,0 +1,150 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { dig, record, whole } from "../../../../api/json_value.ts";
+import { formatSelector, selectorFromObject } from "../../../../api/labels.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { rolloutsOf } from "../../core/rollout.ts";
+import { api } from "../data/api.ts";
+import { useAnswer, useLive, useMay, useScope } from "../data/hooks.ts";
+import { type Kind, linkTo, pathOf } from "../data/kinds.ts";
+import { Badge, Card, Confirmed, Problem, Table, Waiting } from "../ui/parts.tsx";
+import { age, t } from "../ui/words.ts";
+
+export interface Shown {
+  readonly kind: Kind;
+  readonly object: KubeObject;
+}
+
+export const rolledOut = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
+
+export function useMayDo({ kind, object }: Shown, verb: string, subresource?: string): boolean {
+  const [{ group, resource, verbs }, { name, namespace }] = [kind, object.metadata ?? {}];
+  return useMay({ verb, group, resource, subresource, name, namespace }) && verbs.includes(verb);
+}
+
+/** Of the pods that belong to it; "": it selects none. */
+export function podSelector({ kind, object }: Shown): string {
+  if (!["", "apps", "batch", "policy"].includes(kind.group) || kind.id === "persistentvolumeclaims") return "";
+  const selector = dig(object, "spec", "selector");
+  return formatSelector(selectorFromObject(record(kind.group === "" ? { matchLabels: selector } : selector)) ?? []);
+}
+
+/** What the user may do to an object. */
+export function Actions(shown: Shown) {
+  const { kind, object } = shown;
+  const { say } = useScope();
+  const { name = "", uid } = object.metadata ?? {};
+  const path = pathOf(kind, object.metadata);
+  const [mayPatch, mayScale, mayDelete] = [
+    useMayDo(shown, "patch"),
+    useMayDo(shown, "patch", "scale"),
+    useMayDo(shown, "delete"),
+  ];
+  const isCordoned = dig(object, "spec", "unschedulable") === true;
+
+  async function patch(spec: object, subresource = ""): Promise<void> {
+    await api(path + subresource, { method: "PATCH", type: "application/merge-patch+json", body: { spec } });
+    say(t("{0} updated", name));
+  }
+  async function scale(form: FormData): Promise<void> {
+    // The field is empty until the count is known, which is not zero.
+    if (!form.get("replicas")) throw new Error(t("Loading…"));
+    await patch({ replicas: Number(form.get("replicas")) }, "/scale");
+  }
+  function restart(): Promise<void> {
+    const annotations = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
+    return patch({ template: { metadata: { annotations } } });
+  }
+  async function remove(): Promise<void> {
+    await api(path, { method: "DELETE", body: { propagationPolicy: "Background", preconditions: { uid } } });
+    say(t("{0} deleted", name));
+    location.hash = linkTo(kind.id);
+  }
+  return (
+    <div class="row">
+      {kind.scales && mayScale && (
+        <Confirmed
+          verb={t("Scale")}
+          subject={name}
+          act={scale}
+        >
+          <Replicas path={`${path}/scale`} />
+        </Confirmed>
+      )}
+      {rolledOut.includes(kind.id) && mayPatch && !dig(object, "spec", "paused") && (
+        <Confirmed verb={t("Restart")} subject={name} act={restart}>
+          <p>{t("Its pods are replaced by its update strategy.")}</p>
+        </Confirmed>
+      )}
+      {kind.id === "nodes" && mayPatch && (
+        <Confirmed
+          verb={isCordoned ? t("Uncordon") : t("Cordon")}
+          subject={name}
+          act={() => patch({ unschedulable: !isCordoned })}
+        >
+          <p>{t("A cordoned node keeps its pods and gets no new ones.")}</p>
+        </Confirmed>
+      )}
+      {mayDelete && (
+        <Confirmed verb={t("Delete")} subject={name} act={remove} isDangerous>
+          <p>{t("This deletes the {0} and all that belongs to it.", kind.kind)}</p>
+        </Confirmed>
+      )}
+    </div>
+  );
+}
+
+/** Custom resources keep their count anywhere: the subresource knows where. */
+function Replicas({ path }: { path: string }) {
+  const { value, error } = useAnswer(async (signal) => whole(dig(await api(path, { signal }), "spec", "replicas")), []);
+  const input = useRef<HTMLInputElement>(null);
+  const isKnown = value !== undefined || error !== undefined;
+  useLayoutEffect(() => input.current?.select(), [isKnown]);
+  return (
+    <label class="field">
+      {t("Replicas")}
+      <input
+        name="replicas"
+        type="number"
+        min={0}
+        required
+        ref={input}
+        readOnly={!isKnown}
+        defaultValue={value?.toString()}
+      />
+    </label>
+  );
+}
+
+export function Rollouts(shown: Shown) {
+  const { at, say } = useScope();
+  const { name = "", namespace, uid = "" } = shown.object.metadata ?? {};
+  const resource = shown.kind.id === "deployments.apps" ? "replicasets" : "controllerrevisions";
+  const path = pathOf({ ...shown.kind, resource }, { namespace });
+  const { items, error, isLoading } = useLive({ path, labelSelector: podSelector(shown), at });
+  const mayPatch = useMayDo(shown, "patch") && !dig(shown.object, "spec", "paused");
+  async function rollBack(body: unknown): Promise<void> {
+    await api(pathOf(shown.kind, { name, namespace }), { method: "PATCH", type: "application/json-patch+json", body });
+    say(t("{0} updated", name));
+  }
+  const rows = rolloutsOf(uid, items).map(({ revision, images, cause, created, patch }, i) => [
+    revision,
+    images.join(", "),
+    cause || "–",
+    age(created),
+    i === 0
+      ? <Badge key="now" tone="good">{t("current")}</Badge>
+      : mayPatch && (
+        <Confirmed key={revision} verb={t("Roll back")} subject={name} act={() => rollBack(patch)}>
+          <p>{t("Its pods return to revision {0}: {1}", revision, images.join(", "))}</p>
+        </Confirmed>
+      ),
+  ]);
+  return (
+    <Card title={t("Rollouts")}>
+      <Problem text={error} />
+      {isLoading
+        ? <Waiting />
+        : <Table heads={[t("Revision"), t("Image"), t("Reason"), t("Age"), t("Status")]} rows={rows} />}
+    </Card>
+  );
+}

@@ -1,0 +1,93 @@
+import type { ComponentType } from "preact";
+import { dig, text } from "../../../../api/json_value.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { api } from "../data/api.ts";
+import { useAnswer, useLive, useScope, useTick } from "../data/hooks.ts";
+import { type Kind, linkTo, pathOf, type Place } from "../data/kinds.ts";
+import { Problem, Status, Waiting } from "../ui/parts.tsx";
+import { t } from "../ui/words.ts";
+import { Actions, rolledOut, Rollouts, type Shown } from "./actions.tsx";
+import { Logs } from "./logs.tsx";
+import { Summary } from "./summary.tsx";
+import { Why } from "./why.tsx";
+
+interface Tab {
+  readonly id: string;
+  readonly title: string;
+  readonly View: ComponentType<Shown>;
+  /** Absent: of all. */
+  readonly kinds?: readonly string[];
+  readonly hasPast?: boolean;
+}
+
+const tabs: readonly Tab[] = [
+  { id: "", title: t("Overview"), View: Summary, hasPast: true },
+  { id: "yaml", title: "YAML", View: onDemand(async () => (await import("./yaml.tsx")).Yaml), hasPast: true },
+  { id: "rollouts", title: t("Rollouts"), View: Rollouts, kinds: rolledOut, hasPast: true },
+  { id: "logs", title: t("Logs"), View: Logs, kinds: ["pods"] },
+  {
+    id: "terminal",
+    title: t("Terminal"),
+    View: onDemand(async () => (await import("./terminal.tsx")).Shell),
+    kinds: ["pods"],
+  },
+  { id: "why", title: t("Why here?"), View: Why, kinds: ["pods"] },
+];
+
+/** The editor and the terminal are most of the page's bytes. */
+function onDemand(load: () => Promise<ComponentType<Shown>>): ComponentType<Shown> {
+  return function Loaded(shown) {
+    const { value: View, error } = useAnswer(load, []);
+    return View === undefined ? <Waiting error={error} /> : <View {...shown} />;
+  };
+}
+
+export function Detail({ kind, place, tab }: { kind: Kind; place: Place; tab: string }) {
+  const { at } = useScope();
+  const { namespace, name = "" } = place;
+  const fieldSelector = `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`;
+  const live = useLive<KubeObject>({ path: pathOf(kind, { namespace }), fieldSelector, at });
+  // A role may allow get and not list.
+  const mustGet = live.error !== "" && live.items.length === 0 && at === null;
+  const tick = useTick(5_000);
+  const got = useAnswer(async (signal) => mustGet ? await api<KubeObject>(pathOf(kind, place), { signal }) : null, [
+    mustGet && tick,
+  ]);
+  const found = mustGet ? got.value : live.items[0];
+  const error = mustGet ? got.error : live.error;
+  // Items of a list come without their kind.
+  const object = found && { apiVersion: kind.apiVersion, kind: kind.kind, ...found };
+  const offered = tabs.filter(({ kinds, hasPast }) => (kinds?.includes(kind.id) ?? true) && (at === null || hasPast));
+  const current = offered.find(({ id }) => id === tab) ?? offered[0];
+  const phase = object?.metadata?.deletionTimestamp ? "Terminating" : text(dig(object, "status", "phase"));
+  return (
+    <>
+      <div class="row">
+        <div class="grows">
+          <small class="row">
+            <a href={linkTo(kind.id)}>{kind.title}</a>
+            {namespace && <span>/ {namespace}</span>}
+          </small>
+          <div class="row">
+            <h1>{name}</h1>
+            {phase && <Status word={phase} />}
+          </div>
+        </div>
+        {object && <Actions kind={kind} object={object} />}
+      </div>
+      <nav class="tabs" aria-label={name}>
+        {offered.map(({ id, title }) => (
+          <a key={id} href={linkTo(kind.id, place, id)} aria-current={id === current?.id ? "page" : undefined}>
+            {title}
+          </a>
+        ))}
+      </nav>
+      <Problem text={error} />
+      {object && current
+        ? <current.View kind={kind} object={object} />
+        : !error && (
+          <p class="empty">{live.isLoading || mustGet ? t("Loading…") : t("There is no such {0}", kind.kind)}</p>
+        )}
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { yaml } from "@codemirror/lang-yaml";
+import { foldGutter, syntaxHighlighting } from "@codemirror/language";
+import { type Diagnostic, linter, lintGutter } from "@codemirror/lint";
+import { diff, unifiedMergeView } from "@codemirror/merge";
+import { searchKeymap } from "@codemirror/search";
+import { EditorState } from "@codemirror/state";
+import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { classHighlighter } from "@lezer/highlight";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { parseAllDocuments } from "yaml";
+import { parseYaml } from "../../../../api/codec/yaml.ts";
+import { isRecord, type Json } from "../../../../api/json_value.ts";
+import { t } from "../ui/words.ts";
+
+interface EditorProps {
+  readonly text: string;
+  /** What differs from this is marked. */
+  readonly original?: string;
+  /** Absent: read only. */
+  onChange?(text: string): void;
+}
+
+export function Editor({ text, original, onChange }: EditorProps) {
+  const parent = useRef<HTMLDivElement>(null);
+  const view = useRef<EditorView | null>(null);
+  useLayoutEffect(() => {
+    const editing = [
+      history(),
+      linter(({ state }) => faultsOf(state.doc.toString()), { delay: 300 }),
+      lintGutter(),
+      EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange?.(state.doc.toString())),
+    ];
+    const made = view.current = new EditorView({
+      parent: parent.current ?? undefined,
+      doc: text,
+      extensions: [
+        lineNumbers(),
+        foldGutter(),
+        yaml(),
+        syntaxHighlighting(classHighlighter),
+        keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
+        EditorView.contentAttributes.of({ "aria-label": "YAML", tabindex: "0" }),
+        onChange === undefined ? EditorState.readOnly.of(true) : editing,
+        original === undefined ? [] : unifiedMergeView({ original, mergeControls: false }),
+      ],
+    });
+    if (onChange !== undefined) made.focus();
+    return () => made.destroy();
+  }, [original, onChange]);
+  useLayoutEffect(() => {
+    const shown = view.current?.state.doc.toString() ?? text;
+    if (shown === text) return;
+    // Only what differs, so that selection, folds and scrolling stay.
+    const changes = diff(shown, text, { scanLimit: 500 })
+      .map(({ fromA, toA, fromB, toB }) => ({ from: fromA, to: toA, insert: text.slice(fromB, toB) }));
+    view.current?.dispatch({ changes });
+  }, [text]);
+  return <div class="editor" ref={parent} />;
+}
+
+function faultsOf(text: string): Diagnostic[] {
+  return [...parseAllDocuments(text)].flatMap(({ errors }) => errors).map(({ pos: [from, to], message }) => ({
+    from: Math.min(from, text.length),
+    to: Math.min(to, text.length),
+    severity: "error",
+    message: message.replace(/:\n.*/s, ""),
+  }));
+}
+
+/** The documents of a text, read as kubectl reads them. @throws {Error} with the line of the first fault */
+export function objectsIn(text: string): Json[] {
+  const [fault] = faultsOf(text);
+  if (fault !== undefined) throw new Error(fault.message);
+  const values = [...parseAllDocuments(text)]
+    .map(({ range }, i, all) => parseYaml(text.slice(all[i - 1]?.range[2] ?? 0, range[2])).value)
+    .filter((value) => value !== null);
+  if (values.length > 0 && values.every(isRecord)) return values;
+  throw new Error(t("Each document must be an object with apiVersion and kind"));
+}

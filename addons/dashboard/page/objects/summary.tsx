@@ -1,0 +1,140 @@
+import { type ComponentChildren as Children, Fragment } from "preact";
+import { decodeBase64 } from "../../../../api/base64.ts";
+import { dig, items, record, text, whole } from "../../../../api/json_value.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { fromUtf8 } from "../../../../base/bytes.ts";
+import { useScope } from "../data/hooks.ts";
+import { Card, Status, Table } from "../ui/parts.tsx";
+import { age, language, t } from "../ui/words.ts";
+import { podSelector, type Shown } from "./actions.tsx";
+import { Events, Reference } from "./events.tsx";
+import { List } from "./list.tsx";
+
+/** Of an annotation; the YAML has all. */
+const valueCharsMax = 120;
+
+/** Of any kind. Beyond the metadata nothing has a known type: a custom resource may hold anything anywhere. */
+export function Summary(shown: Shown) {
+  const { kind, object } = shown;
+  const { kinds } = useScope();
+  const { name, namespace = "", uid, creationTimestamp, labels, annotations, ownerReferences } = object.metadata ?? {};
+  const { "kubectl.kubernetes.io/last-applied-configuration": _copy, ...notes } = annotations ?? {};
+  const node = text(dig(object, "spec", "nodeName"));
+  const status = Object.entries({ ...record(dig(object, "status")), ...record(dig(object, "status", "nodeInfo")) })
+    .flatMap(([field, value]) => typeof value === "object" ? [] : [[field, String(value)] as const]);
+  const conditions = items(dig(object, "status", "conditions")).map(record).map((each) => [
+    ...[each.type, each.status, each.reason, each.message].map(text),
+    age(text(each.lastTransitionTime)),
+  ]);
+  const pods = kind.id === "nodes" ? { fieldSelector: `spec.nodeName=${name}` } : { labelSelector: podSelector(shown) };
+  const isDefinition = kind.resource === "customresourcedefinitions";
+  const related = kinds.find(({ id }) => isDefinition ? id === name : id === "pods" && pods.labelSelector !== "");
+  // Kubelets give a node's name as its uid.
+  const about = kind.id === "nodes"
+    ? `involvedObject.kind=Node,involvedObject.name=${name}`
+    : `involvedObject.uid=${uid}`;
+  return (
+    <>
+      <div class="pair">
+        <Facts
+          title={t("Metadata")}
+          facts={[
+            [t("Created"), creationTimestamp && new Date(creationTimestamp).toLocaleString(language)],
+            [t("Owner"), ownerReferences?.map((each) => <Reference key={each.uid} to={{ ...each, namespace }} />)],
+            [t("Node"), node && <Reference key={node} to={{ kind: "Node", name: node }} />],
+            [t("Labels"), chips(labels)],
+            [t("Annotations"), chips(notes)],
+            ["UID", uid],
+          ]}
+        />
+        {status.length > 0 && <Facts title={t("Status")} facts={status} />}
+      </div>
+      {kind.id === "pods" && <Containers pod={object} />}
+      {(kind.id === "secrets" || kind.id === "configmaps") && <Data {...shown} />}
+      {related && <List kind={related} namespace={namespace} isTitled {...pods} />}
+      {conditions.length > 0 && (
+        <Card title={t("Conditions")}>
+          <Table heads={[t("Type"), t("Status"), t("Reason"), t("Message"), t("Age")]} rows={conditions} />
+        </Card>
+      )}
+      <Events namespace={namespace} fieldSelector={about} shownMax={20} />
+    </>
+  );
+}
+
+function Facts({ title, facts }: { title: string; facts: readonly (readonly [string, Children])[] }) {
+  return (
+    <Card title={title}>
+      <dl class="facts">
+        {facts.map(([name, value]) =>
+          value && (
+            <Fragment key={name}>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </Fragment>
+          )
+        )}
+      </dl>
+    </Card>
+  );
+}
+
+function chips(pairs: unknown): Children {
+  const all = Object.entries(record(pairs)).map((pair) => pair.join("="));
+  return all.length > 0 &&
+    all.map((each) => (
+      <span key={each} class="chip">{each.slice(0, valueCharsMax)}{each.length > valueCharsMax && "…"}</span>
+    ));
+}
+
+export function containersOf(pod: KubeObject) {
+  return ["container", "initContainer", "ephemeralContainer"].flatMap((sort) =>
+    items(dig(pod, "spec", `${sort}s`)).map((spec) => {
+      const name = text(dig(spec, "name"));
+      return {
+        name,
+        spec,
+        status: items(dig(pod, "status", `${sort}Statuses`)).find((each) => dig(each, "name") === name),
+      };
+    })
+  );
+}
+
+export function defaultContainer(pod: KubeObject): string {
+  const all = containersOf(pod).map(({ name }) => name);
+  return all.find((name) => name === pod.metadata?.annotations?.["kubectl.kubernetes.io/default-container"]) ??
+    all[0] ?? "";
+}
+
+function Containers({ pod }: { pod: KubeObject }) {
+  const rows = containersOf(pod).map(({ name, spec, status }) => {
+    const { running, waiting, terminated } = record(dig(status, "state"));
+    return [
+      name,
+      text(dig(spec, "image")),
+      <Status key="state" word={running ? "Running" : text(dig(waiting ?? terminated, "reason")) || "Pending"} />,
+      whole(dig(status, "restartCount")),
+      chips(dig(spec, "resources", "requests")),
+    ];
+  });
+  return (
+    <Card title={t("Containers")}>
+      <Table heads={[t("Name"), t("Image"), t("Status"), t("Restarts"), t("Requests")]} rows={rows} />
+    </Card>
+  );
+}
+
+/** A Secret's values are folded until they are asked for. */
+function Data({ kind, object }: Shown) {
+  const isSecret = kind.id === "secrets";
+  return (
+    <Card title={t("Data")}>
+      {Object.entries(record(dig(object, "data"))).map(([key, value]) => (
+        <details key={key} open={!isSecret}>
+          <summary>{key}</summary>
+          <pre tabIndex={0}>{isSecret ? fromUtf8(decodeBase64(text(value)) ?? new Uint8Array()) : text(value)}</pre>
+        </details>
+      ))}
+    </Card>
+  );
+}

@@ -1,0 +1,122 @@
+import { useEffect, useState } from "preact/hooks";
+import { encodeYaml } from "../../../../api/codec/yaml.ts";
+import { equalJson, type Json } from "../../../../api/json_value.ts";
+import { editable, rebase, replacement } from "../../core/edit.ts";
+import { api, codeOf, pause, withQuery } from "../data/api.ts";
+import { useAction, useAnswer, useScope } from "../data/hooks.ts";
+import { pathOf } from "../data/kinds.ts";
+import { Button, Problem } from "../ui/parts.tsx";
+import { t } from "../ui/words.ts";
+import { type Shown, useMayDo } from "./actions.tsx";
+import { Editor, objectsIn } from "./editor.tsx";
+
+interface Draft {
+  readonly base: Json;
+  readonly text: string;
+}
+
+/** Unsaved edits by path: a look at the logs in between loses nothing. */
+const drafts = new Map<string, Draft>();
+addEventListener("beforeunload", (event) => void (drafts.size > 0 && event.preventDefault()));
+
+const validateAfterMs = 600;
+/** A status may be written between our read and our write. */
+const attemptsMax = 4;
+
+export function Yaml(shown: Shown) {
+  const { at } = useScope();
+  const path = pathOf(shown.kind, shown.object.metadata);
+  const [isEditing, setEditing] = useState(drafts.has(path));
+  const mayUpdate = useMayDo(shown, "update");
+  const now = useAnswer(async (signal) => at === null ? null : await api(path, { signal }), [at]).value;
+  const base = editable(shown.object);
+  if (isEditing && at === null) {
+    return (
+      <Editing
+        path={path}
+        from={drafts.get(path) ?? { base, text: encodeYaml(base) }}
+        onDone={() => setEditing(false)}
+      />
+    );
+  }
+  return (
+    <div class="card">
+      {now ? <small>{t("What changed from revision {0} until now", at ?? 0)}</small> : mayUpdate && (
+        <header>
+          <Button look="primary" onClick={() => setEditing(true)}>{t("Edit")}</Button>
+        </header>
+      )}
+      {now
+        ? (
+          <Editor
+            original={encodeYaml(base)}
+            text={encodeYaml({ apiVersion: base.apiVersion, kind: base.kind, ...editable(now) })}
+          />
+        )
+        : <Editor text={encodeYaml(shown.object)} />}
+    </div>
+  );
+}
+
+function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): void }) {
+  const { say } = useScope();
+  const [base, setBase] = useState(from.base);
+  const [text, setText] = useState(from.text);
+  const [conflict, setConflict] = useState("");
+  const [tried, setTried] = useState("");
+  const { run, isBusy, error } = useAction();
+  const original = encodeYaml(base);
+  useEffect(() => void (text === original ? drafts.delete(path) : drafts.set(path, { base, text })), [base, text]);
+
+  /** A real write goes only over what the user has seen; else their changes are shown on top of the new object. */
+  async function write(isDry: boolean, attempt = 1): Promise<boolean> {
+    const [mine, ...more] = objectsIn(text);
+    if (more.length > 0) throw new Error(t("Only one document can be saved here"));
+    const current = await api<Json>(path);
+    const theirs = { apiVersion: base.apiVersion, kind: base.kind, ...editable(current) };
+    const { value, clashes } = rebase({ base, mine, theirs });
+    if (!isDry && !equalJson(theirs, base)) {
+      setBase(theirs);
+      setText(encodeYaml(value));
+      setConflict(
+        t("Not saved: somebody else changed this meanwhile. Your changes are now on top of theirs; review them and save again.") +
+          (clashes.length > 0 ? `\n${t("You both changed: {0}", clashes.join(", "))}` : ""),
+      );
+      return false;
+    }
+    const target = withQuery(path, { fieldValidation: "Strict", dryRun: isDry && "All" });
+    return await api(target, { method: "PUT", body: replacement(value, current) }).then(
+      () => true,
+      (error) => codeOf(error) === 409 && attempt < attemptsMax ? write(isDry, attempt + 1) : Promise.reject(error),
+    );
+  }
+
+  const check = useAnswer(async (signal) => {
+    await pause(validateAfterMs);
+    return !signal.aborted && text !== original && await write(true) && text;
+  }, [text]);
+
+  function leave(): void {
+    drafts.delete(path);
+    onDone();
+  }
+  async function save(): Promise<void> {
+    setTried(text);
+    if (!await write(false)) return;
+    say(t("Saved"));
+    leave();
+  }
+  return (
+    <div class="card">
+      <header>
+        <Button look="primary" disabled={isBusy || text === original} onClick={() => run(save)}>{t("Save")}</Button>
+        <Button onClick={leave}>{t("Cancel")}</Button>
+        <small role="status">{check.value === text && `✓ ${t("The API server accepts this")}`}</small>
+      </header>
+      {conflict && <p class="notice warn" role="alert">{conflict}</p>}
+
+      <Editor text={text} original={original} onChange={setText} />
+      <Problem text={(tried === text && error) || check.error} />
+    </div>
+  );
+}

@@ -1,0 +1,73 @@
+import { ask, session } from "../data/api.ts";
+import { useAction } from "../data/hooks.ts";
+import { Button, Form, Problem } from "../ui/parts.tsx";
+import { language, t } from "../ui/words.ts";
+
+/** No cookie: browsers send those to every port of 127.0.0.1. */
+export async function signIn(body: { key: string } | { token: string }): Promise<void> {
+  localStorage.setItem("session", (await ask<{ id: string }>("session", { body })).id);
+  sessionStorage.clear();
+}
+
+export async function signOut(): Promise<void> {
+  session.onEnded = () => {};
+  await ask("session", { method: "DELETE" }).catch(() => {});
+  // Another tab may have signed in anew.
+  if (localStorage.getItem("session") === session.id) localStorage.removeItem("session");
+  location.reload();
+}
+
+export function SignIn({ problem }: { problem: string }) {
+  const { run, isBusy, error } = useAction();
+  async function submit(form: FormData): Promise<void> {
+    await signIn({ token: String(form.get("token")).trim().replace(/^Bearer /, "") });
+    location.reload();
+  }
+  return (
+    <main class="sign-in card">
+      <div class="row">
+        <img src="icon.svg" alt="" width="40" />
+        <h1 class="grows">Sauropod</h1>
+        <Preferences />
+      </div>
+      <Form onSubmit={(form) => run(() => submit(form))}>
+        <label class="field">
+          {t("Token")}
+          <input name="token" type="password" autocomplete="off" required autofocus />
+        </label>
+        <Problem text={error || problem} />
+        <button type="submit" class="primary" disabled={isBusy}>{t("Sign in")}</button>
+      </Form>
+      <dl>
+        <dt>{t("A ServiceAccount's token")}</dt>
+        <dd>
+          <code>kubectl create token NAME</code>
+        </dd>
+        <dt>{t("A link that signs in your kubeconfig's user")}</dt>
+        <dd>
+          <code>sauropod dashboard</code>
+        </dd>
+      </dl>
+    </main>
+  );
+}
+
+export function Preferences() {
+  function switchTheme(): void {
+    const { dataset } = document.documentElement;
+    localStorage.setItem("theme", dataset.theme = dataset.theme === "dark" ? "light" : "dark");
+    dispatchEvent(new Event("themechange"));
+  }
+  function switchLanguage(): void {
+    localStorage.setItem("language", language === "en" ? "zh" : "en");
+    location.reload();
+  }
+  return (
+    <>
+      <Button look="quiet" onClick={switchLanguage}>
+        {language === "en" ? <span lang="zh">中文</span> : <span lang="en">English</span>}
+      </Button>
+      <Button look="quiet" icon="moon" label={t("Dark or light")} onClick={switchTheme} />
+    </>
+  );
+}

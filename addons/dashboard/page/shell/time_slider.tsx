@@ -1,0 +1,75 @@
+import { useState } from "preact/hooks";
+import type { Lease, ListMeta } from "../../../../api/gen/types.ts";
+import { api, codeOf, pause, withQuery } from "../data/api.ts";
+import { atRevision } from "../data/follow.ts";
+import { useAnswer, useScope, useTask, useTick } from "../data/hooks.ts";
+import { Button, Waiting } from "../ui/parts.tsx";
+import { language, t } from "../ui/words.ts";
+
+/** A drag asks only for the revisions at which it rests. */
+const restMs = 80;
+
+/** Over the revisions that the store still has. @param path a list that the user may read */
+export function TimeSlider({ path, onChange }: { path: string; onChange(at: number | null): void }) {
+  const { at } = useScope();
+  const [wanted, want] = useState(at);
+  const tick = useTick(3_000);
+  const oldest = useAnswer((signal) => oldestRevision(path, signal), [path]);
+  const newest = useAnswer((signal) => revisionOf(path, null, signal), [path, wanted === null && tick]);
+  const time = useAnswer((signal) => timeOf(at, signal), [at]).value;
+  useTask((signal) => pause(restMs).then(() => signal.aborted || onChange(wanted)), [wanted]);
+  if (!oldest.value || !newest.value) {
+    return (
+      <div class="time">
+        <Waiting error={oldest.error ?? newest.error} />
+      </div>
+    );
+  }
+  const words = wanted === null ? t("Live") : t("Revision {0}", wanted) + (time ? ` · ≈ ${time}` : "");
+  return (
+    <div class={wanted === null ? "time row" : "time row past"}>
+      <input
+        class="grows"
+        type="range"
+        aria-label={t("Revision")}
+        aria-valuetext={words}
+        min={oldest.value}
+        max={newest.value}
+        value={wanted ?? newest.value}
+        onInput={(event) => want(event.currentTarget.valueAsNumber)}
+      />
+      <b>{words}</b>
+      <Button disabled={wanted === null} onClick={() => want(null)}>{t("Back to now")}</Button>
+    </div>
+  );
+}
+
+async function revisionOf(path: string, at: number | null, signal: AbortSignal): Promise<number> {
+  const { metadata } = await api<{ metadata: ListMeta }>(withQuery(path, { limit: 1, ...atRevision(at) }), { signal });
+  if (!/^\d+$/.test(metadata.resourceVersion ?? "")) throw new Error(t("This kind has no history"));
+  return Number(metadata.resourceVersion);
+}
+
+/** The API does not say where the store was compacted, but answers 410 below that. */
+async function oldestRevision(path: string, signal: AbortSignal): Promise<number> {
+  let [gone, kept] = [0, await revisionOf(path, null, signal)];
+  for (let tried = 1; tried > gone; tried = Math.floor((gone + kept) / 2)) {
+    try {
+      await revisionOf(path, tried, signal);
+      kept = tried;
+    } catch (error) {
+      if (codeOf(error) !== 410) throw error;
+      gone = tried;
+    }
+  }
+  return kept;
+}
+
+/** Revisions carry no time. Leaders renew their Leases every few seconds, so those are the cluster's clock. */
+async function timeOf(at: number | null, signal: AbortSignal): Promise<string | undefined> {
+  if (at === null) return undefined;
+  const path = withQuery("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", atRevision(at));
+  const last = (await api<{ items: Lease[] }>(path, { signal })).items.map(({ spec }) => spec?.renewTime ?? "").sort()
+    .at(-1);
+  return last && new Date(last).toLocaleTimeString(language);
+}

@@ -1,0 +1,173 @@
+import { type Json, record, text } from "../../api/json_value.ts";
+import * as status from "../../api/status.ts";
+import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
+import { chunksOf } from "../../client/wire.ts";
+import type { Address, Component, Platform, RequestContext } from "../../platform/mod.ts";
+import { guardHeaders, refusal } from "./core/guard.ts";
+import * as limits from "./limits.ts";
+import { requireRight, type Session, Sessions } from "./sessions.ts";
+import { asApiError, relayBody, relayExec } from "./sockets.ts";
+import { faultActions, type PageFiles, type Plane, sessionHeader, socketProtocol } from "./types.ts";
+import { type Credentials, Upstream } from "./upstream.ts";
+
+export interface DashboardOptions {
+  readonly address: Address;
+  readonly cluster: { readonly name: string; readonly server: string; readonly ca: string | undefined };
+  readonly files: PageFiles;
+  /** The kubeconfig's user; null: everybody brings a token. */
+  readonly owner: { readonly namespace: string; credentials(): Promise<Credentials> } | null;
+  readonly plane: Plane | null;
+}
+
+export interface Dashboard extends Component {
+  /** An address that signs in as the owner. The key is in its fragment, which browsers send to nobody. */
+  link(uses: "once" | "always"): Promise<string>;
+}
+
+const contentTypes: Readonly<Record<string, string>> = {
+  html: "text/html; charset=utf-8",
+  js: "text/javascript; charset=utf-8",
+  css: "text/css; charset=utf-8",
+  svg: "image/svg+xml",
+};
+
+/** Serves the page, and passes its requests on to the API with the credentials of whoever signed in. */
+export function startDashboard(
+  { address, cluster, files, owner, plane }: DashboardOptions,
+  { network, clock, timers, random }: Pick<Platform, "network" | "clock" | "timers" | "random">,
+): Dashboard {
+  const sessions = new Sessions({ clock, random });
+  const keys = new Map<string, "once" | "always">();
+  // Never the owner's client: an apiserver believes a certificate before it looks at a token.
+  const tokenClient = network.http.client({ tls: cluster.ca === undefined ? {} : { ca: cluster.ca } });
+
+  function credentialsOf({ key, token }: Json): NonNullable<DashboardOptions["owner"]> {
+    if (typeof token === "string") {
+      if (!/^[!-~]+$/.test(token)) throw status.badRequest("A token is one word of ASCII characters");
+      return { namespace: "", credentials: async () => ({ client: tokenClient, token }) };
+    }
+    const uses = keys.get(text(key));
+    if (owner === null || uses === undefined) throw status.unauthorized("This link is no longer valid");
+    if (uses === "once") keys.delete(text(key));
+    return owner;
+  }
+
+  async function signIn(given: Json): Promise<Session> {
+    const who = credentialsOf(given);
+    const upstream = new Upstream(cluster.server, who.credentials, timers);
+    const user = await upstream.user();
+    const namespace = who.namespace || (/^system:serviceaccount:([^:]+):/.exec(user)?.[1] ?? "");
+    return sessions.open({ user, namespace, cluster: cluster.name, hasPlane: plane !== null }, upstream);
+  }
+
+  function openSocket(request: Request, { pathname, searchParams }: URL, context: RequestContext): Response {
+    const session = sessions.use(request.headers.get("sec-websocket-protocol")?.split(/, */)[1] ?? "");
+    const path = searchParams.get("path") ?? "";
+    if (!path.startsWith("/")) throw status.badRequest("path must begin with a slash");
+    if (session.sockets.size >= limits.socketsMax) throw status.tooManyRequests("Too many streams are open", 1);
+    const { response, channel } = context.upgradeWebSocket(request, socketProtocol);
+    if (pathname === "/exec") void relayExec(channel, session, path);
+    else void relayBody(channel, session, { path, accept: searchParams.get("accept") ?? "*/*" }, timers);
+    return response;
+  }
+
+  async function handle(request: Request, context: RequestContext): Promise<Response> {
+    const { method, headers } = request;
+    const url = new URL(request.url);
+    const refused = refusal({ host: headers.get("host") ?? url.host, origin: headers.get("origin") }, owner !== null);
+    if (refused !== null) return json(status.failure("Forbidden", refused), 403);
+    const route = `${method} ${url.pathname}`;
+    const file = method === "GET" ? fileResponse(files, url.pathname.slice(1) || "index.html") : null;
+    if (file !== null) return file;
+    if (route === "GET /livez" || route === "GET /readyz") return json("ok");
+    if (route === "GET /stream" || route === "GET /exec") return openSocket(request, url, context);
+    if (route === "POST /session") return json({ id: (await signIn(await readJson(request))).id });
+
+    const session = sessions.use(headers.get(sessionHeader) ?? "");
+    if (url.pathname.startsWith("/k8s/")) return await passOn(request, url.pathname.slice(4) + url.search, session);
+    if (route === "GET /session") return json(session.identity);
+    if (route === "DELETE /session") {
+      sessions.close(session);
+      return json({});
+    }
+    if (route === "GET /plane" && plane !== null) {
+      await requireRight(session, "look", clock);
+      return json(await plane.view());
+    }
+    if (route === "POST /faults" && plane !== null) {
+      const given = await readJson(request);
+      const action = faultActions.find((each) => each === given.action);
+      if (action === undefined) throw status.badRequest(`action must be one of ${faultActions.join(", ")}`);
+      await requireRight(session, action === "heal" ? "heal" : "break", clock);
+      await plane.inject({ action, target: text(given.target) }, session.identity.user);
+      return json({});
+    }
+    throw status.pathNotFound();
+  }
+
+  const listening = network.http.serve({
+    address,
+    handler: (request, context) =>
+      handle(request, context).catch((cause) => {
+        const error = asApiError(cause);
+        return json(error.status, error.code);
+      }),
+  });
+  return {
+    ready: listening.then(() => {}),
+    async link(uses) {
+      const key = random.bytes(24).toHex();
+      keys.set(key, uses);
+      return `${(await listening).url}/#key=${key}`;
+    },
+    async stop() {
+      sessions.closeAll();
+      await listening.then((listener) => listener.close(), () => {});
+      tokenClient.close();
+    },
+  };
+}
+
+/** Two headers go there and one comes back: none by which the page could be somebody else, or the API set a cookie. */
+async function passOn(request: Request, path: string, { upstream }: Session): Promise<Response> {
+  const body = await readBody(request, limits.bodyBytesMax);
+  const only = (headers: Headers, ...names: string[]) =>
+    Object.fromEntries([...headers].filter(([name]) => names.includes(name)));
+  const answer = await upstream.fetch(path, {
+    method: request.method,
+    headers: only(request.headers, "accept", "content-type"),
+    body: body.length === 0 ? null : body,
+  });
+  const headers = { ...guardHeaders, ...only(answer.headers, "content-type") };
+  return new Response(answer.body, { status: answer.status, headers });
+}
+
+function fileResponse(files: PageFiles, name: string): Response | null {
+  const [bytes, type] = [files.get(name), contentTypes[name.slice(name.lastIndexOf(".") + 1)]];
+  if (bytes === undefined || type === undefined) return null;
+  return new Response(bytes, { headers: { ...guardHeaders, "content-type": type, "content-encoding": "gzip" } });
+}
+
+function json(value: unknown, code = 200): Response {
+  return Response.json(value, { status: code, headers: guardHeaders });
+}
+
+async function readBody({ body }: Request, bytesMax: number): Promise<Uint8Array<ArrayBuffer>> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of chunksOf(body)) {
+    length += chunk.length;
+    if (length > bytesMax) throw status.requestEntityTooLarge(`limit is ${bytesMax}`);
+    chunks.push(chunk);
+  }
+  return concatBytes(chunks);
+}
+
+async function readJson(request: Request): Promise<Json> {
+  const bytes = await readBody(request, limits.ownBodyBytesMax);
+  try {
+    return record(JSON.parse(fromUtf8(bytes)));
+  } catch {
+    throw status.badRequest("The body is not JSON");
+  }
+}

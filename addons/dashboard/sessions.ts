@@ -1,0 +1,104 @@
+import { ApiError, forbidden, unauthorized } from "../../api/status.ts";
+import type { Clock, Platform } from "../../platform/mod.ts";
+import * as limits from "./limits.ts";
+import { type Identity, planeRights } from "./types.ts";
+import type { Upstream } from "./upstream.ts";
+
+type Right = keyof typeof planeRights;
+
+export interface Session {
+  readonly id: string;
+  readonly identity: Identity;
+  readonly upstream: Upstream;
+  /** Ends each of its WebSockets. */
+  readonly sockets: Set<() => void>;
+  /** When the API last allowed it. */
+  readonly granted: Map<Right, number>;
+  /** When the rights were last asked for. */
+  reviewedAt: number;
+  usedAt: number;
+}
+
+/** Who is signed in. Tokens stay here: the browser keeps an id that means nothing once the server has ended. */
+export class Sessions {
+  /** The one used longest ago first. */
+  readonly #all = new Map<string, Session>();
+  readonly #deps: Pick<Platform, "clock" | "random">;
+
+  constructor(deps: Pick<Platform, "clock" | "random">) {
+    this.#deps = deps;
+  }
+
+  open(identity: Identity, upstream: Upstream): Session {
+    const all = [...this.#all.values()];
+    const own = all.filter((each) => each.identity.user === identity.user);
+    const [oldest] = own.length >= limits.sessionsOfUserMax ? own : all.length >= limits.sessionsMax ? all : [];
+    if (oldest !== undefined) this.close(oldest);
+    const session: Session = {
+      id: this.#deps.random.bytes(24).toHex(),
+      identity,
+      upstream,
+      sockets: new Set(),
+      granted: new Map(),
+      reviewedAt: -Infinity,
+      usedAt: this.#deps.clock.monotonic(),
+    };
+    this.#all.set(session.id, session);
+    return session;
+  }
+
+  /** @throws {ApiError} 401 */
+  use(id: string): Session {
+    const session = this.#all.get(id);
+    const now = this.#deps.clock.monotonic();
+    if (session !== undefined && now - session.usedAt > limits.sessionIdleMs) this.close(session);
+    if (session === undefined || !this.#all.delete(id)) throw unauthorized("Not signed in");
+    session.usedAt = now;
+    this.#all.set(id, session);
+    return session;
+  }
+
+  close(session: Session): void {
+    this.#all.delete(session.id);
+    for (const end of session.sockets) end();
+  }
+
+  closeAll(): void {
+    for (const session of this.#all.values()) this.close(session);
+  }
+}
+
+/**
+ * Breaking needs the API's word now. Looking and healing matter most while it is silent: then its last word counts.
+ * @throws {ApiError}
+ */
+export async function requireRight(session: Session, to: "look" | "break" | "heal", clock: Clock): Promise<void> {
+  const right = to === "look" ? "view" : "inject";
+  const isGranted = () => clock.monotonic() - (session.granted.get(right) ?? -Infinity) < limits.rightStaleMs;
+  const ageMs = clock.monotonic() - session.reviewedAt;
+  // A page that keeps looking does not wait for the review: the map must not stall with the apiserver that it shows.
+  if (to === "look" && isGranted() && ageMs < 2 * limits.rightFreshMs) {
+    if (ageMs > limits.rightFreshMs) review(session, clock).catch(() => {});
+    return;
+  }
+  await review(session, clock).catch((error) => {
+    if (to === "break" || !isGranted()) throw error;
+  });
+  if (isGranted()) return;
+  const { verb, group, resource } = planeRights[right];
+  const why = `User "${session.identity.user}" cannot ${verb} resource "${resource}" in API group "${group}"`;
+  throw forbidden({ group, resource }, "", why);
+}
+
+async function review(session: Session, clock: Clock): Promise<void> {
+  session.reviewedAt = clock.monotonic();
+  await Promise.all((["view", "inject"] as const).map(async (right) => {
+    try {
+      if (await session.upstream.may(planeRights[right])) session.granted.set(right, clock.monotonic());
+      else session.granted.delete(right);
+    } catch (error) {
+      if (error instanceof ApiError && (error.code === 401 || error.code === 403)) session.granted.clear();
+      throw error;
+    }
+  }));
+}

@@ -1,0 +1,69 @@
+/**
+ * What lasts travels by WebSocket: a browser opens six HTTP/1.1 connections to a server for all its tabs, and watches
+ * would use them up. Binary messages are the API's bytes; a text message is a Status that says why there are no more.
+ */
+import { ApiError, errorFromBody, serviceUnavailable } from "../../api/status.ts";
+import { chunksOf } from "../../client/wire.ts";
+import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
+import * as limits from "./limits.ts";
+import type { Session } from "./sessions.ts";
+
+/** The body of a GET, as fast as the browser takes it. */
+export function relayBody(
+  browser: WebSocketChannel,
+  session: Session,
+  { path, accept }: { readonly path: string; readonly accept: string },
+  timers: Timers,
+): Promise<void> {
+  return whileOpen(browser, session, async (signal) => {
+    const response = await session.upstream.fetch(path, { headers: { accept }, signal });
+    if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
+    for await (const chunk of chunksOf(response.body)) {
+      browser.send(chunk);
+      while (browser.bufferedBytes > limits.backlogBytes) await timers.sleep(limits.backlogPollMs, signal);
+    }
+  });
+}
+
+/** The channels of `pods/exec`, both ways. An empty message tells the browser that it may begin. */
+export function relayExec(browser: WebSocketChannel, session: Session, path: string): Promise<void> {
+  return whileOpen(browser, session, async (signal) => {
+    const pod = await session.upstream.exec(path);
+    await new Promise<void>((resolve, reject) => {
+      const passTo = (to: WebSocketChannel) => (data: Uint8Array | string) => {
+        if (to.bufferedBytes > limits.terminalBacklogBytesMax) reject(new Error("The terminal fell too far behind"));
+        else if (typeof data !== "string") to.send(data);
+      };
+      pod.onMessage = passTo(browser);
+      browser.onMessage = passTo(pod);
+      pod.onClose = () => resolve();
+      signal.addEventListener("abort", () => resolve());
+      if (signal.aborted) resolve();
+      browser.send(new Uint8Array());
+    }).finally(() => pod.close());
+  });
+}
+
+/** Runs `relay` until it ends, the browser leaves or the session does. Never rejects. */
+async function whileOpen(
+  browser: WebSocketChannel,
+  { sockets }: Session,
+  relay: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const left = new AbortController();
+  const end = () => left.abort();
+  browser.onClose = end;
+  sockets.add(end);
+  try {
+    await relay(left.signal);
+  } catch (error) {
+    browser.send(JSON.stringify(asApiError(error).status));
+  } finally {
+    sockets.delete(end);
+    browser.close();
+  }
+}
+
+export function asApiError(error: unknown): ApiError {
+  return error instanceof ApiError ? error : serviceUnavailable(error instanceof Error ? error.message : String(error));
+}

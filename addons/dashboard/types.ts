@@ -1,0 +1,87 @@
+/** What the page and its server say to each other beside the Kubernetes API. */
+
+/** `GET /session` */
+export interface Identity {
+  readonly user: string;
+  readonly cluster: string;
+  /** Of the kubeconfig's context or of the ServiceAccount; "": none. */
+  readonly namespace: string;
+  /** Whether the server sees the cluster's processes. */
+  readonly hasPlane: boolean;
+}
+
+export interface PlaneComponent {
+  readonly name: string;
+  readonly kind: string;
+  readonly state: "ready" | "starting" | "down" | "paused" | "isolated";
+  readonly leads: boolean;
+  readonly restarts: number;
+  /** Of members of the store. */
+  readonly raft: { readonly term: number; readonly commit: number } | null;
+  /** Of apiservers: watches, followed logs and sessions. */
+  readonly watches: number | null;
+}
+
+/** `GET /plane` */
+export interface PlaneView {
+  readonly components: readonly PlaneComponent[];
+  /** What is broken on purpose, in words. */
+  readonly faults: readonly string[];
+  /** Those that this cluster can be put through. */
+  readonly scenarios: readonly string[];
+  /** The one under way, or the last. */
+  readonly trial: Trial | null;
+}
+
+/** One fault under load. Times are milliseconds since it began. */
+export interface Trial {
+  readonly scenario: string;
+  readonly elapsedMs: number;
+  /** A request of the load: when it was due, how long it took, whether it was answered. */
+  readonly requests: readonly (readonly [atMs: number, tookMs: number, isAnswered: boolean])[];
+  readonly marks: readonly TrialMark[];
+  /** Null while it runs. */
+  readonly outcome: Verdict | { readonly error: string } | null;
+}
+
+export interface TrialMark {
+  readonly what: "fault" | "leader" | "write" | "watches" | "recovered";
+  readonly atMs: number;
+  /** A component, or "". */
+  readonly who: string;
+}
+
+export interface Verdict {
+  readonly conclusion: "green" | "red" | "undecided";
+  readonly gapMs: number | null;
+  readonly acknowledged: number;
+  readonly lost: number;
+  readonly watchErrors: number;
+}
+
+/** `POST /faults`. The target of `trial` is a scenario, `heal` has none, that of the others is a component. */
+export interface Fault {
+  readonly action: typeof faultActions[number];
+  readonly target: string;
+}
+export const faultActions = ["kill", "pause", "isolate", "heal", "trial"] as const;
+
+/** The processes of a cluster on this machine. */
+export interface Plane {
+  view(): Promise<PlaneView>;
+  /** @throws {ApiError} */
+  inject(fault: Fault, user: string): Promise<void>;
+}
+
+/** What RBAC has to allow. No apiserver serves these resources: they exist in roles alone. */
+export const planeRights = {
+  view: { verb: "list", group: "sauropod.dev", resource: "components" },
+  inject: { verb: "create", group: "sauropod.dev", resource: "faults" },
+} as const;
+
+/** Gzipped, by name. */
+export type PageFiles = ReadonlyMap<string, Uint8Array<ArrayBuffer>>;
+
+export const sessionHeader = "x-sauropod-session";
+/** Browsers give a WebSocket no headers: it offers this protocol, and its session as a second one. */
+export const socketProtocol = "dashboard.sauropod.dev";

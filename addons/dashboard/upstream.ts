@@ -1,0 +1,77 @@
+import { dig, text } from "../../api/json_value.ts";
+import { errorFromBody, serviceUnavailable, unauthorized } from "../../api/status.ts";
+import type { HttpClient, Timers, WebSocketChannel } from "../../platform/mod.ts";
+import { reviewTimeoutMs } from "./limits.ts";
+
+/** How one user is known to the API: by the client's certificate, or by a token. */
+export interface Credentials {
+  readonly client: HttpClient;
+  readonly token: string | undefined;
+}
+
+/** The API as one user sees it. The dashboard has no rights of its own there. */
+export class Upstream {
+  readonly #server: string;
+  readonly #credentials: () => Promise<Credentials>;
+  readonly #timers: Timers;
+
+  constructor(server: string, credentials: () => Promise<Credentials>, timers: Timers) {
+    this.#server = server;
+    this.#credentials = credentials;
+    this.#timers = timers;
+  }
+
+  /** @param path begins with a slash @throws {ApiError} 503 when no answer came */
+  async fetch(path: string, init: RequestInit & { headers: Record<string, string> }): Promise<Response> {
+    const { client, token } = await this.#credentials();
+    const headers = { ...init.headers, ...headersOf(token) };
+    // On one machine a compressor costs more than it saves.
+    if (this.#server.startsWith("https://127.")) headers["accept-encoding"] = "identity";
+    return await client.fetch(this.#server + path, { ...init, headers, redirect: "manual" }).catch((error: Error) => {
+      throw serviceUnavailable(error.message);
+    });
+  }
+
+  async exec(path: string): Promise<WebSocketChannel> {
+    const { client, token } = await this.#credentials();
+    const protocols = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+    return await client.webSocket(this.#server + path, { protocols, headers: headersOf(token) });
+  }
+
+  /** @throws {ApiError} 401 when the API knows nobody by these credentials */
+  async user(): Promise<string> {
+    const status = await this.#review("authentication.k8s.io/v1", "SelfSubjectReview", undefined);
+    const user = text(dig(status, "userInfo", "username"));
+    if (user === "" || user === "system:anonymous") throw unauthorized();
+    return user;
+  }
+
+  async may(resourceAttributes: object): Promise<boolean> {
+    const status = await this.#review("authorization.k8s.io/v1", "SelfSubjectAccessReview", { resourceAttributes });
+    return dig(status, "allowed") === true;
+  }
+
+  async #review(apiVersion: string, kind: string, spec: object | undefined): Promise<unknown> {
+    const patience = new AbortController();
+    const timer = this.#timers.schedule(reviewTimeoutMs, () => {
+      patience.abort(new Error(`No answer from ${this.#server} within ${reviewTimeoutMs} ms`));
+    });
+    try {
+      const response = await this.fetch(`/apis/${apiVersion}/${kind.toLowerCase()}s`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ apiVersion, kind, spec }),
+        signal: patience.signal,
+      });
+      const body: unknown = await response.json().catch(() => null);
+      if (!response.ok) throw errorFromBody(response.status, body);
+      return dig(body, "status");
+    } finally {
+      timer.cancel();
+    }
+  }
+}
+
+function headersOf(token: string | undefined): Record<string, string> {
+  return { "user-agent": "sauropod-dashboard", ...token === undefined ? {} : { authorization: `Bearer ${token}` } };
+}

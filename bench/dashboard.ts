@@ -1,0 +1,90 @@
+import { resolve } from "node:path";
+import type { Node, Pod } from "../api/gen/types.ts";
+import { nodes as nodeResource, pods as podResource } from "../api/resources.ts";
+import { prng } from "../base/prng.ts";
+import { createBatchingTransport, createRestClient } from "../client/mod.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { residentBytes } from "../cluster/processes.ts";
+import { chromium, inBrowser, noChromium, serveDashboard } from "../tests/long/browser.ts";
+import { startLiveCluster } from "./live_cluster.ts";
+import { describeMachine } from "./machine.ts";
+import { inParallel } from "./workers.ts";
+
+export interface DashboardBenchOptions {
+  readonly nodes: number;
+  readonly pods: number;
+  /** Pods made or deleted a second. */
+  readonly rate: number;
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly picture: string | undefined;
+}
+
+const writers = 256;
+const stepMs = 100;
+
+/** The live map of a large cluster in Chromium: bench/METHOD.md. */
+export async function benchDashboard(input: DashboardBenchOptions, log: (line: string) => void) {
+  if (chromium === null) throw new CliError(exitCode.failed, `Cannot measure: ${noChromium}`);
+  const machine = await describeMachine();
+  await using cluster = await startLiveCluster({ controlPlanes: 1, hollowNodes: 0, log });
+  const { timers } = cluster.platform;
+  const transport = createBatchingTransport(cluster.transports[0] ?? cluster.balanced);
+  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+  const random = prng(1);
+  const makePod = async (i: number) => void await client.create(podResource, podOf(i, random.int(input.nodes)));
+  log(`making ${input.nodes} nodes and ${input.pods} pods`);
+  await inParallel(input.nodes, writers, async (i) => void await client.create(nodeResource, nodeOf(i)));
+  await inParallel(input.pods, writers, makePod);
+
+  let isOver = false;
+  /** Replaces the oldest pods by new ones on other nodes. */
+  async function churn(): Promise<void> {
+    const count = Math.min(input.pods, Math.ceil(input.rate / 2 * stepMs / 1000));
+    for (let oldest = 0, due = performance.now(); !isOver; oldest += count) {
+      await Promise.all(
+        Array.from({ length: count }, (_, i) => [
+          client.delete(podResource, `pod-${oldest + i}`, "default", { gracePeriodSeconds: 0 }),
+          makePod(input.pods + oldest + i),
+        ]).flat(),
+      );
+      await timers.sleep(Math.max(0, (due += stepMs) - performance.now()));
+    }
+  }
+  let churned: Promise<unknown> | undefined;
+  await using trigger = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => {
+    churned ??= churn().catch((error) => error);
+    return new Response(null, { status: 204 });
+  });
+
+  await using dashboard = await serveDashboard(["--name", cluster.spec.name], {});
+  const serverMb = () => [Math.round(residentBytes(dashboard.pid) / 2 ** 20)];
+  const serverBeforeMb = serverMb();
+  log("measuring in Chromium");
+  const ran = await inBrowser(["measure.ts"], {
+    LINK: dashboard.link,
+    LOAD: `http://127.0.0.1:${trigger.addr.port}`,
+    ROUNDS: String(input.rounds),
+    SECONDS: String(input.seconds),
+    PODS: String(input.pods),
+    PICTURE: input.picture === undefined ? "" : resolve(input.picture),
+  });
+  isOver = true;
+  const failure = await churned ?? (ran.code === 0 ? null : ran.stderr);
+  if (failure !== null) throw new CliError(exitCode.failed, `The run failed: ${failure}`);
+  const figures: Record<string, number[]> = { ...JSON.parse(ran.stdout), serverBeforeMb, serverAfterMb: serverMb() };
+  return { benchmark: "dashboard", input, machine, figures };
+}
+
+function nodeOf(index: number): Node {
+  const capacity = { cpu: "4", memory: "32Gi", pods: "110" };
+  return { metadata: { name: `node-${index}` }, status: { capacity, conditions: [{ type: "Ready", status: "True" }] } };
+}
+
+function podOf(index: number, node: number): Pod {
+  const resources = { requests: { cpu: "100m", memory: "500Mi" } };
+  return {
+    metadata: { name: `pod-${index}`, namespace: "default" },
+    spec: { nodeName: `node-${node}`, containers: [{ name: "pause", image: "sauropod.dev/pause:1", resources }] },
+  };
+}

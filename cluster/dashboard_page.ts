@@ -1,0 +1,39 @@
+import type { PageFiles } from "../addons/dashboard/mod.ts";
+import { CliError, exitCode } from "./errors.ts";
+import { ownProgram } from "./program.ts";
+
+/** A Deno project of its own: Deno downloads all that a lock file names, and `up` has no use for an editor. */
+export const pageDirectory = "addons/dashboard/page";
+
+const entries = ["main.tsx", "census_worker.ts"];
+const styles = ["theme", "layout", "controls", "map"];
+
+/** Bundles the dashboard's page. That is quick enough to need no cache but Deno's own, of npm packages. */
+export async function buildPage(): Promise<PageFiles> {
+  const source = ownProgram.file(pageDirectory);
+  const target = await Deno.makeTempDir({ prefix: "sauropod-page-" });
+  try {
+    const flags = ["--quiet", "--config=deno.json", "--frozen", "--platform=browser", "--minify", "--code-splitting"];
+    const { success, stderr } = await new Deno.Command(ownProgram.deno, {
+      args: ["bundle", ...flags, `--outdir=${target}`, ...entries],
+      cwd: source,
+      stdin: "null",
+    }).output();
+    if (!success) {
+      throw new CliError(exitCode.failed, `Cannot build the dashboard:\n${new TextDecoder().decode(stderr).trim()}`, {
+        hint: "the npm registry must be reachable the first time",
+      });
+    }
+    const files = new Map([["style.css", await gzipped(styles.map((name) => `${source}/styles/${name}.css`))]]);
+    for (const name of ["index.html", "icon.svg"]) files.set(name, await gzipped([`${source}/${name}`]));
+    for await (const { name } of Deno.readDir(target)) files.set(name, await gzipped([`${target}/${name}`]));
+    return files;
+  } finally {
+    await Deno.remove(target, { recursive: true });
+  }
+}
+
+async function gzipped(paths: readonly string[]): Promise<Uint8Array<ArrayBuffer>> {
+  const whole = new Blob(await Promise.all(paths.map((path) => Deno.readFile(path))));
+  return await new Response(whole.stream().pipeThrough(new CompressionStream("gzip"))).bytes();
+}

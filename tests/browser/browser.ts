@@ -1,0 +1,15 @@
+/** The programs of this folder drive Chromium. tests/long/browser.ts starts them, and says by variables where all is. */
+import { type Browser, chromium } from "playwright-core";
+
+export function given(name: string): string {
+  const value = Deno.env.get(name);
+  if (value === undefined) throw new Error(`${name} is not set: see tests/long/browser.ts`);
+  return value;
+}
+
+/** A browser that calls nobody by itself, and can look up no name. */
+export function launch(): Promise<Browser> {
+  const off = ["gpu", "quic", "background-networking", "component-update", "sync"].map((each) => `--disable-${each}`);
+  const args = [...off, "--no-first-run", "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*"];
+  return chromium.launch({ executablePath: given("CHROMIUM"), args });
+}
