@@ -1,4 +1,3 @@
-import { must } from "../base/assert.ts";
 import type { KubeObject } from "../api/meta.ts";
 
 export type Indexers<T> = Readonly<Record<string, (object: Readonly<T>) => readonly string[]>>;
@@ -15,15 +14,19 @@ export function splitKey(key: string): { namespace?: string; name: string } {
   return slash === -1 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
 }
 
+interface Index<T> {
+  readonly indexer: Indexers<T>[string];
+  /** Objects by value and key. */
+  readonly buckets: Map<string, Map<string, Readonly<T>>>;
+}
+
 /** Objects by key, with named indexes kept in step. Invariant: an index holds a key exactly under its object's values. */
 export class ObjectCache<T extends KubeObject> {
   readonly #objects = new Map<string, Readonly<T>>();
-  readonly #indexers: Indexers<T>;
-  readonly #indexes = new Map<string, Map<string, Map<string, Readonly<T>>>>();
+  readonly #indexes = new Map<string, Index<T>>();
 
   constructor(indexers: Indexers<T>) {
-    this.#indexers = indexers;
-    for (const name of Object.keys(indexers)) this.#indexes.set(name, new Map());
+    for (const [name, indexer] of Object.entries(indexers)) this.#indexes.set(name, { indexer, buckets: new Map() });
   }
 
   get size(): number {
@@ -43,19 +46,22 @@ export class ObjectCache<T extends KubeObject> {
   }
 
   byIndex(index: string, value: string): Readonly<T>[] {
-    return [...this.#indexes.get(index)?.get(value)?.values() ?? []];
+    return [...this.#indexes.get(index)?.buckets.get(value)?.values() ?? []];
   }
 
   set(key: string, object: Readonly<T>): void {
     const old = this.#objects.get(key);
-    if (old !== undefined) this.#unindex(key, old);
     this.#objects.set(key, object);
-    for (const [name, indexer] of Object.entries(this.#indexers)) {
-      const index = must(this.#indexes.get(name), "every indexer has an index");
-      for (const value of indexer(object)) {
-        const bucket = index.get(value) ?? new Map<string, Readonly<T>>();
-        bucket.set(key, object);
-        index.set(value, bucket);
+    for (const { indexer, buckets } of this.#indexes.values()) {
+      const values = indexer(object);
+      // Most changes leave an object where it is, and a Map from which much is deleted keeps being rebuilt.
+      for (const [i, value] of (old === undefined ? [] : indexer(old)).entries()) {
+        if (value !== values[i]) leave(buckets, value, key);
+      }
+      for (const value of values) {
+        const bucket = buckets.get(value);
+        if (bucket === undefined) buckets.set(value, new Map([[key, object]]));
+        else bucket.set(key, object);
       }
     }
   }
@@ -63,19 +69,16 @@ export class ObjectCache<T extends KubeObject> {
   delete(key: string): Readonly<T> | undefined {
     const old = this.#objects.get(key);
     if (old === undefined) return undefined;
-    this.#unindex(key, old);
+    for (const { indexer, buckets } of this.#indexes.values()) {
+      for (const value of indexer(old)) leave(buckets, value, key);
+    }
     this.#objects.delete(key);
     return old;
   }
+}
 
-  #unindex(key: string, old: Readonly<T>): void {
-    for (const [name, indexer] of Object.entries(this.#indexers)) {
-      const index = this.#indexes.get(name);
-      for (const value of indexer(old)) {
-        const bucket = index?.get(value);
-        bucket?.delete(key);
-        if (bucket?.size === 0) index?.delete(value);
-      }
-    }
-  }
+function leave<T>(buckets: Index<T>["buckets"], value: string, key: string): void {
+  const bucket = buckets.get(value);
+  bucket?.delete(key);
+  if (bucket?.size === 0) buckets.delete(value);
 }

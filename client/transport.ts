@@ -13,8 +13,8 @@ export interface TransportOptions {
   readonly tls?: Partial<TlsIdentity>;
   /** Sent as a bearer token. */
   readonly token?: string;
-  /** Offer HTTP/2 (default true). */
-  readonly http2?: boolean;
+  /** Offer HTTP/2 (default true). `only`, where every endpoint speaks it, spares a handshake for each of many first requests. */
+  readonly http2?: boolean | "only";
   /** Milliseconds for a unary request; default `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number;
 }

@@ -13,6 +13,8 @@ import { ownVersions } from "./versions.ts";
 /** Restart delays: at once after a first death, then doubling, so that a component that cannot start costs little. */
 const restartFirstMs = 20;
 const restartMaxMs = 5_000;
+/** A standby takes over first: the start of its dead leader would take a core from it. */
+const takeoverMs = 400;
 /** A component that ran this long before it died starts over at {@linkcode restartFirstMs}. */
 const restartForgetMs = 10_000;
 const stopGraceMs = 5_000;
@@ -115,6 +117,8 @@ export function startSupervisor(
 
   function onExit(component: Supervised, pid: number, status: Partial<Deno.CommandStatus>): void {
     if (component.process?.pid !== pid) return;
+    const hasHeir = component.role === "leader" &&
+      components.values().some(({ plan, role }) => plan.kind === component.plan.kind && role === "standby");
     component.process = null;
     component.ready = false;
     component.role = "";
@@ -130,7 +134,8 @@ export function startSupervisor(
     component.consecutiveFailures = ranMs > restartForgetMs ? 0 : component.consecutiveFailures + 1;
     component.restarts++;
     config.onEnded?.(component.plan);
-    const delayMs = Math.min(restartFirstMs * 2 ** Math.max(0, component.consecutiveFailures - 1), restartMaxMs);
+    const backoffMs = Math.min(restartFirstMs * 2 ** Math.max(0, component.consecutiveFailures - 1), restartMaxMs);
+    const delayMs = Math.max(backoffMs, hasHeir ? takeoverMs : 0);
     log.warn("component ended, restarting", {
       component: component.plan.name,
       code: status.code ?? null,

@@ -48,7 +48,10 @@ export function deploymentController(informers: Informers): Controller {
         deployment,
         replicaSets: [...owned, ...replicaSets.byIndex(index.orphan, namespace)],
         pods: recreate ? owned.flatMap(podsOf) : [],
-        namesake: replicaSets.get(`${namespace}/${replicaSetName(deployment)}`),
+        // Seldom asked for, and the name is a hash of the whole template.
+        get namesake() {
+          return replicaSets.get(`${namespace}/${replicaSetName(deployment)}`);
+        },
         createFailure: createFailures.get(key) ?? null,
       }, turn.now);
       try {

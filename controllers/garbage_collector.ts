@@ -1,3 +1,4 @@
+import { equalJson } from "../api/json_value.ts";
 import type { KubeObject, OwnerReference } from "../api/meta.ts";
 import { apiVersionOf, customResourceDefinitions, preferred, type ResourceInfo } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
@@ -165,8 +166,7 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
             const key = `${info.type} ${keyOf(object)}`;
             const before = old.metadata;
             const after = object.metadata;
-            const owners = (metadata: KubeObject["metadata"]) => JSON.stringify(metadata?.ownerReferences ?? []);
-            const ownersChanged = owners(before) !== owners(after);
+            const ownersChanged = !equalJson(before?.ownerReferences, after?.ownerReferences);
             const deletionBegan = before?.deletionTimestamp === undefined && after?.deletionTimestamp !== undefined;
             if (ownersChanged) enqueueOwners(old);
             if (ownersChanged || deletionBegan || holdsDependents(object)) enqueue(key);
@@ -204,6 +204,8 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
           return await turn.carryOut({ actions: [], wakeAfterMs: limits.ownWritePollMs });
         }
       }
+      // Every new pod comes here, and looking for dependents asks every informer.
+      if (!holdsDependents(object) && owners.every(({ state }) => state === "solid")) return;
       const dependents = dependentsOf(object.metadata?.uid ?? "");
       await turn.carryOut(reconcileGarbage({ info, object, owners, dependents }));
     },

@@ -11,7 +11,7 @@ export function apiTransport(
   options: Omit<TransportOptions, "endpoints">,
 ): Transport {
   let spec = currentSpec();
-  const connect = () => createTransport({ ...options, endpoints: apiServerUrls(spec) }, platform);
+  const connect = () => createTransport({ ...options, http2: "only", endpoints: apiServerUrls(spec) }, platform);
   let transport = connect();
   return (path, init) => {
     if (currentSpec().controlPlanes !== spec.controlPlanes) {

@@ -8,7 +8,7 @@ import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 export function hollowNodes(entry: Entry): Component {
   const { spec, timers, platform } = entry;
   const tls = readIdentity("hollow-nodes");
-  const transport = apiTransport(entry, { tls, http2: true });
+  const transport = apiTransport(entry, { tls });
   // Thousands of nodes: heartbeats and pod statuses leave together.
   const client = createRestClient(createBatchingTransport(transport), {
     encoding: "msgpack",

@@ -11,7 +11,7 @@ import { withMetrics } from "./_serving.ts";
 export async function proxy(entry: Entry): Promise<Component> {
   const { spec, plan, index, platform, dataDirectory } = entry;
   const clientOf = (identity: string): RestClient => {
-    const transport = apiTransport(entry, { tls: readIdentity(identity), http2: true });
+    const transport = apiTransport(entry, { tls: readIdentity(identity) });
     return createRestClient(transport, { encoding: "msgpack", userAgent: "sauropod-proxy" });
   };
   // Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range.

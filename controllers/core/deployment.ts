@@ -162,7 +162,10 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
     }, now)
     : pausedConditions(deployment, now);
   const status = countedStatus(deployment, sets, conditions, now);
-  const update = equalJson(status, deployment.status ?? {}) ? [] : [writeStatus(deployment, status)];
+  // The revision goes with the status, which spares a write of its own.
+  const annotations = { ...deployment.metadata?.annotations, [revisionAnnotation]: String(revision) };
+  const revised = failed ? deployment : { ...deployment, metadata: { ...deployment.metadata, annotations } };
+  const update = equalJson(status, deployment.status ?? {}) ? [] : [writeStatus(revised, status)];
   // After a failure its condition is written first: the creation may well fail again and end the round.
   return decide(failed ? [...update, action] : [action, ...update]);
 }

@@ -8,7 +8,7 @@ import { webSocketChannel } from "./web_socket.ts";
 
 interface ClientOptions {
   readonly tls?: Partial<TlsIdentity>;
-  readonly http2?: boolean;
+  readonly http2?: boolean | "only";
   readonly direct?: boolean;
 }
 
@@ -28,10 +28,10 @@ function noResponse(url: string, error: unknown): NetworkError {
   });
 }
 
-function createClient({ tls, direct }: ClientOptions, http2: boolean): Deno.HttpClient {
+function createClient({ tls, direct }: ClientOptions, http2: boolean | "only"): Deno.HttpClient {
   const options: Deno.CreateHttpClientOptions = {
-    http1: true,
-    http2,
+    http1: http2 !== "only",
+    http2: http2 !== false,
     ...(tls?.ca === undefined ? {} : { caCerts: [tls.ca] }),
   };
   const identity = tls?.cert === undefined || tls.key === undefined ? {} : { cert: tls.cert, key: tls.key };

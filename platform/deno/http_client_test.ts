@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { createHttpClient } from "./http_client.ts";
+import { createTestAuthority } from "./test_certificates.ts";
 
 Deno.test("a streamed body breaks off when its signal aborts, also when fetch() has forgotten the signal", async () => {
   const before = globalThis.fetch;
@@ -55,4 +56,24 @@ Deno.test("no proxy is asked for this machine's addresses", async () => {
   } finally {
     for (const [name, value] of before) value === undefined ? Deno.env.delete(name) : Deno.env.set(name, value);
   }
+});
+
+Deno.test("first requests by HTTP/2 only share one connection, and where it is refused each is known as not sent", async () => {
+  const tls = await (await createTestAuthority("test")).issue("server", { names: ["127.0.0.1"] });
+  const server = Deno.serve(
+    { ...tls, hostname: "127.0.0.1", port: 0, onListen() {} },
+    (_, { remoteAddr }) => new Response(`${remoteAddr.port}`),
+  );
+  async function outcomes(): Promise<unknown[]> {
+    const client = createHttpClient({ tls: { ca: tls.ca }, http2: "only" });
+    const post = () => client.fetch(`https://127.0.0.1:${server.addr.port}`, { method: "POST", body: "x" });
+    const all = await Promise.all(
+      Array.from({ length: 30 }, () => post().then((it) => it.text(), (error) => error.notSent || error.message)),
+    );
+    client.close();
+    return [...new Set(all)];
+  }
+  assert.match((await outcomes()).join(), /^\d+$/);
+  await server.shutdown();
+  assert.deepEqual(await outcomes(), [true]);
 });

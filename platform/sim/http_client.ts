@@ -89,7 +89,7 @@ function openWebSocket(exchange: Exchange, request: Request): Promise<WebSocketC
 export function createSimHttpClient(
   life: Life,
   network: SimNetwork,
-  options: { tls?: Partial<TlsIdentity>; http2?: boolean; direct?: boolean },
+  options: { tls?: Partial<TlsIdentity>; http2?: boolean | "only"; direct?: boolean },
 ): HttpClient {
   let closed = false;
   function open(url: string): Exchange {
