@@ -66,6 +66,11 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     isUsual: true,
     objects: async () => [[storageClasses, defaultClass]],
   },
+  snapshots: {
+    summary: "VolumeSnapshots",
+    isUsual: false,
+    objects: async () => (await import("../addons/snapshots/mod.ts")).snapshotObjects(),
+  },
   ingress: {
     summary: "Ingress and the Gateway API",
     isUsual: false,

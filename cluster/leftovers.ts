@@ -49,7 +49,7 @@ export async function sweepContainers(
 export async function removeTraces(spec: ClusterSpec, platform: Platform): Promise<void> {
   if (spec.runtime === "cri") {
     const { removeCriPods } = await import("../kubelet/runtime/mod.ts");
-    return await removeCriPods(criOf(spec), platform).catch((error) => {
+    await removeCriPods(criOf(spec), platform).catch((error) => {
       // It may have ended before the cluster, and its pods with it.
       platform.log.warn("pods may be left in the container runtime", { error: String(error) });
     });
@@ -82,14 +82,20 @@ async function removeLimitsAndMounts(
   of: { readonly directory: string; readonly node?: string },
   platform: Platform,
 ): Promise<void> {
-  if (spec.runtime !== "container") return;
+  // Storage drivers mount in any runtime, and removing the directory would go into their volumes.
+  const mounts = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
+  if (spec.runtime !== "container" && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
   // Loaded when needed: most clusters have no such containers.
   const { createLauncher, openCgroups, podCgroup } = await import("../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
   const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
-  const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
-  await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
-  for (const path of await launcher.below(of.directory)) await launcher.unmount(path);
+  if (spec.runtime === "container") {
+    const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
+    await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
+  }
+  // The kernel names mounts by paths without links.
+  const real = await Deno.realPath(of.directory).catch(() => of.directory);
+  for (const path of await launcher.below(real)) await launcher.unmount(path);
 }
 
 /** Every process but this one; none where there is no /proc. */

@@ -5,6 +5,9 @@ import type {
   ConfigMap,
   ControllerRevision,
   CronJob,
+  CSIDriver,
+  CSINode,
+  CSIStorageCapacity,
   CustomResourceDefinition,
   DaemonSet,
   Deployment,
@@ -33,6 +36,8 @@ import type {
   StorageClass,
   V1beta1StorageVersionMigration,
   V2HorizontalPodAutoscaler,
+  VolumeAttachment,
+  VolumeAttributesClass,
 } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { controllerOf } from "../api/pods.ts";
@@ -40,6 +45,7 @@ import * as resources from "../api/resources.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import { addressesOf } from "../api/service_addresses.ts";
 import { verticalAutoscalers } from "../api/vertical_autoscalers.ts";
+import { snapshotGroup } from "../api/snapshots.ts";
 import { claimKeysOf, classOf } from "../api/volume_binding.ts";
 import {
   createInformer,
@@ -56,6 +62,7 @@ import { followDefinitions } from "./custom_resources.ts";
 import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
 import { serviceNameLabel } from "./core/endpoint_slice.ts";
 import { rootCaName } from "./core/service_account.ts";
+import { storageIndexers } from "./core/storage/indexes.ts";
 import * as limits from "./limits.ts";
 
 /** Index names. Every informer has `owner` and `namespace`. */
@@ -105,6 +112,9 @@ export interface Informers {
   readonly configMaps: Informer<ConfigMap>;
   readonly controllerRevisions: Informer<ControllerRevision>;
   readonly cronJobs: Informer<CronJob>;
+  readonly csiDrivers: Informer<CSIDriver>;
+  readonly csiNodes: Informer<CSINode>;
+  readonly csiStorageCapacities: Informer<CSIStorageCapacity>;
   readonly customResourceDefinitions: Informer<CustomResourceDefinition>;
   readonly daemonSets: Informer<DaemonSet>;
   readonly deployments: Informer<Deployment>;
@@ -134,7 +144,8 @@ export interface Informers {
   readonly storageClasses: Informer<StorageClass>;
   /** Undefined without its feature gate. */
   readonly storageMigrations: Informer<V1beta1StorageVersionMigration> | undefined;
-  readonly volumeAttributesClasses: Informer<KubeObject>;
+  readonly volumeAttachments: Informer<VolumeAttachment>;
+  readonly volumeAttributesClasses: Informer<VolumeAttributesClass>;
   /** Everything that is watched now: custom resources come and go with their definitions. */
   readonly all: readonly Watched[];
   /** Calls `listener` for all that is watched, now and later. */
@@ -183,6 +194,9 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     configMaps: inform<ConfigMap>(resources.configMaps, { transform: withoutUnreadData }),
     controllerRevisions: inform<ControllerRevision>(resources.controllerRevisions, { indexers: controlled }),
     cronJobs: inform<CronJob>(resources.cronJobs),
+    csiDrivers: inform<CSIDriver>(resources.csiDrivers),
+    csiNodes: inform<CSINode>(resources.csiNodes),
+    csiStorageCapacities: inform<CSIStorageCapacity>(resources.csiStorageCapacities),
     customResourceDefinitions: inform<CustomResourceDefinition>(resources.customResourceDefinitions, {
       transform: withoutSchemas,
     }),
@@ -202,12 +216,16 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     jobs: inform<Job>(resources.jobs, { indexers: controlled }),
     leases: inform<Lease>(resources.leases, { gatherMs: limits.leaseGatherMs }),
     namespaces: inform<Namespace>(resources.namespaces),
-    nodes: inform<Node>(resources.nodes),
+    nodes: inform<Node>(resources.nodes, { indexers: storageIndexers.nodes }),
     persistentVolumeClaims: inform<PersistentVolumeClaim>(resources.persistentVolumeClaims, {
-      indexers: { [index.pendingClass]: (claim) => claim.status?.phase === "Bound" ? [] : [classOf(claim) ?? ""] },
+      indexers: {
+        ...storageIndexers.claims,
+        [index.pendingClass]: (claim) => claim.status?.phase === "Bound" ? [] : [classOf(claim) ?? ""],
+      },
     }),
     persistentVolumes: inform<PersistentVolume>(resources.persistentVolumes, {
       indexers: {
+        ...storageIndexers.volumes,
         [index.claimed]: ({ spec }) =>
           spec?.claimRef === undefined ? [] : [`${spec.claimRef.namespace}/${spec.claimRef.name}`],
         [index.freeClass]: (volume) => volume.spec?.claimRef === undefined ? [classOf(volume) ?? ""] : [],
@@ -257,7 +275,8 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     storageMigrations: gates.includes("StorageVersionMigrator")
       ? inform<V1beta1StorageVersionMigration>(resources.storageVersionMigrations)
       : undefined,
-    volumeAttributesClasses: inform(resources.volumeAttributesClasses),
+    volumeAttachments: inform<VolumeAttachment>(resources.volumeAttachments, { indexers: storageIndexers.attachments }),
+    volumeAttributesClasses: inform<VolumeAttributesClass>(resources.volumeAttributesClasses),
   };
   // A new leader begins with these: who owns whom among the others may be learnt while it works.
   const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
@@ -270,6 +289,7 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
   if (gates.includes("GenericWorkload")) {
     for (const info of [resources.podGroups, resources.workloads]) inform<KubeObject>(info, onlyMetadata);
   }
+  const ofSnapshots = { transform: withoutManagedFields, indexers: { ...common, ...storageIndexers.snapshots } };
   const custom = followDefinitions(
     informers.customResourceDefinitions,
     (info) =>
@@ -279,6 +299,7 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
         {
           ...(info.group === verticalAutoscalers.group ? { transform: withoutManagedFields } : onlyMetadata),
           indexers: common,
+          ...(info.group === snapshotGroup ? ofSnapshots : {}),
           gatherMs: limits.watchGatherMs,
         },
         deps,

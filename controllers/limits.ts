@@ -44,6 +44,15 @@ export const leaseGatherMs = 250;
 /** How long a migration waits for its resource to be defined (upstream's minute), and how often it looks. */
 export const unknownResourceMs = 60_000;
 export const unknownResourceLookMs = 2_000;
+/** A volume stays attached this long to a node that is not ready and may still have it mounted (upstream's wait). */
+export const forceDetachMs = 6 * 60_000;
+/** The longest pause before a storage driver that failed is asked again. */
+export const driverRetryMaxMs = 30_000;
+/** How often a driver is asked whether a snapshot is ready, and how much room it has. */
+export const snapshotPollMs = 5_000;
+export const capacityPollMs = 60_000;
+/** Of what tar says when it fails, for an event. */
+export const tarComplaintChars = 500;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long what is held for its dependents waits for kinds that cannot be listed (upstream's initial sync timeout). */

@@ -18,7 +18,6 @@ import { createInformers } from "./informers.ts";
 import { jobController } from "./job.ts";
 import { legacyTokenCleaner } from "./legacy_tokens.ts";
 import { loadBalancerController } from "./load_balancer.ts";
-import type { LocalVolumes } from "./local_volumes.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
 import { nodeRangeController, type NodeRanges } from "./node_ranges.ts";
@@ -32,6 +31,7 @@ import { serviceAccountController } from "./service_account.ts";
 import { addressRepair, serviceCidrController } from "./service_addresses.ts";
 import { statefulSetController } from "./stateful_set.ts";
 import { storageMigrator } from "./storage_migration.ts";
+import { type StorageConfig, storageControllers } from "./storage/mod.ts";
 import { ttlAfterFinishedController } from "./ttl_after_finished.ts";
 import {
   attributesClassProtection,
@@ -60,7 +60,7 @@ export interface ControllerManagerTimers {
   readonly autoscalerPeriodMs?: number;
 }
 
-export interface ControllerManagerConfig {
+export interface ControllerManagerConfig extends StorageConfig {
   /** Unique among the candidates. */
   readonly identity: string;
   readonly timers: ControllerManagerTimers;
@@ -70,8 +70,6 @@ export interface ControllerManagerConfig {
   readonly clusterCaPem: string;
   /** Signs certificate requests with the cluster's authority; absent: nobody does. */
   readonly signing?: Signing;
-  /** Makes the volumes of classes with our provisioner; absent: claims wait for somebody else's. */
-  readonly localVolumes?: LocalVolumes;
   /** Where Services of type LoadBalancer get their addresses; absent: they stay pending. */
   readonly loadBalancerCidr?: string;
   /** Where Nodes without a range of pod addresses get one; absent: they get none. */
@@ -124,6 +122,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const nodeTimers = { periodMs: nodeMonitorPeriodMs, graceMs: nodeMonitorGraceMs, podEvictionMs };
   const gcTimers = { periodMs: 4 * nodeMonitorPeriodMs, quarantineMs: nodeMonitorGraceMs };
   const { deployment, replicaSet, node, other } = recorders;
+  const storage = storageControllers(informers, client, config);
   const runners = [
     createRunner(deploymentController(informers), { ...base, recorder: deployment }),
     createRunner(daemonSetController(informers), { ...base, recorder: recorders.daemonSet }),
@@ -173,8 +172,9 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     createRunner(clusterRoleAggregationController(informers), { ...base, recorder: other }),
     createRunner(disruptionController(informers, client), { ...base, recorder: other }),
     createRunner(resourceQuotaController(informers, client), { ...base, recorder: other }),
-    createRunner(claimController(informers, config.localVolumes), { ...base, recorder: recorders.volumes }),
-    createRunner(volumeController(informers, client, config.localVolumes), { ...base, recorder: recorders.volumes }),
+    createRunner(claimController(informers, storage.drivers), { ...base, recorder: recorders.volumes }),
+    createRunner(volumeController(informers, client), { ...base, recorder: recorders.volumes }),
+    ...storage.controllers.map((each) => createRunner(each, { ...base, recorder: recorders.volumes })),
     createRunner(claimProtection(informers, client), { ...base, recorder: other }),
     createRunner(volumeProtection(informers), { ...base, recorder: other }),
     createRunner(attributesClassProtection(informers, client), { ...base, recorder: other }),
@@ -217,6 +217,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   async function stop(): Promise<void> {
     await election.stop();
     informers.stop();
+    storage.drivers.close();
     for (const recorder of Object.values(recorders)) recorder.stop();
     await Promise.all(working);
   }

@@ -1,51 +1,26 @@
 import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
-import { persistentVolumeClaims, persistentVolumes, pods as podsInfo } from "../api/resources.ts";
+import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
 import { bindingMarks, claimKeysOf, classOf } from "../api/volume_binding.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { announcer, decide } from "./core/action.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
 import { reconcileVolume } from "./core/volume.ts";
-import { localVolume, localVolumeName, reconcileClaim } from "./core/volume_claim.ts";
+import { reconcileClaim } from "./core/volume_claim.ts";
 import { attributesClassesOf, protectAttributesClass, protectClaim, protectVolume } from "./core/volume_protection.ts";
 import { index, type Informers } from "./informers.ts";
-import type { LocalVolumes } from "./local_volumes.ts";
 import { catchUp, lookUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
-import type { Controller, Turn } from "./runner.ts";
+import type { Controller } from "./runner.ts";
+import type { Drivers } from "./storage/drivers.ts";
 
 const isDefault = "storageclass.kubernetes.io/is-default-class";
 
-/** Finds, or makes, a volume for each claim. @param local absent: none are made */
-export function claimController(informers: Informers, local: LocalVolumes | undefined): Controller {
+/** Finds a volume for each claim, or asks its class's provisioner for one. */
+export function claimController(informers: Informers, drivers: Pick<Drivers, "serves">): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, nodes, pods } = informers;
 
   /** Claims without a volume that say this class; "" for those that say none. */
   const pendingOf = (className: string) => claims.byIndex(index.pendingClass, className);
-
-  async function provision(claim: Readonly<PersistentVolumeClaim>, turn: Turn): Promise<void> {
-    const storageClass = storageClasses.get(classOf(claim) ?? "");
-    if (local === undefined || storageClass === undefined) return;
-    const name = localVolumeName(claim);
-    const announce = announcer(persistentVolumeClaims, claim);
-    try {
-      const object = localVolume(claim, storageClass, await local.make(name));
-      const done = announce(
-        "Normal",
-        "ProvisioningSucceeded",
-        `Successfully provisioned volume ${name}`,
-      );
-      // Its own event brings the claim here again, to be bound.
-      if (volumes.get(name) === undefined) {
-        await turn.carryOut(decide([{ kind: "create", info: persistentVolumes, object, done }]));
-      }
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      const message = `failed to provision volume with StorageClass "${storageClass.metadata?.name}": ${reason}`;
-      await turn.carryOut(decide([{ kind: "announce", event: announce("Warning", "ProvisioningFailed", message) }]));
-      throw error;
-    }
-  }
 
   return {
     name: "persistentvolume-binder",
@@ -85,19 +60,17 @@ export function claimController(informers: Informers, local: LocalVolumes | unde
         selectedNode: nodeName === undefined ? undefined : nodes.get(nodeName),
         waitingPods: pods.byIndex(index.claim, key).filter((pod) => (pod.spec?.nodeName ?? "") === "")
           .map((pod) => pod.metadata?.name ?? ""),
-        canProvision: local !== undefined,
+        canProvision: drivers.serves(storageClasses.get(className ?? "")?.provisioner),
       });
       await turn.carryOut(decision);
-      if (decision.provision === true) await provision(claim, turn);
     },
   };
 }
 
-/** Says of each volume whether it is free, bound or given up, and removes what may go. */
+/** Says of each volume whether it is free, bound or given up. */
 export function volumeController(
   { persistentVolumeClaims: claims, persistentVolumes: volumes }: Informers,
   client: RestClient,
-  local: LocalVolumes | undefined,
 ): Controller {
   /** The informer may not know a claim yet whose volume it shows: data depend on the answer. */
   async function look({ namespace, name = "", uid }: ObjectReference): Promise<PersistentVolumeClaim | null> {
@@ -126,11 +99,7 @@ export function volumeController(
       if (volume === undefined) return;
       const { claimRef } = volume.spec ?? {};
       const claim = claimRef?.uid === undefined ? null : await look(claimRef);
-      const decision = reconcileVolume(volume, claim);
-      await turn.carryOut(decision);
-      if (decision.reclaim !== true || local === undefined) return;
-      await local.remove(key);
-      await turn.carryOut(decide([{ kind: "delete", info: persistentVolumes, objects: [volume] }]));
+      await turn.carryOut(reconcileVolume(volume, claim));
     },
   };
 }

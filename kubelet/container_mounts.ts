@@ -24,7 +24,17 @@ export async function mountsOf(
   for (const mount of container.volumeMounts ?? []) {
     const volume = volumes.get(mount.name);
     if (volume === undefined) throw new Error(`container ${container.name} mounts ${mount.name}: no such volume`);
+    if (volume.kind === "device") {
+      throw new Error(`volume ${mount.name} has volumeMode Block, but is specified in volumeMounts`);
+    }
     mounts.push(await mountOf(node, container, mount, volume, env));
+  }
+  for (const { name, devicePath } of node.runtime.reachable ? container.volumeDevices ?? [] : []) {
+    const volume = volumes.get(name);
+    if (volume?.kind !== "device") {
+      throw new Error(`volume ${name} has volumeMode Filesystem, but is specified in volumeDevices`);
+    }
+    mounts.push({ hostPath: volume.path, containerPath: devicePath, readOnly: volume.readOnly, isDevice: true });
   }
   const { files } = node;
   if (!node.runtime.isolates || files === null) return mounts;

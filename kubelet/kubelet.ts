@@ -7,6 +7,7 @@ import type { Component, Platform, Timer, TlsIdentity } from "../platform/mod.ts
 import type { NodeDescription } from "./core/node.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
 import type { LifecycleTimings } from "./core/types.ts";
+import { type ConnectCsi, openCsi } from "./volumes/csi/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import { measureStorage } from "./eviction/pod_storage.ts";
 import { readSignals } from "./eviction/signals.ts";
@@ -74,6 +75,8 @@ export type KubeletDeps =
   >
   & {
     readonly client: RestClient;
+    /** Reaches the sockets of storage drivers; absent: the node has none. */
+    readonly connectCsi?: ConnectCsi;
     /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
     readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
   };
@@ -118,11 +121,21 @@ class Kubelet {
     const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local", podPidsLimit } = this.#config;
     const { isolates, mounts } = runtime;
     const hasOwners = isolates && this.#config.hasOneUser !== true;
+    const agents: NodeAgent[] = [];
+    const { connectCsi } = this.#deps;
+    const csi = connectCsi === undefined || !runtime.reachable ? undefined : await openCsi(dataDirectory, {
+      ...this.#deps,
+      nodeName: this.#config.nodeName,
+      hasOwners,
+      connect: connectCsi,
+      warn: (reason, message) => agents[0]?.warn(reason, message),
+      say: (...event) => agents[0]?.say(...event),
+    });
+    this.#closers.push(() => csi?.stop());
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners })
+      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
-    const agents: NodeAgent[] = [];
     const server = await network.http.serve({
       address: `tcp:${this.#config.nodeAddress}:${this.#config.port}`,
       tls: { ...this.#config.tls, clientCertificates: true },
@@ -179,6 +192,7 @@ class Kubelet {
     agent.start();
     await this.#readManifests(agent);
     await agent.registered;
+    await csi?.start();
     if (runtime.reachable) serviceInformer.start();
     this.#watchNode(agent);
     if (runtime.reachable) await serviceInformer.synced;
@@ -186,7 +200,11 @@ class Kubelet {
     await informer.synced;
     if (this.#stopped) return;
     await agent.removeLeftovers();
-    this.#every(limits.volumeRefreshMs, () => agent.refreshVolumes());
+    if (!runtime.reachable) return;
+    this.#every(timingsOf(this.#config.timers).configRetryMs, async () => {
+      agent.refreshVolumes();
+      await csi?.volumes.maintain((uid) => agent.hasPod(uid), agent.node.status?.volumesInUse ?? []);
+    });
   }
 
   async stop(): Promise<void> {

@@ -114,3 +114,8 @@ export const apiRetryMaxMs = 5_000;
 export const maxStatusTries = 1_000_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
+/** Between two looks for drivers' sockets. */
+export const pluginPollMs = 1_000;
+/** A pod's start looks whether its volume is attached after pauses that double from the first to the second of these. */
+export const attachPauseMs = 50;
+export const attachPauseMaxMs = 1_600;

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Node, Pod, Service } from "../api/gen/types.ts";
-import { nodes } from "../api/resources.ts";
+import { nodes, pods } from "../api/resources.ts";
 import { isMirrorPod, isPodTerminal } from "../api/pods.ts";
 import { parseInteger } from "../api/quantity.ts";
 import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
@@ -77,6 +77,7 @@ export class NodeAgent {
   readonly #context: NodeContext;
   readonly #keeper: NodeKeeper;
   readonly #workers = new Map<string, PodWorker>();
+  readonly #refreshing = new Set<string>();
   readonly #events: EventRecorder;
   readonly #images: ImageKeeper | null;
   readonly #static: StaticPods;
@@ -231,15 +232,29 @@ export class NodeAgent {
     }
   }
 
-  /** Brings volumes made from API objects up to date. */
-  async refreshVolumes(): Promise<void> {
-    const { volumes, nodeName, hostIP, allocatable } = this.#context;
-    for (const { pod } of this.#workers.values()) {
-      if (!volumes.isStale(pod) || pod.metadata?.deletionTimestamp !== undefined) continue;
-      await volumes.setUp(pod, { podIP: pod.status?.podIP ?? "", nodeName, hostIP, allocatable }).catch((error) => {
-        this.#context.log.warn("volume not refreshed", { pod: pod.metadata?.uid, error: String(error) });
-      });
+  /** Begins to bring volumes up to date, for each pod apart: one driver that hangs must not let others' tokens expire. */
+  refreshVolumes(): void {
+    const { volumes, nodeName, hostIP, allocatable, log } = this.#context;
+    for (const { pod, uid, apiUid } of this.#workers.values()) {
+      const ends = apiUid === null || isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
+      if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;
+      this.#refreshing.add(uid);
+      volumes.setUp(pod, { podIP: pod.status?.podIP ?? "", nodeName, hostIP, allocatable })
+        .catch((error) => log.warn("volume not refreshed", { pod: uid, error: String(error) }))
+        .finally(() => this.#refreshing.delete(uid));
     }
+  }
+
+  hasPod(uid: string): boolean {
+    return this.#workers.has(uid);
+  }
+
+  get node(): Readonly<Node> {
+    return this.#keeper.node;
+  }
+
+  say(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
+    this.#events.event(referenceTo(pods, pod), type, reason, message);
   }
 
   #refuse(pod: Readonly<PodObject>): Rejection | null {

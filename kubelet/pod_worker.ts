@@ -3,6 +3,7 @@ import type { Container, Pod, PodStatus } from "../api/gen/types.ts";
 import { isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
+import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { minimumGraceSeconds, startFailed, startSucceeded, step } from "./core/lifecycle.ts";
 import { allContainers, currentSandbox, latestOf } from "./core/containers.ts";
@@ -53,6 +54,7 @@ export class PodWorker {
   #wake: Timer | null = null;
   readonly #status: StatusWriter;
   #finished = false;
+  #released: Promise<void> | null = null;
   #observed: ObservedPod = { sandboxes: [], containers: [] };
   /** Why the next step is taken. */
   #syncType: SyncType = "create";
@@ -220,8 +222,21 @@ export class PodWorker {
       this.#status.say(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
     }
     for (const effect of effects) this.#begin(effect);
+    // The volumes of a pod that has ended are free for pods elsewhere, though its object stays.
+    const isAtRest = this.#memory.inFlight.size === 0 && !containers.some(({ state }) => state === "running");
+    if (isAtRest && isPodTerminal(this.#pod)) void this.#release();
     if (wakeAtMs !== Infinity) this.#wakeAfter(wakeAtMs - clock.now());
     metrics.synced(type, (clock.monotonic() - startedAt) / 1000);
+  }
+
+  #release(): Promise<void> {
+    return this.#released ??= this.retry(() =>
+      this.#node.volumes.release(this.uid).catch((error) => {
+        const message = `UnmountVolume.TearDown failed: ${describeFailure(error)}`;
+        if (!this.#stopped) this.#node.events.event(referenceTo(pods, this.#pod), "Warning", "FailedUnmount", message);
+        throw error;
+      })
+    );
   }
 
   #noteRunning({ phase }: PodStatus): void {
@@ -364,6 +379,7 @@ export class PodWorker {
     const { name = "", namespace } = this.#pod.metadata ?? {};
     this.#prober.stop();
     await this.retry(() => removePod(this.uid, this.#node));
+    await this.#release();
     if (deleteObject && !this.#gone) {
       await this.retry(async () => {
         try {

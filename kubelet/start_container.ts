@@ -73,7 +73,7 @@ export async function setUpVolumes(
     return await node.volumes.setUp(pod, { podIP, hostIP, nodeName, allocatable });
   } catch (error) {
     const message = error instanceof VolumeError
-      ? `MountVolume.SetUp failed for volume "${error.volume}" : ${error.message}`
+      ? `MountVolume.${error.step} failed for volume "${error.volume}" : ${error.message}`
       : String(error);
     node.events.event(referenceTo(pods, pod), "Warning", "FailedMount", message);
     return null;

@@ -113,6 +113,7 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
       const bound = old.status?.phase === "Bound";
       const fixed = (spec: PersistentVolumeClaimSpec) => {
         const { volumeName: _volumeName, resources, volumeAttributesClassName, ...others } = spec;
+        mirrorDataSource(others);
         // A claim that said nothing of a class gets the default one, also when that is chosen later.
         const { storageClassName: _class, ...unclassed } = others;
         const rest = before.storageClassName === undefined && unset(before.volumeName) ? unclassed : others;
@@ -125,7 +126,10 @@ export const persistentVolumeClaim = defineKind<PersistentVolumeClaim>(persisten
         "for bound claims";
       return [forbidden("spec", text)];
     },
-    prepareForCreate: (object) => void (object.status = { phase: "Pending" }),
+    prepareForCreate(object) {
+      object.status = { phase: "Pending" };
+      mirrorDataSource(object.spec ?? {});
+    },
   },
   printer: {
     columns: columns(
@@ -173,6 +177,14 @@ function shownModes(modes: unknown): string {
 
 export function defaultClaimSpec(spec: PersistentVolumeClaimSpec): void {
   if (unset(spec.volumeMode)) spec.volumeMode = "Filesystem";
+}
+
+/** Users write either field, and provisioners read either. */
+function mirrorDataSource(spec: PersistentVolumeClaimSpec): void {
+  if (spec.dataSource !== undefined) spec.dataSourceRef ??= { ...spec.dataSource };
+  else if (spec.dataSourceRef !== undefined && spec.dataSourceRef.namespace === undefined) {
+    spec.dataSource = { ...spec.dataSourceRef };
+  }
 }
 
 /** What is left of a volume's spec without the fields that every volume has: where its data are. */

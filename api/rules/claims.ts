@@ -13,7 +13,25 @@ export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string)
   const at = `${path}.resources[storage]`;
   if (size === undefined) errors.push(required(at));
   else if (parseQuantity(size).nanos <= 0n) errors.push(invalid(at, size, "must be greater than zero"));
-  return errors;
+  return [...errors, ...validateDataSources(spec, path)];
+}
+
+function validateDataSources(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  const named = new Set<string>();
+  for (const field of ["dataSource", "dataSourceRef"] as const) {
+    if (spec[field] === undefined) continue;
+    const { apiGroup = "", kind = "", name = "" } = spec[field];
+    named.add(`${apiGroup}/${kind}/${name}`);
+    if (name === "") errors.push(required(`${path}.${field}.name`));
+    if (kind === "") errors.push(required(`${path}.${field}.kind`));
+    if (apiGroup === "" && kind !== "PersistentVolumeClaim") {
+      errors.push(
+        invalid(`${path}.${field}`, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup"),
+      );
+    }
+  }
+  return named.size > 1 ? [...errors, invalid(path, `${path}.dataSource`, "must match dataSourceRef")] : errors;
 }
 
 /** The fields that claims and volumes have in common. */

@@ -29,12 +29,24 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
     return cached === undefined ? undefined : parseCached(cached);
   };
 
+  /** The Secrets that a CSI volume names for the node's calls, not those for its controller's. */
+  function isUsedByVolume(node: string, namespace: string, name: string): boolean {
+    return cacheOf(persistentVolumes).list("").map(parseCached).some((volume) =>
+      ["nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"].some((field) => {
+        const secret = record(dig(volume, "spec", "csi", field));
+        return secret["name"] === name && secret["namespace"] === namespace;
+      }) && nodeUses(node, "persistentvolumes", "", volume.metadata?.name ?? "")
+    );
+  }
+
   function nodeUses(node: string, resource: NodeResource, namespace: string, name: string): boolean {
     switch (resource) {
       case "persistentvolumes": {
         const claim = record(dig(object(persistentVolumes, name), "spec", "claimRef"));
         return isUsedByPod(node, "persistentvolumeclaims", text(claim["namespace"]), text(claim["name"]));
       }
+      case "secrets":
+        return isUsedByPod(node, resource, namespace, name) || isUsedByVolume(node, namespace, name);
       case "volumeattachments":
         return dig(object(volumeAttachments, name), "spec", "nodeName") === node;
       case "resourceslices":

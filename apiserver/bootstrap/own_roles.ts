@@ -44,6 +44,7 @@ export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
       // How many pods a disruption budget is to expect.
       rule("get", "*", "*/scale"),
       rule("get", "custom.metrics.k8s.io", "*"),
+      rule("create", "snapshot.storage.k8s.io", "volumesnapshotcontents"),
       rule("escalate", "rbac.authorization.k8s.io", "clusterroles"),
       rule("approve sign", "certificates.k8s.io", "signers"),
     ]),

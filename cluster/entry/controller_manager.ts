@@ -6,6 +6,7 @@ import { dataDirectory, layout } from "../home.ts";
 import { machineAnnotation } from "../machines/spec.ts";
 import { bareNodesCidr, loadBalancerCidr } from "../plan.ts";
 import { apiTransport } from "./_api.ts";
+import { csiConnector } from "./_csi.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -34,7 +35,11 @@ export async function controllerManager(entry: Entry): Promise<Component> {
     nodeLifecycle: spec.nodeLifecycle ?? true,
     clusterCaPem: tls.ca,
     signing: { certificates, authority: { cert: tls.ca, key: readPkiFile("ca.key") } },
-    localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`),
+    localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`, {
+      ...platform,
+      path: Deno.env.get("PATH") ?? "/usr/bin:/bin",
+    }),
+    connectCsi: csiConnector(entry),
     loadBalancerCidr: loadBalancerCidr(spec),
     ...(spec.allocateNodeCidrs && { nodeRanges: { cidr: bareNodesCidr, exceptAnnotation: machineAnnotation } }),
     featureGates: spec.featureGates,

@@ -11,6 +11,7 @@ import { hasManyIds } from "../enclosed/ids.ts";
 import { layout } from "../home.ts";
 import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr } from "../plan.ts";
 import { apiTransport } from "./_api.ts";
+import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { keepWorkerNetwork } from "./_network.ts";
 
@@ -51,7 +52,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     evictionHard: spec.evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
     manifestsDirectory: `${dataDirectory}/data/${plan.name}/manifests`,
-  }, { client, ...platform, probes: { callHttps, dialHttp2: http2.dial } });
+  }, { client, ...platform, connectCsi: csiConnector(entry), probes: { callHttps, dialHttp2: http2.dial } });
   return {
     ready: component.ready,
     async stop() {

@@ -138,7 +138,7 @@ export function systemOf({ keepsNetwork = false }: ContainerSpec, { isMachineRoo
 /** Without devices: making one is among the usual capabilities, and what it opens would be the machine's disk. */
 export function volumeOf(mount: MountSpec, spec: ContainerSpec, { isMachineRoot }: MachineFacts): MachineFile {
   const { source, target, isFile, readOnly, recursiveReadOnly, propagation, withoutLinks = false, layers } = mount;
-  const attributes = (readOnly ? MOUNT_ATTR.RDONLY : 0) | (spec.privileged ? 0 : MOUNT_ATTR.NODEV);
+  const attributes = (readOnly ? MOUNT_ATTR.RDONLY : 0) | (spec.privileged || mount.isDevice ? 0 : MOUNT_ATTR.NODEV);
   const below = isFile ? "left" : recursiveReadOnly ? "with attributes" : "as it is";
   const mapped = spec.hasOwnUsers && isMachineRoot;
   const volume = { source, target, isFile, attributes, below, propagation, mapped, withoutLinks } as const;

@@ -8,6 +8,8 @@ import { beginList } from "./state.ts";
 export interface MachineMounter {
   /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
+  /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
+  share(directory: string): Promise<void>;
   /** Where something is mounted at or below `directory`, the deepest first. */
   below(directory: string): Promise<string[]>;
   /** Detaches it at once, though files of it may still be open. What is not mounted is not an error. */
@@ -20,6 +22,22 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       const steps = beginList();
       const options = `mode=${mode.toString(8)}${sizeBytes === undefined ? "" : `,size=${sizeBytes}`}`;
       steps.must(`mount memory at ${directory}`, "mount", "tmpfs", directory, "tmpfs", MS.NOSUID | MS.NODEV, options);
+      await lists.carryOut(steps.finish());
+    },
+    async share(directory) {
+      const lines = fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n");
+      const around = lines.filter((line) =>
+        line !== "" && `${directory}/`.startsWith(mountPoint(line).replace(/\/?$/, "/"))
+      );
+      const nearest = around.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";
+      if (/ shared:\d/.test(nearest)) return;
+      // What is mounted there already would stay hidden under the new mount, where nobody could remove it.
+      if (lines.some((line) => mountPoint(line).startsWith(`${directory}/`))) {
+        throw new Error(`Cannot share ${directory} with a container while volumes are mounted in it`);
+      }
+      const steps = beginList();
+      steps.must(`mount ${directory} on itself`, "mount", directory, directory, 0, MS.BIND, 0);
+      steps.must(`share ${directory}`, "mount", 0, directory, 0, MS.SHARED, 0);
       await lists.carryOut(steps.finish());
     },
     async below(directory) {

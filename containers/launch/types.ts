@@ -80,6 +80,8 @@ export interface MountSpec {
   readonly readOnly: boolean;
   readonly recursiveReadOnly: boolean;
   readonly propagation: "private" | "slave" | "shared";
+  /** A block device that the container may open. */
+  readonly isDevice?: boolean;
   /** A symbolic link anywhere in `source` is refused: somebody may have put it there since the path was looked at. */
   readonly withoutLinks?: boolean;
   /**

@@ -1,12 +1,7 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
 import { persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks, localProvisioner } from "../../api/volume_binding.ts";
+import { bindingMarks } from "../../api/volume_binding.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
-
-export interface VolumeDecision extends Decision {
-  /** Remove the volume with its data: nobody claims it any more, and that is what its policy says. */
-  readonly reclaim?: boolean;
-}
 
 /**
  * What a volume is by what became of its claim.
@@ -15,7 +10,7 @@ export interface VolumeDecision extends Decision {
 export function reconcileVolume(
   volume: Readonly<PersistentVolume>,
   claim: Readonly<PersistentVolumeClaim> | null,
-): VolumeDecision {
+): Decision {
   const { claimRef } = volume.spec ?? {};
   if (claimRef === undefined || (claimRef.uid ?? "") === "") return decide(toPhase(volume, "Available"));
   const isMine = claim !== null && claim.metadata?.uid === claimRef.uid;
@@ -34,15 +29,14 @@ export function reconcileVolume(
   return decide([{ kind: "patch", info: persistentVolumes, object: volume, patch }]);
 }
 
-function release(volume: Readonly<PersistentVolume>): VolumeDecision {
+function release(volume: Readonly<PersistentVolume>): Decision {
   const { phase } = volume.status ?? {};
   if (phase !== "Released" && phase !== "Failed") return decide(toPhase(volume, "Released"));
   const policy = volume.spec?.persistentVolumeReclaimPolicy;
   if (phase === "Failed" || policy === "Retain" || policy === undefined) return decide([]);
   const provisionedBy = volume.metadata?.annotations?.[bindingMarks.provisionedBy];
-  if (policy === "Delete" && provisionedBy === localProvisioner) return { actions: [], reclaim: true };
-  // Whoever made it elsewhere removes it.
-  if (policy === "Delete" && provisionedBy !== undefined) return decide([]);
+  // Whoever made it removes it.
+  if (policy === "Delete" && (provisionedBy ?? volume.spec?.csi) !== undefined) return decide([]);
   const [reason, message] = policy === "Delete"
     ? [
       "VolumeFailedDelete",

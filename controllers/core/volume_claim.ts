@@ -1,18 +1,7 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
-import {
-  bestVolume,
-  bindingMarks,
-  classOf,
-  isKeptFor,
-  localProvisioner,
-  mismatch,
-  otherDiskLabel,
-  requestedSize,
-  sizeOf,
-  waitsForConsumer,
-} from "../../api/volume_binding.ts";
+import { bestVolume, bindingMarks, classOf, isKeptFor, mismatch, waitsForConsumer } from "../../api/volume_binding.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
 
 export interface ClaimView {
@@ -29,20 +18,15 @@ export interface ClaimView {
   readonly selectedNode: Readonly<Node> | undefined;
   /** Names of pods that need the claim and have no node yet. */
   readonly waitingPods: readonly string[];
-  /** Whether volumes of {@linkcode localProvisioner} can be made. */
+  /** Whether this process calls the driver of the claim's class. */
   readonly canProvision: boolean;
-}
-
-export interface ClaimDecision extends Decision {
-  /** Make the volume of this claim. */
-  readonly provision?: boolean;
 }
 
 /**
  * Brings a claim and a volume together, or says what it waits for.
  * @see kubernetes pkg/controller/volume/persistentvolume/pv_controller.go
  */
-export function reconcileClaim(view: ClaimView): ClaimDecision {
+export function reconcileClaim(view: ClaimView): Decision {
   const { claim } = view;
   if (claim.metadata?.annotations?.[bindingMarks.completed] !== undefined) return reconcileBound(view);
   if ((claim.spec?.volumeName ?? "") !== "") return reconcileNamed(view);
@@ -70,7 +54,7 @@ export function reconcileClaim(view: ClaimView): ClaimDecision {
   return provision(view, className ?? "");
 }
 
-function provision({ claim, storageClass, canProvision }: ClaimView, className: string): ClaimDecision {
+function provision({ claim, storageClass, canProvision }: ClaimView, className: string): Decision {
   const announce = announcer(persistentVolumeClaims, claim);
   const failed = (message: string) =>
     decide([{ kind: "announce", event: announce("Warning", "ProvisioningFailed", message) }]);
@@ -82,14 +66,7 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
   const actions: Action[] = marked
     ? []
     : [{ kind: "patch", info: persistentVolumeClaims, object: claim, patch: { metadata: { annotations } } }];
-  if (provisioner === localProvisioner && canProvision) {
-    const { volumeMode, selector, dataSource, dataSourceRef } = claim.spec ?? {};
-    if (volumeMode === "Block") return failed(`${provisioner} makes no volumes of volumeMode Block`);
-    if (selector !== undefined) return failed("claim Selector is not supported");
-    // An empty volume in place of a copy would look like lost data.
-    if ((dataSource ?? dataSourceRef) !== undefined) return failed(`${provisioner} fills no volumes from a dataSource`);
-    return { actions, provision: true };
-  }
+  if (canProvision) return decide(actions);
   const message =
     `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by ` +
     "the system administrator. If volume creation is delayed, please verify that the provisioner is running and " +
@@ -128,24 +105,9 @@ function reconcileBound(view: ClaimView): Decision {
     return lost("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
   }
   if (named.spec?.claimRef === undefined || named.spec.claimRef.uid === claim.metadata?.uid) {
-    return decide([...bind(named, claim), ...grow(view, named)]);
+    return decide(bind(named, claim));
   }
   return lost("ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
-}
-
-/** Local volumes have the room of their disk: a larger one is a larger number. */
-function grow({ claim, storageClass }: ClaimView, volume: Readonly<PersistentVolume>): Action[] {
-  const isOurs = volume.metadata?.annotations?.[bindingMarks.provisionedBy] === localProvisioner;
-  const present = { storage: volume.spec?.capacity?.["storage"] ?? "0" };
-  const isGrown = isOurs && claim.status?.phase === "Bound" && requestedSize(claim) <= sizeOf(volume);
-  // The second of the two writes below may have failed.
-  if (isGrown && !equalJson(claim.status?.capacity, present)) return [statusPatch(claim, { capacity: present })];
-  if (!isOurs || storageClass?.allowVolumeExpansion !== true || requestedSize(claim) <= sizeOf(volume)) return [];
-  const capacity = { storage: claim.spec?.resources?.requests?.["storage"] ?? "0" };
-  return [
-    { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { capacity } } },
-    statusPatch(claim, { capacity }),
-  ];
 }
 
 /** The volume first: from then on nobody else can have it. */
@@ -164,9 +126,13 @@ function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolu
     const patch = { metadata: { annotations }, spec: { volumeName: volume.metadata?.name } };
     actions.push({ kind: "patch", info: persistentVolumeClaims, object: claim, patch });
   }
-  const { accessModes = [], capacity = {} } = volume.spec ?? {};
+  const { accessModes = [], capacity = {}, volumeAttributesClassName: attributes } = volume.spec ?? {};
   if (claim.status?.phase !== "Bound" || !equalJson(claim.status.accessModes, accessModes)) {
-    actions.push(statusPatch(claim, { phase: "Bound", accessModes, capacity }));
+    // From then on these two follow what the driver has done.
+    const first = { capacity, ...(attributes ? { currentVolumeAttributesClassName: attributes } : {}) };
+    actions.push(
+      statusPatch(claim, { phase: "Bound", accessModes, ...(claim.status?.phase === "Bound" ? {} : first) }),
+    );
   }
   return actions;
 }
@@ -181,40 +147,4 @@ function statusPatch(object: Readonly<PersistentVolumeClaim>, status: Persistent
     patch: { status },
     anyVersion: true,
   };
-}
-
-/** The volume of a claim in a directory of its own. @param path where it was made, on the disk of one machine */
-export function localVolume(
-  claim: Readonly<PersistentVolumeClaim>,
-  storageClass: Readonly<StorageClass>,
-  path: string,
-): PersistentVolume {
-  const nodeSelectorTerms = [{ matchExpressions: [{ key: otherDiskLabel, operator: "DoesNotExist" }] }];
-  const { namespace, name, uid } = claim.metadata ?? {};
-  const { accessModes, resources, storageClassName } = claim.spec ?? {};
-  const { reclaimPolicy = "Delete", mountOptions } = storageClass;
-  return {
-    metadata: { name: localVolumeName(claim), annotations: { [bindingMarks.provisionedBy]: localProvisioner } },
-    spec: {
-      capacity: { storage: resources?.requests?.["storage"] ?? "0" },
-      ...(accessModes === undefined ? {} : { accessModes }),
-      claimRef: {
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        ...(namespace === undefined ? {} : { namespace }),
-        ...(name === undefined ? {} : { name }),
-        ...(uid === undefined ? {} : { uid }),
-      },
-      persistentVolumeReclaimPolicy: reclaimPolicy,
-      ...(mountOptions === undefined ? {} : { mountOptions }),
-      storageClassName: classOf(claim) ?? storageClassName ?? "",
-      volumeMode: "Filesystem",
-      hostPath: { path, type: "DirectoryOrCreate" },
-      nodeAffinity: { required: { nodeSelectorTerms } },
-    },
-  };
-}
-
-export function localVolumeName(claim: Readonly<PersistentVolumeClaim>): string {
-  return `pvc-${claim.metadata?.uid}`;
 }

@@ -104,7 +104,7 @@ Deno.test("a claim without a volume says what it waits for, in Kubernetes's word
     "WaitForPodScheduled: waiting for pod web-0 to be scheduled",
   );
   assert.match(
-    said(claimOf(), { storageClass: { ...disk, provisioner: "example.com/nfs" } }) ?? "",
+    said(claimOf(), { storageClass: { ...disk, provisioner: "example.com/nfs" }, canProvision: false }) ?? "",
     /^ExternalProvisioning: Waiting for a volume to be created either by the external provisioner 'example.com\/nfs'/,
   );
   assert.match(
@@ -114,10 +114,12 @@ Deno.test("a claim without a volume says what it waits for, in Kubernetes's word
 });
 
 Deno.test("a volume is made at once, or where the first pod will run; a free one there comes first", () => {
-  assert.equal(decide(claimOf()).provision, true);
-  assert.equal(decide(claimOf(), { storageClass: lazy }).provision, undefined);
+  const isOrdered = (more: Partial<ClaimView>) =>
+    words(decide(claimOf(), more).actions).join().includes(`storage-provisioner":"${localProvisioner}`);
+  assert.equal(isOrdered({}), true);
+  assert.equal(isOrdered({ storageClass: lazy }), false);
   const node: Node = { metadata: { name: "n1", labels: { disk: "yes" } } };
-  assert.equal(decide(claimOf(), { storageClass: lazy, selectedNode: node }).provision, true);
+  assert.equal(isOrdered({ storageClass: lazy, selectedNode: node }), true);
   const near = (value: string) => {
     const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator: "In", values: [value] }] }];
     return volumeOf(`near-${value}`, "2Gi", { nodeAffinity: { required: { nodeSelectorTerms } } });
@@ -132,7 +134,7 @@ Deno.test("a claim that says nothing of a class gets the default one, also when 
   assert.deepEqual(words(actions), ['data {"spec":{"storageClassName":"standard"}}']);
 });
 
-Deno.test("a bound claim is left alone, grows with its class's leave, and is Lost without its volume", () => {
+Deno.test("a bound claim is left alone, and is Lost without its volume", () => {
   const marks = { "pv.kubernetes.io/bind-completed": "yes" };
   const bound = (storage: string): PersistentVolumeClaim => ({
     ...claimOf({ volumeName: "v", resources: { requests: { storage } } }, marks),
@@ -143,14 +145,10 @@ Deno.test("a bound claim is left alone, grows with its class's leave, and is Los
   const growing = { ...disk, allowVolumeExpansion: true };
   assert.deepEqual(decide(bound("2Gi"), { named: volume, storageClass: growing }).actions, []);
   assert.deepEqual(decide(bound("3Gi"), { named: volume }).actions, []);
-  assert.deepEqual(words(decide(bound("3Gi"), { named: volume, storageClass: growing }).actions), [
-    'v {"spec":{"capacity":{"storage":"3Gi"}}}',
-    'data {"status":{"capacity":{"storage":"3Gi"}}}',
-  ]);
   assert.match(words(decide(bound("2Gi")).actions).join(), /"phase":"Lost".*ClaimLost: Bound claim has lost its/);
 });
 
-Deno.test("a volume whose claim is gone is released, and removed only where its policy says so and it is ours", () => {
+Deno.test("a volume whose claim is gone is released, and fails when nobody could delete it", () => {
   const claimRef = { namespace: "d", name: "data", uid: "c1" };
   const made = (policy: string, phase: string, provisionedBy?: string): PersistentVolume => {
     const volume = volumeOf("v", "2Gi", { claimRef, persistentVolumeReclaimPolicy: policy });
@@ -162,11 +160,10 @@ Deno.test("a volume whose claim is gone is released, and removed only where its 
     'v {"status":{"phase":"Bound"}}',
   ]);
   const released = reconcileVolume(made("Delete", "Bound", localProvisioner), null);
-  assert.deepEqual([words(released.actions), released.reclaim], [['v {"status":{"phase":"Released"}}'], undefined]);
-  assert.equal(reconcileVolume(made("Delete", "Released", localProvisioner), null).reclaim, true);
+  assert.deepEqual(words(released.actions), ['v {"status":{"phase":"Released"}}']);
   // Another claim of the same name is not the one that it belonged to.
   const namesake = { ...bound, metadata: { ...bound.metadata, uid: "c2" } };
-  assert.equal(reconcileVolume(made("Delete", "Released", localProvisioner), namesake).reclaim, true);
+  assert.deepEqual(reconcileVolume(made("Delete", "Bound", localProvisioner), namesake), released);
   for (const volume of [made("Retain", "Released", localProvisioner), made("Delete", "Released", "example.com/nfs")]) {
     assert.deepEqual(reconcileVolume(volume, null), { actions: [] });
   }

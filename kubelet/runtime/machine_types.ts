@@ -2,6 +2,8 @@
 export interface MachineMounts {
   /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
+  /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
+  share(directory: string): Promise<void>;
   /** Where something is mounted at or below `directory`, the deepest first. */
   below(directory: string): Promise<string[]>;
   /** Detaches it at once, though files of it may still be open. What is not mounted is not an error. */

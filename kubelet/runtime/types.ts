@@ -36,6 +36,8 @@ export interface Mount {
    * there now is an attempt to get out, and must not be followed (openat2's RESOLVE_NO_SYMLINKS).
    */
   readonly withoutLinks?: boolean;
+  /** A block device that the container may open. */
+  readonly isDevice?: boolean;
   /** Whether mounts made later on one side are seen on the other. Absent: `None`. */
   readonly propagation?: "None" | "HostToContainer" | "Bidirectional";
   /** Read-only with all mounts below it. */

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
+import { controllerOf } from "../../api/pods.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { find } from "./sources.ts";
@@ -17,6 +18,13 @@ export async function volumeOfClaim(
     client.get<PersistentVolumeClaim & KubeObject>(persistentVolumeClaims, claimName, namespace)
   );
   if (claim === null) throw new VolumeError(volume, `persistentvolumeclaim "${claimName}" not found`);
+  const isEphemeral = pod.spec?.volumes?.some((each) => each.name === volume && each.ephemeral !== undefined);
+  if (isEphemeral && controllerOf(claim.metadata)?.uid !== pod.metadata?.uid) {
+    throw new VolumeError(
+      volume,
+      `PVC ${namespace}/${claimName} was not created for pod ${namespace}/${pod.metadata?.name} (pod is not owner)`,
+    );
+  }
   const { volumeName = "" } = claim.spec ?? {};
   if (claim.status?.phase !== "Bound" || volumeName === "") {
     throw new VolumeError(volume, `error processing PVC ${namespace}/${claimName}: PVC is not bound`);

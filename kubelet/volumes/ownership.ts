@@ -1,9 +1,18 @@
+import type { Pod } from "../../api/gen/types.ts";
 import type { Disk, FileInfo } from "../../platform/mod.ts";
 
 const writable = 0o660;
 const readable = 0o440;
 const searchable = 0o110;
 const setGroupId = 0o2000;
+
+/** Gives a volume that outlives pods to this pod's `fsGroup`, by its `fsGroupChangePolicy`. */
+export async function giveToPod(disk: Disk, path: string, pod: Readonly<Pod>): Promise<void> {
+  const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
+  if (fsGroup === undefined) return;
+  const skip = fsGroupChangePolicy === "OnRootMismatch" && await isOfGroup(disk, path, fsGroup);
+  if (!skip) await giveToGroup(disk, path, fsGroup, { readOnly: false });
+}
 
 /**
  * Gives everything below `path` to a group, as `fsGroup` asks: readable, unless `readOnly` also writable, and directories
@@ -33,7 +42,7 @@ function neededMode(info: FileInfo, readOnly: boolean): number {
 }
 
 /** Whether the volume's root is the group's already: then `OnRootMismatch` leaves all below as it is. */
-export async function isOfGroup(disk: Disk, path: string, gid: number): Promise<boolean> {
+async function isOfGroup(disk: Disk, path: string, gid: number): Promise<boolean> {
   const info = await disk.inspect(path);
   if (info === null || info.gid !== gid) return false;
   const needed = neededMode(info, false);

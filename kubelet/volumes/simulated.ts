@@ -53,6 +53,7 @@ export function createSimulatedVolumes(client: RestClient): Volumes {
     subPath: async (volume, subPath) => `${volume}/${subPath}`,
     isStale: () => false,
     used: async () => emptyTree,
+    release: async () => {},
     unmount: async () => {},
     tearDown: async (podUid) => void checked.delete(podUid),
   };

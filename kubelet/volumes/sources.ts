@@ -130,7 +130,7 @@ class Reader {
     const uid = soleUser(this.#pod);
     const isPrivate = uid !== undefined || this.#pod.spec?.securityContext?.fsGroup !== undefined;
     try {
-      const bytes = utf8(await this.#deps.tokens.get(this.#pod, audience, expirationSeconds));
+      const bytes = utf8((await this.#deps.tokens.get(this.#pod, audience, expirationSeconds)).token);
       this.#put(path, { bytes, mode: isPrivate ? 0o600 : defaultMode, ...(uid === undefined ? {} : { uid }) });
     } catch (error) {
       if (error instanceof VolumeError) throw error;

@@ -25,6 +25,7 @@ export function fakeMounts(disk: Disk): MachineMounts & { readonly mounted: Map<
       await disk.setMode(directory, mode);
       mounted.set(directory, sizeBytes);
     },
+    share: async () => {},
     below: async (directory) =>
       [...mounted.keys()].filter((path) => path === directory || path.startsWith(`${directory}/`))
         .sort((a, b) => b.length - a.length),

@@ -7,19 +7,24 @@ import type { Clock } from "../../platform/mod.ts";
 /** A token is renewed after this part of its life, as upstream. */
 const renewAfter = 0.8;
 
+export interface IssuedToken {
+  readonly token: string;
+  readonly expirationTimestamp: string;
+}
+
 interface Token {
-  readonly text: string;
+  readonly issued: IssuedToken;
   readonly renewAtMs: number;
 }
 
 interface TokenAnswer {
-  readonly status?: { readonly token?: string; readonly expirationTimestamp?: string };
+  readonly status?: Partial<IssuedToken>;
 }
 
 /** Service account tokens of this node's pods, each asked for once and again before it expires. */
 export interface Tokens {
   /** @param audience "" for the API server's own @throws what the client throws */
-  get(pod: Readonly<Pod>, audience: string, expirationSeconds: number): Promise<string>;
+  get(pod: Readonly<Pod>, audience: string, expirationSeconds: number): Promise<IssuedToken>;
   forget(podUid: string): void;
 }
 
@@ -32,7 +37,7 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
       known.set(uid, ofPod);
       const key = `${audience}\n${expirationSeconds}`;
       const found = ofPod.get(key);
-      if (found !== undefined && clock.now() < found.renewAtMs) return found.text;
+      if (found !== undefined && clock.now() < found.renewAtMs) return found.issued;
       const { status = {} } = await client.createSubresource<TokenAnswer>(
         serviceAccounts,
         { name: pod.spec?.serviceAccountName ?? "default", namespace, subresource: "token" },
@@ -50,8 +55,9 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
       const { token = "", expirationTimestamp = "" } = status;
       const now = clock.now();
       const lifeMs = (parseTime(expirationTimestamp) ?? now + expirationSeconds * 1000) - now;
-      ofPod.set(key, { text: token, renewAtMs: now + lifeMs * renewAfter });
-      return token;
+      const issued = { token, expirationTimestamp };
+      ofPod.set(key, { issued, renewAtMs: now + lifeMs * renewAfter });
+      return issued;
     },
     forget: (podUid) => void known.delete(podUid),
   };

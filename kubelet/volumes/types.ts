@@ -5,9 +5,12 @@ import type { TreeSize } from "../disk_meter.ts";
 export class VolumeError extends Error {
   override readonly name = "VolumeError";
   readonly volume: string;
-  constructor(volume: string, message: string, options?: ErrorOptions) {
+  /** As events name it. */
+  readonly step: "SetUp" | "MountDevice" | "WaitForAttach";
+  constructor(volume: string, message: string, options?: ErrorOptions & { step?: VolumeError["step"] }) {
     super(message, options);
     this.volume = volume;
+    this.step = options?.step ?? "SetUp";
   }
 }
 
@@ -22,6 +25,8 @@ export interface VolumeContext {
 export type ReadyVolume =
   /** `readOnly`: nobody may write to it, whatever the container says. */
   | { readonly kind: "path"; readonly path: string; readonly readOnly: boolean }
+  /** Of `volumeMode: Block`. */
+  | { readonly kind: "device"; readonly path: string; readonly readOnly: boolean }
   /** The files of an image, which the runtime shows. */
   | { readonly kind: "image"; readonly reference: string; readonly pullPolicy?: string };
 
@@ -39,6 +44,8 @@ export interface Volumes {
   isStale(pod: Readonly<Pod>): boolean;
   /** What lies in a volume that is the pod's own. */
   used(podUid: string, volume: string): Promise<TreeSize>;
+  /** Gives back to their drivers the volumes of a pod that runs no more. Idempotent. @throws while a driver fails */
+  release(podUid: string): Promise<void>;
   /** Detaches what is mounted for the pod, whose containers have ended. Idempotent. */
   unmount(podUid: string): Promise<void>;
   /** Removes the pod's directory, its sandboxes being gone. Idempotent. */

@@ -4,13 +4,17 @@ import { integerValue, parseInteger } from "../../api/quantity.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
+import { onMachine } from "../core/csi_paths.ts";
+import type { NodeCsi } from "./csi/mod.ts";
+import { inlineVolume, type WantedVolume } from "./csi/publish.ts";
 import { createDiskMeter } from "../disk_meter.ts";
 import * as limits from "../limits.ts";
 import type { MachineMounts } from "../runtime/machine_types.ts";
+import { createTurns } from "../turns.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
-import { giveToGroup, isOfGroup } from "./ownership.ts";
+import { giveToGroup, giveToPod } from "./ownership.ts";
 import { filesOf } from "./sources.ts";
 import { resolveSubPath } from "./sub_path.ts";
 import { createTokens } from "./tokens.ts";
@@ -24,17 +28,18 @@ export interface VolumesDeps {
   readonly mounts?: MachineMounts | undefined;
   /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
   readonly hasOwners: boolean;
+  readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
 }
 
 /** Every volume of the node's pods, in `pods/UID/volumes/NAME` of the kubelet's directory or where it says itself. */
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
-  const { client, disk, clock, mounts, hasOwners } = deps;
+  const { client, disk, clock, mounts, hasOwners, csi } = deps;
   /** By pod: what was found when. */
   const known = new Map<string, { readonly at: number; readonly volumes: ReadonlyMap<string, ReadyVolume> }>();
   const tokens = createTokens(client, clock);
   const meter = createDiskMeter(disk, clock);
   /** Containers of one pod start together; its volumes are made once. */
-  const turns = new Map<string, Promise<unknown>>();
+  const turn = createTurns();
   let stamps = 0;
 
   function directoryOf(podUid: string): string {
@@ -100,8 +105,9 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   async function ready(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
-    const { hostPath, image, persistentVolumeClaim } = volume;
-    if (hostPath !== undefined) return await onHost(volume.name, hostPath);
+    const { hostPath, image } = volume;
+    if (hostPath !== undefined) return await ofHost(volume.name, hostPath);
+    if (volume.csi !== undefined) return await ofDriver(inlineVolume(pod, volume.name, volume.csi));
     if (image !== undefined) {
       const { reference = "", pullPolicy } = image;
       return { kind: "image", reference, ...(pullPolicy === undefined ? {} : { pullPolicy }) };
@@ -109,7 +115,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const claimName = claimNameOf(pod, volume);
     if (claimName !== undefined) {
       const found = await volumeOfClaim(client, pod, volume.name, claimName);
-      return { ...await persistent(pod, volume.name, found), readOnly: persistentVolumeClaim?.readOnly ?? false };
+      return await persistent(pod, volume, found);
     }
     return await own(pod, volume, context);
   }
@@ -119,21 +125,35 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     return { kind: "path", path: source.path, readOnly: false };
   }
 
-  async function persistent(pod: Readonly<Pod>, name: string, volume: PersistentVolume) {
-    const { hostPath, local } = volume.spec ?? {};
-    if (hostPath !== undefined) return await onHost(name, hostPath);
+  /** What a driver's pod mounts below the worker's directory must reach the machine, and other pods from there. */
+  async function ofHost(name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
+    const path = csi === undefined ? source.path : onMachine(source.path, csi.root);
+    if (csi !== undefined && path !== source.path) await turn(csi.root, async () => await mounts?.share(csi.root));
+    return await onHost(name, { ...source, path });
+  }
+
+  async function ofDriver(wanted: Omit<WantedVolume, "tokens">): Promise<ReadyVolume> {
+    if (csi === undefined) throw new VolumeError(wanted.name, "this node has no CSI drivers");
+    const path = await csi.volumes.setUp({ ...wanted, tokens });
+    return { kind: wanted.spec.volumeMode === "Block" ? "device" : "path", path, readOnly: wanted.readOnly };
+  }
+
+  async function persistent(
+    pod: Readonly<Pod>,
+    { name, persistentVolumeClaim }: Volume,
+    { metadata, spec = {} }: PersistentVolume,
+  ): Promise<ReadyVolume> {
+    const { hostPath, local, csi } = spec;
+    const readOnly = persistentVolumeClaim?.readOnly === true || csi?.readOnly === true;
+    if (csi !== undefined) return await ofDriver({ pod, name: metadata?.name ?? "", spec: { ...spec, csi }, readOnly });
+    if (hostPath !== undefined) return { ...await onHost(name, hostPath), readOnly };
     if (local === undefined) {
-      throw new VolumeError(
-        name,
-        `persistentvolume "${volume.metadata?.name}" is of a kind that this node cannot mount`,
-      );
+      throw new VolumeError(name, `persistentvolume "${metadata?.name}" is of a kind that this node cannot mount`);
     }
-    const found = await onHost(name, { path: local.path, type: "Directory" });
-    const { fsGroup, fsGroupChangePolicy } = pod.spec?.securityContext ?? {};
-    if (fsGroup === undefined || !hasOwners) return found;
-    const skip = fsGroupChangePolicy === "OnRootMismatch" && await isOfGroup(disk, local.path, fsGroup);
-    if (!skip) await giveToGroup(disk, local.path, fsGroup, { readOnly: false });
-    return found;
+    const isBlock = spec.volumeMode === "Block";
+    await checkHostPath(disk, name, { path: local.path, type: isBlock ? "BlockDevice" : "Directory" });
+    if (hasOwners && !isBlock && !readOnly) await giveToPod(disk, local.path, pod);
+    return { kind: isBlock ? "device" : "path", path: local.path, readOnly };
   }
 
   async function setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>> {
@@ -157,28 +177,22 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   return {
-    setUp(pod, context) {
-      const uid = pod.metadata?.uid ?? "";
-      const turn = (turns.get(uid) ?? Promise.resolve()).then(() => setUp(pod, context));
-      const settled = turn.catch(() => {}).then(() => {
-        if (turns.get(uid) === settled) turns.delete(uid);
-      });
-      turns.set(uid, settled);
-      return turn;
-    },
+    setUp: (pod, context) => turn(pod.metadata?.uid ?? "", () => setUp(pod, context)),
     recent(pod) {
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !hasAddress(pod) ? volumes : null;
     },
     subPath: (volume, subPath) => resolveSubPath(disk, volume, subPath),
     isStale(pod) {
-      const at = known.get(pod.metadata?.uid ?? "")?.at;
+      // A pod that runs and is not known was started by an earlier kubelet.
+      const at = known.get(pod.metadata?.uid ?? "")?.at ?? (pod.status?.podIP === undefined ? Infinity : -Infinity);
       const fromApi = (pod.spec?.volumes ?? []).some(({ configMap, secret, downwardAPI, projected }) =>
         (configMap ?? secret ?? downwardAPI ?? projected) !== undefined
       );
-      return fromApi && at !== undefined && clock.monotonic() - at > limits.volumeRefreshMs;
+      return at === -Infinity || (fromApi && clock.monotonic() - at > limits.volumeRefreshMs);
     },
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
+    release: (podUid) => turn(podUid, async () => await csi?.volumes.release(podUid)),
     async unmount(podUid) {
       known.delete(podUid);
       await unmount(podUid);

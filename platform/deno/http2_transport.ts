@@ -45,7 +45,6 @@ function join(
 /** HTTP/2 with our own protocol code: node:http2 as a server aborts the process (docs/adr/0017-own-http2-for-grpc.md). */
 export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> {
   const at = parseAddress(options.address);
-  if (at.kind === "unix") throw new NetworkError("HTTP/2 is served on TCP");
   const connections = new Set<Http2Connection>();
   let closed = false;
 
@@ -67,6 +66,7 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
   }
 
   if (options.tls !== undefined) {
+    if (at.kind === "unix") throw new NetworkError("TLS is served on TCP");
     const { listenTls, peerOf, takeFlowControl } = await import("./tls_server.ts");
     const server = await listenTls({
       host: at.host,
@@ -88,15 +88,17 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
       },
     };
   }
-  const listener = listenPlain(at.host, at.port);
+  const listener = at.kind === "unix"
+    ? Deno.listen({ transport: "unix", path: at.path })
+    : listenPlain(at.host, at.port);
   const accepting = (async () => {
     for await (const conn of listener) {
-      conn.setNoDelay(true);
+      if ("setNoDelay" in conn) conn.setNoDelay(true);
       accept(denoWire(conn), null);
     }
   })();
   return {
-    address: tcpAddress(at.host, listener.addr.port),
+    address: at.kind !== "unix" && "port" in listener.addr ? tcpAddress(at.host, listener.addr.port) : options.address,
     async close() {
       closed = true;
       listener.close();

@@ -66,6 +66,7 @@ async function volume(mount: Mount, disk: Disk): Promise<MountSpec> {
     readOnly: mount.readOnly,
     recursiveReadOnly: mount.recursiveReadOnly ?? false,
     propagation: propagations[mount.propagation ?? "None"],
+    isDevice: mount.isDevice ?? false,
     withoutLinks: mount.withoutLinks ?? false,
   };
 }

@@ -32,7 +32,12 @@ export function criContainer(config: ContainerConfig, place: ContainerPlace): Cr
     args,
     working_dir: workingDir,
     envs: Object.entries(env).map(([key, value]) => ({ key, value: utf8(value) })),
-    mounts: config.mounts.map(criMount),
+    mounts: config.mounts.filter(({ isDevice }) => !isDevice).map(criMount),
+    devices: config.mounts.filter(({ isDevice }) => isDevice).map(({ containerPath, hostPath, readOnly }) => ({
+      container_path: containerPath,
+      host_path: hostPath,
+      permissions: readOnly ? "r" : "mrw",
+    })),
     labels: [...podLabels(sandbox, owner), { key: containerNameLabel, value: name }],
     annotations: pairsOf({ [stdinAnnotation]: String(stdin), [ttyAnnotation]: String(tty) }),
     log_path: logPath,

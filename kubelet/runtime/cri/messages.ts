@@ -55,6 +55,7 @@ const schema = {
     working_dir: [5, "string"],
     envs: [6, "repeated KeyValue"],
     mounts: [7, "repeated Mount"],
+    devices: [8, "repeated Device"],
     labels: [9, "repeated Pair"],
     annotations: [10, "repeated Pair"],
     log_path: [11, "string"],
@@ -116,6 +117,7 @@ const schema = {
   },
   CreateContainerResponse: { container_id: [1, "string"] },
   DNSConfig: { servers: [1, "repeated string"], searches: [2, "repeated string"], options: [3, "repeated string"] },
+  Device: { container_path: [1, "string"], host_path: [2, "string"], permissions: [3, "string"] },
   ExecRequest: {
     container_id: [1, "string"],
     cmd: [2, "repeated string"],

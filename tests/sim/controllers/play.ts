@@ -34,6 +34,7 @@ export class Play {
       directories: this.directories,
       machines: new Machines(),
       served: new Map(),
+      sockets: new Map(),
       make: (info, name, object) => client.create(info, { metadata: place(info, name), ...object }),
       change: (info, name, patch) => client.patch(info, place(info, name), "merge", patch),
       reach: this.#expecting(false),

@@ -9,6 +9,7 @@ import { startScheduler, startTrials } from "../../../scheduler/mod.ts";
 import { inProcess } from "../../integration/in_process.ts";
 import { type FaultDeps, faultyClient } from "./faults.ts";
 import type { Play } from "./play.ts";
+import { faultyDriver } from "./storage_stories.ts";
 
 export const featureGates = ["StorageVersionMigrator"] as const;
 
@@ -73,7 +74,7 @@ export class Supervised {
 }
 
 export function controllerManager(process: Process): Component[] {
-  const { directories } = process.play;
+  const { directories, stage } = process.play;
   return [startControllerManager({
     identity: process.random.uuid(),
     timers,
@@ -82,6 +83,7 @@ export function controllerManager(process: Process): Component[] {
     nodeRanges: { cidr: "127.9.16.0/21" },
     clusterCaPem: "CA",
     loadBalancerCidr: "127.9.3.0/30",
+    connectCsi: (socket) => faultyDriver(stage.sockets.get(socket) ?? {}, { ...process, timers: process.server.time }),
     localVolumes: {
       make: (name) => Promise.resolve(`/volumes/${directories.add(name) && name}`),
       remove: (name) => Promise.resolve(void directories.delete(name)),

@@ -3,6 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { pods, type ResourceInfo } from "../../../api/resources.ts";
 import { formatTime } from "../../../api/time.ts";
 import { isConflict, isNotFound, type RestClient } from "../../../client/mod.ts";
+import type { CsiHandlers } from "../../../platform/csi/mod.ts";
 import type { Random } from "../../../platform/mod.ts";
 import type { Machines } from "./machines.ts";
 import { Truth } from "./truth.ts";
@@ -16,6 +17,8 @@ export interface Stage {
   readonly machines: Machines;
   /** What GET answers the controllers in the place of an extension API server, by path and query. */
   readonly served: Map<string, () => unknown>;
+  /** Storage drivers, by the path that they listen at. */
+  readonly sockets: Map<string, CsiHandlers>;
   make(info: ResourceInfo, name: string, object?: object): Promise<KubeObject>;
   change(info: ResourceInfo, name: string, patch: object): Promise<unknown>;
   /** Waits until `look` gives `wanted`. Fails the seed when it does not, long after the faults have ended. */

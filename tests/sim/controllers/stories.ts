@@ -8,6 +8,7 @@ import { addressRecord } from "../../../api/service_addresses.ts";
 import { loaded, recommended } from "./metric_stories.ts";
 import { migration } from "./migration_story.ts";
 import { claimSpec, images, podsOf, workload } from "./objects.ts";
+import { attachments, copies } from "./storage_stories.ts";
 import { cron, daemons, job, ordinals, rollout } from "./workload_stories.ts";
 import type { Stage, Story } from "./stage.ts";
 
@@ -30,6 +31,8 @@ export const stories: Readonly<Record<string, Story>> = {
   ranges,
   attributes,
   devices,
+  attachments,
+  copies,
 };
 
 async function quota({ truth, client, make, reach, end, insist }: Stage): Promise<void> {

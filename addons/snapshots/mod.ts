@@ -1,0 +1,152 @@
+/** The snapshot API and a class for the cluster's own volumes. The controller manager does the work: there is no pod. */
+import { customResourceDefinitions, type ResourceInfo } from "../../api/resources.ts";
+import * as api from "../../api/snapshots.ts";
+import { localProvisioner } from "../../api/volume_binding.ts";
+import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
+import { about, type Check, object, oneOf, type Schema, string, text } from "../ingress/definitions/schema.ts";
+
+export function snapshotObjects(): Manifest[] {
+  const state = { ReadyToUse: ".status.readyToUse" };
+  return [
+    definition(api.volumeSnapshotClasses, snapshotClass, { Driver: ".driver", DeletionPolicy: ".deletionPolicy" }),
+    definition(api.volumeSnapshotContents, content, {
+      ...state,
+      RestoreSize: ".status.restoreSize",
+      DeletionPolicy: ".spec.deletionPolicy",
+      Driver: ".spec.driver",
+      VolumeSnapshotClass: ".spec.volumeSnapshotClassName",
+      VolumeSnapshot: ".spec.volumeSnapshotRef.name",
+      VolumeSnapshotNamespace: ".spec.volumeSnapshotRef.namespace",
+    }),
+    definition(api.volumeSnapshots, snapshot, {
+      ...state,
+      SourcePVC: ".spec.source.persistentVolumeClaimName",
+      SourceSnapshotContent: ".spec.source.volumeSnapshotContentName",
+      RestoreSize: ".status.restoreSize",
+      SnapshotClass: ".spec.volumeSnapshotClassName",
+      SnapshotContent: ".status.boundVolumeSnapshotContentName",
+      CreationTime: ".status.creationTime",
+    }),
+    partOfRole("view", "system:sauropod:snapshots-view", [
+      rule("get list watch", api.snapshotGroup, "volumesnapshots"),
+    ]),
+    partOfRole("edit", "system:sauropod:snapshots-edit", [
+      rule("create delete deletecollection patch update", api.snapshotGroup, "volumesnapshots"),
+    ]),
+    manifest(api.volumeSnapshotClasses, { name: "standard", annotations: { [api.defaultSnapshotClassMark]: "true" } }, {
+      driver: localProvisioner,
+      deletionPolicy: "Delete",
+    }),
+  ];
+}
+
+const time: Schema = { type: "string", format: "date-time" };
+const count: Schema = { type: "integer", format: "int64", minimum: 0 };
+const policy = about("Whether the driver's snapshot is deleted with the VolumeSnapshot.", oneOf("Delete", "Retain"));
+const progress = {
+  readyToUse: about("Whether a volume can be made from it.", { type: "boolean" }),
+  error: about("The latest failure. It is removed after a success.", object({ message: string, time })),
+};
+
+function staysOnceSet(field: string): Check {
+  return [
+    `!has(oldSelf.${field}) || (has(self.${field}) && self.${field} == oldSelf.${field})`,
+    `${field} is immutable`,
+  ];
+}
+
+function source(toTake: string, existing: string): Schema {
+  const one: Check = [
+    `has(self.${toTake}) != has(self.${existing})`,
+    `exactly one of ${toTake} and ${existing} must be set`,
+  ];
+  return object(
+    {
+      [toTake]: about("What a new snapshot is taken of.", text(4096)),
+      [existing]: about("A snapshot that exists already.", text(4096)),
+    },
+    one,
+    staysOnceSet(toTake),
+    staysOnceSet(existing),
+  );
+}
+
+const snapshotClass = about(
+  "Which driver takes snapshots, and how.",
+  object({
+    "driver!": string,
+    "deletionPolicy!": policy,
+    parameters: { type: "object", additionalProperties: string },
+  }),
+);
+
+const snapshot = about(
+  "A copy of a claim's volume at one time. A new claim can name it as its dataSource.",
+  object({
+    "spec!": object({
+      "source!": source("persistentVolumeClaimName", "volumeSnapshotContentName"),
+      volumeSnapshotClassName: about("When absent, the default class of the volume's driver.", text(253)),
+    }),
+    status: object({
+      ...progress,
+      boundVolumeSnapshotContentName: string,
+      creationTime: time,
+      restoreSize: about("The least that a claim must ask for.", { "x-kubernetes-int-or-string": true }),
+      volumeGroupSnapshotName: string,
+    }),
+  }),
+);
+
+const content = about(
+  "A driver's snapshot, and the VolumeSnapshot that it belongs to.",
+  object({
+    "spec!": object({
+      "driver!": string,
+      "deletionPolicy!": policy,
+      "source!": source("volumeHandle", "snapshotHandle"),
+      sourceVolumeMode: oneOf("Block", "Filesystem"),
+      volumeSnapshotClassName: string,
+      "volumeSnapshotRef!": object({
+        "namespace!": string,
+        "name!": string,
+        uid: string,
+        apiVersion: string,
+        kind: string,
+        resourceVersion: string,
+        fieldPath: string,
+      }),
+    }, staysOnceSet("sourceVolumeMode")),
+    status: object({
+      ...progress,
+      snapshotHandle: string,
+      creationTime: about("Nanoseconds since 1970.", count),
+      restoreSize: about("Bytes.", count),
+      volumeGroupSnapshotHandle: string,
+    }),
+  }),
+);
+
+/** Definitions in a group of k8s.io must name its review. */
+const annotations = { "api-approved.kubernetes.io": "https://github.com/kubernetes-csi/external-snapshotter/pull/814" };
+
+function definition(info: ResourceInfo, openAPIV3Schema: Schema, columns: Readonly<Record<string, string>>): Manifest {
+  const { group, version, kind, resource: plural, singular, shortNames } = info;
+  const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
+    .map(([name, jsonPath]) => ({ name, jsonPath, type: jsonPath.includes("creationTime") ? "date" : "string" }));
+  const subresources = info.subresources.includes("status") ? { status: {} } : {};
+  return manifest(customResourceDefinitions, { name: `${plural}.${group}`, annotations }, {
+    spec: {
+      group,
+      scope: info.namespaced ? "Namespaced" : "Cluster",
+      names: { kind, plural, singular, shortNames },
+      versions: [{
+        name: version,
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema },
+        subresources,
+        additionalPrinterColumns,
+      }],
+    },
+  });
+}

@@ -1,0 +1,70 @@
+/** What controllers and kubelets agree on about the volumes of CSI drivers. */
+import type { PersistentVolumeClaim, PersistentVolumeClaimCondition, PersistentVolumeSpec } from "./gen/types.ts";
+import { formatTime } from "./time.ts";
+
+export const csiMarks = {
+  /** On a CSIDriver: the controller manager calls this socket, in place of the driver's sidecars. */
+  controllerSocket: "sauropod.dev/controller-socket",
+  /** On a Node whose kubelet waits for VolumeAttachments. */
+  managedNode: "volumes.kubernetes.io/controller-managed-attach-detach",
+  /** On a Node: what each driver calls it, in JSON. */
+  nodeIds: "csi.volume.kubernetes.io/nodeid",
+} as const;
+
+export const uniqueVolumePrefix = "kubernetes.io/csi/";
+
+/** As a Node's `volumesAttached` and `volumesInUse` name a volume. */
+export function uniqueVolumeName(volume: { readonly driver: string; readonly volumeHandle: string }): string {
+  return `${uniqueVolumePrefix}${volume.driver}^${volume.volumeHandle}`;
+}
+
+/** CSI's VolumeCapability. */
+export interface VolumeUse {
+  readonly access_mode: { readonly mode: number };
+  readonly block?: Record<string, never>;
+  readonly mount?: { fs_type: string; mount_flags: readonly string[]; volume_mount_group: string };
+}
+
+const accessMode = { oneNode: 1, manyReaders: 3, manyWriters: 5, oneWriter: 6, writersOnOneNode: 7 } as const;
+
+/**
+ * How a driver is told that a volume is used. Of several access modes, the one that allows the most writers counts.
+ * @param options.countsWriters the driver tells ReadWriteOnce from ReadWriteOncePod
+ */
+export function volumeUse(
+  { accessModes = [], volumeMode, mountOptions = [], csi }: Readonly<PersistentVolumeSpec>,
+  options: { readonly countsWriters: boolean; readonly group?: number | undefined },
+): VolumeUse {
+  const access_mode = { mode: accessModeOf(accessModes, options.countsWriters) };
+  if (volumeMode === "Block") return { access_mode, block: {} };
+  const volume_mount_group = String(options.group ?? "");
+  return { access_mode, mount: { fs_type: csi?.fsType ?? "", mount_flags: mountOptions, volume_mount_group } };
+}
+
+function accessModeOf(modes: readonly string[], countsWriters: boolean): number {
+  if (modes.includes("ReadWriteMany")) return accessMode.manyWriters;
+  if (modes.includes("ReadOnlyMany") && !modes.includes("ReadWriteOnce")) return accessMode.manyReaders;
+  if (!countsWriters) return accessMode.oneNode;
+  return modes.includes("ReadWriteOncePod") ? accessMode.oneWriter : accessMode.writersOnOneNode;
+}
+
+const conditionsOf = {
+  resize: ["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"],
+  modify: ["ModifyingVolume", "ModifyVolumeError"],
+};
+
+/** A claim's conditions with those of one operation replaced, for a merge patch. @param wanted messages by type */
+export function claimConditions(
+  claim: Readonly<PersistentVolumeClaim>,
+  operation: keyof typeof conditionsOf,
+  wanted: Readonly<Record<string, string>>,
+  now: number,
+): PersistentVolumeClaimCondition[] | null {
+  const before = claim.status?.conditions ?? [];
+  const after = before.filter(({ type }) => !conditionsOf[operation].includes(type));
+  for (const [type, message] of Object.entries(wanted)) {
+    const lastTransitionTime = before.find((each) => each.type === type)?.lastTransitionTime ?? formatTime(now);
+    after.push({ type, status: "True", lastTransitionTime, ...(message === "" ? {} : { message }) });
+  }
+  return after.length === 0 ? null : after;
+}

@@ -1,0 +1,15 @@
+import { decodeBase64 } from "../api/base64.ts";
+import type { Secret, SecretReference } from "../api/gen/types.ts";
+import { secrets } from "../api/resources.ts";
+import { emptyBytes, fromUtf8 } from "../base/bytes.ts";
+import type { RestClient } from "./types.ts";
+
+/** The entries of a Secret as text; none without a reference. */
+export async function readSecret(
+  client: RestClient,
+  reference: SecretReference | undefined,
+): Promise<{ key: string; value: string }[]> {
+  if (!reference?.name) return [];
+  const { data = {} } = await client.get<Secret>(secrets, reference.name, reference.namespace);
+  return Object.entries(data).map(([key, text]) => ({ key, value: fromUtf8(decodeBase64(text) ?? emptyBytes) }));
+}

@@ -1,0 +1,13 @@
+import { connectCsi, type CsiConnection } from "../../platform/csi/mod.ts";
+import { http2 } from "../../platform/deno/mod.ts";
+import type { Entry } from "./_entry.ts";
+
+/** A socket in the cluster's directory, which is the working directory, is named from there: its path holds 107 bytes. */
+export function csiConnector(
+  { dataDirectory, platform: { timers } }: Entry,
+): (socket: string, onLost: () => void) => CsiConnection {
+  return (socket, onLost) => {
+    const path = socket.startsWith(`${dataDirectory}/`) ? socket.slice(dataDirectory.length + 1) : socket;
+    return connectCsi(path, { dial: http2.dial, timers }, onLost);
+  };
+}

@@ -1,0 +1,111 @@
+import { csiMarks } from "../../../api/csi.ts";
+import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
+import { nodes, pods, volumeAttachments } from "../../../api/resources.ts";
+import * as limits from "../../limits.ts";
+import { type Action, decide, type Decision, sooner } from "../action.ts";
+import { isDeleted, patchStatus, tell } from "./objects.ts";
+
+/** One volume on one node. */
+export interface Site {
+  readonly nodeName: string;
+  readonly node: Readonly<Node> | undefined;
+  readonly attachmentName: string;
+  readonly attachment: Readonly<VolumeAttachment> | undefined;
+  /** Those that need the volume there. */
+  readonly pods: readonly Readonly<Pod>[];
+  /** For how long none has. */
+  readonly unwantedMs: number;
+}
+
+export interface AttachView {
+  readonly uniqueName: string;
+  readonly volume: Readonly<PersistentVolume> | undefined;
+  readonly sites: readonly Site[];
+}
+
+export function isManaged(node: Readonly<Node> | undefined): boolean {
+  return node?.metadata?.annotations?.[csiMarks.managedNode] !== undefined;
+}
+
+/**
+ * Has a volume attached where pods need it, and detached elsewhere.
+ *
+ * A kubelet mounts only after one version of its Node has shown the volume both in use and attached. Detaching begins by
+ * taking it out of `volumesAttached` in a version that does not show it in use. So the two cannot cross.
+ */
+export function reconcileAttachments(view: AttachView): Decision {
+  const { volume, sites } = view;
+  const isShared = (volume?.spec?.accessModes ?? []).some((mode) => mode.endsWith("Many"));
+  let holder = sites.find(({ attachment }) => attachment !== undefined);
+  const actions: Action[] = [];
+  let wakeAfterMs: number | undefined;
+  for (const site of sites) {
+    const { attachment } = site;
+    if (attachment === undefined || isDeleted(attachment)) actions.push(...report(view, site, false));
+    else if (site.pods.length > 0) actions.push(...follow(view, site, attachment));
+    else {
+      const waitMs = waitBeforeDetach(view, site);
+      if (waitMs <= 0) {
+        // Written even where it seems to change nothing: the write proves that this is the newest Node.
+        actions.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
+      } else if (waitMs < Infinity) wakeAfterMs = sooner(wakeAfterMs, waitMs);
+    }
+    if (attachment !== undefined || site.pods.length === 0 || volume === undefined) continue;
+    actions.push(...isShared || holder === undefined ? [attach(volume, site)] : refuse(volume, site, holder));
+    holder ??= site;
+  }
+  return decide(actions, wakeAfterMs);
+}
+
+function attach({ metadata, spec }: Readonly<PersistentVolume>, { attachmentName, nodeName }: Site): Action {
+  const object: VolumeAttachment = {
+    metadata: { name: attachmentName },
+    spec: { attacher: spec?.csi?.driver ?? "", nodeName, source: { persistentVolumeName: metadata?.name ?? "" } },
+  };
+  return { kind: "create", info: volumeAttachments, object };
+}
+
+function refuse(volume: Readonly<PersistentVolume>, site: Site, holder: Site): Action[] {
+  return site.pods.map((pod) => {
+    // Names of other namespaces are not this pod's owner's to read.
+    const users = holder.pods.filter(({ metadata }) => metadata?.namespace === pod.metadata?.namespace);
+    const why = users.length === 0
+      ? "exclusively attached to one node and can't be attached to another"
+      : `used by pod(s) ${users.map(({ metadata }) => metadata?.name).join(", ")}`;
+    const message = `Multi-Attach error for volume "${volume.metadata?.name}" Volume is already ${why}`;
+    return tell(pods, pod, "Warning", "FailedAttachVolume", message);
+  });
+}
+
+function follow(view: AttachView, site: Site, { status }: Readonly<VolumeAttachment>): Action[] {
+  const name = view.volume?.metadata?.name;
+  const actions = report(view, site, status?.attached === true);
+  if (status?.attached === true && actions.length > 0) {
+    const message = `AttachVolume.Attach succeeded for volume "${name}" `;
+    actions.push(...site.pods.map((pod) => tell(pods, pod, "Normal", "SuccessfulAttachVolume", message)));
+  } else if (status?.attached !== true && status?.attachError !== undefined) {
+    const message = `AttachVolume.Attach failed for volume "${name}" : ${status.attachError.message}`;
+    actions.push(...site.pods.map((pod) => tell(pods, pod, "Warning", "FailedAttachVolume", message)));
+  }
+  return actions;
+}
+
+/** What a kubelet has mounted is taken from it only when it is known, or has long seemed, to be dead. */
+function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: Site): number {
+  if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
+  if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;
+  const isReady = node.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+  return isReady ? Infinity : limits.forceDetachMs - unwantedMs;
+}
+
+function report(view: AttachView, site: Site, attached: boolean): Action[] {
+  const isListed = (site.node?.status?.volumesAttached ?? []).some(({ name }) => name === view.uniqueName);
+  return attached === isListed ? [] : list(view, site, attached);
+}
+
+function list({ uniqueName }: AttachView, { node }: Site, attached: boolean): Action[] {
+  if (node === undefined) return [];
+  const others = (node.status?.volumesAttached ?? []).filter(({ name }) => name !== uniqueName);
+  const after = attached ? [...others, { name: uniqueName, devicePath: "" }] : others;
+  return [patchStatus(nodes, node, { volumesAttached: after.length === 0 ? null : after })];
+}

@@ -1,0 +1,47 @@
+/** How the storage controllers find objects. */
+import { uniqueVolumeName, uniqueVolumePrefix } from "../../../api/csi.ts";
+import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../api/gen/types.ts";
+import { dig, texts } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isManaged } from "./attach_detach.ts";
+import { dataSourceOf, finalizers, holds } from "./objects.ts";
+
+export const storageIndex = {
+  /** The unique name of a CSI volume, and of those that a Node lists as attached. */
+  unique: "uniqueVolume",
+  /** The PersistentVolume of an attachment. */
+  volume: "volume",
+  /** `claim KEY` or `snapshot KEY` that a claim waits to be filled from; `claim KEY` or `content NAME` of a snapshot. */
+  source: "source",
+} as const;
+
+export function uniqueNamesOf(volume: Readonly<PersistentVolume> | undefined): string[] {
+  return volume?.spec?.csi === undefined ? [] : [uniqueVolumeName(volume.spec.csi)];
+}
+
+export function attachedTo(node: Readonly<Node>): string[] {
+  const attached = isManaged(node) ? node.status?.volumesAttached ?? [] : [];
+  return attached.map(({ name }) => name).filter((name) => name.startsWith(uniqueVolumePrefix));
+}
+
+export const storageIndexers = {
+  volumes: { [storageIndex.unique]: uniqueNamesOf },
+  nodes: { [storageIndex.unique]: attachedTo },
+  attachments: {
+    [storageIndex.volume]: ({ spec }: Readonly<VolumeAttachment>) => texts([spec.source.persistentVolumeName]),
+  },
+  claims: {
+    [storageIndex.source](claim: Readonly<PersistentVolumeClaim>): string[] {
+      const source = !claim.spec?.volumeName || holds(claim, finalizers.provisioning) ? dataSourceOf(claim) : undefined;
+      return source === undefined ? [] : [`${source.kind} ${source.key}`];
+    },
+  },
+  snapshots: {
+    [storageIndex.source]: (object: Readonly<KubeObject>) => [
+      ...texts([dig(object, "spec", "source", "persistentVolumeClaimName")]).map((name) =>
+        `claim ${object.metadata?.namespace}/${name}`
+      ),
+      ...texts([dig(object, "spec", "source", "volumeSnapshotContentName")]).map((name) => `content ${name}`),
+    ],
+  },
+};

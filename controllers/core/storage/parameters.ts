@@ -1,0 +1,56 @@
+/** The parameters of a class that are meant for Kubernetes, not for the driver. */
+import type { SecretReference } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+
+export type Texts = Readonly<Record<string, string>>;
+
+export const reserved = "csi.storage.k8s.io/";
+
+export function driverParameters(parameters: Texts = {}): Texts {
+  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reserved)));
+}
+
+/** Values of `${...}`. What a user chooses freely may name a Secret, but not the namespace that it is read from. */
+export interface Tokens {
+  readonly anywhere: Texts;
+  readonly inName: Texts;
+}
+
+/** @param use `provisioner`, `node-stage`, ... @return a string says what is wrong */
+export function secretOf(parameters: Texts, use: string, tokens: Tokens): SecretReference | undefined | string {
+  const key = `${reserved}${use === "" ? "" : `${use}-`}secret-name`;
+  const [name, namespace] = [parameters[key], parameters[`${key}space`]];
+  if (name === undefined && namespace === undefined) return use === "" ? undefined : secretOf(parameters, "", tokens);
+  if (!name || !namespace) return `${key} and ${key}space must both be specified`;
+  const unknown: string[] = [];
+  const fill = (template: string, values: Texts) =>
+    template.replace(/\$\{([^${}]*)\}/g, (_, token: string) => {
+      if (!Object.hasOwn(values, token)) unknown.push(token);
+      return values[token] ?? "";
+    });
+  const found = {
+    name: fill(name, { ...tokens.inName, ...tokens.anywhere }),
+    namespace: fill(namespace, tokens.anywhere),
+  };
+  return unknown.length === 0
+    ? found
+    : `error resolving the ${use || "default"} secret: invalid tokens: ${JSON.stringify(unknown)}`;
+}
+
+/** Annotations that remember a Secret, because the class may be gone by the time it is needed. */
+export const secretMarks = {
+  volume: "volume.kubernetes.io/provisioner-deletion-secret",
+  modify: "volume.kubernetes.io/controller-modify-secret",
+  snapshot: "snapshot.storage.kubernetes.io/deletion-secret",
+} as const;
+
+export function rememberSecret(mark: string, secret: SecretReference | undefined): Texts {
+  return secret === undefined
+    ? {}
+    : { [`${mark}-name`]: secret.name ?? "", [`${mark}-namespace`]: secret.namespace ?? "" };
+}
+
+export function rememberedSecret(mark: string, { metadata }: Readonly<KubeObject>): SecretReference | undefined {
+  const name = metadata?.annotations?.[`${mark}-name`];
+  return name ? { name, namespace: metadata?.annotations?.[`${mark}-namespace`] ?? "" } : undefined;
+}

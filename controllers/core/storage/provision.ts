@@ -1,0 +1,162 @@
+/** From a claim to what its driver is asked, and from the answer to a PersistentVolume. */
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeSpec,
+  SecretReference,
+  StorageClass,
+  VolumeAttributesClass,
+} from "../../../api/gen/types.ts";
+import { bindingMarks, classOf, localProvisioner, otherDiskLabel } from "../../../api/volume_binding.ts";
+import { utf8 } from "../../../base/bytes.ts";
+import { crc32c } from "../../../base/crc32c.ts";
+import { type Origin, requestedBytes } from "./data_source.ts";
+import { finalizers, provisionerOf, sizeText } from "./objects.ts";
+import { driverParameters, rememberSecret, reserved, secretMarks, secretOf, type Texts } from "./parameters.ts";
+import { affinityTo, allowedPlaces } from "./topology.ts";
+
+export interface ProvisionView {
+  readonly claim: Readonly<PersistentVolumeClaim>;
+  readonly storageClass: Readonly<StorageClass> | undefined;
+  readonly attributesClass: Readonly<VolumeAttributesClass> | undefined;
+  /** A string says why the claim's data source cannot be used. */
+  readonly origin: Origin | string | undefined;
+  /** By node; undefined: the driver's volumes are reached from everywhere. */
+  readonly places: ReadonlyMap<string, Texts> | undefined;
+  readonly can: (ability: "create" | "clone" | "snapshot" | "modify") => boolean;
+}
+
+export interface VolumeOrder {
+  readonly name: string;
+  readonly driver: string;
+  readonly bytes: number;
+  readonly parameters: Texts;
+  readonly mutableParameters: Texts;
+  readonly origin: Origin | undefined;
+  readonly places: readonly Texts[];
+  readonly secrets: Secrets;
+  /** All that is known before the driver has answered. */
+  readonly spec: PersistentVolumeSpec;
+}
+
+const secretUses = {
+  provisioner: "provisioner",
+  modify: "controller-modify",
+  controllerPublishSecretRef: "controller-publish",
+  controllerExpandSecretRef: "controller-expand",
+  nodeStageSecretRef: "node-stage",
+  nodePublishSecretRef: "node-publish",
+  nodeExpandSecretRef: "node-expand",
+} as const;
+type Secrets = { readonly [Use in keyof typeof secretUses]?: SecretReference };
+
+export function volumeNameFor(claim: Readonly<PersistentVolumeClaim>): string {
+  return `pvc-${claim.metadata?.uid}`;
+}
+
+/** @return a string says why nothing can be ordered */
+export function orderVolume(view: ProvisionView): VolumeOrder | string {
+  const { claim, storageClass, origin } = view;
+  const { namespace = "", name = "", uid = "", annotations } = claim.metadata ?? {};
+  if (storageClass === undefined) return `storageclass.storage.k8s.io "${classOf(claim)}" not found`;
+  if (typeof origin === "string") return origin;
+  const refused = refusal(view, origin);
+  if (refused !== null) return refused;
+  const { parameters = {}, reclaimPolicy = "Delete", mountOptions } = storageClass;
+  const secrets = secretsFor(claim, parameters);
+  if (typeof secrets === "string") return secrets;
+  const places = view.places === undefined
+    ? []
+    : allowedPlaces(view.places, storageClass, annotations?.[bindingMarks.selectedNode], crc32c(utf8(name)));
+  if (typeof places === "string") return `error generating accessibility requirements: ${places}`;
+  const { accessModes = [], volumeMode = "Filesystem", volumeAttributesClassName } = claim.spec ?? {};
+  const driver = provisionerOf(claim);
+  const fsType = volumeMode === "Block" ? undefined : parameters[`${reserved}fstype`];
+  return {
+    name: volumeNameFor(claim),
+    driver,
+    bytes: requestedBytes(claim),
+    parameters: {
+      ...driverParameters(parameters),
+      [`${reserved}pv/name`]: volumeNameFor(claim),
+      [`${reserved}pvc/name`]: name,
+      [`${reserved}pvc/namespace`]: namespace,
+    },
+    mutableParameters: view.attributesClass?.parameters ?? {},
+    origin,
+    places,
+    secrets,
+    spec: {
+      accessModes,
+      volumeMode,
+      claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid },
+      persistentVolumeReclaimPolicy: reclaimPolicy,
+      storageClassName: classOf(claim) ?? "",
+      ...(mountOptions === undefined ? {} : { mountOptions }),
+      ...(volumeAttributesClassName ? { volumeAttributesClassName } : {}),
+      csi: { driver, volumeHandle: "", ...(fsType === undefined ? {} : { fsType }) },
+    },
+  };
+}
+
+function refusal({ claim, attributesClass, can }: ProvisionView, origin: Origin | undefined): string | null {
+  const driver = provisionerOf(claim);
+  const { selector, volumeAttributesClassName: attributes } = claim.spec ?? {};
+  if (selector !== undefined) return "claim Selector is not supported";
+  if (!can("create")) return `${driver} does not support dynamic provisioning`;
+  if (origin !== undefined && "volume" in origin && !can("clone")) return `${driver} does not support clones`;
+  if (origin !== undefined && "snapshot" in origin && !can("snapshot")) return `${driver} does not support snapshots`;
+  if (!attributes) return null;
+  if (attributesClass === undefined) return `volumeattributesclass.storage.k8s.io "${attributes}" not found`;
+  if (attributesClass.driverName !== driver) return `VolumeAttributesClass "${attributes}" is for another driver`;
+  return can("modify") ? null : `${driver} does not support VolumeAttributesClasses`;
+}
+
+function secretsFor(claim: Readonly<PersistentVolumeClaim>, parameters: Texts): Secrets | string {
+  const { namespace = "", name = "", annotations = {} } = claim.metadata ?? {};
+  const annotated = Object.entries(annotations).map(([key, value]) => [`pvc.annotations['${key}']`, value]);
+  const tokens = {
+    anywhere: { "pv.name": volumeNameFor(claim), "pvc.namespace": namespace },
+    inName: { "pvc.name": name, ...Object.fromEntries(annotated) },
+  };
+  const secrets: Record<string, SecretReference> = {};
+  for (const [field, use] of Object.entries(secretUses)) {
+    const secret = secretOf(parameters, use, tokens);
+    if (typeof secret === "string") return secret;
+    if (secret !== undefined) secrets[field] = secret;
+  }
+  return secrets;
+}
+
+export interface MadeVolume {
+  readonly handle: string;
+  /** 0: the driver does not know. */
+  readonly bytes: number;
+  readonly attributes: Texts;
+  readonly places: readonly Texts[];
+}
+
+export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolume {
+  const { name, driver, spec: { csi, ...spec }, secrets: { provisioner, modify, ...references } } = order;
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: otherDiskLabel, operator: "DoesNotExist" }] }];
+  // A local volume is a host path, so that kubelets need no driver for it.
+  const source: PersistentVolumeSpec = driver === localProvisioner
+    ? {
+      hostPath: { path: made.attributes["path"] ?? "", type: "DirectoryOrCreate" },
+      nodeAffinity: { required: { nodeSelectorTerms } },
+    }
+    : {
+      csi: { ...csi, ...references, driver, volumeHandle: made.handle, volumeAttributes: made.attributes },
+      ...affinityTo(made.places),
+    };
+  const annotations = {
+    [bindingMarks.provisionedBy]: driver,
+    ...rememberSecret(secretMarks.volume, provisioner),
+    ...rememberSecret(secretMarks.modify, modify),
+  };
+  const held = spec.persistentVolumeReclaimPolicy === "Delete" ? { finalizers: [finalizers.reclaim] } : {};
+  return {
+    metadata: { name, annotations, ...held },
+    spec: { ...spec, ...source, capacity: { storage: sizeText(made.bytes || order.bytes) } },
+  };
+}

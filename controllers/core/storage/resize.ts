@@ -1,0 +1,121 @@
+/** A claim's way to a larger volume (KEP-1790) or other attributes (KEP-3751). Its status names a call before it is made. */
+import { claimConditions } from "../../../api/csi.ts";
+import type { PersistentVolume, PersistentVolumeClaim, VolumeAttributesClass } from "../../../api/gen/types.ts";
+import { equalJson } from "../../../api/json_value.ts";
+import { parseInteger } from "../../../api/quantity.ts";
+import { persistentVolumeClaims as claims, persistentVolumes } from "../../../api/resources.ts";
+import type { Action } from "../action.ts";
+import { requestedBytes } from "./data_source.ts";
+import { patchStatus, sizeText, tell } from "./objects.ts";
+
+export interface BoundView {
+  readonly claim: Readonly<PersistentVolumeClaim>;
+  readonly volume: Readonly<PersistentVolume>;
+  readonly now: number;
+}
+
+export interface CallFailure {
+  readonly message: string;
+  /** `unknown`: it may have worked. `infeasible`: asking again is pointless. */
+  readonly kind: "unknown" | "failed" | "infeasible";
+}
+
+/** What is to be written, or the size in bytes that the driver is to be asked for. */
+export function nextResize({ claim, volume, now }: BoundView): Action[] | number {
+  const { capacity, allocatedResources, allocatedResourceStatuses, conditions = [] } = claim.status ?? {};
+  const state = allocatedResourceStatuses?.["storage"] ?? "";
+  const [wanted, aimed] = [requestedBytes(claim), parseInteger(allocatedResources?.["storage"] ?? "0")];
+  if (state === "ControllerResizeInProgress") {
+    // A call of unknown outcome is seen through before another size is tried.
+    if (wanted === aimed || !conditions.some(({ type }) => type === "ControllerResizeError")) return aimed;
+  } else if (state.endsWith("Infeasible") ? wanted === aimed : state !== "") return [];
+  if (wanted <= parseInteger(capacity?.["storage"] ?? "0")) return [];
+  return [
+    patchStatus(claims, claim, {
+      allocatedResources: { storage: sizeText(wanted) },
+      allocatedResourceStatuses: { storage: "ControllerResizeInProgress" },
+      conditions: claimConditions(claim, "resize", { Resizing: "" }, now),
+    }),
+    tell(claims, claim, "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata?.name}`),
+  ];
+}
+
+export function resized({ claim, volume, now }: BoundView, bytes: number, needsNode: boolean): Action[] {
+  const capacity = { storage: sizeText(bytes) };
+  const grown: Action = { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { capacity } } };
+  const message = "Waiting for user to (re-)start a pod to finish file system resize of volume on node.";
+  const conditions = claimConditions(claim, "resize", needsNode ? { FileSystemResizePending: message } : {}, now);
+  if (needsNode) {
+    return [
+      grown,
+      patchStatus(claims, claim, { allocatedResourceStatuses: { storage: "NodeResizePending" }, conditions }),
+      tell(claims, claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node"),
+    ];
+  }
+  return [
+    grown,
+    patchStatus(claims, claim, { capacity, allocatedResourceStatuses: null, conditions }),
+    tell(claims, claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded"),
+  ];
+}
+
+export function resizeFailed({ claim, volume, now }: BoundView, { kind, message }: CallFailure): Action[] {
+  const event = tell(
+    claims,
+    claim,
+    "Warning",
+    "VolumeResizeFailed",
+    `resize volume "${volume.metadata?.name}" failed: ${message}`,
+  );
+  if (kind === "unknown") return [event];
+  const conditions = claimConditions(claim, "resize", { Resizing: "", ControllerResizeError: message }, now);
+  const storage = kind === "infeasible" ? "ControllerResizeInfeasible" : "ControllerResizeInProgress";
+  return [event, patchStatus(claims, claim, { conditions, allocatedResourceStatuses: { storage } })];
+}
+
+/** What is to be written, or the class whose parameters the driver is to be given. */
+export function nextModification(
+  { claim, volume, now }: BoundView,
+  wanted: Readonly<VolumeAttributesClass> | undefined,
+): Action[] | Readonly<VolumeAttributesClass> {
+  const target = claim.spec?.volumeAttributesClassName ?? "";
+  const { currentVolumeAttributesClassName: current, modifyVolumeStatus: progress } = claim.status ?? {};
+  const at = (status: string) => ({ status, targetVolumeAttributesClassName: target });
+  const mark = (modifyVolumeStatus: object | null, conditions: Record<string, string> = {}) =>
+    patchStatus(claims, claim, { modifyVolumeStatus, conditions: claimConditions(claim, "modify", conditions, now) });
+  // Going back to the current class is a change like any other: the attempt before it may have got halfway.
+  if (progress === undefined && (target === "" || target === current)) return [];
+  if (target === "") return [mark(null)];
+  if (wanted === undefined) return equalJson(progress, at("Pending")) ? [] : [mark(at("Pending"))];
+  if (equalJson(progress, at("Infeasible"))) return [];
+  if (equalJson(progress, at("InProgress"))) return wanted;
+  return [
+    mark(at("InProgress"), { ModifyingVolume: "" }),
+    tell(claims, claim, "Normal", "VolumeModify", `modifying volume ${volume.metadata?.name} with vac ${target}`),
+  ];
+}
+
+export function modified({ claim, volume, now }: BoundView): Action[] {
+  const name = claim.spec?.volumeAttributesClassName;
+  const conditions = claimConditions(claim, "modify", {}, now);
+  return [
+    { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { volumeAttributesClassName: name } } },
+    patchStatus(claims, claim, { currentVolumeAttributesClassName: name, modifyVolumeStatus: null, conditions }),
+    tell(
+      claims,
+      claim,
+      "Normal",
+      "VolumeModifySuccessful",
+      `modified volume ${volume.metadata?.name} with vac ${name}`,
+    ),
+  ];
+}
+
+export function modifyFailed({ claim, now }: BoundView, { kind, message }: CallFailure): Action[] {
+  const status = kind === "infeasible" ? "Infeasible" : "InProgress";
+  const conditions = claimConditions(claim, "modify", { ModifyingVolume: "", ModifyVolumeError: message }, now);
+  return [
+    tell(claims, claim, "Warning", "VolumeModifyFailed", message),
+    patchStatus(claims, claim, { conditions, modifyVolumeStatus: { status } }),
+  ];
+}

@@ -1,0 +1,202 @@
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import { equalJson, record } from "../../../api/json_value.ts";
+import { apiVersionOf } from "../../../api/resources.ts";
+import {
+  defaultSnapshotClassMark,
+  type VolumeSnapshot,
+  type VolumeSnapshotClass,
+  type VolumeSnapshotContent,
+  volumeSnapshotContents as contents,
+  volumeSnapshots as snapshots,
+} from "../../../api/snapshots.ts";
+import { formatTime } from "../../../api/time.ts";
+import { type Action, setFinalizer } from "../action.ts";
+import {
+  annotate,
+  areBound,
+  driverVolume,
+  finalizers,
+  holds,
+  isDeleted,
+  patchStatus,
+  sizeText,
+  tell,
+} from "./objects.ts";
+import { rememberSecret, secretMarks, secretOf, type Tokens } from "./parameters.ts";
+
+/** Annotations of a content, by which this controller and the driver's side work together. */
+export const contentMarks = {
+  released: "snapshot.storage.kubernetes.io/volumesnapshot-being-deleted",
+  /** The driver was asked, and its answer is not recorded yet. */
+  asked: "snapshot.storage.kubernetes.io/volumesnapshot-being-created",
+} as const;
+
+export interface SnapshotView {
+  readonly snapshot: Readonly<VolumeSnapshot>;
+  /** That of {@linkcode contentNameOf}. */
+  readonly content: Readonly<VolumeSnapshotContent> | undefined;
+  readonly claim: Readonly<PersistentVolumeClaim> | undefined;
+  readonly volume: Readonly<PersistentVolume> | undefined;
+  readonly classes: readonly Readonly<VolumeSnapshotClass>[];
+  /** A volume is being made from it. */
+  readonly isRead: boolean;
+  readonly now: number;
+}
+
+export function contentNameOf({ metadata, spec }: Readonly<VolumeSnapshot>): string {
+  return spec.source.volumeSnapshotContentName ?? `snapcontent-${metadata?.uid}`;
+}
+
+export function snapshotTokens(contentName: string, { namespace = "", name = "" }): Tokens {
+  return {
+    anywhere: { "volumesnapshotcontent.name": contentName, "volumesnapshot.namespace": namespace },
+    inName: { "volumesnapshot.name": name },
+  };
+}
+
+/** Binds a snapshot to its content, made for it or by an administrator, and shows the content's state in it. */
+export function reconcileSnapshot(view: SnapshotView): Action[] {
+  const { snapshot, content } = view;
+  if (isDeleted(snapshot)) return release(view);
+  if (content === undefined) {
+    // One that was taken is never taken again: it would hold later data under the old name.
+    const named = snapshot.spec.source.volumeSnapshotContentName ?? snapshot.status?.boundVolumeSnapshotContentName;
+    return named === undefined ? take(view) : fail(view, "SnapshotContentMissing", "VolumeSnapshotContent is missing");
+  }
+  const { namespace, name, uid } = snapshot.metadata ?? {};
+  const owner = content.spec.volumeSnapshotRef;
+  if (owner.namespace !== namespace || owner.name !== name || (owner.uid || uid) !== uid) {
+    return fail(
+      view,
+      "SnapshotContentMisbound",
+      `VolumeSnapshotContent [${content.metadata?.name}] is bound to a different snapshot`,
+    );
+  }
+  if (!holds(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
+  if (!owner.uid) {
+    return [{ kind: "patch", info: contents, object: content, patch: { spec: { volumeSnapshotRef: { uid } } } }];
+  }
+  return [
+    ...isDeleted(content) ? [] : setFinalizer(contents, content, finalizers.content, true),
+    ...mirror(snapshot, content),
+  ];
+}
+
+function take(view: SnapshotView): Action[] {
+  const { snapshot, claim, volume } = view;
+  const { namespace = "", name = "", uid = "" } = snapshot.metadata ?? {};
+  const refuse = (why: string) =>
+    fail(view, "SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
+  const claimName = `persistentvolumeclaim "${snapshot.spec.source.persistentVolumeClaimName}"`;
+  if (claim === undefined) return refuse(`${claimName} not found`);
+  if (!areBound(claim, volume)) return refuse(`${claimName} is not bound`);
+  if (isDeleted(claim) && !holds(claim, finalizers.source)) return refuse(`${claimName} is being deleted`);
+  const source = driverVolume(volume);
+  if (source === undefined) {
+    return refuse(`cannot find CSI PersistentVolumeSource for volume ${volume?.metadata?.name}`);
+  }
+  const chosen = classFor(view, source.driver);
+  if (typeof chosen === "string") return fail(view, "GetSnapshotClassFailed", chosen);
+  const volumeSnapshotClassName = chosen.metadata?.name ?? "";
+  if (snapshot.spec.volumeSnapshotClassName === undefined) {
+    return [{ kind: "patch", info: snapshots, object: snapshot, patch: { spec: { volumeSnapshotClassName } } }];
+  }
+  const contentName = contentNameOf(snapshot);
+  const secret = secretOf(chosen.parameters ?? {}, "snapshotter", snapshotTokens(contentName, { namespace, name }));
+  if (typeof secret === "string") return refuse(secret);
+  if (!holds(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
+  // The claim gets its finalizer because of the snapshot's.
+  if (!holds(claim, finalizers.source)) return [];
+  const object: VolumeSnapshotContent = {
+    metadata: {
+      name: contentName,
+      finalizers: [finalizers.content],
+      annotations: rememberSecret(secretMarks.snapshot, secret),
+    },
+    spec: {
+      driver: source.driver,
+      deletionPolicy: chosen.deletionPolicy,
+      source: { volumeHandle: source.volumeHandle },
+      sourceVolumeMode: volume?.spec?.volumeMode ?? "Filesystem",
+      volumeSnapshotClassName,
+      volumeSnapshotRef: { apiVersion: apiVersionOf(snapshots), kind: snapshots.kind, namespace, name, uid },
+    },
+  };
+  const message = `Waiting for a snapshot ${namespace}/${name} to be created by the CSI driver.`;
+  return [{ kind: "create", info: contents, object }, tell(snapshots, snapshot, "Normal", "CreatingSnapshot", message)];
+}
+
+function classFor({ snapshot, classes }: SnapshotView, driver: string): Readonly<VolumeSnapshotClass> | string {
+  const name = snapshot.spec.volumeSnapshotClassName;
+  if (name !== undefined) {
+    const found = classes.find(({ metadata }) => metadata?.name === name);
+    if (found === undefined) return `volumesnapshotclass "${name}" not found`;
+    return found.driver === driver ? found : `volumesnapshotclass "${name}" is not for the volume's driver ${driver}`;
+  }
+  const defaults = classes.filter((each) =>
+    each.driver === driver && each.metadata?.annotations?.[defaultSnapshotClassMark] === "true"
+  );
+  if (defaults.length > 1) return `${defaults.length} default snapshot classes were found for ${driver}`;
+  return defaults[0] ?? `cannot find default snapshot class for ${driver}`;
+}
+
+function mirror(snapshot: Readonly<VolumeSnapshot>, content: Readonly<VolumeSnapshotContent>): Action[] {
+  const { readyToUse = false, creationTime, restoreSize, error = null } = content.status ?? {};
+  const status = {
+    boundVolumeSnapshotContentName: content.metadata?.name,
+    readyToUse,
+    error,
+    creationTime: creationTime === undefined ? null : formatTime(Math.round(creationTime / 1e6)),
+    restoreSize: restoreSize === undefined ? null : sizeText(restoreSize),
+  };
+  const before = record(snapshot.status);
+  if (Object.entries(status).every(([field, value]) => equalJson(before[field] ?? null, value))) return [];
+  const message = `Snapshot ${snapshot.metadata?.namespace}/${snapshot.metadata?.name} is ready to use.`;
+  return [
+    patchStatus(snapshots, snapshot, status),
+    ...readyToUse ? [tell(snapshots, snapshot, "Normal", "SnapshotReady", message)] : [],
+  ];
+}
+
+function release({ snapshot, content, isRead }: SnapshotView): Action[] {
+  if (isRead) {
+    return [tell(snapshots, snapshot, "Warning", "SnapshotDeletePending", "Snapshot is being used to restore a PVC")];
+  }
+  if (content !== undefined && content.spec.volumeSnapshotRef.uid === snapshot.metadata?.uid) {
+    if (content.metadata?.annotations?.[contentMarks.released] === undefined) {
+      return [annotate(contents, content, { [contentMarks.released]: "yes" })];
+    }
+    if (content.spec.deletionPolicy === "Delete") {
+      return isDeleted(content) ? [] : [{ kind: "delete", info: contents, objects: [content], sameVersion: true }];
+    }
+  }
+  return setFinalizer(snapshots, snapshot, finalizers.snapshot, false);
+}
+
+function fail({ snapshot, now }: SnapshotView, reason: string, message: string): Action[] {
+  if (snapshot.status?.error?.message === message) return [];
+  return [
+    patchStatus(snapshots, snapshot, { readyToUse: false, error: { message, time: formatTime(now) } }),
+    tell(snapshots, snapshot, "Warning", reason, message),
+  ];
+}
+
+/** The driver's side of a content: what is to be written, or which call is due. */
+export function nextForContent(content: Readonly<VolumeSnapshotContent>): Action[] | "create" | "look" | "delete" {
+  const { spec, status, metadata } = content;
+  const wasAsked = metadata?.annotations?.[contentMarks.asked] !== undefined;
+  const isRecorded = status?.snapshotHandle !== undefined;
+  // Also when it is deleted: only the answer tells what there is to delete.
+  if (wasAsked) return isRecorded ? [annotate(contents, content, { [contentMarks.asked]: null })] : "create";
+  if (isDeleted(content)) {
+    const isFree = !spec.volumeSnapshotRef.uid || metadata?.annotations?.[contentMarks.released] !== undefined;
+    if (!isFree || !holds(content, finalizers.content)) return [];
+    const hasData = isRecorded || spec.source.snapshotHandle !== undefined;
+    return hasData && spec.deletionPolicy === "Delete"
+      ? "delete"
+      : setFinalizer(contents, content, finalizers.content, false);
+  }
+  if (status?.readyToUse === true) return [];
+  if (spec.source.volumeHandle === undefined) return "look";
+  return isRecorded ? "create" : [annotate(contents, content, { [contentMarks.asked]: "yes" })];
+}

@@ -1,0 +1,57 @@
+import type { CSINode, Node, StorageClass, VolumeNodeAffinity } from "../../../api/gen/types.ts";
+import { equalJson } from "../../../api/json_value.ts";
+import type { Texts } from "./parameters.ts";
+
+/** By node: its labels under the driver's topology keys. Nodes without the driver are left out. */
+export function placesOf(
+  driver: string,
+  csiNodes: readonly Readonly<CSINode>[],
+  nodeOf: (name: string) => Readonly<Node> | undefined,
+): Map<string, Texts> {
+  const places = new Map<string, Texts>();
+  for (const { metadata, spec } of csiNodes) {
+    const name = metadata?.name ?? "";
+    const keys = spec.drivers?.find((each) => each.name === driver)?.topologyKeys ?? [];
+    const labels = nodeOf(name)?.metadata?.labels ?? {};
+    if (keys.length === 0 || keys.some((key) => labels[key] === undefined)) continue;
+    places.set(name, Object.fromEntries(keys.toSorted().map((key) => [key, labels[key] ?? ""])));
+  }
+  return places;
+}
+
+/** Each once, in an order that does not depend on that of the nodes. */
+export function distinct(places: Iterable<Texts>): Texts[] {
+  const byText = new Map([...places].map((place) => [JSON.stringify(place), place]));
+  return [...byText].sort(([a], [b]) => a < b ? -1 : 1).map(([, place]) => place);
+}
+
+/**
+ * Where a new volume may lie, the best place first; or why there is none.
+ * @param spread any number that stays the same for a claim
+ */
+export function allowedPlaces(
+  places: ReadonlyMap<string, Texts>,
+  { allowedTopologies = [] }: Readonly<StorageClass>,
+  selectedNode: string | undefined,
+  spread: number,
+): Texts[] | string {
+  const allowed = distinct(places.values()).filter((place) =>
+    allowedTopologies.length === 0 ||
+    allowedTopologies.some(({ matchLabelExpressions = [] }) =>
+      matchLabelExpressions.every(({ key, values }) => values.includes(place[key] ?? ""))
+    )
+  );
+  if (allowed.length === 0) return "no available topology found";
+  const first = selectedNode === undefined
+    ? spread % allowed.length
+    : allowed.findIndex((place) => equalJson(place, places.get(selectedNode)));
+  if (first < 0) return `the selected node "${selectedNode}" is in no topology that driver and class allow`;
+  return [...allowed.slice(first), ...allowed.slice(0, first)];
+}
+
+export function affinityTo(places: readonly Texts[]): { nodeAffinity?: VolumeNodeAffinity } {
+  const nodeSelectorTerms = places.filter((place) => Object.keys(place).length > 0).map((place) => ({
+    matchExpressions: Object.entries(place).map(([key, value]) => ({ key, operator: "In", values: [value] })),
+  }));
+  return nodeSelectorTerms.length === 0 ? {} : { nodeAffinity: { required: { nodeSelectorTerms } } };
+}

@@ -1,0 +1,112 @@
+import { uniqueVolumePrefix } from "../../api/csi.ts";
+import type { PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
+import { isPodTerminal } from "../../api/pods.ts";
+import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/mod.ts";
+import { attachmentName } from "../../platform/csi/mod.ts";
+import { decide } from "../core/action.ts";
+import { isManaged, reconcileAttachments, type Site } from "../core/storage/attach_detach.ts";
+import { attachedTo, storageIndex, uniqueNamesOf } from "../core/storage/indexes.ts";
+import { areBound, isDeleted } from "../core/storage/objects.ts";
+import { index } from "../informers.ts";
+import { lookUp } from "../look_up.ts";
+import { onAnyChange } from "../owned.ts";
+import type { Controller, Turn } from "../runner.ts";
+import { type Storage, waker } from "./context.ts";
+
+/**
+ * Keeps a VolumeAttachment for each CSI volume and node where a pod needs it. A key is a volume's unique name, which
+ * several PersistentVolumes may share; or the name of a PersistentVolume that is gone and has left attachments.
+ */
+export function attachDetachController({ informers, client }: Storage): Controller {
+  const { persistentVolumes: volumes, persistentVolumeClaims: claims, volumeAttachments: attachments } = informers;
+  const { nodes, pods, csiDrivers } = informers;
+  /** By key and node. A new leader begins the wait anew. */
+  const unwantedSince = new Map<string, Map<string, number>>();
+  const ofClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
+  const ofPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(ofClaim);
+  const ofAttachment = ({ spec: { source: { persistentVolumeName: name = "" } } }: Readonly<VolumeAttachment>) =>
+    volumes.get(name) === undefined ? [name] : uniqueNamesOf(volumes.get(name));
+  const keys = () => [
+    ...volumes.list().flatMap(uniqueNamesOf),
+    ...nodes.list().flatMap(attachedTo),
+    ...attachments.list().flatMap(ofAttachment),
+  ];
+
+  function usersOf(volume: Readonly<PersistentVolume>): Readonly<Pod>[] {
+    const { claimRef, csi } = volume.spec ?? {};
+    const claim = claims.get(`${claimRef?.namespace}/${claimRef?.name}`);
+    if (claim?.spec?.volumeName !== keyOf(volume) || !areBound(claim, volume)) return [];
+    if (csiDrivers.get(csi?.driver ?? "")?.spec.attachRequired === false) return [];
+    return pods.byIndex(index.claim, keyOf(claim)).filter((pod) =>
+      !isPodTerminal(pod) && isManaged(nodes.get(pod.spec?.nodeName ?? ""))
+    );
+  }
+
+  function sitesOf(key: string, sharing: readonly Readonly<PersistentVolume>[], now: number): Site[] {
+    const csi = sharing[0]?.spec?.csi;
+    const users = Map.groupBy(sharing.flatMap(usersOf), (pod) => pod.spec?.nodeName ?? "");
+    const names = new Set([
+      ...users.keys(),
+      ...sharing.flatMap((each) => attachments.byIndex(storageIndex.volume, keyOf(each))).map(({ spec }) =>
+        spec.nodeName
+      ),
+      ...nodes.byIndex(storageIndex.unique, key).map(keyOf),
+    ]);
+    const since = new Map(
+      [...names].filter((name) => !users.has(name)).map((name) => [name, unwantedSince.get(key)?.get(name) ?? now]),
+    );
+    if (since.size === 0) unwantedSince.delete(key);
+    else unwantedSince.set(key, since);
+    return [...names].map((nodeName) => {
+      const name = csi === undefined ? "" : attachmentName(csi, nodeName);
+      return {
+        nodeName,
+        node: nodes.get(nodeName),
+        attachmentName: name,
+        attachment: attachments.get(name),
+        pods: users.get(nodeName) ?? [],
+        unwantedMs: now - (since.get(nodeName) ?? now),
+      };
+    });
+  }
+
+  /** Attachments with other names than ours are somebody's own. */
+  async function removeStrays(volumeName: string, turn: Turn): Promise<void> {
+    const objects = attachments.byIndex(storageIndex.volume, volumeName)
+      .filter((each) => /^csi-[0-9a-f]{64}$/.test(keyOf(each)) && !isDeleted(each) && each.status?.attached !== true);
+    if (objects.length === 0 || await lookUp(client, persistentVolumes, volumeName) !== undefined) return;
+    await turn.carryOut(decide([{ kind: "delete", info: volumeAttachments, objects }]));
+  }
+
+  return {
+    name: "attachdetach",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(pods, ofPod);
+      wake(claims, (claim) => ofClaim(keyOf(claim)));
+      wake(volumes, (volume) => volume.spec?.csi === undefined ? [] : [keyOf(volume), ...uniqueNamesOf(volume)]);
+      wake(
+        nodes,
+        (node) =>
+          isManaged(node)
+            ? [
+              ...attachedTo(node),
+              ...node.status?.volumesInUse ?? [],
+              ...pods.byIndex(index.node, keyOf(node)).flatMap(ofPod),
+            ]
+            : [],
+      );
+      wake(csiDrivers, keys);
+      onAnyChange(attachments, (attachment) => ofAttachment(attachment).forEach((key) => enqueue(key)));
+    },
+    async sync(key, turn) {
+      if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, turn);
+      const sharing = volumes.byIndex(storageIndex.unique, key);
+      const volume = sharing.find((each) => usersOf(each).length > 0);
+      await turn.carryOut(reconcileAttachments({ uniqueName: key, volume, sites: sitesOf(key, sharing, turn.now) }));
+    },
+  };
+}

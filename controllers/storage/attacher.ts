@@ -1,0 +1,108 @@
+import { volumeUse } from "../../api/csi.ts";
+import type { PersistentVolume, VolumeAttachment } from "../../api/gen/types.ts";
+import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
+import { formatTime } from "../../api/time.ts";
+import { keyOf } from "../../client/mod.ts";
+import { readSecret } from "../../client/secrets.ts";
+import { fromPairs, toPairs } from "../../platform/csi/mod.ts";
+import { type Action, decide, setFinalizer } from "../core/action.ts";
+import { storageIndex } from "../core/storage/indexes.ts";
+import { holds, isDeleted, patchStatus } from "../core/storage/objects.ts";
+import type { Controller } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+
+/** Kept on the attachment, because the node may be gone when it is detached. */
+const nodeIdMark = "csi.alpha.kubernetes.io/node-id";
+
+/** On attachments that the driver may have heard of, and on their volumes. The sidecar calls it the same. */
+function finalizerOf(driver: string): string {
+  return `external-attacher/${driver.replace(/[^a-zA-Z0-9-]/g, "-")}`;
+}
+
+/** Has drivers carry out VolumeAttachments. A key is a PersistentVolume: a driver gets one call at a time for each. */
+export function attacher(storage: Storage): Controller {
+  const { persistentVolumes: volumes, volumeAttachments: attachments, csiDrivers, csiNodes } = storage.informers;
+  const ofVolume = (volume: Readonly<PersistentVolume>) => volume.spec?.csi === undefined ? [] : [keyOf(volume)];
+  const keys = () => volumes.list().flatMap(ofVolume);
+  return {
+    name: "volume-attacher",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
+      wake(volumes, ofVolume);
+      wake(csiDrivers, keys);
+      wake(csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
+    },
+    async sync(key, turn) {
+      const volume = volumes.get(key);
+      const driver = volume?.spec?.csi?.driver ?? "";
+      if (volume === undefined || !storage.drivers.serves(driver)) return;
+      const all = attachments.byIndex(storageIndex.volume, key).filter(({ spec }) => spec.attacher === driver);
+      if (all.length === 0 || !isDeleted(volume)) {
+        const actions = setFinalizer(persistentVolumes, volume, finalizerOf(driver), all.length > 0);
+        if (actions.length > 0) return await turn.carryOut(decide(actions));
+      }
+      // One node that fails must not keep the others waiting.
+      const failures: unknown[] = [];
+      for (const attachment of all) {
+        const [work, field] = isDeleted(attachment) ? [detach, "detachError"] : [attach, "attachError"];
+        await attempt(turn, () => work(storage, volume, attachment), (message) => [
+          patchStatus(volumeAttachments, attachment, {
+            attached: attachment.status?.attached ?? false,
+            [field]: { message, time: formatTime(turn.now) },
+          }),
+        ]).catch((error) => failures.push(error));
+      }
+      if (failures.length > 0) throw failures[0];
+    },
+  };
+}
+
+async function attach(
+  { informers, client, drivers }: Storage,
+  volume: Readonly<PersistentVolume>,
+  attachment: Readonly<VolumeAttachment>,
+): Promise<Action[]> {
+  if (attachment.status?.attached === true) return [];
+  const { attacher: name, nodeName } = attachment.spec;
+  const driver = await drivers.open(name);
+  const done = { attached: true, attachError: null };
+  if (!driver.can("publish")) return [patchStatus(volumeAttachments, attachment, done)];
+  if (isDeleted(volume)) throw new Error(`PersistentVolume "${keyOf(volume)}" is marked for deletion`);
+  if (!holds(attachment, finalizerOf(name))) {
+    const id = informers.csiNodes.get(nodeName)?.spec.drivers?.find((each) => each.name === name)?.nodeID;
+    if (id === undefined) throw new Error(`CSINode ${nodeName} does not contain driver ${name}`);
+    const metadata = {
+      finalizers: [...attachment.metadata?.finalizers ?? [], finalizerOf(name)],
+      annotations: { [nodeIdMark]: id },
+    };
+    return [{ kind: "patch", info: volumeAttachments, object: attachment, patch: { metadata } }];
+  }
+  const { spec = {} } = volume;
+  const { publish_context } = await driver.call("ControllerPublishVolume", {
+    volume_id: spec.csi?.volumeHandle,
+    node_id: attachment.metadata?.annotations?.[nodeIdMark],
+    volume_capability: volumeUse(spec, { countsWriters: driver.can("countsWriters") }),
+    readonly: spec.csi?.readOnly === true && driver.can("publishReadOnly"),
+    secrets: await readSecret(client, spec.csi?.controllerPublishSecretRef),
+    volume_context: toPairs(spec.csi?.volumeAttributes),
+  });
+  return [patchStatus(volumeAttachments, attachment, { ...done, attachmentMetadata: fromPairs(publish_context) })];
+}
+
+async function detach(
+  { client, drivers }: Storage,
+  { spec }: Readonly<PersistentVolume>,
+  attachment: Readonly<VolumeAttachment>,
+): Promise<Action[]> {
+  const finalizer = finalizerOf(attachment.spec.attacher);
+  if (!holds(attachment, finalizer)) return [];
+  const node_id = attachment.metadata?.annotations?.[nodeIdMark];
+  // To a driver, no node means every node.
+  if (!node_id) throw new Error(`the annotation ${nodeIdMark} is missing`);
+  const driver = await drivers.open(attachment.spec.attacher);
+  const secrets = await readSecret(client, spec?.csi?.controllerPublishSecretRef);
+  await driver.call("ControllerUnpublishVolume", { volume_id: spec?.csi?.volumeHandle, node_id, secrets });
+  return setFinalizer(volumeAttachments, attachment, finalizer, false);
+}

@@ -1,0 +1,91 @@
+import type { CSIStorageCapacity, StorageClass } from "../../api/gen/types.ts";
+import { csiStorageCapacities as info, storageClasses as classesInfo } from "../../api/resources.ts";
+import { waitsForConsumer } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/mod.ts";
+import { digestOf, toPairs } from "../../platform/csi/mod.ts";
+import { type Action, decide } from "../core/action.ts";
+import { sizeText, tell } from "../core/storage/objects.ts";
+import { driverParameters } from "../core/storage/parameters.ts";
+import { distinct, placesOf } from "../core/storage/topology.ts";
+import { index } from "../informers.ts";
+import * as limits from "../limits.ts";
+import type { Controller } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+
+const managedBy = "csi.storage.k8s.io/managed-by";
+
+/** Tells the scheduler how much room a class has in each place. The class owns those objects, so they go with it. */
+export function capacityPublisher(storage: Storage): Controller {
+  const { storageClasses, csiStorageCapacities, csiDrivers, csiNodes, persistentVolumes } = storage.informers;
+  const keys = () => storageClasses.list().map(keyOf);
+  return {
+    name: "storage-capacity",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(storageClasses, (each) => [keyOf(each)]);
+      wake(csiDrivers, keys);
+      wake(csiNodes, keys);
+      wake(persistentVolumes, ({ spec }) => spec?.csi === undefined ? [] : [spec.storageClassName ?? ""]);
+    },
+    async sync(key, turn) {
+      const storageClass = storageClasses.get(key);
+      if (storageClass === undefined) return;
+      const { provisioner, metadata } = storageClass;
+      const present = csiStorageCapacities.byIndex(index.owner, metadata?.uid ?? "").filter((each) =>
+        each.metadata?.labels?.[managedBy] === "sauropod"
+      );
+      const isWanted = storage.drivers.serves(provisioner) && waitsForConsumer(storageClass) &&
+        csiDrivers.get(provisioner)?.spec.storageCapacity === true;
+      if (!isWanted) return await turn.carryOut(decide(changes(present, [])));
+      await attempt(
+        turn,
+        async () => changes(present, await measure(storage, storageClass)),
+        (message) => [tell(classesInfo, storageClass, "Warning", "GetCapacityFailed", message)],
+      );
+      await turn.carryOut(decide([], limits.capacityPollMs));
+    },
+  };
+}
+
+async function measure(
+  { informers, drivers }: Storage,
+  storageClass: Readonly<StorageClass>,
+): Promise<CSIStorageCapacity[]> {
+  const { provisioner, parameters, metadata: { name = "", uid = "" } = {} } = storageClass;
+  const driver = await drivers.open(provisioner);
+  const places = placesOf(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
+  const found: CSIStorageCapacity[] = [];
+  for (const place of driver.hasTopology ? distinct(places.values()) : [{}]) {
+    const { available_capacity, maximum_volume_size } = await driver.call("GetCapacity", {
+      parameters: toPairs(driverParameters(parameters)),
+      accessible_topology: driver.hasTopology ? { segments: toPairs(place) } : undefined,
+    });
+    found.push({
+      metadata: {
+        name: `csisc-${digestOf(uid + JSON.stringify(place)).slice(0, 16)}`,
+        namespace: "kube-system",
+        labels: { [managedBy]: "sauropod", "csi.storage.k8s.io/drivername": provisioner },
+        ownerReferences: [{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", name, uid }],
+      },
+      storageClassName: name,
+      nodeTopology: { matchLabels: place },
+      capacity: sizeText(available_capacity),
+      ...(maximum_volume_size === undefined ? {} : { maximumVolumeSize: sizeText(maximum_volume_size.value) }),
+    });
+  }
+  return found;
+}
+
+function changes(present: readonly Readonly<CSIStorageCapacity>[], wanted: readonly CSIStorageCapacity[]): Action[] {
+  const left = new Map(present.map((each) => [keyOf(each), each]));
+  const actions = wanted.flatMap((object): Action[] => {
+    const old = left.get(keyOf(object));
+    left.delete(keyOf(object));
+    if (old === undefined) return [{ kind: "create", info, object }];
+    const { capacity, maximumVolumeSize } = object;
+    if (old.capacity === capacity && old.maximumVolumeSize === maximumVolumeSize) return [];
+    return [{ kind: "patch", info, object: old, patch: { capacity, maximumVolumeSize: maximumVolumeSize ?? null } }];
+  });
+  return [...actions, { kind: "delete", info, objects: [...left.values()] }];
+}

@@ -1,0 +1,57 @@
+import type { KubeObject } from "../../api/meta.ts";
+import type { Informer, RestClient } from "../../client/mod.ts";
+import { describeFailure } from "../../platform/csi/mod.ts";
+import { type Action, decide } from "../core/action.ts";
+import type { Informers } from "../informers.ts";
+import * as limits from "../limits.ts";
+import type { Enqueue, Turn } from "../runner.ts";
+import type { Drivers } from "./drivers.ts";
+import type { SnapshotKinds } from "./snapshot_kinds.ts";
+
+/** What all storage controllers work with. */
+export interface Storage extends SnapshotKinds {
+  readonly informers: Informers;
+  readonly client: RestClient;
+  readonly drivers: Drivers;
+}
+
+const wording: ReadonlySet<string> = new Set(["message", "time", "resourceVersion"]);
+
+function substance(object: Readonly<KubeObject>): string {
+  return JSON.stringify(object, (key, value) => wording.has(key) ? undefined : value);
+}
+
+/**
+ * Makes `wake(informer, keysOf)`, which asks for those keys whenever an object changes. That a failure was recorded once
+ * more is no change: the driver would be called again at once, with no back-off.
+ */
+export function waker(enqueue: Enqueue) {
+  return <T extends KubeObject>(
+    informer: Pick<Informer<T>, "subscribe">,
+    keysOf: (object: Readonly<T>) => readonly string[],
+  ): void => {
+    const changed = (object: Readonly<T>) => keysOf(object).forEach((key) => enqueue(key));
+    informer.subscribe({
+      added: changed,
+      deleted: changed,
+      updated(old, next) {
+        const keys = [...keysOf(old), ...keysOf(next)];
+        if (keys.length > 0 && substance(old) !== substance(next)) keys.forEach((key) => enqueue(key));
+      },
+    });
+  };
+}
+
+/** Calls a driver and writes down what came of it. After a failure the key is tried again, with growing pauses. */
+export async function attempt(
+  turn: Turn,
+  work: () => Promise<readonly Action[]>,
+  failed: (message: string, error: unknown) => readonly Action[],
+): Promise<void> {
+  if (turn.signal.aborted) return;
+  const actions = await work().catch(async (error) => {
+    await turn.carryOut(decide(failed(describeFailure(error), error), limits.driverRetryMaxMs));
+    throw error;
+  });
+  await turn.carryOut(decide(actions));
+}

@@ -1,0 +1,58 @@
+import type { PersistentVolume } from "../../api/gen/types.ts";
+import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
+import { bindingMarks } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/mod.ts";
+import { readSecret } from "../../client/secrets.ts";
+import { decide, setFinalizer } from "../core/action.ts";
+import { storageIndex } from "../core/storage/indexes.ts";
+import { driverVolume, finalizers, isDeleted, tell } from "../core/storage/objects.ts";
+import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
+import { lookUp } from "../look_up.ts";
+import type { Controller } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+
+/** Removes the data of released volumes whose policy is Delete, whichever of volume and claim was deleted first. */
+export function volumeDeleter({ informers, client, drivers }: Storage): Controller {
+  const { persistentVolumes: volumes, volumeAttachments: attachments } = informers;
+  const keys = () => volumes.list().map(keyOf);
+
+  /** Asked of the API: somebody may just have changed the policy, or given the volume to another claim. */
+  async function isStillReleased({ metadata, spec }: Readonly<PersistentVolume>): Promise<boolean> {
+    const { name = "", namespace, uid } = spec?.claimRef ?? {};
+    if ((await lookUp(client, persistentVolumeClaims, name, namespace))?.metadata?.uid === uid) {
+      const taken = informers.persistentVolumeClaims.get(`${namespace}/${name}`)?.spec?.volumeName;
+      if (!taken || taken === metadata?.name) return false;
+    }
+    const current = await lookUp(client, persistentVolumes, metadata?.name ?? "");
+    return current?.metadata?.resourceVersion === metadata?.resourceVersion;
+  }
+
+  return {
+    name: "volume-deleter",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      volumes.subscribe({ added: (volume) => enqueue(keyOf(volume)), updated: (volume) => enqueue(keyOf(volume)) });
+      wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
+      wake(informers.csiDrivers, keys);
+    },
+    async sync(key, turn) {
+      const volume = volumes.get(key);
+      const source = driverVolume(volume);
+      if (volume === undefined || source === undefined || !drivers.serves(source.driver)) return;
+      if (volume.metadata?.annotations?.[bindingMarks.provisionedBy] !== source.driver) return;
+      const hold = (wanted: boolean) => setFinalizer(persistentVolumes, volume, finalizers.reclaim, wanted);
+      if (volume.spec?.persistentVolumeReclaimPolicy !== "Delete" || !volume.spec.claimRef?.uid) {
+        return await turn.carryOut(decide(hold(false)));
+      }
+      if (volume.status?.phase !== "Released") return await turn.carryOut(decide(isDeleted(volume) ? [] : hold(true)));
+      if (attachments.byIndex(storageIndex.volume, key).length > 0 || !await isStillReleased(volume)) return;
+      await attempt(turn, async () => {
+        const driver = await drivers.open(source.driver);
+        const secrets = await readSecret(client, rememberedSecret(secretMarks.volume, volume));
+        await driver.call("DeleteVolume", { volume_id: source.volumeHandle, secrets });
+        return [...hold(false), { kind: "delete", info: persistentVolumes, objects: [volume] }];
+      }, (message) => [tell(persistentVolumes, volume, "Warning", "VolumeFailedDelete", message)]);
+    },
+  };
+}

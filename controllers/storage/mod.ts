@@ -1,0 +1,50 @@
+/** The controllers between claims and drivers (docs/adr/0049-storage-drivers.md). */
+import type { RestClient } from "../../client/mod.ts";
+import { csiInProcess } from "../../platform/csi/mod.ts";
+import type { Informers } from "../informers.ts";
+import type { LocalVolumes } from "../local_volumes.ts";
+import type { Controller } from "../runner.ts";
+import { attachDetachController } from "./attach_detach.ts";
+import { attacher } from "./attacher.ts";
+import { capacityPublisher } from "./capacity.ts";
+import { volumeDeleter } from "./deleter.ts";
+import { type ConnectCsi, Drivers } from "./drivers.ts";
+import { localDriver } from "./local_driver.ts";
+import { provisioner } from "./provisioner.ts";
+import { modifier, resizer } from "./resizer.ts";
+import { followSnapshotKinds } from "./snapshot_kinds.ts";
+import { snapshotController, sourceProtection } from "./snapshots.ts";
+import { snapshotter } from "./snapshotter.ts";
+
+export interface StorageConfig {
+  /** Makes the volumes of classes with our provisioner; absent: claims wait for somebody else's. */
+  readonly localVolumes?: LocalVolumes;
+  /** Reaches the socket that a CSIDriver names; absent: every driver needs its sidecars. */
+  readonly connectCsi?: ConnectCsi;
+}
+
+export function storageControllers(
+  informers: Informers,
+  client: RestClient,
+  { localVolumes, connectCsi }: StorageConfig,
+): { readonly controllers: readonly Controller[]; readonly drivers: Drivers } {
+  const drivers = new Drivers(
+    informers.csiDrivers,
+    localVolumes && csiInProcess(localDriver(localVolumes)),
+    connectCsi,
+  );
+  const storage = { informers, client, drivers, ...followSnapshotKinds(informers) };
+  const all = [
+    provisioner,
+    volumeDeleter,
+    attachDetachController,
+    attacher,
+    resizer,
+    modifier,
+    snapshotController,
+    snapshotter,
+    sourceProtection,
+    capacityPublisher,
+  ];
+  return { controllers: all.map((make) => make(storage)), drivers };
+}

@@ -1,0 +1,157 @@
+import { volumeUse } from "../../api/csi.ts";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { persistentVolumeClaims as claimsInfo, persistentVolumes } from "../../api/resources.ts";
+import { bindingMarks, classOf, localProvisioner, waitsForConsumer } from "../../api/volume_binding.ts";
+import { isNotFound, keyOf, type RestClient } from "../../client/mod.ts";
+import { readSecret } from "../../client/secrets.ts";
+import { fromPairs, hasCode, isFinal, toPairs } from "../../platform/csi/mod.ts";
+import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
+import { type Action, decide, setFinalizer } from "../core/action.ts";
+import { cloneOrigin, type Origin, restoreOrigin } from "../core/storage/data_source.ts";
+import { storageIndex } from "../core/storage/indexes.ts";
+import {
+  annotate,
+  claimKeyOf,
+  dataSourceOf,
+  finalizers,
+  holds,
+  isDeleted,
+  provisionerOf,
+  tell,
+} from "../core/storage/objects.ts";
+import { orderVolume, volumeFor, volumeNameFor, type VolumeOrder } from "../core/storage/provision.ts";
+import { contentNameOf } from "../core/storage/snapshot.ts";
+import { placesOf } from "../core/storage/topology.ts";
+import type { Controller } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+import type { Driver } from "./drivers.ts";
+
+type Claim = Readonly<PersistentVolumeClaim>;
+
+/**
+ * Has volumes made for the claims that the binder found none for. A claim is held while its driver works, and an order
+ * is seen through even when the claim is deleted meanwhile: otherwise nobody would know of the volume.
+ */
+export function provisioner(storage: Storage): Controller {
+  const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, ...others } = storage.informers;
+  const isOpen = (claim: Claim) =>
+    holds(claim, finalizers.provisioning) ||
+    (provisionerOf(claim) !== "" && !claim.spec?.volumeName && !isDeleted(claim));
+  const keys = () => claims.list().filter(isOpen).map(keyOf);
+  const filledFrom = (source: string) => claims.byIndex(storageIndex.source, source).map(keyOf);
+  return {
+    name: "volume-provisioner",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(claims, (claim) => [...isOpen(claim) ? [keyOf(claim)] : [], ...filledFrom(`claim ${keyOf(claim)}`)]);
+      wake(volumes, claimKeyOf);
+      wake(storage.snapshots, (snapshot) => filledFrom(`snapshot ${keyOf(snapshot)}`));
+      wake(storageClasses, keys);
+      wake(others.csiDrivers, keys);
+      wake(others.csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
+      wake(others.volumeAttributesClasses, keys);
+    },
+    async sync(key, turn) {
+      const claim = claims.get(key);
+      if (claim === undefined || !isOpen(claim)) return;
+      const hasNode = claim.metadata?.annotations?.[bindingMarks.selectedNode] !== undefined;
+      const waits = !hasNode && waitsForConsumer(storageClasses.get(classOf(claim) ?? ""));
+      if (waits || volumes.get(volumeNameFor(claim)) !== undefined || !storage.drivers.serves(provisionerOf(claim))) {
+        return await turn.carryOut(decide(hold(claim, false)));
+      }
+      if (dataSourceOf(claim)?.kind === "snapshot") storage.requireListed();
+      await attempt(turn, () => provision(storage, claim), (message, error) => {
+        const text = `failed to provision volume with StorageClass "${classOf(claim)}": ${message}`;
+        const event = tell(claimsInfo, claim, "Warning", "ProvisioningFailed", text);
+        // Without its Secret, which may have gone with the namespace, the order can never be repeated.
+        if ((isFinal(error) || isNotFound(error)) && isUnwanted(claim)) return hold(claim, false);
+        // The scheduler takes that as a request for another node.
+        const isFull = hasNode && hasCode(error, "resourceExhausted");
+        return isFull ? [event, annotate(claimsInfo, claim, { [bindingMarks.selectedNode]: null })] : [event];
+      });
+    },
+  };
+}
+
+function hold(claim: Claim, wanted: boolean): Action[] {
+  return setFinalizer(claimsInfo, claim, finalizers.provisioning, wanted);
+}
+
+function isUnwanted(claim: Claim): boolean {
+  return isDeleted(claim) || (claim.spec?.volumeName ?? "") !== "";
+}
+
+async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
+  const { storageClasses, volumeAttributesClasses, csiNodes, nodes, persistentVolumeClaims } = storage.informers;
+  const source = dataSourceOf(claim);
+  if (source?.kind === "populator") {
+    return [
+      tell(claimsInfo, claim, "Normal", "Provisioning", "Assuming an external populator will provision the volume"),
+    ];
+  }
+  const driver = await storage.drivers.open(provisionerOf(claim));
+  const order = orderVolume({
+    claim,
+    storageClass: storageClasses.get(classOf(claim) ?? ""),
+    attributesClass: volumeAttributesClasses.get(claim.spec?.volumeAttributesClassName ?? ""),
+    origin: originOf(storage, claim),
+    places: driver.hasTopology ? placesOf(provisionerOf(claim), csiNodes.list(), (name) => nodes.get(name)) : undefined,
+    can: driver.can,
+  });
+  if (typeof order === "string") {
+    if (isUnwanted(claim)) return hold(claim, false);
+    throw new Error(order);
+  }
+  // An empty directory is not worth two more writes.
+  const isCheap = order.driver === localProvisioner && source === undefined;
+  if (!isCheap && !holds(claim, finalizers.provisioning)) return hold(claim, true);
+  if (source?.kind === "claim" && !holds(persistentVolumeClaims.get(source.key) ?? {}, finalizers.source)) return [];
+  return [
+    { kind: "create", info: persistentVolumes, object: await create(storage.client, driver, order) },
+    tell(claimsInfo, claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${order.name}`),
+  ];
+}
+
+function originOf({ informers, snapshots, contents }: Storage, claim: Claim): Origin | string | undefined {
+  const source = dataSourceOf(claim);
+  if (source === undefined) return undefined;
+  if (source.kind === "snapshot") {
+    const snapshot = snapshots.get(source.key);
+    return restoreOrigin(claim, snapshot, snapshot && contents.get(contentNameOf(snapshot)));
+  }
+  const original = informers.persistentVolumeClaims.get(source.key);
+  return cloneOrigin(claim, original, informers.persistentVolumes.get(original?.spec?.volumeName ?? ""));
+}
+
+async function create(client: RestClient, driver: Driver, order: VolumeOrder): Promise<PersistentVolume> {
+  const secrets = await readSecret(client, order.secrets.provisioner);
+  const places = order.places.map((place) => ({ segments: toPairs(place) }));
+  const countsWriters = driver.can("countsWriters");
+  const { volume } = await driver.call("CreateVolume", {
+    name: order.name,
+    capacity_range: { required_bytes: order.bytes },
+    volume_capabilities: order.spec.accessModes?.map((mode) =>
+      volumeUse({ ...order.spec, accessModes: [mode] }, { countsWriters })
+    ),
+    parameters: toPairs(order.parameters),
+    mutable_parameters: toPairs(order.mutableParameters),
+    secrets,
+    volume_content_source: order.origin,
+    accessibility_requirements: places.length === 0 ? undefined : { requisite: places, preferred: places },
+  });
+  if (!volume?.volume_id) throw new GrpcError(grpcCode.internal, "the driver's answer names no volume");
+  const isSmall = volume.capacity_bytes !== 0 && volume.capacity_bytes < order.bytes;
+  // An empty volume in place of a copy would look like lost data.
+  if (isSmall || (order.origin !== undefined && volume.content_source === undefined)) {
+    await driver.call("DeleteVolume", { volume_id: volume.volume_id, secrets });
+    const small = `created volume capacity ${volume.capacity_bytes} less than requested capacity ${order.bytes}`;
+    throw new GrpcError(grpcCode.internal, isSmall ? small : "volume content source missing");
+  }
+  return volumeFor(order, {
+    handle: volume.volume_id,
+    bytes: volume.capacity_bytes,
+    attributes: fromPairs(volume.volume_context),
+    places: volume.accessible_topology.map(({ segments }) => fromPairs(segments)),
+  });
+}

@@ -1,0 +1,98 @@
+import { volumeUse } from "../../api/csi.ts";
+import type { CSIPersistentVolumeSource } from "../../api/gen/types.ts";
+import { keyOf } from "../../client/mod.ts";
+import { readSecret } from "../../client/secrets.ts";
+import { hasCode, isFinal, toPairs } from "../../platform/csi/mod.ts";
+import { decide } from "../core/action.ts";
+import { areBound, claimKeyOf, driverVolume } from "../core/storage/objects.ts";
+import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
+import {
+  type BoundView,
+  type CallFailure,
+  modified,
+  modifyFailed,
+  nextModification,
+  nextResize,
+  resized,
+  resizeFailed,
+} from "../core/storage/resize.ts";
+import type { Controller, Turn } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+
+/** Has a volume grown when its claim asks for more. */
+export function resizer(storage: Storage): Controller {
+  return forBoundClaims("volume-resizer", storage, async (view, source, turn) => {
+    const next = nextResize(view);
+    if (Array.isArray(next)) return await turn.carryOut(decide(next));
+    await attempt(turn, async () => {
+      const driver = await storage.drivers.open(source.driver);
+      // Some drivers do all of it on the node.
+      if (!driver.can("expand")) return resized(view, next, true);
+      const answer = await driver.call("ControllerExpandVolume", {
+        volume_id: source.volumeHandle,
+        capacity_range: { required_bytes: next },
+        secrets: await readSecret(storage.client, source.controllerExpandSecretRef),
+        volume_capability: volumeUse(view.volume.spec ?? {}, { countsWriters: driver.can("countsWriters") }),
+      });
+      const bytes = answer.capacity_bytes || next;
+      if (bytes < next) throw new Error(`the driver gave ${bytes} bytes, not ${next}`);
+      return resized(view, bytes, answer.node_expansion_required);
+    }, (message, error) => resizeFailed(view, { message, kind: kindOf(error) }));
+  });
+}
+
+/** Gives a volume the parameters of the VolumeAttributesClass that its claim names. */
+export function modifier(storage: Storage): Controller {
+  return forBoundClaims("volume-modifier", storage, async (view, source, turn) => {
+    const name = view.claim.spec?.volumeAttributesClassName ?? "";
+    const next = nextModification(view, storage.informers.volumeAttributesClasses.get(name));
+    if (Array.isArray(next)) return await turn.carryOut(decide(next));
+    await attempt(turn, async () => {
+      const refuse = (message: string) => modifyFailed(view, { message, kind: "infeasible" });
+      if (next.driverName !== source.driver) return refuse(`VolumeAttributesClass "${name}" is for another driver`);
+      const driver = await storage.drivers.open(source.driver);
+      if (!driver.can("modify")) return refuse(`${source.driver} does not support VolumeAttributesClasses`);
+      const secret = rememberedSecret(secretMarks.modify, view.volume) ?? source.controllerExpandSecretRef;
+      await driver.call("ControllerModifyVolume", {
+        volume_id: source.volumeHandle,
+        secrets: await readSecret(storage.client, secret),
+        mutable_parameters: toPairs(next.parameters),
+      });
+      return modified(view);
+    }, (message, error) => modifyFailed(view, { message, kind: kindOf(error) }));
+  });
+}
+
+function kindOf(error: unknown): CallFailure["kind"] {
+  if (hasCode(error, "invalidArgument", "outOfRange", "notFound")) return "infeasible";
+  return isFinal(error) ? "failed" : "unknown";
+}
+
+function forBoundClaims(
+  name: string,
+  { informers, drivers }: Storage,
+  work: (view: BoundView, source: CSIPersistentVolumeSource, turn: Turn) => Promise<void>,
+): Controller {
+  const { persistentVolumeClaims: claims, persistentVolumes: volumes } = informers;
+  const keys = () => claims.list().map(keyOf);
+  return {
+    name,
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(claims, (claim) => claim.status?.phase === "Bound" ? [keyOf(claim)] : []);
+      wake(volumes, claimKeyOf);
+      wake(informers.csiDrivers, keys);
+      wake(informers.volumeAttributesClasses, keys);
+    },
+    async sync(key, turn) {
+      const claim = claims.get(key);
+      const volume = volumes.get(claim?.spec?.volumeName ?? "");
+      const source = driverVolume(volume);
+      if (claim === undefined || volume === undefined || source === undefined) return;
+      if (areBound(claim, volume) && drivers.serves(source.driver)) {
+        await work({ claim, volume, now: turn.now }, source, turn);
+      }
+    },
+  };
+}

@@ -1,0 +1,80 @@
+import { dig, isRecord } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import type { ResourceInfo } from "../../api/resources.ts";
+import {
+  snapshotGroup,
+  type VolumeSnapshot,
+  type VolumeSnapshotClass,
+  volumeSnapshotClasses,
+  type VolumeSnapshotContent,
+  volumeSnapshotContents,
+  volumeSnapshots,
+} from "../../api/snapshots.ts";
+import type { Informer, InformerHandlers } from "../../client/mod.ts";
+import type { Informers } from "../informers.ts";
+
+/** The objects of a kind that comes and goes with its definition; none while it is not defined. */
+export type Defined<T extends KubeObject> = Pick<Informer<T>, "get" | "list" | "byIndex" | "subscribe" | "hasSynced">;
+
+export interface SnapshotKinds {
+  readonly snapshots: Defined<VolumeSnapshot>;
+  readonly contents: Defined<VolumeSnapshotContent>;
+  readonly snapshotClasses: Defined<VolumeSnapshotClass>;
+  /** @throws while one of them is being listed: absence means nothing yet */
+  requireListed(): void;
+  /** Whether the definitions are the add-on's. Whoever brings their own brings a snapshot controller too. */
+  ownsSnapshots(): boolean;
+}
+
+export function followSnapshotKinds(informers: Informers): SnapshotKinds {
+  const kinds = {
+    snapshots: follow<VolumeSnapshot>(informers, volumeSnapshots, ["source"]),
+    contents: follow<VolumeSnapshotContent>(informers, volumeSnapshotContents, ["source", "volumeSnapshotRef"]),
+    snapshotClasses: follow<VolumeSnapshotClass>(informers, volumeSnapshotClasses, []),
+  };
+  return {
+    ...kinds,
+    requireListed() {
+      if (Object.values(kinds).some((kind) => !kind.hasSynced)) throw new Error("snapshots are still being listed");
+    },
+    ownsSnapshots() {
+      const definition = informers.customResourceDefinitions.get(`${volumeSnapshots.resource}.${snapshotGroup}`);
+      return definition?.metadata?.labels?.["app.kubernetes.io/managed-by"] === "sauropod";
+    },
+  };
+}
+
+/** @param needed fields of the spec: somebody's own definition may let objects in without them, which are passed over */
+function follow<T extends KubeObject>(informers: Informers, { type }: ResourceInfo, needed: string[]): Defined<T> {
+  let current: Informer<KubeObject> | undefined;
+  const subscribers: InformerHandlers<T>[] = [];
+  const isWhole = (object: Readonly<KubeObject> | undefined): object is Readonly<T> =>
+    object !== undefined && needed.every((field) => isRecord(dig(object, "spec", field)));
+  informers.onWatched(({ info, informer }) => {
+    if (info.type !== type) return;
+    current = informer;
+    informer.subscribe({
+      added: (object) => isWhole(object) && subscribers.forEach((each) => each.added?.(object)),
+      updated: (old, next) =>
+        isWhole(next) && subscribers.forEach((each) => isWhole(old) ? each.updated?.(old, next) : each.added?.(next)),
+      deleted,
+    });
+  });
+  informers.onUndefined(({ informer }) => {
+    if (informer !== current) return;
+    current = undefined;
+    informer.list().forEach(deleted);
+  });
+  function deleted(object: Readonly<KubeObject>): void {
+    if (isWhole(object)) subscribers.forEach((each) => each.deleted?.(object));
+  }
+  return {
+    get: (key) => [current?.get(key)].find(isWhole),
+    list: () => current?.list().filter(isWhole) ?? [],
+    byIndex: (index, value) => current?.byIndex(index, value).filter(isWhole) ?? [],
+    subscribe: (handlers) => void subscribers.push(handlers),
+    get hasSynced() {
+      return current?.hasSynced ?? true;
+    },
+  };
+}

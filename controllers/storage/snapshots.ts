@@ -1,0 +1,96 @@
+import type { PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { persistentVolumeClaims } from "../../api/resources.ts";
+import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "../../api/snapshots.ts";
+import { keyOf } from "../../client/mod.ts";
+import { decide, setFinalizer } from "../core/action.ts";
+import { storageIndex } from "../core/storage/indexes.ts";
+import { claimKeyOf, dataSourceOf, finalizers, holds, isDeleted, provisionerOf } from "../core/storage/objects.ts";
+import { contentNameOf, reconcileSnapshot } from "../core/storage/snapshot.ts";
+import { catchUp } from "../look_up.ts";
+import type { Controller } from "../runner.ts";
+import { type Storage, waker } from "./context.ts";
+
+function sourceKey(claim: Readonly<PersistentVolumeClaim>, kind: "claim" | "snapshot"): string[] {
+  const source = dataSourceOf(claim);
+  return source?.kind === kind ? [source.key] : [];
+}
+
+function claimOf({ metadata, spec }: Readonly<VolumeSnapshot>): string {
+  return `${metadata?.namespace}/${spec.source.persistentVolumeClaimName ?? ""}`;
+}
+
+/** The work of upstream's snapshot-controller, for every driver. */
+export function snapshotController(storage: Storage): Controller {
+  const { informers, snapshots, contents, snapshotClasses, drivers } = storage;
+  const { persistentVolumeClaims: claims, persistentVolumes: volumes } = informers;
+  const keys = () => snapshots.list().map(keyOf);
+  const madeFrom = (source: string) => snapshots.byIndex(storageIndex.source, source).map(keyOf);
+  // A sidecar does not show when it begins.
+  const isBeingFilled = (claim: Readonly<PersistentVolumeClaim>) =>
+    drivers.serves(provisionerOf(claim)) ? holds(claim, finalizers.provisioning) : provisionerOf(claim) !== "";
+  return {
+    name: "volume-snapshot",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(snapshots, (snapshot) => [keyOf(snapshot)]);
+      wake(contents, (content) => [ownerOf(content), ...madeFrom(`content ${keyOf(content)}`)]);
+      // A snapshot shows its content's latest failure.
+      contents.subscribe({ updated: (content) => enqueue(ownerOf(content)) });
+      wake(claims, (claim) => [...madeFrom(`claim ${keyOf(claim)}`), ...sourceKey(claim, "snapshot")]);
+      wake(volumes, (volume) => claimKeyOf(volume).flatMap((key) => madeFrom(`claim ${key}`)));
+      wake(snapshotClasses, keys);
+      wake(informers.customResourceDefinitions, ({ spec }) => spec.group === snapshotGroup ? keys() : []);
+    },
+    async sync(key, turn) {
+      const snapshot = snapshots.get(key);
+      if (snapshot === undefined || !storage.ownsSnapshots()) return;
+      storage.requireListed();
+      const content = contents.get(contentNameOf(snapshot));
+      // A restore may have begun a moment ago.
+      if (isDeleted(snapshot) && claims.byIndex(storageIndex.source, `snapshot ${key}`).length > 0) {
+        await catchUp(storage.client, [claims]);
+      }
+      const claim = claims.get(claimOf(snapshot));
+      await turn.carryOut(decide(reconcileSnapshot({
+        snapshot,
+        content,
+        claim,
+        volume: volumes.get(claim?.spec?.volumeName ?? ""),
+        classes: snapshotClasses.list(),
+        isRead: claims.byIndex(storageIndex.source, `snapshot ${key}`).some(isBeingFilled),
+        now: turn.now,
+      })));
+    },
+  };
+}
+
+function ownerOf({ spec: { volumeSnapshotRef } }: Readonly<VolumeSnapshotContent>): string {
+  return `${volumeSnapshotRef.namespace}/${volumeSnapshotRef.name}`;
+}
+
+/** Keeps a claim while a clone or a snapshot is made of it. Neither begins before the claim is held. */
+export function sourceProtection(storage: Storage): Controller {
+  const { informers: { persistentVolumeClaims: claims }, snapshots } = storage;
+  const isBeingTaken = (snapshot: Readonly<VolumeSnapshot>) =>
+    storage.ownsSnapshots() && holds(snapshot, finalizers.snapshot) && snapshot.status?.creationTime === undefined;
+  return {
+    name: "volume-source-protection",
+    keys: () => claims.list().map(keyOf),
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(claims, (claim) => [keyOf(claim), ...sourceKey(claim, "claim")]);
+      wake(snapshots, (snapshot) => [claimOf(snapshot)]);
+    },
+    async sync(key, turn) {
+      const claim = claims.get(key);
+      if (claim === undefined) return;
+      if (holds(claim, finalizers.source)) storage.requireListed();
+      const isRead =
+        claims.byIndex(storageIndex.source, `claim ${key}`).some((clone) => holds(clone, finalizers.provisioning)) ||
+        snapshots.byIndex(storageIndex.source, `claim ${key}`).some(isBeingTaken);
+      if (isRead && isDeleted(claim)) return;
+      await turn.carryOut(decide(setFinalizer(persistentVolumeClaims, claim, finalizers.source, isRead)));
+    },
+  };
+}

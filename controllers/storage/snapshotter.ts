@@ -1,0 +1,121 @@
+import { type VolumeSnapshotContent, volumeSnapshotContents as contentsInfo } from "../../api/snapshots.ts";
+import { formatTime } from "../../api/time.ts";
+import { isNotFound, keyOf } from "../../client/mod.ts";
+import { readSecret } from "../../client/secrets.ts";
+import { type CsiAnswer, isFinal, toPairs } from "../../platform/csi/mod.ts";
+import { type Action, decide, setFinalizer } from "../core/action.ts";
+import { annotate, finalizers, isDeleted, patchStatus, tell } from "../core/storage/objects.ts";
+import { driverParameters, rememberedSecret, reserved, secretMarks, secretOf } from "../core/storage/parameters.ts";
+import { contentMarks, nextForContent, snapshotTokens } from "../core/storage/snapshot.ts";
+import * as limits from "../limits.ts";
+import type { Controller } from "../runner.ts";
+import { attempt, type Storage, waker } from "./context.ts";
+import type { Driver } from "./drivers.ts";
+
+type Content = Readonly<VolumeSnapshotContent>;
+
+/** Has drivers take, find and delete the snapshots that VolumeSnapshotContents stand for. */
+export function snapshotter(storage: Storage): Controller {
+  const { contents, drivers } = storage;
+  const keys = () => contents.list().map(keyOf);
+  return {
+    name: "volume-snapshotter",
+    keys,
+    subscribe(enqueue) {
+      const wake = waker(enqueue);
+      wake(contents, (content) => [keyOf(content)]);
+      wake(storage.informers.csiDrivers, keys);
+    },
+    async sync(key, turn) {
+      const content = contents.get(key);
+      if (content === undefined || !drivers.serves(content.spec.driver)) return;
+      storage.requireListed();
+      const next = nextForContent(content);
+      if (Array.isArray(next)) return await turn.carryOut(decide(next));
+      const work = { create, look, delete: remove }[next];
+      await attempt(
+        turn,
+        async () => work(storage, await drivers.open(content.spec.driver), content, turn.now),
+        (message, error) => {
+          if (next === "delete") return [tell(contentsInfo, content, "Warning", "SnapshotDeleteError", message)];
+          if (isDeleted(content) && (isFinal(error) || isNotFound(error))) {
+            return [
+              annotate(contentsInfo, content, { [contentMarks.asked]: null }),
+            ];
+          }
+          if (content.status?.error?.message === message) return [];
+          return [
+            patchStatus(contentsInfo, content, { readyToUse: false, error: { message, time: formatTime(turn.now) } }),
+            tell(contentsInfo, content, "Warning", "SnapshotCreationFailed", message),
+          ];
+        },
+      );
+      // A driver does not say when an upload has ended.
+      await turn.carryOut(decide([], limits.snapshotPollMs));
+    },
+  };
+}
+
+async function create(
+  { client, snapshotClasses }: Storage,
+  driver: Driver,
+  content: Content,
+  now: number,
+): Promise<Action[]> {
+  const { source, volumeSnapshotClassName = "", volumeSnapshotRef: { name = "", namespace = "", uid } } = content.spec;
+  const { snapshot } = await driver.call("CreateSnapshot", {
+    name: `snapshot-${uid || content.metadata?.uid}`,
+    source_volume_id: source.volumeHandle,
+    secrets: await readSecret(client, rememberedSecret(secretMarks.snapshot, content)),
+    parameters: toPairs({
+      ...driverParameters(snapshotClasses.get(volumeSnapshotClassName)?.parameters),
+      [`${reserved}volumesnapshot/name`]: name,
+      [`${reserved}volumesnapshot/namespace`]: namespace,
+      [`${reserved}volumesnapshotcontent/name`]: keyOf(content),
+    }),
+  });
+  if (!snapshot?.snapshot_id) throw new Error("the driver's answer names no snapshot");
+  return record(content, snapshot, now);
+}
+
+async function look(
+  { client, snapshotClasses }: Storage,
+  driver: Driver,
+  content: Content,
+  now: number,
+): Promise<Action[]> {
+  const { source: { snapshotHandle: snapshot_id = "" }, volumeSnapshotClassName = "", volumeSnapshotRef } =
+    content.spec;
+  // Nobody can be asked, so the administrator is believed.
+  if (!driver.can("listSnapshots")) return record(content, { snapshot_id, ready_to_use: true }, now);
+  const parameters = snapshotClasses.get(volumeSnapshotClassName)?.parameters ?? {};
+  const secret = secretOf(parameters, "snapshotter-list", snapshotTokens(keyOf(content), volumeSnapshotRef));
+  if (typeof secret === "string") throw new Error(secret);
+  const { entries } = await driver.call("ListSnapshots", { snapshot_id, secrets: await readSecret(client, secret) });
+  const found = entries.find(({ snapshot }) => snapshot?.snapshot_id === snapshot_id)?.snapshot;
+  if (found === undefined) throw new Error(`can not find snapshot for snapshotID ${snapshot_id}`);
+  return record(content, found, now);
+}
+
+async function remove({ client }: Storage, driver: Driver, content: Content): Promise<Action[]> {
+  await driver.call("DeleteSnapshot", {
+    snapshot_id: content.status?.snapshotHandle ?? content.spec.source.snapshotHandle,
+    secrets: await readSecret(client, rememberedSecret(secretMarks.snapshot, content)),
+  });
+  return setFinalizer(contentsInfo, content, finalizers.content, false);
+}
+
+function record(
+  content: Content,
+  found: Partial<NonNullable<CsiAnswer<"CreateSnapshot">["snapshot"]>>,
+  now: number,
+): Action[] {
+  return [patchStatus(contentsInfo, content, {
+    snapshotHandle: found.snapshot_id,
+    readyToUse: found.ready_to_use,
+    restoreSize: found.size_bytes,
+    // Whole seconds, which a double holds exactly in nanoseconds.
+    creationTime: content.status?.creationTime ?? (found.creation_time?.seconds || Math.floor(now / 1000)) * 1e9,
+    error: null,
+  })];
+}

@@ -1,0 +1,40 @@
+import { csiMarks } from "../../../api/csi.ts";
+import type { CSINode, Node } from "../../../api/gen/types.ts";
+import { csiNodes, nodes } from "../../../api/resources.ts";
+import type { RestClient } from "../../../client/mod.ts";
+import { find } from "../sources.ts";
+import type { Plugin } from "./plugins.ts";
+
+/** Writes a node's drivers into its CSINode, and before that their topology into its labels. */
+export async function announcePlugins(client: RestClient, name: string, plugins: readonly Plugin[]): Promise<void> {
+  const { uid = "", labels: present = {}, annotations: marks = {} } = (await client.get<Node>(nodes, name)).metadata ??
+    {};
+  const labels: Record<string, string> = {};
+  for (const [key, value] of plugins.flatMap(({ topology }) => Object.entries(topology))) {
+    const existing = labels[key] ?? present[key] ?? value;
+    if (existing !== value) {
+      throw new Error(
+        `detected topology value collision: driver reported "${key}":"${value}" but existing label is "${key}":"${existing}"`,
+      );
+    }
+    labels[key] = value;
+  }
+  if (plugins.length > 0 || marks[csiMarks.nodeIds] !== undefined) {
+    const ids = JSON.stringify(Object.fromEntries(plugins.map((plugin) => [plugin.name, plugin.nodeId])));
+    const annotations = { [csiMarks.managedNode]: "true", [csiMarks.nodeIds]: plugins.length > 0 ? ids : null };
+    await client.patch(nodes, { name }, "merge", { metadata: { labels, annotations } });
+  }
+  const drivers = plugins.map((plugin) => ({
+    name: plugin.name,
+    nodeID: plugin.nodeId,
+    topologyKeys: Object.keys(plugin.topology),
+    ...(plugin.maxVolumes > 0 ? { allocatable: { count: Math.min(plugin.maxVolumes, 2 ** 31 - 1) } } : {}),
+  }));
+  const object: CSINode = {
+    metadata: { name, ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }] },
+    spec: { drivers },
+  };
+  if (await find(() => client.patch(csiNodes, { name }, "merge", object)) === null) {
+    await client.create(csiNodes, object);
+  }
+}

@@ -1,0 +1,245 @@
+import { uniqueVolumeName } from "../../../api/csi.ts";
+import type { CSIDriver, Node, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
+import { csiDrivers, nodes, volumeAttachments } from "../../../api/resources.ts";
+import type { RestClient } from "../../../client/mod.ts";
+import { attachmentName, describeFailure } from "../../../platform/csi/mod.ts";
+import type { Clock, Disk, Log, Timers } from "../../../platform/mod.ts";
+import * as limits from "../../limits.ts";
+import { createTurns } from "../../turns.ts";
+import { giveToPod } from "../ownership.ts";
+import { find } from "../sources.ts";
+import { VolumeError } from "../types.ts";
+import type { Plugins } from "./plugins.ts";
+import { expand, isStaged, publish, stage, takesGroup, type Use, type WantedVolume } from "./publish.ts";
+import { idOf, pathsOf, type Publication, type Records } from "./records.ts";
+
+export interface CsiVolumesDeps {
+  readonly nodeName: string;
+  /** The worker's directory for drivers. */
+  readonly root: string;
+  readonly hasOwners: boolean;
+  readonly client: RestClient;
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly plugins: Pick<Plugins, "named">;
+  readonly records: Records;
+  readonly say: (pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string) => void;
+  /** Aborts when the kubelet stops. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The volumes that drivers bring into this node's pods. A driver gets one call at a time for a volume. Only the records
+ * outlive the kubelet: the next one stages and publishes again, which also mends what a reboot has unmounted.
+ */
+export class CsiVolumes {
+  readonly #deps: CsiVolumesDeps;
+  readonly #turn = createTurns();
+  /** Unique names. */
+  readonly #staged = new Set<string>();
+  /** By the id of the record. */
+  readonly #published = new Map<string, Use>();
+  /** Ids that are being tended or released in the background. */
+  readonly #busy = new Set<string>();
+
+  constructor(deps: CsiVolumesDeps) {
+    this.#deps = deps;
+  }
+
+  /** @return where the volume is on the machine @throws VolumeError */
+  async setUp(wanted: WantedVolume): Promise<string> {
+    const { pod, name, spec: { csi: { driver, volumeHandle }, claimRef } } = wanted;
+    const publication = {
+      podUid: pod.metadata?.uid ?? "",
+      name,
+      driver,
+      volumeHandle,
+      isInline: claimRef === undefined,
+      isAttached: false,
+    };
+    if (!this.#published.has(idOf(publication))) {
+      await this.#turn(uniqueVolumeName(publication), () => this.#bring(wanted, publication)).catch(
+        failing(name, "SetUp"),
+      );
+    }
+    return this.#deps.root + pathsOf(publication).target;
+  }
+
+  /** Takes a pod's volumes back, once none of its containers runs. @throws while a driver has not done its part */
+  async release(podUid: string): Promise<void> {
+    const own = this.#deps.records.all().filter((each) => each.podUid === podUid);
+    const outcomes = await Promise.allSettled(
+      own.map((each) => this.#turn(uniqueVolumeName(each), () => this.#takeBack(each))),
+    );
+    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  }
+
+  /**
+   * Begins what no pod's start or end asks for: expansion, publishing again, and releasing after pods that went while no
+   * kubelet ran. It waits for no driver.
+   * @param inUse as the Node shows it
+   */
+  async maintain(hasPod: (uid: string) => boolean, inUse: readonly string[]): Promise<void> {
+    for (const publication of this.#deps.records.all()) {
+      const id = idOf(publication);
+      if (this.#busy.has(id)) continue;
+      this.#busy.add(id);
+      void this.#turn(
+        uniqueVolumeName(publication),
+        () => hasPod(publication.podUid) ? this.#tend(id) : this.#takeBack(publication),
+      )
+        .catch((error) =>
+          this.#deps.log.warn("will ask the driver again", { volume: publication.name, error: describeFailure(error) })
+        )
+        .finally(() => this.#busy.delete(id));
+    }
+    if (inUse.join() !== this.#inUse().join()) await this.#reportInUse();
+  }
+
+  async #bring(wanted: WantedVolume, planned: Publication): Promise<void> {
+    const { client, disk, plugins, records, root, hasOwners } = this.#deps;
+    const { driver, isInline, name } = planned;
+    const plugin = plugins.named(driver);
+    const terms = (await find(() => client.get<CSIDriver>(csiDrivers, driver)))?.spec ?? {};
+    const { volumeLifecycleModes: modes = ["Persistent"], attachRequired = true } = terms;
+    const mode = isInline ? "Ephemeral" : "Persistent";
+    if (!modes.includes(mode)) {
+      throw new Error(
+        `volume mode "${mode}" not supported by driver ${driver} (only supports ${JSON.stringify(modes)})`,
+      );
+    }
+    if (wanted.spec.accessModes?.includes("ReadWriteOncePod") && this.#sharers(planned).length > 0) {
+      throw new Error("volume uses the ReadWriteOncePod access mode and is already in use by another pod");
+    }
+    const publication = { ...planned, isAttached: attachRequired && !isInline };
+    const attachment = publication.isAttached
+      ? await this.#claimAttached(publication).catch(failing(name, "WaitForAttach"))
+      : {};
+    await records.add(publication);
+    const use = { ...wanted, publication, terms, attachment };
+    const paths = pathsOf(publication);
+    if (isStaged(plugin, publication) && !this.#staged.has(uniqueVolumeName(publication))) {
+      await disk.mkdir(root + paths.staging);
+      await stage(client, plugin, use).catch(failing(name, "MountDevice"));
+      this.#staged.add(uniqueVolumeName(publication));
+    }
+    // The target itself is the driver's to make.
+    await disk.mkdir(root + paths.home);
+    await publish(client, plugin, use);
+    if (hasOwners && takesGroup(plugin, use)) await giveToPod(disk, root + paths.target, wanted.pod);
+    this.#published.set(idOf(publication), use);
+    await this.#expand(use);
+  }
+
+  /** One version of the Node must show the volume attached and in use: from then on the controller leaves it attached. */
+  async #claimAttached(publication: Publication): Promise<Readonly<Record<string, string>>> {
+    const { client, nodeName, records, timers, signal } = this.#deps;
+    const shows = ({ status }: Node) =>
+      status?.volumesAttached?.some(({ name }) => name === uniqueVolumeName(publication));
+    for (let pauseMs = limits.attachPauseMs; pauseMs <= limits.attachPauseMaxMs; pauseMs *= 2) {
+      if (shows(await client.get<Node>(nodes, nodeName))) {
+        await records.add(publication);
+        if (!shows(await this.#reportInUse())) break;
+        const { metadata, status } = await client.get<VolumeAttachment>(
+          volumeAttachments,
+          attachmentName(publication, nodeName),
+        );
+        if (status?.attached === true && metadata?.deletionTimestamp === undefined) {
+          return status.attachmentMetadata ?? {};
+        }
+      }
+      await timers.sleep(pauseMs, signal);
+    }
+    throw new Error(`volume is not yet attached to node ${nodeName}`);
+  }
+
+  async #tend(id: string): Promise<void> {
+    const use = this.#published.get(id);
+    if (use === undefined) return;
+    const plugin = this.#deps.plugins.named(use.publication.driver);
+    if (plugin.can("expand")) await this.#expand(use);
+    if (use.terms.requiresRepublish === true) await publish(this.#deps.client, plugin, use);
+  }
+
+  /** A volume that cannot grow is still good to use. */
+  async #expand(use: Use): Promise<void> {
+    const { client, plugins, clock, say, nodeName } = this.#deps;
+    try {
+      if (!await expand(client, plugins.named(use.publication.driver), use, clock.now())) return;
+      say(
+        use.pod,
+        "Normal",
+        "FileSystemResizeSuccessful",
+        `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${nodeName}`,
+      );
+    } catch (error) {
+      say(
+        use.pod,
+        "Warning",
+        "FileSystemResizeFailed",
+        `MountVolume.NodeExpandVolume failed for volume "${use.name}" : ${describeFailure(error)}`,
+      );
+    }
+  }
+
+  async #takeBack(publication: Publication): Promise<void> {
+    const { plugins, records } = this.#deps;
+    if (!records.all().includes(publication)) return;
+    const plugin = plugins.named(publication.driver);
+    const { target, staging } = pathsOf(publication);
+    const volume_id = publication.volumeHandle;
+    this.#published.delete(idOf(publication));
+    await plugin.call("NodeUnpublishVolume", { volume_id, target_path: plugin.root + target });
+    await this.#removeEmpty(target, `/pods/${publication.podUid}`);
+    if (isStaged(plugin, publication) && this.#sharers(publication).length === 0) {
+      this.#staged.delete(uniqueVolumeName(publication));
+      await plugin.call("NodeUnstageVolume", { volume_id, staging_target_path: plugin.root + staging });
+      await this.#removeEmpty(staging, parentOf(staging));
+    }
+    await records.remove(publication);
+    if (publication.isAttached) await this.#reportInUse();
+  }
+
+  /** Never recursive: if a driver has left the volume mounted, what lies there is somebody's data. */
+  async #removeEmpty(path: string, upTo: string): Promise<void> {
+    const { disk, root } = this.#deps;
+    await disk.remove(root + path);
+    // These may hold the pod's other volumes.
+    for (let above = parentOf(path); above.startsWith(upTo); above = parentOf(above)) {
+      await disk.remove(root + above).catch(() => {});
+    }
+  }
+
+  #sharers(publication: Publication): Publication[] {
+    return this.#deps.records.all().filter((each) =>
+      uniqueVolumeName(each) === uniqueVolumeName(publication) && idOf(each) !== idOf(publication)
+    );
+  }
+
+  #inUse(): string[] {
+    return [...new Set(this.#deps.records.all().filter(({ isAttached }) => isAttached).map(uniqueVolumeName))].sort();
+  }
+
+  /** In turns, so that an older list never replaces a newer one. */
+  #reportInUse(): Promise<Node> {
+    return this.#turn("", () => {
+      const inUse = this.#inUse();
+      const status = { volumesInUse: inUse.length === 0 ? null : inUse };
+      return this.#deps.client.patch<Node>(nodes, { name: this.#deps.nodeName, subresource: "status" }, "merge", {
+        status,
+      });
+    });
+  }
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/"));
+}
+
+function failing(volume: string, step: VolumeError["step"]): (error: unknown) => never {
+  return (cause) => {
+    throw cause instanceof VolumeError ? cause : new VolumeError(volume, describeFailure(cause), { cause, step });
+  };
+}

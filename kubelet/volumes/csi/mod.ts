@@ -1,0 +1,38 @@
+import { announcePlugins } from "./announce.ts";
+import { CsiVolumes, type CsiVolumesDeps } from "./csi_volumes.ts";
+import { Plugins, type PluginsDeps } from "./plugins.ts";
+import { Records } from "./records.ts";
+
+export type { ConnectCsi } from "./plugins.ts";
+
+/** A node's side of the Container Storage Interface. */
+export interface NodeCsi {
+  /** The worker's directory for drivers. It lies apart from pods' own directories, which are removed with all in them. */
+  readonly root: string;
+  readonly volumes: CsiVolumes;
+  /** Call when the Node is registered. */
+  start(): Promise<void>;
+  stop(): void;
+}
+
+export async function openCsi(
+  dataDirectory: string,
+  deps: Omit<CsiVolumesDeps, "root" | "plugins" | "records" | "signal"> & Pick<PluginsDeps, "connect" | "warn">,
+): Promise<NodeCsi> {
+  const root = `${dataDirectory}/csi`;
+  const life = new AbortController();
+  const records = new Records(deps.disk, `${dataDirectory}/csi-volumes`);
+  await records.load((path) =>
+    deps.log.error("the record of a volume is damaged: it may have to be unmounted by hand", { path })
+  );
+  const plugins = new Plugins(root, { ...deps, announce: (all) => announcePlugins(deps.client, deps.nodeName, all) });
+  return {
+    root,
+    volumes: new CsiVolumes({ ...deps, root, plugins, records, signal: life.signal }),
+    start: () => plugins.start(),
+    stop() {
+      life.abort(new Error("the kubelet stops"));
+      plugins.stop();
+    },
+  };
+}

@@ -1,0 +1,187 @@
+import {
+  type Csi,
+  type CsiConnection,
+  describeFailure,
+  fromPairs,
+  hasCode,
+  nodeAbility,
+} from "../../../platform/csi/mod.ts";
+import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
+import { driverDirectories, onMachine, usualRoot } from "../../core/csi_paths.ts";
+import { listIfPresent } from "../../files.ts";
+import * as limits from "../../limits.ts";
+
+export type ConnectCsi = (socket: string, onLost: () => void) => CsiConnection;
+
+/** The node service of a registered driver. */
+export interface Plugin extends Csi {
+  readonly name: string;
+  readonly nodeId: string;
+  /** 0: no bound. */
+  readonly maxVolumes: number;
+  readonly topology: Readonly<Record<string, string>>;
+  /** The worker's directory for drivers, as this one sees it. */
+  readonly root: string;
+  readonly can: (ability: keyof typeof nodeAbility) => boolean;
+}
+
+export interface PluginsDeps {
+  readonly disk: Disk;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly connect: ConnectCsi;
+  /** Tells the API of all drivers that there are now. */
+  readonly announce: (plugins: readonly Plugin[]) => Promise<void>;
+  readonly warn: (reason: string, message: string) => void;
+}
+
+interface Socket {
+  readonly connections: CsiConnection[];
+  /** Kept while its process is away: a driver that restarts is still the node's. */
+  plugin?: Plugin;
+  isCurrent: boolean;
+  complaint?: string;
+}
+
+/** The drivers whose sockets lie in `plugins_registry`: that of a registrar, or the driver's own. */
+export class Plugins {
+  readonly #root: string;
+  readonly #deps: PluginsDeps;
+  readonly #sockets = new Map<string, Socket>();
+  #timer: Timer | undefined;
+  #isAnnounced = false;
+  #stopped = false;
+
+  constructor(root: string, deps: PluginsDeps) {
+    this.#root = root;
+    this.#deps = deps;
+  }
+
+  /** Waits for no driver. */
+  async start(): Promise<void> {
+    const { disk } = this.#deps;
+    for (const name of driverDirectories) await disk.mkdir(`${this.#root}/${name}`);
+    void this.#look();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+    for (const socket of this.#sockets.values()) hangUp(socket);
+  }
+
+  /** @throws Error in upstream's words */
+  named(name: string): Plugin {
+    const found = this.#all().find((plugin) => plugin.name === name);
+    if (found === undefined) throw new Error(`driver name ${name} not found in the list of registered CSI drivers`);
+    return found;
+  }
+
+  /** Of two sockets of one driver, the one that answers counts. */
+  #all(...newer: Plugin[]): Plugin[] {
+    const sockets = [...this.#sockets.values()].sort((a, b) => Number(a.isCurrent) - Number(b.isCurrent));
+    const plugins = [...sockets.flatMap(({ plugin }) => plugin ?? []), ...newer];
+    return [...new Map(plugins.map((plugin) => [plugin.name, plugin])).values()];
+  }
+
+  /** Polled, because Deno's watch says nothing of a new link that leads out of the directory. */
+  async #look(): Promise<void> {
+    const { log, timers } = this.#deps;
+    await this.#scan().catch((error) => {
+      if (!this.#stopped) log.warn("drivers not announced, will try again", { error: String(error) });
+    });
+    if (!this.#stopped) this.#timer = timers.schedule(limits.pluginPollMs, () => void this.#look());
+  }
+
+  async #scan(): Promise<void> {
+    const { disk, announce } = this.#deps;
+    const directory = `${this.#root}/plugins_registry`;
+    const paths: string[] = [];
+    for (const name of await listIfPresent(disk, directory)) {
+      const kind = (await disk.inspect(`${directory}/${name}`))?.kind;
+      if (!name.startsWith(".") && (kind === "socket" || kind === "link")) paths.push(`${directory}/${name}`);
+    }
+    for (const [path, socket] of this.#sockets) {
+      if (paths.includes(path)) continue;
+      hangUp(socket);
+      this.#sockets.delete(path);
+      this.#isAnnounced = false;
+    }
+    for (const path of paths) {
+      const socket = this.#sockets.get(path) ?? { connections: [], isCurrent: false };
+      this.#sockets.set(path, socket);
+      if (!socket.isCurrent) await this.#register(path, socket).catch((error) => this.#complain(path, socket, error));
+    }
+    if (!this.#isAnnounced && !this.#stopped) await announce(this.#all());
+    this.#isAnnounced = true;
+  }
+
+  #complain(path: string, socket: Socket, error: unknown): void {
+    const complaint = `Cannot register the plug-in at ${path}: ${describeFailure(error)}`;
+    if (complaint !== socket.complaint && !this.#stopped) this.#deps.warn("FailedPluginRegistration", complaint);
+    socket.complaint = complaint;
+  }
+
+  #connect(path: string, socket: Socket): Csi {
+    if (this.#stopped) throw new Error("the kubelet stops");
+    const connection = this.#deps.connect(path, () => {
+      if (socket.connections.includes(connection)) socket.isCurrent = false;
+    });
+    socket.connections.push(connection);
+    return connection;
+  }
+
+  async #register(path: string, socket: Socket): Promise<void> {
+    hangUp(socket);
+    const found = this.#connect(path, socket);
+    const info = await found.call("GetInfo", {}).catch((error) =>
+      hasCode(error, "unimplemented") ? null : Promise.reject(error)
+    );
+    if (info === null) {
+      await this.#admit(socket, found, { name: (await found.call("GetPluginInfo", {})).name, root: this.#root });
+    } else {
+      try {
+        if (info.type !== "CSIPlugin") throw new Error(`no handler registered for plugin type: ${info.type}`);
+        if (!info.supported_versions.some((version) => /^v?1\./.test(version))) {
+          throw new Error(`none of the versions ${JSON.stringify(info.supported_versions)} is CSI 1.x`);
+        }
+        const named = info.endpoint.replace(/^unix:\/\//, "") || path;
+        const endpoint = onMachine(named, this.#root);
+        await this.#admit(socket, this.#connect(endpoint, socket), {
+          name: info.name,
+          root: endpoint === named ? this.#root : usualRoot,
+        });
+      } catch (error) {
+        // A registrar ends at this news, often before it has answered.
+        await found.call("NotifyRegistrationStatus", { error: describeFailure(error) }).catch(() => {});
+        throw error;
+      }
+      await found.call("NotifyRegistrationStatus", { plugin_registered: true });
+    }
+    socket.isCurrent = true;
+  }
+
+  async #admit(socket: Socket, { call }: Csi, { name, root }: Pick<Plugin, "name" | "root">): Promise<void> {
+    if (!/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/i.test(name)) {
+      throw new Error(`${JSON.stringify(name)} is not a driver's name`);
+    }
+    const node = await call("NodeGetInfo", {});
+    if (node.node_id === "") throw new Error("the driver gives the node no id");
+    const { capabilities } = await call("NodeGetCapabilities", {});
+    const plugin: Plugin = {
+      name,
+      root,
+      call,
+      nodeId: node.node_id,
+      maxVolumes: node.max_volumes_per_node,
+      topology: fromPairs(node.accessible_topology?.segments),
+      can: (ability) => capabilities.some(({ service }) => service?.type === nodeAbility[ability]),
+    };
+    await this.#deps.announce(this.#all(plugin));
+    socket.plugin = plugin;
+  }
+}
+
+function hangUp({ connections }: Socket): void {
+  for (const connection of connections.splice(0)) connection.close();
+}

@@ -1,0 +1,138 @@
+/** The calls that bring a volume into a pod. Each may be repeated. */
+import { claimConditions, volumeUse } from "../../../api/csi.ts";
+import type {
+  CSIDriverSpec,
+  CSIPersistentVolumeSource,
+  CSIVolumeSource,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeSpec,
+  Pod,
+} from "../../../api/gen/types.ts";
+import { parseInteger } from "../../../api/quantity.ts";
+import { persistentVolumeClaims, persistentVolumes } from "../../../api/resources.ts";
+import type { RestClient } from "../../../client/mod.ts";
+import { readSecret } from "../../../client/secrets.ts";
+import { describeFailure, digestOf, hasCode, isFinal, toPairs } from "../../../platform/csi/mod.ts";
+import type { Tokens } from "../tokens.ts";
+import type { Plugin } from "./plugins.ts";
+import { pathsOf, type Publication } from "./records.ts";
+
+/** What a pod asks for. An inline volume is described as a PersistentVolume would be. */
+export interface WantedVolume {
+  readonly pod: Readonly<Pod>;
+  readonly name: string;
+  readonly spec: Readonly<PersistentVolumeSpec> & { readonly csi: CSIPersistentVolumeSource };
+  readonly readOnly: boolean;
+  readonly tokens: Tokens;
+}
+
+export interface Use extends WantedVolume {
+  readonly publication: Publication;
+  readonly terms: Readonly<CSIDriverSpec>;
+  /** What the driver answered when it attached the volume. */
+  readonly attachment: Readonly<Record<string, string>>;
+}
+
+const prefix = "csi.storage.k8s.io/";
+
+export function inlineVolume(pod: Readonly<Pod>, name: string, source: CSIVolumeSource): Omit<WantedVolume, "tokens"> {
+  const { uid = "", namespace = "" } = pod.metadata ?? {};
+  const nodePublishSecretRef = { name: source.nodePublishSecretRef?.name ?? "", namespace };
+  const csi = { ...source, nodePublishSecretRef, volumeHandle: `csi-${digestOf(uid + name)}` };
+  return { pod, name, spec: { csi, accessModes: ["ReadWriteOnce"] }, readOnly: source.readOnly ?? false };
+}
+
+export function isStaged(plugin: Plugin, { isInline }: Publication): boolean {
+  return plugin.can("stage") && !isInline;
+}
+
+function common(plugin: Plugin, { pod, spec, publication, attachment }: Use) {
+  const group = plugin.can("mountGroup") ? pod.spec?.securityContext?.fsGroup : undefined;
+  return {
+    volume_id: spec.csi.volumeHandle,
+    publish_context: toPairs(attachment),
+    staging_target_path: isStaged(plugin, publication) ? plugin.root + pathsOf(publication).staging : "",
+    volume_capability: volumeUse(spec, { countsWriters: plugin.can("countsWriters"), group }),
+  };
+}
+
+export async function stage(client: RestClient, plugin: Plugin, use: Use): Promise<void> {
+  const { nodeStageSecretRef, volumeAttributes } = use.spec.csi;
+  const secrets = await readSecret(client, nodeStageSecretRef);
+  await plugin.call("NodeStageVolume", { ...common(plugin, use), secrets, volume_context: toPairs(volumeAttributes) });
+}
+
+export async function publish(client: RestClient, plugin: Plugin, use: Use): Promise<void> {
+  const { pod, spec: { csi }, terms, publication } = use;
+  // After the volume's attributes, which a pod's author may have written: drivers go by these to tell who asks.
+  const identity = terms.podInfoOnMount !== true ? {} : {
+    [`${prefix}pod.name`]: pod.metadata?.name ?? "",
+    [`${prefix}pod.namespace`]: pod.metadata?.namespace ?? "",
+    [`${prefix}pod.uid`]: publication.podUid,
+    [`${prefix}serviceAccount.name`]: pod.spec?.serviceAccountName ?? "",
+    [`${prefix}ephemeral`]: String(publication.isInline),
+  };
+  const tokens = await tokensFor(use);
+  const asSecret = terms.serviceAccountTokenInSecrets === true;
+  await plugin.call("NodePublishVolume", {
+    ...common(plugin, use),
+    target_path: plugin.root + pathsOf(publication).target,
+    readonly: use.readOnly,
+    secrets: [...await readSecret(client, csi.nodePublishSecretRef), ...toPairs(asSecret ? tokens : {})],
+    volume_context: toPairs({ ...csi.volumeAttributes, ...identity, ...(asSecret ? {} : tokens) }),
+  });
+}
+
+async function tokensFor({ pod, terms: { tokenRequests = [] }, tokens }: Use): Promise<Record<string, string>> {
+  const found = await Promise.all(
+    tokenRequests.map(async (
+      { audience = "", expirationSeconds = 3600 },
+    ) => [audience, await tokens.get(pod, audience, expirationSeconds)]),
+  );
+  return found.length === 0 ? {} : { [`${prefix}serviceAccount.tokens`]: JSON.stringify(Object.fromEntries(found)) };
+}
+
+/** Whether the kubelet gives the volume's files to the pod's `fsGroup`. */
+export function takesGroup(plugin: Plugin, { spec, terms, readOnly }: Use): boolean {
+  if (readOnly || spec.volumeMode === "Block" || plugin.can("mountGroup") || terms.fsGroupPolicy === "None") {
+    return false;
+  }
+  if (terms.fsGroupPolicy === "File") return true;
+  return (spec.csi.fsType ?? "") !== "" && (spec.accessModes ?? []).some((mode) => mode.startsWith("ReadWriteOnce"));
+}
+
+/** The node's half of an expansion, when the claim waits for it. @return whether the volume has grown */
+export async function expand(client: RestClient, plugin: Plugin, use: Use, now: number): Promise<boolean> {
+  const { name = "", namespace = "" } = use.spec.claimRef ?? {};
+  if (use.publication.isInline || use.readOnly) return false;
+  let claim = await client.get<PersistentVolumeClaim>(persistentVolumeClaims, name, namespace);
+  const state = claim.status?.allocatedResourceStatuses?.["storage"];
+  // Older resizers set the condition alone.
+  const isPending = state === undefined
+    ? claim.status?.conditions?.some(({ type }) => type === "FileSystemResizePending")
+    : state === "NodeResizePending" || state === "NodeResizeInProgress";
+  if (isPending !== true) return false;
+  async function report(storage: string | null, more: object = {}): Promise<void> {
+    const status = { allocatedResourceStatuses: storage === null ? null : { storage }, ...more };
+    const patch = { metadata: { resourceVersion: claim.metadata?.resourceVersion }, status };
+    claim = await client.patch(persistentVolumeClaims, { name, namespace, subresource: "status" }, "merge", patch);
+  }
+  const { capacity } = (await client.get<PersistentVolume>(persistentVolumes, use.name)).spec ?? {};
+  await report("NodeResizeInProgress");
+  try {
+    await plugin.call("NodeExpandVolume", {
+      ...common(plugin, use),
+      volume_path: plugin.root + pathsOf(use.publication).target,
+      capacity_range: { required_bytes: parseInteger(capacity?.["storage"] ?? "0") },
+      secrets: await readSecret(client, use.spec.csi.nodeExpandSecretRef),
+    });
+  } catch (error) {
+    const conditions = claimConditions(claim, "resize", { NodeResizeError: describeFailure(error) }, now);
+    const isHopeless = hasCode(error, "invalidArgument", "outOfRange", "notFound", "unimplemented");
+    if (isFinal(error)) await report(isHopeless ? "NodeResizeInfeasible" : "NodeResizeInProgress", { conditions });
+    throw error;
+  }
+  await report(null, { capacity, conditions: claimConditions(claim, "resize", {}, now) });
+  return true;
+}

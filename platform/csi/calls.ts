@@ -1,0 +1,75 @@
+import { type InputOf, type MessageOf, protobufCodec } from "../../base/protobuf.ts";
+import { type DialHttp2, GrpcClient, grpcCode, GrpcError, type GrpcMethods } from "../grpc/mod.ts";
+import type { Timers } from "../mod.ts";
+import { methods, schema } from "./messages.ts";
+
+export type CsiMethod = keyof typeof methods;
+export type CsiRequest<M extends CsiMethod> = InputOf<typeof schema, typeof methods[M][1]>;
+export type CsiAnswer<M extends CsiMethod> = MessageOf<typeof schema, typeof methods[M][2]>;
+
+export interface Csi {
+  /** @throws GrpcError, or ProtobufError for an answer that cannot be read */
+  call<M extends CsiMethod>(method: M, request: CsiRequest<M>): Promise<CsiAnswer<M>>;
+}
+
+export interface CsiConnection extends Csi {
+  close(): void;
+}
+
+/** A driver. What it leaves out is answered with Unimplemented. */
+export type CsiHandlers = {
+  readonly [M in CsiMethod]?: (
+    request: MessageOf<typeof schema, typeof methods[M][1]>,
+  ) => Promise<InputOf<typeof schema, typeof methods[M][2]>>;
+};
+
+const codec = protobufCodec(schema);
+/** What a driver may take to work on a volume (the kubelet's bound upstream), and to say what it is. */
+const operationMs = 120_000;
+const questionMs = 10_000;
+
+/** Dials with the first call, and again after the connection was lost. */
+export function connectCsi(
+  socket: string,
+  deps: { readonly dial: DialHttp2; readonly timers: Timers },
+  onLost: () => void = () => {},
+): CsiConnection {
+  const grpc = new GrpcClient({ address: `unix:${socket}`, onLost }, deps);
+  const csi = callsOver((method, bytes) =>
+    grpc.unary(pathOf(method), bytes, /Volume|Snapshot/.test(method) ? operationMs : questionMs)
+  );
+  return { ...csi, close: () => grpc.close() };
+}
+
+/** A driver in this process. Messages are encoded all the same, which gives absent fields their zero values. */
+export function csiInProcess(handlers: CsiHandlers): CsiConnection {
+  return { ...callsOver((method, bytes) => answer(handlers, method, bytes)), close() {} };
+}
+
+/** A driver, for a gRPC server. */
+export function csiMethods(handlers: CsiHandlers): GrpcMethods {
+  const names = Object.keys(handlers) as CsiMethod[]; // its type has no other keys
+  return new Map(
+    names.map((name) => [pathOf(name), { kind: "unary", handle: (bytes) => answer(handlers, name, bytes) }]),
+  );
+}
+
+function pathOf(method: CsiMethod): string {
+  return `/${methods[method][0]}/${method}`;
+}
+
+function callsOver(send: (method: CsiMethod, request: Uint8Array) => Promise<Uint8Array>): Csi {
+  return {
+    async call<M extends CsiMethod>(method: M, request: CsiRequest<M>) {
+      const bytes = await send(method, codec.encode<typeof methods[M][1]>(methods[method][1], request));
+      return codec.decode<typeof methods[M][2]>(methods[method][2], bytes);
+    },
+  };
+}
+
+async function answer<M extends CsiMethod>(handlers: CsiHandlers, method: M, bytes: Uint8Array): Promise<Uint8Array> {
+  const handle = handlers[method];
+  if (handle === undefined) throw new GrpcError(grpcCode.unimplemented, `method ${method} not implemented`);
+  const result = await handle(codec.decode<typeof methods[M][1]>(methods[method][1], bytes));
+  return codec.encode<typeof methods[M][2]>(methods[method][2], result);
+}

@@ -1,0 +1,17 @@
+import { grpcCode, GrpcError } from "../grpc/mod.ts";
+
+export function hasCode(error: unknown, ...codes: (keyof typeof grpcCode)[]): boolean {
+  return error instanceof GrpcError && codes.some((code) => grpcCode[code] === error.code);
+}
+
+/** Whether the driver has given the operation up. After any other failure it may still be at work, or be done. */
+export function isFinal(error: unknown): boolean {
+  return error instanceof GrpcError && !hasCode(error, "cancelled", "deadlineExceeded", "unavailable", "aborted");
+}
+
+/** As Go prints it, which is what people search for: `rpc error: code = NotFound desc = ...`. */
+export function describeFailure(error: unknown): string {
+  if (!(error instanceof GrpcError)) return error instanceof Error ? error.message : String(error);
+  const [name] = Object.entries(grpcCode).find(([, code]) => code === error.code) ?? [`code(${error.code})`];
+  return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${error.message}`;
+}

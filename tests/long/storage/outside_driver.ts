@@ -1,0 +1,86 @@
+/** Programs of the Kubernetes CSI project, unchanged. docs/storage.md says how to build them. */
+import assert from "node:assert/strict";
+import { csiMarks } from "../../../api/csi.ts";
+import { run } from "../../e2e/harness.ts";
+import { claim, from, image, object, patient, pod, snapshot, type User } from "./user.ts";
+
+const driver = "io.kubernetes.storage.mock";
+
+/** By name, the paths of those on the PATH. */
+export async function outsidePrograms(): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  for (const name of ["mock-driver", "csi-node-driver-registrar"]) {
+    const { code, stdout } = await run("sh", ["-c", `command -v ${name}`]);
+    if (code === 0) found.set(name, stdout.trim());
+  }
+  return found;
+}
+
+/** Driver and registrar in one pod, with the paths that every driver's manifest has. */
+function driverPod(programs: ReadonlyMap<string, string>): object {
+  const places = [
+    ["/csi", "/var/lib/kubelet/plugins/mock", "DirectoryOrCreate", "None"],
+    ["/registration", "/var/lib/kubelet/plugins_registry", "Directory", "None"],
+    ["/var/lib/kubelet/pods", "/var/lib/kubelet/pods", "Directory", "Bidirectional"],
+    ["/var/lib/kubelet/plugins", "/var/lib/kubelet/plugins", "Directory", "Bidirectional"],
+    ...[...programs].map(([name, path]) => [`/${name}`, path, "File", "None"]),
+  ];
+  const common = {
+    image,
+    securityContext: { privileged: true },
+    env: [{ name: "CSI_ENDPOINT", value: "/csi/csi.sock" }],
+    volumeMounts: places.map(([mountPath, , , mountPropagation], i) => ({
+      name: `v${i}`,
+      mountPath,
+      mountPropagation,
+    })),
+  };
+  const containers = [
+    { name: "driver", ...common, command: ["/mock-driver", "-v=3", "-enable-topology", "-node-expand-required"] },
+    {
+      name: "registrar",
+      ...common,
+      command: [
+        "/csi-node-driver-registrar",
+        "--csi-address=/csi/csi.sock",
+        "--kubelet-registration-path=/var/lib/kubelet/plugins/mock/csi.sock",
+      ],
+    },
+  ];
+  const volumes = places.map(([, path, type], i) => ({ name: `v${i}`, hostPath: { path, type } }));
+  return object("v1", "Pod", "mock", { spec: { ...patient, nodeName: "worker-2", containers, volumes } });
+}
+
+export async function useOutsideDriver(user: User, programs: ReadonlyMap<string, string>): Promise<void> {
+  const { test } = user;
+  const socket = { [csiMarks.controllerSocket]: `${user.csiOf("worker-2")}/plugins/mock/csi.sock` };
+  await user.apply(
+    driverPod(programs),
+    object("storage.k8s.io/v1", "CSIDriver", driver, { spec: {} }, socket),
+    object("storage.k8s.io/v1", "StorageClass", "mock", { provisioner: driver, allowVolumeExpansion: true }),
+    object("snapshot.storage.k8s.io/v1", "VolumeSnapshotClass", "mock", { driver, deletionPolicy: "Delete" }),
+    claim("mocked", { storageClassName: "mock" }),
+    pod("mocked", { data: "mocked" }),
+    snapshot("mocked", { persistentVolumeClaimName: "mocked" }, "mock"),
+    claim("mocked-again", { storageClassName: "mock", ...from("mocked") }),
+  );
+  await user.wait("pod/mocked", ".status.phase", "Running");
+  const volume = `pv/${await user.field("pvc/mocked", ".spec.volumeName")}`;
+  assert.match(await user.field(volume, ".spec.nodeAffinity"), /io.kubernetes.storage.mock\/node.*some-mock-node/);
+  assert.equal(await user.field("csinode/worker-2", `.spec.drivers[?(@.name=="${driver}")].allocatable.count`), "2");
+  await user.wait("pvc/mocked-again", ".status.phase", "Bound");
+  await user.grow("mocked", "3Gi");
+  await test.ok("delete", "pod/mocked", "pvc/mocked", "pvc/mocked-again", "vs/mocked", volume);
+  // The driver's own account of what it was asked.
+  const calls = [...(await test.ok("logs", "mock", "-c", "driver")).matchAll(/gRPCCall: (.*)/g)].map(([, json = ""]) =>
+    JSON.parse(json)
+  );
+  assert.deepEqual(calls.filter((call) => call.Error), []);
+  const methods = [...new Set<string>(calls.map((call) => call.Method.split("/").at(-1)))];
+  assert.deepEqual(methods.filter((name) => name.endsWith("Snapshot")), ["CreateSnapshot", "DeleteSnapshot"]);
+  assert.ok(methods.includes("DeleteVolume"));
+  assert.equal(
+    methods.flatMap((name) => /^((?:Node|Controller)\w+)Volume$/.exec(name)?.[1] ?? []).join(" "),
+    "ControllerPublish NodeStage NodePublish ControllerExpand NodeExpand NodeUnpublish NodeUnstage ControllerUnpublish",
+  );
+}
