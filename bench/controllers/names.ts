@@ -1,2 +1,2 @@
 /** Apart from the steps, so that `--help` loads none of them. */
-export const controllerSteps = ["failover", "scale", "deployments", "namespace", "idle"] as const;
+export const controllerSteps = ["cron", "failover", "scale", "deployments", "namespace", "idle"] as const;

@@ -44,7 +44,7 @@ export async function benchControllers(options: ControllersOptions): Promise<Con
   let previous: Ground | undefined;
   for (const step of new Set(only)) {
     const { unit, of, measure } = steps[step];
-    const count = steps[step].count * percent / 100;
+    const count = Math.ceil(steps[step].count * percent / 100);
     const figure: Figure = { step, input: `${count} ${of}`, unit, values: [], cpuSeconds: [] };
     figures.push(figure);
     for (let run = 1; run <= runs; run++) {

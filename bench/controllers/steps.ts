@@ -6,6 +6,7 @@ import type { Informer } from "../../client/mod.ts";
 import { controllerManagerLease } from "../../controllers/mod.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
+import { cronMinutes } from "./cron.ts";
 import { controllerSteps } from "./names.ts";
 
 const writers = 32;
@@ -30,6 +31,12 @@ export interface Step {
 }
 
 export const steps: Readonly<Record<typeof controllerSteps[number], Step>> = {
+  cron: {
+    unit: "ms",
+    count: 1_440,
+    of: "minutes of a CronJob",
+    measure: (_, count) => Promise.resolve(cronMinutes(count)),
+  },
   failover: { unit: "ms", count: 100, of: "pods", measure: failover },
   scale: { unit: "ms", count: 1_000, of: "pods", measure: scale },
   deployments: { unit: "ms", count: 1_000, of: "Deployments of 3 pods", measure: manyDeployments },

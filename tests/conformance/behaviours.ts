@@ -1,7 +1,7 @@
 /**
  * The conformance behaviours of Kubernetes 1.36 that need no running container, or none but a webhook's server, which the
- * check is itself, or whose end the check reports
- * (191 of the 446 entries of test/conformance/testdata/conformance.yaml), by their published names; for
+ * check is itself, or whose end the check reports, or that a hollow node stands in for
+ * (210 of the 446 entries of test/conformance/testdata/conformance.yaml), by their published names; for
  * each the check that stands for it, "" where none does yet, and what that waits for.
  */
 export const behaviours: readonly (readonly [name: string, check: string, waitsFor?: string])[] = [
@@ -345,6 +345,46 @@ export const behaviours: readonly (readonly [name: string, check: string, waitsF
   ["[sig-api-machinery] server version should find the server version", "version"],
   ["[sig-apps] ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision", "controllerrevisions"],
   ["[sig-apps] CronJob should support CronJob API operations", "cronjobs"],
+  ["[sig-apps] Daemon set [Serial] should retry creating failed daemon pods", "daemon failed"],
+  ["[sig-apps] Daemon set [Serial] should rollback without unnecessary restarts", "daemon rolls back"],
+  ["[sig-apps] Daemon set [Serial] should run and stop complex daemon", "daemon selects nodes"],
+  ["[sig-apps] Daemon set [Serial] should run and stop simple daemon", "daemon replaced"],
+  [
+    "[sig-apps] Daemon set [Serial] should update pod when spec was updated and update strategy is RollingUpdate",
+    "daemon rolls",
+  ],
+  ["[sig-apps] Deployment RecreateDeployment should delete old pods and create new ones", "deployment recreates"],
+  ["[sig-apps] Deployment RollingUpdateDeployment should delete old pods and create new ones", "deployment rolls"],
+  ["[sig-apps] Deployment deployment should delete old replica sets", "deployment history"],
+  ["[sig-apps] Deployment deployment should support proportional scaling", "deployment in proportion"],
+  ["[sig-apps] Deployment deployment should support rollover", "deployment rolls over"],
+  ["[sig-apps] DisruptionController should block an eviction until the PDB is updated to allow it", "eviction blocked"],
+  ["[sig-apps] Job should adopt matching orphans and release non-matching pods", "job adoption"],
+  ["[sig-apps] Job should delete a job", "job deleted"],
+  [
+    "[sig-apps] ReplicationController should surface a failure condition on a common issue like exceeded quota",
+    "replica failure",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Burst scaling should run to completion even with unhealthy pods [Slow]",
+    "statefulset in a burst",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Scaling should happen in predictable order and halt if any stateful pod is unhealthy [Slow]",
+    "statefulset in order",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] Should recreate evicted statefulset",
+    "statefulset pod failed",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform canary updates and phased rolling updates of template modifications",
+    "statefulset canary",
+  ],
+  [
+    "[sig-apps] StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should perform rolling updates and roll backs of template modifications",
+    "statefulset rolls back",
+  ],
   [
     "[sig-apps] DisruptionController Listing PodDisruptionBudgets for all namespaces should list and delete a collection of PodDisruptionBudgets",
     "disruptionbudgets",

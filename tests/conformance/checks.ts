@@ -7,6 +7,7 @@ import { kubectlChecks } from "./checks/kubectl.ts";
 import { namespaceChecks } from "./checks/namespaces.ts";
 import { policyChecks } from "./checks/policies.ts";
 import { quotaChecks } from "./checks/quotas.ts";
+import { rolloutChecks } from "./checks/rollouts.ts";
 import { timedWebhookChecks, webhookChecks } from "./checks/webhooks.ts";
 import { workloadChecks } from "./checks/workloads.ts";
 import type { Check } from "./helpers.ts";
@@ -23,6 +24,7 @@ export const checks: Readonly<Record<string, Check>> = {
   ...namespaceChecks,
   ...policyChecks,
   ...quotaChecks,
+  ...rolloutChecks,
   ...timedWebhookChecks,
   ...webhookChecks,
   ...workloadChecks,

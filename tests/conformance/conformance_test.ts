@@ -10,6 +10,7 @@ import { apiOver } from "./api.ts";
 import { behaviours } from "./behaviours.ts";
 import { checks } from "./checks.ts";
 import { kubectlChecks } from "./checks/kubectl.ts";
+import { rolloutChecks } from "./checks/rollouts.ts";
 import { timedWebhookChecks } from "./checks/webhooks.ts";
 import type { Surroundings } from "./helpers.ts";
 import { report, runCatalogue } from "./run.ts";
@@ -17,6 +18,7 @@ import { report, runCatalogue } from "./run.ts";
 /** Nodes, which nobody is here; kubectl, which dials; what the clock of the wall times. */
 const live: ReadonlySet<string> = new Set([
   "two nodes",
+  ...Object.keys(rolloutChecks),
   ...Object.keys(kubectlChecks),
   ...Object.keys(timedWebhookChecks),
 ]);

@@ -5,10 +5,10 @@ import { run } from "./harness.ts";
 Deno.test("bench controllers brings each step to its end, at a hundredth of its size", async () => {
   const ran = await run(Deno.execPath(), [
     ...["task", "--quiet", "bench", "controllers", "--percent", "1", "--runs", "1", "--control-planes", "1"],
-    ...["--only", "failover,scale,deployments,namespace", "-o", "json"],
+    ...["--only", "cron,failover,scale,deployments,namespace", "-o", "json"],
   ]);
   assert.equal(ran.code, 0, ran.stderr);
   const { figures } = JSON.parse(ran.stdout) as ControllersResult; // our own program's output
-  assert.deepEqual(figures.map(({ input }) => parseInt(input)), [1, 10, 10, 50]);
+  assert.deepEqual(figures.map(({ input }) => parseInt(input)), [15, 1, 10, 10, 50]);
   for (const { step, values: [ms = 0] } of figures) assert.ok(ms > 0, step);
 });

@@ -1,0 +1,14 @@
+import { CronWorld } from "../../controllers/core/cron_testing.ts";
+
+/** The decisions about a CronJob of every minute, on a clock that moves as they ask. No API is involved. @returns real ms */
+export function cronMinutes(minutes: number): number {
+  const began = performance.now();
+  const world = new CronWorld({ successfulJobsHistoryLimit: 3 });
+  for (let minute = 1; minute <= minutes; minute++) {
+    world.now += world.rest() ?? 0;
+    world.rest();
+    world.finish();
+    if (world.started.length !== minute) throw new Error(`${world.started.length} Jobs in ${minute} minutes`);
+  }
+  return performance.now() - began;
+}
