@@ -77,10 +77,11 @@ export interface ScoreEngine {
   readonly scores: Int32Array;
   /** Words of {@linkcode resultWords}; written by filter and score. */
   readonly result: Int32Array;
-  filter(count: number, slot: number, useExtra: boolean, request: ScoreRequest): void;
-  score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights): void;
+  /** All three work on the nodes from `from`, a multiple of four, up to `count`. */
+  filter(count: number, slot: number, useExtra: boolean, request: ScoreRequest, from?: number): void;
+  score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights, from?: number): void;
   /** Index of the `tie`-th node with the best score. */
-  pick(count: number, best: number, tie: number): number;
+  pick(count: number, best: number, tie: number, from?: number): number;
 }
 
 /** Byte offsets of one engine's arrays in its memory. */
@@ -138,14 +139,14 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
     reasons: ints(at.reasons),
     scores: ints(at.scores),
     result: ints(at.result, resultWordCount),
-    filter(count, slot, useExtra, request) {
+    filter(count, slot, useExtra, request, from = 0) {
       wasm.filter(
-        at.base,
+        at.base + from * 8,
         rounded,
-        count,
-        at.slot + slot * slotBytes,
-        useExtra ? at.extra : 0,
-        at.reasons,
+        count - from,
+        at.slot + slot * slotBytes + from * 4,
+        useExtra ? at.extra + from * 4 : 0,
+        at.reasons + from * 4,
         at.result,
         request.cpu,
         request.memory,
@@ -153,14 +154,14 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
         request.any ? 1 : 0,
       );
     },
-    score(count, slot, request, weights) {
+    score(count, slot, request, weights, from = 0) {
       wasm.score(
-        at.base,
+        at.base + from * 8,
         rounded,
-        count,
-        at.slot + slot * slotBytes,
-        at.reasons,
-        at.scores,
+        count - from,
+        at.slot + slot * slotBytes + from * 4,
+        at.reasons + from * 4,
+        at.scores + from * 4,
         at.result,
         request.nonZeroCpu,
         request.nonZeroMemory,
@@ -172,6 +173,9 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
         weights.affinity,
       );
     },
-    pick: (count, best, tie) => wasm.pick(at.scores, count, best, tie),
+    pick(count, best, tie, from = 0) {
+      const found = wasm.pick(at.scores + from * 4, count - from, best, tie);
+      return found < 0 ? found : from + found;
+    },
   };
 }

@@ -343,6 +343,7 @@ export type PostHttps = (post: HttpsPost) => Promise<Response>;
 export type { Archives, FileTree } from "./archives.ts";
 export { splice, type SpliceOptions } from "./splice.ts";
 export type { TlsStreams } from "./tls_streams.ts";
+export type { UserModules } from "./user_modules.ts";
 export type { Ciphers } from "./ciphers.ts";
 export type { CertificateRequest, Certificates, KeyPair, SignRequest } from "./x509.ts";
 

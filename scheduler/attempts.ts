@@ -1,19 +1,20 @@
 import { must } from "../base/assert.ts";
-import { type Prng, prng } from "../base/prng.ts";
-import { createEventRecorder, type EventRecorder, isConflict, isNotFound } from "../client/mod.ts";
-import { Binder } from "./bind.ts";
-import { decide, type Decision } from "./core/cycle.ts";
+import { isConflict, isNotFound } from "../client/mod.ts";
+import { Binder } from "./binding/binder.ts";
+import { giveUp } from "./binding/devices.ts";
+import type { Decision } from "./core/cycle.ts";
 import { DecisionLog } from "./core/decision.ts";
-import type { Evaluator } from "./core/evaluation.ts";
+import { placeGang, shortOfQuorum } from "./core/gang.ts";
 import type { PodInfo } from "./core/node_info.ts";
+import { place, type Placement } from "./core/placement.ts";
 import type { Remedy } from "./core/plugin.ts";
-import type { Profile } from "./core/profile.ts";
 import type { QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
-import { withVolumes } from "./core/volumes.ts";
-import { hotEvaluator } from "./hot/evaluator.ts";
+import { consult } from "./extension/consult.ts";
+import type { Extenders } from "./extension/extenders.ts";
+import { messageOf } from "./extension/guest.ts";
+import type { Lane } from "./lane.ts";
 import * as limits from "./limits.ts";
-import { type SchedulerMetrics, schedulerMetrics } from "./metrics.ts";
 import { endVictims } from "./preempt.ts";
 import { createReporter, type Reporter } from "./report.ts";
 import type { Sources } from "./sources.ts";
@@ -22,17 +23,18 @@ import type { SchedulerConfig, SchedulerDeps } from "./types.ts";
 export interface AttemptsDeps extends SchedulerDeps {
   readonly queue: SchedulingQueue;
   readonly view: ClusterView;
-  readonly storage: Sources["storage"];
+  readonly groups: Sources["groups"];
+  readonly laneOf: (pod: PodInfo["pod"]) => Lane;
   readonly stop: AbortSignal;
   /** A bind or a preemption has ended: there may be more to do. */
   readonly onSettled: () => void;
 }
 
-/** What each profile has of its own. */
-interface Lane {
-  readonly evaluator: Evaluator;
-  readonly metrics: SchedulerMetrics;
-  readonly recorder: EventRecorder;
+/** One pod, or one gang, from being taken out of the queue. */
+interface Turn {
+  readonly lane: Lane;
+  readonly leadership: AbortSignal;
+  readonly startedAt: number;
 }
 
 /** Decides about pods that were taken from the queue, and carries that out beside the loop: binds, preemptions, reports. */
@@ -40,76 +42,122 @@ export class Attempts {
   readonly decisions: DecisionLog = new DecisionLog(limits.maxDecisions);
   readonly #config: SchedulerConfig;
   readonly #deps: AttemptsDeps;
-  readonly #lanes: ReadonlyMap<string, Lane>;
   readonly #reporter: Reporter;
   readonly #binder: Binder;
-  readonly #preemptions = new Set<Promise<void>>();
-  readonly #random: Prng;
+  readonly #beside = new Set<Promise<void>>();
+  /** Extenders count on being asked about one pod at a time. */
+  #isConsulting = false;
   #cycles = 0;
 
-  constructor(config: SchedulerConfig, profiles: readonly Profile[], deps: AttemptsDeps) {
+  constructor(config: SchedulerConfig, deps: AttemptsDeps) {
     this.#config = config;
     this.#deps = deps;
-    this.#random = prng(config.seed);
-    this.#lanes = new Map(profiles.map((profile) => [profile.name, laneOf(profile, deps)]));
-    this.#reporter = createReporter({ ...deps, recorderOf: (info) => this.#laneOf(info).recorder });
-    this.#binder = new Binder({ ...deps, claims: deps.storage.claims, reporter: this.#reporter });
+    this.#reporter = createReporter({ ...deps, recorderOf: ({ pod }) => deps.laneOf(pod).recorder });
+    this.#binder = new Binder({ ...deps, settle: this.#reporter.withdraw, onRoom: deps.onSettled });
   }
 
   /** False: too much is under way. */
   get hasRoom(): boolean {
-    return this.#binder.size + this.#preemptions.size < limits.maxConcurrentBinds;
+    return !this.#isConsulting && this.#binder.size + this.#beside.size < limits.maxConcurrentBinds;
   }
 
   /** After the signal to stop. */
   async finish(): Promise<void> {
-    await Promise.all([this.#binder.idle(), ...this.#preemptions]);
+    await Promise.all([this.#binder.idle(), ...this.#beside]);
     await this.#reporter.idle();
-    for (const { recorder } of this.#lanes.values()) recorder.stop();
   }
 
-  make(queued: QueuedPod): void {
-    const { view, queue, storage, log } = this.#deps;
-    const { snapshot } = view;
-    const info = withVolumes(queued.info, storage);
-    const { evaluator, metrics } = this.#laneOf(info);
-    const startedAt = this.#now();
-    const decision = decide(snapshot, info, { evaluator, random: this.#random }, { explain: limits.maxDecisionNodes });
+  make({ info }: QueuedPod, leadership: AbortSignal): void {
+    const { view: { snapshot }, queue, laneOf } = this.#deps;
+    const turn = { lane: laneOf(info.pod), leadership, startedAt: this.#now() };
+    const fellows = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
+    const pods = [info, ...fellows.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
+    const { extenders } = turn.lane;
+    if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
+    this.#isConsulting = true;
+    this.#goOnBeside(pods, this.#consult(pods, extenders, turn).finally(() => this.#isConsulting = false));
+  }
+
+  async #consult(pods: readonly PodInfo[], extenders: Extenders, turn: Turn): Promise<void> {
+    const { view: { snapshot }, queue, stop } = this.#deps;
+    const { version } = snapshot;
+    const advised: PodInfo[] = [];
+    for (const pod of pods) advised.push(await consult(pod, snapshot, turn.lane.evaluator, extenders));
+    if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
+    const mayHaveMissed = snapshot.version !== version;
+    this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), turn);
+    // What happened meanwhile woke nobody who was being tried.
+    if (mayHaveMissed) pods.forEach(({ uid }) => queue.retry(uid, this.#now()));
+  }
+
+  #place(pods: readonly PodInfo[], turn: Turn): void {
+    const { view: { snapshot }, groups } = this.#deps;
+    const [first] = pods;
+    if (first === undefined) return;
+    const one = (pod: PodInfo) => place(snapshot, pod, turn.lane.evaluator, this.#config.seed);
+    const needed = shortOfQuorum(snapshot, first);
+    const placements = needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one);
     const decidedAt = this.#now();
-    metrics.algorithm((decidedAt - startedAt) / 1000);
-    this.#record(queued, decision, snapshot.version);
+    turn.lane.metrics.algorithm((decidedAt - turn.startedAt) / 1000);
+    for (const placement of placements) this.#carryOut(placement, turn, decidedAt);
+    const group = groups?.get(first.group ?? "");
+    if (group === undefined) return;
+    this.#reporter.group(group, snapshot.groups.placed(first.group ?? "") > 0 && shortOfQuorum(snapshot, first) === 0);
+  }
+
+  #carryOut(placement: Placement, turn: Turn, decidedAt: number): void {
+    const { view, queue, client, log } = this.#deps;
+    const { pod, decision } = placement;
+    const { metrics } = turn.lane;
+    const queued = must(queue.get(pod.uid), "who is tried is in the queue");
+    this.#record(queued, decision, view.snapshot.version);
     if (decision.ok) {
-      view.release(info.uid, decidedAt, decision.node);
-      snapshot.assume(info, decision.node);
-      return this.#bind(queued, info, decision.node, { startedAt, decidedAt });
+      view.release(pod.uid, decidedAt, decision.node);
+      return this.#bind(queued, placement, decision.node, { ...turn, decidedAt });
     }
     const { remedy, plugins, message } = decision;
+    if (remedy?.kind === "again") return queue.putBack(pod.uid);
     if (remedy !== undefined) metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
-    if (remedy?.kind === "none") view.release(info.uid, decidedAt);
-    if (remedy?.kind === "preempt") this.#preempt(info, remedy, plugins);
-    else queue.unschedulable(info.uid, plugins, decidedAt);
-    metrics.attempt("unschedulable", (this.#now() - startedAt) / 1000);
-    log.debug("Unable to schedule a pod", { pod: info.key, message });
-    this.#reporter.failed(info, "Unschedulable", message, snapshot.nominations.of(info.uid)?.node);
+    if (remedy?.kind === "none") view.release(pod.uid, decidedAt);
+    if (remedy?.kind === "preempt") this.#goOnBeside([pod], this.#preempt(pod, remedy, plugins, turn.lane));
+    else if (remedy?.kind === "deallocate") {
+      this.#goOnBeside([pod], giveUp(remedy.claim, pod.uid, client).then(() => queue.failed(pod.uid, this.#now())));
+    } else queue.unschedulable(pod.uid, plugins, decidedAt);
+    metrics.attempt("unschedulable", (this.#now() - turn.startedAt) / 1000);
+    log.debug("Unable to schedule a pod", { pod: pod.key, message });
+    this.#reporter.failed(pod, "Unschedulable", message, view.snapshot.nominations.of(pod.uid)?.node);
   }
 
   /** The pod stays out of the queue meanwhile, so that the end of other pods' victims does not wake it (KEP-4832). */
-  #preempt(info: PodInfo, remedy: Remedy & { kind: "preempt" }, plugins: readonly string[]): void {
-    const { view, queue, log, onSettled } = this.#deps;
+  async #preempt(
+    pod: PodInfo,
+    remedy: Remedy & { kind: "preempt" },
+    plugins: readonly string[],
+    { recorder }: Lane,
+  ): Promise<void> {
+    const { view, queue } = this.#deps;
     const victims = remedy.victims.map(({ uid }) => uid);
-    view.nominate({ pod: info, node: remedy.node, victims }, this.#now());
-    const run = endVictims(info, remedy, { ...this.#deps, recorder: this.#laneOf(info).recorder }).then(() => {
-      queue.unschedulable(info.uid, plugins, this.#now());
-      if (victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(info.uid);
-    }, (error) => {
-      log.warn("Cannot preempt", { pod: info.key, node: remedy.node, error: String(error) });
-      view.release(info.uid, this.#now());
-      queue.failed(info.uid, this.#now());
+    view.nominate({ pod, node: remedy.node, victims }, this.#now());
+    await endVictims(pod, remedy, { ...this.#deps, recorder });
+    queue.unschedulable(pod.uid, plugins, this.#now());
+    if (victims.length > 0 && victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(pod.uid);
+  }
+
+  /** @param pods which are tried again later if the work fails */
+  #goOnBeside(pods: readonly PodInfo[], work: Promise<void>): void {
+    const { view, queue, log, onSettled } = this.#deps;
+    const run = work.catch((error) => {
+      for (const pod of pods.filter(({ uid }) => queue.get(uid) !== undefined)) {
+        log.warn("Cannot schedule a pod", { pod: pod.key, error: messageOf(error) });
+        view.release(pod.uid, this.#now());
+        queue.failed(pod.uid, this.#now());
+        this.#reporter.failed(pod, "SchedulerError", messageOf(error));
+      }
     }).finally(() => {
-      this.#preemptions.delete(run);
+      this.#beside.delete(run);
       onSettled();
     });
-    this.#preemptions.add(run);
+    this.#beside.add(run);
   }
 
   #record({ info, attempts }: QueuedPod, decision: Decision, snapshotVersion: number): void {
@@ -132,64 +180,39 @@ export class Attempts {
   }
 
   /** Binds beside the loop; the assumption stands meanwhile. */
-  #bind(
-    queued: QueuedPod,
-    info: PodInfo,
-    nodeName: string,
-    { startedAt, decidedAt }: { startedAt: number; decidedAt: number },
-  ): void {
+  #bind(queued: QueuedPod, { pod, release }: Placement, node: string, turn: Turn & { decidedAt: number }): void {
+    const { view, queue, stop, log } = this.#deps;
+    const { lane: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
     // The entry may change or go while the bind runs.
-    const { attempts, firstTriedAt } = queued;
-    const timing = { queuedMs: startedAt - queued.timestamp, decisionMs: decidedAt - startedAt };
-    this.#binder.start(info, nodeName, (error) => {
+    const { attempts, firstTriedAt, timestamp } = queued;
+    const stands = () => !leadership.aborted && queue.get(pod.uid) !== undefined;
+    this.#binder.start({ pod, node, plugins: binders, stands }, (error) => {
       const now = this.#now();
-      const seconds = (now - startedAt) / 1000;
-      this.#laneOf(info).metrics.bound(error === null, (now - decidedAt) / 1000);
+      release(error === null);
+      metrics.bound(error === null, (now - decidedAt) / 1000);
+      metrics.attempt(error === null ? "scheduled" : "error", (now - startedAt) / 1000);
       if (error === null) {
-        this.#deps.queue.delete(info.uid);
-        this.#laneOf(info).metrics.attempt("scheduled", seconds);
-        this.#laneOf(info).metrics.scheduled(attempts, (now - (firstTriedAt ?? startedAt)) / 1000);
-        this.#reporter.scheduled(info, nodeName);
-        this.#config.onScheduled?.({ ...timing, bindMs: now - decidedAt });
-      } else {
-        this.#bindFailed(info, nodeName, error, seconds);
+        queue.delete(pod.uid);
+        metrics.scheduled(attempts, (now - (firstTriedAt ?? startedAt)) / 1000);
+        this.#reporter.scheduled(pod, node);
+        return this.#config.onScheduled?.({
+          queuedMs: startedAt - timestamp,
+          decisionMs: decidedAt - startedAt,
+          bindMs: now - decidedAt,
+        });
       }
-      this.#deps.onSettled();
+      view.forget(pod, now);
+      // Gives the pod back unless the informer has taken it out meanwhile.
+      queue.failed(pod.uid, now);
+      if (stop.aborted) return;
+      log.warn("Cannot bind a pod", { pod: pod.key, node, error: error.message });
+      // Gone, or bound by someone else: nothing that its owner should hear of.
+      if (!stands() || isNotFound(error.cause) || isConflict(error.cause)) return;
+      this.#reporter.failed(pod, "SchedulerError", error.message);
     });
-  }
-
-  #bindFailed(info: PodInfo, nodeName: string, error: Error, seconds: number): void {
-    this.#deps.view.forget(info, this.#now());
-    // Gives the pod back unless the informer has taken it out meanwhile.
-    this.#deps.queue.failed(info.uid, this.#now());
-    if (this.#deps.stop.aborted) return;
-    this.#laneOf(info).metrics.attempt("error", seconds);
-    this.#deps.log.warn("Cannot bind a pod", { pod: info.key, node: nodeName, error: error.message });
-    // Gone, or bound by someone else: nothing that its owner should hear of.
-    if (isNotFound(error) || isConflict(error)) return;
-    const message = `binding rejected: running Bind plugin "DefaultBinder": ${error.message}`;
-    this.#reporter.failed(info, "SchedulerError", message);
-  }
-
-  #laneOf({ pod }: PodInfo): Lane {
-    return must(this.#lanes.get(pod.spec?.schedulerName ?? ""), "only pods of our profiles are queued");
   }
 
   #now(): number {
     return this.#deps.clock.monotonic();
   }
-}
-
-function laneOf(profile: Profile, deps: SchedulerDeps): Lane {
-  const metrics = schedulerMetrics(deps.metrics, profile.name);
-  const evaluator = hotEvaluator(profile, "wasm", {
-    now: () => deps.clock.monotonic(),
-    filtered: (tookMs) => metrics.filtered(tookMs / 1000),
-    scored: (tookMs) => metrics.scored(tookMs / 1000),
-  });
-  const recorder = createEventRecorder({ component: profile.name }, {
-    ...deps,
-    client: deps.eventClient ?? deps.client,
-  });
-  return { evaluator, metrics, recorder };
 }

@@ -29,7 +29,20 @@ export const maxConditionTries = 3;
 export const maxConcurrentPatches = 32;
 /** Pending pods named by {@linkcode Scheduler.queue}. */
 export const maxListedPods = 1000;
-/** How long a pod's claims may take to get their volumes (upstream's --bind-timeout is ten times that, but holds no others up). */
+/** How long a pod's claims may take to get their volumes; it is tried again then. */
 export const volumeBindMs = 60_000;
-/** How often that is looked at. */
-export const volumeLookMs = 25;
+/** What a bind waits for is looked at the more seldom the longer it takes, but at least this often. */
+export const lookMaxMs = 250;
+/** How long devices may take to say that a pod can be bound (upstream's bindingTimeout). */
+export const deviceBindMs = 600_000;
+/** Devices tried in the search for a pod's claims: so many on all nodes together, and after that so many on each. */
+export const deviceStepsPerPod = 100_000;
+export const deviceStepsPerNode = 200;
+/** CEL expressions whose answers are kept, device by device. */
+export const maxDeviceSelectors = 256;
+/** Tries of one change to a ResourceClaim: each of the pods that share it may come in between. */
+export const maxClaimTries = 300;
+/** How long a user's plugin may hold the scheduler up at one point, for all nodes together. */
+export const pluginCallMs = 1_000;
+/** How long it may keep a pod waiting at one point of the binding (upstream's bound for Permit). */
+export const pluginWaitMs = 15 * 60_000;

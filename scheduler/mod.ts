@@ -8,3 +8,6 @@ export { plugins } from "./plugins/mod.ts";
 export { type ScoringStrategy, strategyTypes } from "./plugins/scoring_strategy.ts";
 export { type ExtensionPoint, extensionPoints, type PluginArgs, type ProfileSettings } from "./plugins/settings.ts";
 export { startTrials, type Trial, type Trials } from "./trial.ts";
+export type { ExtenderSettings, UserPluginSettings } from "./plugins/settings.ts";
+export { Guest } from "./extension/guest.ts";
+export type { SchedulerNode, SchedulerPlugin } from "./extension/user_plugin.ts";

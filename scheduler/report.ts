@@ -1,7 +1,8 @@
 import { podCondition } from "../api/pods.ts";
-import { pods } from "../api/resources.ts";
+import { podGroups, pods, type ResourceInfo } from "../api/resources.ts";
+import type { KubeObject } from "../api/meta.ts";
 import { formatTime } from "../api/time.ts";
-import type { Pod, PodCondition } from "../api/gen/types.ts";
+import type { PodCondition, V1alpha2PodGroup } from "../api/gen/types.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
 import type { Clock, Log, Timers } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
@@ -15,6 +16,8 @@ export interface Reporter {
    * @param nominated the node on which room is being made for it
    */
   failed(info: PodInfo, reason: "Unschedulable" | "SchedulerError", message: string, nominated?: string): void;
+  /** Whether enough of its pods have nodes. Once they had, that stands. */
+  group(group: Readonly<V1alpha2PodGroup>, isScheduled: boolean): void;
   /** The pod has a node: that it had none must not be written after its binding. @returns what is under way, if anything */
   withdraw(uid: string): Promise<void> | undefined;
   /** Resolves when no PATCH is under way. */
@@ -35,21 +38,19 @@ export function createReporter(deps: ReporterDeps): Reporter {
   const patching = new Map<string, Promise<void>>();
   const waiting = new Map<string, () => Promise<void>>();
 
-  async function patch(info: PodInfo, condition: PodCondition, nominated: string): Promise<void> {
-    const target = { name: info.name, namespace: info.namespace, subresource: "status" };
-    const body = {
-      metadata: { uid: info.uid },
-      status: { conditions: [condition], nominatedNodeName: nominated || null },
-    };
+  async function patch(info: ResourceInfo, { metadata }: Readonly<KubeObject>, status: object): Promise<void> {
+    const { name = "", namespace = "", uid } = metadata ?? {};
+    const target = { name, namespace, subresource: "status" };
+    const body = { metadata: { uid }, status };
     for (let tries = 1;; tries++) {
       try {
-        await deps.client.patch<Pod>(pods, target, "strategic", body);
+        await deps.client.patch(info, target, "strategic", body);
         return;
       } catch (error) {
         // Gone, or made anew under its name: nobody is left to tell.
         if (isNotFound(error) || isConflict(error) || deps.stop.aborted) return;
         if (tries === limits.maxConditionTries) {
-          deps.log.warn("Cannot write the PodScheduled condition", { pod: info.key, error: String(error) });
+          deps.log.warn(`Cannot write the condition of a ${info.kind}`, { namespace, name, error: String(error) });
           return;
         }
       }
@@ -77,7 +78,10 @@ export function createReporter(deps: ReporterDeps): Reporter {
         : formatTime(deps.clock.now()),
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
-    waiting.set(info.uid, () => patch(info, condition, nominated));
+    waiting.set(
+      info.uid,
+      () => patch(pods, info.pod, { conditions: [condition], nominatedNodeName: nominated || null }),
+    );
     send();
   }
 
@@ -104,6 +108,15 @@ export function createReporter(deps: ReporterDeps): Reporter {
     failed(info, reason, message, nominated = "") {
       deps.recorderOf(info).event(referenceTo(pods, info.pod), "Warning", "FailedScheduling", shortened(message));
       setCondition(info, reason, message, nominated);
+    },
+    group(group, isScheduled) {
+      const [type, status] = ["PodGroupScheduled", isScheduled ? "True" : "False"];
+      const before = group.status?.conditions?.find((each) => each.type === type)?.status;
+      if (before === "True" || before === status) return;
+      const [reason, message] = isScheduled ? ["Scheduled", ""] : ["Unschedulable", "pod group is unschedulable"];
+      const conditions = [{ type, status, reason, message, lastTransitionTime: formatTime(deps.clock.now()) }];
+      waiting.set(group.metadata?.uid ?? "", () => patch(podGroups, group, { conditions }));
+      send();
     },
     withdraw(uid) {
       waiting.delete(uid);

@@ -1,19 +1,17 @@
 import type { Pod } from "../api/gen/types.ts";
-import { equalJson } from "../api/json_value.ts";
 import { must } from "../base/assert.ts";
 import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { Attempts } from "./attempts.ts";
+import { followChanges } from "./changes.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import { explain } from "./core/explanation.ts";
-import { Profile } from "./core/profile.ts";
 import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import { ClusterView } from "./core/view.ts";
-import { withVolumes } from "./core/volumes.ts";
+import { Lane } from "./lane.ts";
 import * as limits from "./limits.ts";
 import { type SchedulerState, showState } from "./metrics.ts";
-import { plugins } from "./plugins/mod.ts";
-import { profileOf } from "./plugins/settings.ts";
+import { seesAll } from "./plugins/settings.ts";
 import { createSources, type Sources } from "./sources.ts";
 import type { Scheduler, SchedulerConfig, SchedulerDeps, Why } from "./types.ts";
 
@@ -29,7 +27,7 @@ class Shell implements Scheduler {
   readonly ready: Promise<void>;
   readonly #config: SchedulerConfig;
   readonly #deps: SchedulerDeps;
-  readonly #profiles: readonly Profile[];
+  readonly #lanes: readonly Lane[];
   readonly #sources: Sources;
   readonly #queue: SchedulingQueue;
   readonly #view: ClusterView;
@@ -37,8 +35,9 @@ class Shell implements Scheduler {
   readonly #election: LeaderElection;
   readonly #stop = new AbortController();
   #leading = false;
-  /** Since it leads, it has seen all that was written before. */
-  #current = false;
+  /** Its leadership, once it has seen all that was written before. */
+  #current: AbortSignal | null = null;
+  #isSynced = false;
   #kicked = false;
   #wake: Timer | null = null;
   #markStopped: () => void = () => {};
@@ -46,36 +45,60 @@ class Shell implements Scheduler {
   constructor(config: SchedulerConfig, deps: SchedulerDeps) {
     this.#config = config;
     this.#deps = deps;
-    this.#profiles = config.profiles?.map(profileOf) ?? [new Profile(config.plugins ?? plugins, config.schedulerName)];
-    this.#sources = createSources(deps);
-    this.#queue = new SchedulingQueue(limits, {
-      gate: (pod) => this.#profileOf(pod).gate(pod),
-      helps: (rejectedBy, info, event) => this.#profileOf(info.pod).helps(rejectedBy, info, event),
+    const profiles = config.profiles ?? [{ schedulerName: config.schedulerName }];
+    const sources = this.#sources = createSources(deps, {
+      whole: profiles.some(seesAll),
+      podGroups: config.gangs === true,
+    });
+    this.#lanes = profiles.map((settings) =>
+      new Lane(settings, config.plugins, { ...deps, sources, onPluginChange: () => this.#pluginChanged() })
+    );
+    const queue = this.#queue = new SchedulingQueue(limits, {
+      gate: (pod) => this.#laneOf(pod).profile.gate(pod, this.#view.snapshot),
+      rank: (info) => this.#laneOf(info.pod).profile.rank(info),
+      helps: (rejectedBy, info, event) => this.#laneOf(info.pod).profile.helps(rejectedBy, info, event),
     }, this.#now());
-    this.#view = new ClusterView(this.#queue, (wanted) => this.#profiles.some(({ name }) => name === wanted), {
+    const isOurs = (wanted: string) => profiles.some(({ schedulerName }) => schedulerName === wanted);
+    const view = this.#view = new ClusterView(queue, isOurs, {
       unreadable: (kind, name, message) => deps.log.error(`Cannot read a ${kind}`, { name, message }),
-    }, this.#sources.around);
-    this.#attempts = new Attempts(config, this.#profiles, {
+    }, sources.around);
+    this.#attempts = new Attempts(config, {
       ...deps,
-      queue: this.#queue,
-      view: this.#view,
-      storage: this.#sources.storage,
+      queue,
+      view,
+      groups: sources.groups,
+      laneOf: (pod) => this.#laneOf(pod),
       stop: this.#stop.signal,
       onSettled: () => this.#kick(),
     });
     showState(deps.metrics, () => this.#state());
-    this.#subscribe();
-    for (const informer of this.#sources.all) informer.start();
     this.#election = this.#runElection();
-    const stopped = new Promise<void>((resolve) => this.#markStopped = resolve);
-    const synced = Promise.all(this.#sources.all.map((informer) => informer.synced));
-    this.ready = Promise.race([stopped, synced.then(() => this.#kick())]);
+    this.ready = Promise.race([new Promise<void>((resolve) => this.#markStopped = resolve), this.#learn()]);
+  }
+
+  async #learn(): Promise<void> {
+    for (const informer of this.#sources.all) informer.start();
+    // Users' plugins gate and sort, so no pod is queued before they are there. Informers tell late subscribers all.
+    await Promise.all(this.#lanes.map(({ loaded }) => loaded));
+    followChanges(this.#sources, { view: this.#view, queue: this.#queue }, (change) => {
+      change(this.#now());
+      this.#kick();
+    });
+    await Promise.all(this.#sources.all.map(({ synced }) => synced));
+    this.#isSynced = true;
+    this.#kick();
   }
 
   /** The first one, for a pod that another scheduler has placed. */
-  #profileOf({ spec }: Readonly<Pod>): Profile {
-    return this.#profiles.find(({ name }) => name === spec?.schedulerName) ??
-      must(this.#profiles[0], "there is a profile");
+  #laneOf({ spec }: Readonly<Pod>): Lane {
+    return this.#lanes.find(({ profile }) => profile.name === spec?.schedulerName) ??
+      must(this.#lanes[0], "there is a profile");
+  }
+
+  #pluginChanged(): void {
+    this.#queue.reconsiderAll(this.#now());
+    this.#queue.wakeFor({ kind: "PluginChange" }, this.#now());
+    this.#kick();
   }
 
   get isLeader(): boolean {
@@ -92,8 +115,13 @@ class Shell implements Scheduler {
     const queued = this.#queue.get(uid);
     const info = snapshot.pod(uid) ?? queued?.info;
     if (info === undefined) return null;
-    const explanation = explain(this.#profileOf(info.pod), snapshot, withVolumes(info, this.#sources.storage));
-    return { ...explanation, gate: queued?.gate ?? null, decision: this.decisions(uid)[0] ?? null };
+    const { profile, guests } = this.#laneOf(info.pod);
+    return {
+      ...explain(profile, snapshot, info),
+      gate: queued?.gate ?? null,
+      decision: this.decisions(uid)[0] ?? null,
+      userPlugins: guests.map(({ state }) => state),
+    };
   }
 
   queue(): readonly QueuedPod[] {
@@ -103,43 +131,18 @@ class Shell implements Scheduler {
   async stop(): Promise<void> {
     if (this.#stop.signal.aborted) return;
     this.#leading = false;
-    this.#current = false;
+    this.#current = null;
     this.#stop.abort();
     this.#markStopped();
     this.#wake?.cancel();
     await this.#attempts.finish();
+    for (const lane of this.#lanes) lane.stop();
     await this.#election.stop();
     for (const informer of this.#sources.all) informer.stop();
   }
 
   #now(): number {
     return this.#deps.clock.monotonic();
-  }
-
-  #subscribe(): void {
-    const then = (change: () => void) => {
-      change();
-      this.#kick();
-    };
-    this.#sources.nodes.subscribe({
-      added: (node) => then(() => this.#view.setNode(undefined, node, this.#now())),
-      updated: (old, node) => then(() => this.#view.setNode(old, node, this.#now())),
-      deleted: (node) => then(() => this.#view.removeNode(node.metadata?.name ?? "", this.#now())),
-    });
-    this.#sources.pods.subscribe({
-      added: (pod) => then(() => this.#view.setPod(undefined, pod, this.#now())),
-      updated: (old, pod) => then(() => this.#view.setPod(old, pod, this.#now())),
-      deleted: (pod) => then(() => this.#view.removePod(pod, this.#now())),
-    });
-    const relabelled = () => then(() => this.#view.namespaceChanged(this.#now()));
-    this.#sources.namespaces.subscribe({
-      added: relabelled,
-      updated: (old, { metadata }) => equalJson(old.metadata?.labels, metadata?.labels) || relabelled(),
-    });
-    const changed = () => then(() => void this.#queue.wakeFor({ kind: "StorageChange" }, this.#now()));
-    for (const informer of Object.values(this.#sources.storage)) {
-      informer.subscribe({ added: changed, updated: changed, deleted: changed });
-    }
   }
 
   #runElection(): LeaderElection {
@@ -158,7 +161,7 @@ class Shell implements Scheduler {
       onStoppedLeading: () => {
         // Binds under way run to their end: each is conditional on the pod's uid and on its having no node.
         this.#leading = false;
-        this.#current = false;
+        this.#current = null;
         for (const informer of this.#sources.busy) informer.pace(limits.standbyGatherMs);
       },
     }, { ...this.#deps, client: electionClient });
@@ -166,16 +169,16 @@ class Shell implements Scheduler {
 
   /** What the last leader bound may still be under way to a standby, and that room must not be given away twice. */
   async #catchUp(leadership: AbortSignal): Promise<void> {
-    const { nodes, pods, busy } = this.#sources;
+    const { caughtUp, busy } = this.#sources;
     for (const informer of busy) informer.pace(0);
     try {
-      await Promise.all([nodes.caughtUp(), pods.caughtUp()]);
+      await caughtUp();
     } catch (error) {
       // The API server holds a bind to nothing but the pod: as good as a scheduler that is alone and late.
       this.#deps.log.warn("Cannot learn whether all pods are known", { error: String(error) });
     }
     if (leadership.aborted || !this.#leading) return;
-    this.#current = true;
+    this.#current = leadership;
     this.#kick();
   }
 
@@ -189,12 +192,12 @@ class Shell implements Scheduler {
   #run(): void {
     this.#kicked = false;
     if (this.#stop.signal.aborted) return;
-    if (this.#current && this.#sources.all.every((informer) => informer.hasSynced)) {
+    if (this.#current && this.#isSynced) {
       const sliceEnd = this.#now() + limits.sliceMs;
       while (this.#attempts.hasRoom) {
         const queued = this.#queue.pop(this.#now());
         if (queued === undefined) break;
-        this.#attempts.make(queued);
+        this.#attempts.make(queued, this.#current);
         if (this.#now() >= sliceEnd) return this.#later(0);
       }
     }

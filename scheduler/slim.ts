@@ -1,13 +1,16 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { disksOf } from "./core/volumes.ts";
 
 /** Drops what scheduling does not read: of 50,000 pods, most of the memory. */
 export function slimPod(pod: Pod): Pod {
   const { managedFields: _managed, annotations: _annotations, ...metadata } = pod.metadata ?? {};
-  const { phase, conditions, startTime, nominatedNodeName } = pod.status ?? {};
+  const { phase, conditions, startTime, nominatedNodeName, resourceClaimStatuses } = pod.status ?? {};
   const scheduled = conditions?.filter(({ type }) => type === "PodScheduled" || type === "DisruptionTarget");
   const { volumes = [], ...spec } = pod.spec ?? { containers: [] };
-  const claimed = volumes.filter((each) => (each.persistentVolumeClaim ?? each.ephemeral) !== undefined);
+  const claimed = volumes.filter((each) =>
+    (each.persistentVolumeClaim ?? each.ephemeral ?? disksOf(each)[0]) !== undefined
+  );
   return {
     ...pod,
     metadata,
@@ -16,6 +19,7 @@ export function slimPod(pod: Pod): Pod {
       ...(phase === undefined ? {} : { phase }),
       ...(startTime === undefined ? {} : { startTime }),
       ...(nominatedNodeName === undefined ? {} : { nominatedNodeName }),
+      ...(resourceClaimStatuses === undefined ? {} : { resourceClaimStatuses }),
       ...(scheduled === undefined ? {} : { conditions: scheduled }),
     },
   };

@@ -6,7 +6,6 @@ import { Judge } from "./core/judge.ts";
 import { podInfo } from "./core/node_info.ts";
 import { Profile } from "./core/profile.ts";
 import { Snapshot } from "./core/snapshot.ts";
-import { withVolumes } from "./core/volumes.ts";
 import { plugins } from "./plugins/mod.ts";
 import { profileOf, type ProfileSettings } from "./plugins/settings.ts";
 import { createSources } from "./sources.ts";
@@ -44,9 +43,12 @@ export function startTrials(deps: Parameters<typeof createSources>[0]): Trials {
           else snapshot.setPod(podInfo(pod), node);
         },
         judge(pod) {
-          const profile = profiles.find(({ name }) => name === pod.spec?.schedulerName) ?? profiles[0];
+          const profile = must(
+            profiles.find(({ name }) => name === pod.spec?.schedulerName) ?? profiles[0],
+            "there is a profile",
+          );
           const unbound = podInfo({ ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } });
-          const judge = new Judge(must(profile, "there is a profile"), snapshot, withVolumes(unbound, sources.storage));
+          const judge = new Judge(profile, snapshot, profile.complete(unbound, snapshot));
           return (name) => {
             const node = must(snapshot.node(name), `${name} is a node of the trial`);
             const code = judge.code(node);

@@ -1,9 +1,10 @@
 import type { RestClient } from "../client/mod.ts";
-import type { Clock, Component, Log, Metrics, Random, Timers } from "../platform/mod.ts";
+import type { Clock, Component, Http, Log, Metrics, Random, Timers, UserModules } from "../platform/mod.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import type { Explanation } from "./core/explanation.ts";
 import type { Plugin } from "./core/plugin.ts";
 import type { QueuedPod } from "./core/queue.ts";
+import type { GuestState } from "./extension/guest.ts";
 import type { ProfileSettings } from "./plugins/settings.ts";
 
 export interface SchedulerConfig {
@@ -11,12 +12,14 @@ export interface SchedulerConfig {
   readonly identity: string;
   /** Only pods with this `spec.schedulerName` are seen. */
   readonly schedulerName: string;
-  /** For the choice among equally good nodes: same seed, same events, same placements. */
+  /** For the choice among equally good nodes: same seed, same pod, same cluster, same node. */
   readonly seed: number;
   /** What filters and scores, in order; those of `plugins/mod.ts` when left out. */
   readonly plugins?: readonly Plugin[];
   /** In the place of those two: a `spec.schedulerName` each. The name above is then the Lease's alone. */
   readonly profiles?: readonly ProfileSettings[] | undefined;
+  /** The API serves PodGroups, and their pods are scheduled together. */
+  readonly gangs?: boolean | undefined;
   readonly timers: {
     readonly leaseDurationMs: number;
     readonly renewDeadlineMs: number;
@@ -41,6 +44,9 @@ export interface SchedulerDeps {
   readonly electionClient?: RestClient;
   /** For Events, so that binds never wait behind them; `client` when left out. */
   readonly eventClient?: RestClient;
+  /** Needed where profiles name plugins of the user's, resp. extenders. */
+  readonly modules?: UserModules | undefined;
+  readonly http?: Pick<Http, "client">;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -64,4 +70,5 @@ export interface Why extends Explanation {
   readonly gate: string | null;
   /** The last one, if this candidate made it and still has it. */
   readonly decision: DecisionRecord | null;
+  readonly userPlugins: readonly GuestState[];
 }

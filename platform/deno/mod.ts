@@ -1,3 +1,4 @@
+import type { UserModules } from "../user_modules.ts";
 import { DiskFaults, faultyDisk, faultyFrames, faultyStreams, LinkFaults } from "../faults/mod.ts";
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
@@ -157,4 +158,9 @@ export async function openNetfilter(): Promise<NetfilterSocket> {
 /** TLS for a server of many names, loaded where there is one. */
 export async function loadTlsStreams(): Promise<TlsStreams> {
   return (await import("./tls_streams.ts")).tlsStreams;
+}
+
+/** Only who runs users' code pays for `node:vm`. */
+export async function loadUserModules(): Promise<UserModules> {
+  return (await import("./user_modules.ts")).createUserModules();
 }

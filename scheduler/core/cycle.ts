@@ -42,6 +42,7 @@ export function decide(
     return { ok: false, evaluated, feasible: 0, nodes: [], message: noNodesMessage, plugins: [] };
   }
   const { evaluator, random } = deps;
+  snapshot.sort();
   snapshot.census.trim();
   const evaluation = evaluator.evaluate(snapshot, pod);
   const { feasible } = evaluation;
@@ -49,7 +50,7 @@ export function decide(
     const judge = new Judge(evaluator.profile, snapshot, pod);
     const nodes = rejectedNodes(judge, evaluation, options.explain);
     const { message, plugins } = diagnose(judge, evaluation);
-    const remedy = evaluator.profile.postFilter?.({ judge, evaluation, random });
+    const remedy = evaluator.profile.postFilter({ judge, evaluation, random });
     const more = remedy === undefined || remedy.kind === "preempt" ? "" : ` ${remedy.message}`;
     return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy };
   }

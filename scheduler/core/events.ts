@@ -14,5 +14,9 @@ export type ClusterEvent =
   | { readonly kind: "AssignedPodUpdate"; readonly old: PodInfo; readonly pod: PodInfo }
   /** A claim, a volume or a class of storage. */
   | { readonly kind: "StorageChange" }
+  /** Devices are offered or free again, or a claim or class has changed. */
+  | { readonly kind: "DeviceChange" }
+  /** A user's plugin is another one. */
+  | { readonly kind: "PluginChange" }
   /** The waiting pod itself changed. */
   | { readonly kind: "PodUpdate"; readonly old: PodInfo; readonly pod: PodInfo };

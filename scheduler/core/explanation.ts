@@ -19,7 +19,10 @@ export interface Explanation {
 
 /** Of a pod that has a node: as if it came once more, and were not there. */
 export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Explanation {
-  const pod = { ...info, pod: { ...info.pod, spec: { containers: [], ...info.pod.spec, nodeName: "" } } };
+  const pod = {
+    ...profile.complete(info, snapshot),
+    pod: { ...info.pod, spec: { containers: [], ...info.pod.spec, nodeName: "" } },
+  };
   const own = snapshot.node(snapshot.placement(pod.uid)?.nodeName ?? "");
   if (own !== undefined) snapshot.suppose(own, info, -1);
   const evaluation = referenceEvaluator(profile).evaluate(snapshot, pod);

@@ -28,6 +28,10 @@ export interface PodInfo {
   readonly claims: readonly string[];
   /** What they ask of the node; null: nothing, or not looked up yet. */
   readonly volumes: VolumeNeeds | null;
+  /** `namespace/name` of its PodGroup. */
+  readonly group: string | null;
+  /** What extenders have said for this attempt. */
+  readonly advice: Advice | null;
   /** Pods with the same one get the same answers from plugins that compile to it, on a node that has not changed. */
   readonly signature: string;
   readonly terms: readonly Term[];
@@ -37,6 +41,20 @@ export interface PodInfo {
   readonly startedAt: number;
   /** Pods with the same one are alike to all other pods: in namespace, labels, terms, and whether they are terminating. */
   readonly likeness: string;
+}
+
+/** By the names of nodes. */
+export interface Advice {
+  readonly refused: ReadonlyMap<string, string>;
+  /** Weighted, of each node that they were shown and have let pass. */
+  readonly scores: ReadonlyMap<string, number>;
+  /** For a pod that fits nowhere: the pods that they let be ended for it. */
+  readonly preemption?: { readonly node: string; readonly victims: readonly PodInfo[] };
+}
+
+export function groupOf({ metadata, spec }: Readonly<Pod>): string | null {
+  const name = spec?.schedulingGroup?.podGroupName;
+  return name === undefined ? null : `${metadata?.namespace}/${name}`;
 }
 
 /** @throws QuantityError, SelectorError */
@@ -57,6 +75,8 @@ export function podInfo(pod: Readonly<Pod>): PodInfo {
     affinity: compileAffinity(pod),
     claims: claimKeysOf(pod),
     volumes: null,
+    group: groupOf(pod),
+    advice: null,
     signature: JSON.stringify([
       spec?.nodeName ?? "",
       spec?.tolerations ?? [],
@@ -90,7 +110,7 @@ export interface Resources {
 export interface NodeInfo {
   readonly name: string;
   node: Readonly<Node>;
-  /** Its place in {@linkcode Snapshot.nodes}; changes when another node goes. */
+  /** Its place in {@linkcode Snapshot.nodes}; changes when another node comes or goes. */
   index: number;
   allocatable: Resources & { pods: number };
   /** Bytes, by each name of each image that it has. */
@@ -100,6 +120,8 @@ export interface NodeInfo {
   readonly pods: Map<string, PodInfo>;
   /** The snapshot's static version at which labels, taints or `unschedulable` last changed here. */
   staticVersion: number;
+  /** Raised whenever a pod comes or goes, or is supposed to. */
+  podsVersion: number;
 }
 
 export function allocatableOf(node: Readonly<Node>): Resources & { pods: number } {
@@ -125,6 +147,7 @@ export function nodeInfo(node: Readonly<Node>, index: number, staticVersion: num
     nonZero: { cpu: 0, memory: 0 },
     pods: new Map(),
     staticVersion,
+    podsVersion: 0,
   };
 }
 
@@ -139,6 +162,7 @@ export function account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
   }
   node.nonZero.cpu += sign * request.nonZeroCpu;
   node.nonZero.memory += sign * request.nonZeroMemory;
+  node.podsVersion++;
   if (sign === 1) node.pods.set(pod.uid, pod);
   else node.pods.delete(pod.uid);
 }

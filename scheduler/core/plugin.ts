@@ -1,5 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { Prng } from "../../base/prng.ts";
+import type { Claim } from "./devices/inventory.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
 import type { Judge } from "./judge.ts";
@@ -18,16 +19,23 @@ export interface Plugin {
   /** As upstream's: Events, metrics and decisions show it. */
   readonly name: string;
   /** Why the pod may not even wait for a node; null when it may. */
-  preEnqueue?(pod: Readonly<Pod>): string | null;
+  preEnqueue?(pod: Readonly<Pod>, cluster: Snapshot): string | null;
+  /** Pods with a higher number are tried first; null: its priority, as with upstream's PrioritySort. */
+  queueSort?(pod: PodInfo): number | null;
   /** What holds before any node is looked at; null: all nodes are. */
   preFilter?(pod: PodInfo): Preselection | null;
   readonly filter?: Filter | ClusterFilter;
-  /** What can be done for a pod that fits nowhere. The first plugin that has one is asked. */
-  postFilter?(attempt: FailedAttempt): Remedy;
+  /** What can be done for a pod that fits nowhere. Plugins are asked until one can; null: it has nothing to say. */
+  postFilter?(attempt: FailedAttempt): Remedy | null;
   readonly score?: Score | ClusterScore;
+  /** Keeps what the pod needs on its node from the pods after it, or says why it cannot. `binding/` goes on from there. */
+  reserve?(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | string | null;
   /** Whether `event` may make `pod`, which this plugin rejected, fit: the queueing hint (KEP-4247). Absent: any may. */
   hint?(pod: PodInfo, event: ClusterEvent): boolean;
 }
+
+/** Ends a reservation: the API knows of it by now, or the pod does not come. */
+export type Release = (wasBound: boolean) => void;
 
 /** The only nodes that are looked at, or why none is. */
 export type Preselection = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
@@ -68,8 +76,10 @@ export interface FailedAttempt {
 
 export type Remedy =
   | { readonly kind: "preempt"; readonly node: string; readonly victims: readonly PodInfo[] }
-  /** `wait`: room that is kept for the pod stays so. */
-  | { readonly kind: "wait" | "none"; readonly message: string };
+  /** A claim gives up devices that tie the pod to nodes where it does not fit. */
+  | { readonly kind: "deallocate"; readonly claim: Claim; readonly message: string }
+  /** `wait`: room that is kept for the pod stays so. `again`: it is tried once more at once. */
+  | { readonly kind: "wait" | "again" | "none"; readonly message: string };
 
 /** Of a victim's condition DisruptionTarget. */
 export const preemptionReason = "PreemptionByScheduler";

@@ -7,12 +7,17 @@ import type {
   ClusterScore,
   CompiledFilter,
   CompiledScore,
+  FailedAttempt,
   Filter,
   Plugin,
   Rank,
+  Release,
+  Remedy,
   Score,
 } from "./plugin.ts";
 import { extremes, normalized } from "./plugin.ts";
+import type { Snapshot } from "./snapshot.ts";
+import { withVolumes } from "./volumes.ts";
 
 /**
  * Why a node cannot take a pod is one int32, its code: 0 when it can; from 1 on the place of the plugin that rejects it
@@ -74,18 +79,21 @@ export class Profile {
   /** The `spec.schedulerName` of its pods. */
   readonly name: string;
   readonly filters: readonly ListedFilter[];
-  readonly postFilter: Plugin["postFilter"];
   readonly scores: readonly ListedScore[];
   /** Of what the kernel scores; 0 for what is not listed. */
   readonly weights: Readonly<Record<CompiledScore, number>>;
   readonly #plugins: ReadonlyMap<string, Plugin>;
   readonly #gates: readonly Plugin[];
+  readonly #sorters: readonly Plugin[];
+  readonly #reservers: readonly Plugin[];
+  readonly #isIgnored: (resource: string) => boolean;
   readonly #preFilters: readonly Plugin[];
   readonly #compiled: { readonly filter: ListedFilter; readonly by: CompiledFilter } | null;
 
-  constructor(plugins: readonly Plugin[], name = "default-scheduler") {
+  /** @param isIgnored of an extended resource: somebody else counts it */
+  constructor(plugins: readonly Plugin[], name = "default-scheduler", isIgnored = (_resource: string) => false) {
     this.name = name;
-    this.postFilter = plugins.find(({ postFilter }) => postFilter !== undefined)?.postFilter;
+    this.#isIgnored = isIgnored;
     this.#plugins = new Map(plugins.map((plugin) => [plugin.name, plugin]));
     invariant(this.#plugins.size === plugins.length, "every plugin has a name of its own");
     this.filters = plugins.flatMap(({ name, filter }) => filter === undefined ? [] : { name, filter })
@@ -101,6 +109,8 @@ export class Profile {
       balance: weight("balance"),
     };
     this.#gates = plugins.filter(({ preEnqueue }) => preEnqueue !== undefined);
+    this.#sorters = plugins.filter(({ queueSort }) => queueSort !== undefined);
+    this.#reservers = plugins.filter(({ reserve }) => reserve !== undefined);
     this.#preFilters = plugins.filter(({ preFilter }) => preFilter !== undefined);
     const compiled = this.filters.flatMap((filter) =>
       filter.compiles === null || filter.compiles === "signature" ? [] : { filter, by: filter.compiles }
@@ -110,12 +120,56 @@ export class Profile {
   }
 
   /** Why the pod may not be tried at all, or null. */
-  gate(pod: Readonly<Pod>): string | null {
+  gate(pod: Readonly<Pod>, cluster: Snapshot): string | null {
     for (const plugin of this.#gates) {
-      const reason = plugin.preEnqueue?.(pod) ?? null;
+      const reason = plugin.preEnqueue?.(pod, cluster) ?? null;
       if (reason !== null) return reason;
     }
     return null;
+  }
+
+  /** Higher ones leave the queue first. */
+  rank(pod: PodInfo): number {
+    for (const plugin of this.#sorters) {
+      const rank = plugin.queueSort?.(pod) ?? null;
+      if (rank !== null) return rank;
+    }
+    return pod.priority;
+  }
+
+  /** A waiting pod as the plugins are to see it now. */
+  complete(waiting: PodInfo, { around }: Snapshot): PodInfo {
+    const pod = withVolumes(waiting, around.storage);
+    if (pod.request.extended.length === 0) return pod;
+    return {
+      ...pod,
+      request: { ...pod.request, extended: pod.request.extended.filter(([name]) => !this.#isIgnored(name)) },
+    };
+  }
+
+  postFilter(attempt: FailedAttempt): Remedy | undefined {
+    let remedy: Remedy | undefined;
+    for (const plugin of this.#plugins.values()) {
+      remedy = plugin.postFilter?.(attempt) ?? remedy;
+      if (remedy !== undefined && remedy.kind !== "none") break;
+    }
+    return remedy;
+  }
+
+  /** By all plugins, or by none. */
+  reserve(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | { plugin: string; message: string } {
+    const held: Release[] = [];
+    const release: Release = (wasBound) => {
+      while (held.length > 0) held.pop()?.(wasBound);
+    };
+    for (const plugin of this.#reservers) {
+      const answer = plugin.reserve?.(pod, node, cluster) ?? null;
+      if (typeof answer === "function") held.push(answer);
+      if (typeof answer !== "string") continue;
+      release(false);
+      return { plugin: plugin.name, message: `running Reserve plugin "${plugin.name}": ${answer}` };
+    }
+    return release;
   }
 
   /** @param by only the plugins whose filter compiles to that */

@@ -12,6 +12,11 @@ export interface QueueConfig {
   readonly leftoverPeriodMs: number;
 }
 
+/** What plugins say of waiting pods. */
+export interface QueueRules extends Pick<Profile, "helps" | "rank"> {
+  gate(pod: PodInfo["pod"]): string | null;
+}
+
 export type QueuePlace = "active" | "backoff" | "unschedulable" | "gated";
 
 /** Why a pod came to where it is, by upstream's names. */
@@ -82,7 +87,7 @@ interface Item {
  */
 export class SchedulingQueue {
   readonly #config: QueueConfig;
-  readonly #profile: Pick<Profile, "gate" | "helps">;
+  readonly #profile: QueueRules;
   readonly #entries = new Map<string, Entry>();
   readonly #active = new Heap<Item>(before);
   readonly #backoff = new Heap<Item>(soonest);
@@ -100,7 +105,7 @@ export class SchedulingQueue {
   #leftoverAt: number;
 
   /** @param profile whose gates and queueing hints decide */
-  constructor(config: QueueConfig, profile: Pick<Profile, "gate" | "helps">, now: number) {
+  constructor(config: QueueConfig, profile: QueueRules, now: number) {
     this.#config = config;
     this.#profile = profile;
     this.#leftoverAt = now + config.leftoverPeriodMs;
@@ -131,10 +136,7 @@ export class SchedulingQueue {
     entry.info = info;
     switch (entry.place) {
       case "gated":
-        entry.gate = this.#profile.gate(info.pod);
-        if (entry.gate !== null) return;
-        entry.timestamp = now;
-        return this.#move(entry, "active", "UnscheduledPodUpdate");
+        return this.reconsider(info.uid, now);
       case "active":
         if (old.priority !== info.priority) this.#move(entry, "active", null);
         return;
@@ -167,6 +169,20 @@ export class SchedulingQueue {
     this.#move(entry, entry.place, "UnscheduledPodAdd");
   }
 
+  /** Asks again whether a gated pod may be tried. */
+  reconsider(uid: string, now: number): void {
+    const entry = this.#entries.get(uid);
+    if (entry?.place !== "gated") return;
+    entry.gate = this.#profile.gate(entry.info.pod);
+    if (entry.gate !== null) return;
+    entry.timestamp = now;
+    this.#move(entry, "active", "UnscheduledPodUpdate");
+  }
+
+  reconsiderAll(now: number): void {
+    for (const uid of this.#entries.keys()) this.reconsider(uid, now);
+  }
+
   /** The pod is gone, or has a node. False when it was not here. */
   delete(uid: string): boolean {
     const entry = this.#entries.get(uid);
@@ -187,6 +203,18 @@ export class SchedulingQueue {
       if (entry === undefined) return undefined;
       this.#tally("PopFromBackoffQ", "active");
     }
+    return this.#begin(entry, now);
+  }
+
+  /** Pops a certain pod before its turn, unless it may not be tried or is being tried. */
+  take(uid: string, now: number): QueuedPod | undefined {
+    const entry = this.#entries.get(uid);
+    return entry === undefined || entry.place === "gated" || entry.place === "inFlight"
+      ? undefined
+      : this.#begin(entry, now);
+  }
+
+  #begin(entry: Entry, now: number): Entry {
     this.#move(entry, "inFlight", null);
     entry.attempts++;
     entry.firstTriedAt ??= now;
@@ -242,6 +270,12 @@ export class SchedulingQueue {
     if (entry?.place === "unschedulable") this.#move(entry, "active", "ForceActivate");
   }
 
+  /** The same, after its backoff. */
+  retry(uid: string, now: number): void {
+    const entry = this.#entries.get(uid);
+    if (entry?.place === "unschedulable") this.#wake(entry, now, "ForceActivate");
+  }
+
   /** Moves what waited long enough. */
   flush(now: number): void {
     for (const heap of [this.#backoff, this.#errorBackoff]) {
@@ -289,7 +323,7 @@ export class SchedulingQueue {
     const item: Item = {
       entry,
       ticket: ++entry.ticket,
-      priority: entry.info.priority,
+      priority: place === "active" || place === "backoff" ? this.#profile.rank(entry.info) : 0,
       timestamp: entry.timestamp,
       backoffUntil: entry.backoffUntil,
     };

@@ -3,7 +3,8 @@ import { prng } from "../../base/prng.ts";
 import { defaultProfile } from "../plugins/mod.ts";
 import { node, pod, type PodOptions } from "../testing.ts";
 import { podInfo } from "./node_info.ts";
-import { SchedulingQueue } from "./queue.ts";
+import { type QueueRules, SchedulingQueue } from "./queue.ts";
+import { Snapshot } from "./snapshot.ts";
 
 const config = { initialBackoffMs: 1000, maxBackoffMs: 10_000, maxUnschedulableMs: 300_000, leftoverPeriodMs: 30_000 };
 
@@ -17,8 +18,14 @@ function popAll(queue: SchedulingQueue, now: number): string[] {
   return names;
 }
 
+const rules: QueueRules = {
+  gate: (each) => defaultProfile.gate(each, new Snapshot()),
+  rank: (each) => defaultProfile.rank(each),
+  helps: (...all) => defaultProfile.helps(...all),
+};
+
 Deno.test("SchedulingQueue pops by priority, then by time, then by arrival", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   queue.set(info("late"), 5);
   queue.set(info("high", { spec: { priority: 10 } }), 9);
   queue.set(info("early"), 1);
@@ -28,7 +35,7 @@ Deno.test("SchedulingQueue pops by priority, then by time, then by arrival", () 
 });
 
 Deno.test("SchedulingQueue lets an unschedulable pod sleep until an event its plugin finds helpful", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const big = info("big", { requests: { cpu: "2" } });
   queue.set(big, 0);
   queue.pop(0);
@@ -40,7 +47,7 @@ Deno.test("SchedulingQueue lets an unschedulable pod sleep until an event its pl
 });
 
 Deno.test("SchedulingQueue doubles the backoff of a woken pod from 1 s to 10 s, yet takes it when nothing else waits", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
   const backoffs: number[] = [];
@@ -58,7 +65,7 @@ Deno.test("SchedulingQueue doubles the backoff of a woken pod from 1 s to 10 s, 
 });
 
 Deno.test("SchedulingQueue keeps a pod whose bind failed for its whole backoff", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
   queue.pop(0);
@@ -71,7 +78,7 @@ Deno.test("SchedulingQueue keeps a pod whose bind failed for its whole backoff",
 });
 
 Deno.test("SchedulingQueue tries a pod again after five minutes without an event", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
   queue.pop(0);
@@ -82,7 +89,7 @@ Deno.test("SchedulingQueue tries a pod again after five minutes without an event
 });
 
 Deno.test("SchedulingQueue does not wake a pod because its status was written", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const p = info("p");
   queue.set(p, 0);
   queue.pop(0);
@@ -96,7 +103,7 @@ Deno.test("SchedulingQueue does not wake a pod because its status was written", 
 });
 
 Deno.test("SchedulingQueue holds a gated pod back until its last gate goes", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const gated = info("g", { spec: { schedulingGates: [{ name: "x" }, { name: "y" }] } });
   queue.set(gated, 0);
   assert.equal(queue.counts().gated, 1);
@@ -109,7 +116,7 @@ Deno.test("SchedulingQueue holds a gated pod back until its last gate goes", () 
 
 Deno.test("SchedulingQueue loses no pod and doubles none through 20,000 random calls", () => {
   const random = prng(5);
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const known = new Map<string, "waiting" | "inFlight">();
   let now = 0;
   for (let step = 0; step < 20_000; step++) {
@@ -155,7 +162,7 @@ Deno.test("SchedulingQueue loses no pod and doubles none through 20,000 random c
 });
 
 Deno.test("SchedulingQueue counts who came to which place, and why, by upstream's names", () => {
-  const queue = new SchedulingQueue(config, defaultProfile, 0);
+  const queue = new SchedulingQueue(config, rules, 0);
   const [a, gated] = [info("a"), info("gated", { spec: { schedulingGates: [{ name: "g" }] } })];
   queue.set(a, 0);
   queue.set(gated, 0);

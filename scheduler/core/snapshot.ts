@@ -3,6 +3,7 @@ import type { ContainerImage, Node } from "../../api/gen/types.ts";
 import { adjust, Census } from "./census.ts";
 import { account, allocatableOf, type NodeInfo, nodeInfo, type PodInfo } from "./node_info.ts";
 import { Nominations } from "./nominations.ts";
+import { PodGroups } from "./pod_groups.ts";
 import { noSurroundings, type Surroundings } from "./surroundings.ts";
 
 interface Placed {
@@ -31,9 +32,11 @@ export class Snapshot {
   #assumed = 0;
   #version = 0;
   #staticVersion = 0;
+  #isSorted = true;
 
   readonly census: Census = new Census(this.#nodes);
   readonly nominations: Nominations = new Nominations();
+  readonly groups: PodGroups = new PodGroups();
   readonly around: Surroundings;
 
   constructor(around: Surroundings = noSurroundings) {
@@ -107,6 +110,7 @@ export class Snapshot {
   #addNode(node: Readonly<Node>, name: string): void {
     const info = nodeInfo(node, this.#nodes.length, this.#nextStaticVersion());
     this.#nodes.push(info);
+    this.#isSorted = false;
     this.#byName.set(name, info);
     for (const uid of this.#waiting.get(name) ?? []) {
       this.#account(info, must(this.#pods.get(uid), "a waiting pod is known").info, 1);
@@ -131,6 +135,20 @@ export class Snapshot {
     last.index = gone.index;
     last.staticVersion = this.#staticVersion;
     this.#nodes[gone.index] = last;
+    this.#isSorted = false;
+  }
+
+  /** Puts the nodes in order of name, so that a lot falls the same way in whatever order they were learned of. */
+  sort(): void {
+    if (this.#isSorted) return;
+    this.#isSorted = true;
+    const staticVersion = this.#nextStaticVersion();
+    this.#nodes.sort((a, b) => a.name < b.name ? -1 : 1).forEach((node, index) => {
+      if (node.index === index) return;
+      node.index = index;
+      node.staticVersion = staticVersion;
+      this.#touch(node);
+    });
   }
 
   /** A pod that the API server says is on `nodeName`: replaces what was known or assumed of it. */
@@ -159,6 +177,7 @@ export class Snapshot {
     if (placed.assumed) this.#assumed--;
     const { info, nodeName } = placed;
     adjust(this.#priorities, info.priority, -1);
+    this.groups.recordPlacement(info.group, -1);
     const node = this.#byName.get(nodeName);
     if (node === undefined) {
       const waiting = this.#waiting.get(nodeName);
@@ -175,6 +194,7 @@ export class Snapshot {
     this.#pods.set(info.uid, { info, nodeName, assumed });
     if (assumed) this.#assumed++;
     adjust(this.#priorities, info.priority, 1);
+    this.groups.recordPlacement(info.group, 1);
     const node = this.#byName.get(nodeName);
     if (node !== undefined) {
       this.#account(node, info, 1);

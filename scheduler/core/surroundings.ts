@@ -1,6 +1,10 @@
 import type { PodDisruptionBudget } from "../../api/gen/types.ts";
 import type { Labels, Selector } from "../../api/labels.ts";
+import { Inventory } from "./devices/inventory.ts";
+import type { DeviceSources } from "./devices/wishes.ts";
 import type { PodInfo } from "./node_info.ts";
+import { emptyShelf } from "./shelf.ts";
+import { noVolumes, type VolumeSources } from "./volumes.ts";
 
 /** What plugins read beside nodes and pods, as of now. */
 export interface Surroundings {
@@ -8,6 +12,17 @@ export interface Surroundings {
   /** What selects the pods of the same Services and the same controller; empty: it has neither. */
   readonly peersOf: (pod: PodInfo) => Selector;
   readonly budgets: (namespace: string) => readonly Readonly<PodDisruptionBudget>[];
+  readonly storage: VolumeSources;
+  readonly devices: DeviceSources;
+  /** How many pods of a PodGroup get nodes together, or none does; undefined: there is no such group. */
+  readonly quorumOf: (group: string) => number | undefined;
 }
 
-export const noSurroundings: Surroundings = { namespaceLabels: () => undefined, peersOf: () => [], budgets: () => [] };
+export const noSurroundings: Surroundings = {
+  namespaceLabels: () => undefined,
+  peersOf: () => [],
+  budgets: () => [],
+  storage: noVolumes(),
+  devices: { claims: emptyShelf, classes: emptyShelf, inventory: new Inventory(), selects: null },
+  quorumOf: () => 0,
+};

@@ -2,7 +2,7 @@ import { SelectorError } from "../../api/labels.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import { QuantityError } from "../../api/quantity.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
-import { type PodInfo, podInfo } from "./node_info.ts";
+import { groupOf, type PodInfo, podInfo } from "./node_info.ts";
 import type { Nomination } from "./nominations.ts";
 import type { SchedulingQueue } from "./queue.ts";
 import { Snapshot } from "./snapshot.ts";
@@ -86,13 +86,28 @@ export class ClusterView {
       return this.setPod(undefined, pod, now);
     }
     if (isPodTerminal(pod)) return this.removePod(pod, now);
+    if (old === undefined) this.#join(pod, now);
     const nodeName = pod.spec?.nodeName ?? "";
     if (nodeName === "") this.#setWaiting(old, pod, now);
     else this.#setAssigned(old, pod, nodeName, now);
   }
 
+  /** A PodGroup is there, or has enough pods now. */
+  groupChanged(group: string, now: number): void {
+    for (const uid of this.snapshot.groups.members(group)) this.#queue.reconsider(uid, now);
+  }
+
+  #join(pod: Readonly<Pod>, now: number): void {
+    const group = groupOf(pod);
+    if (group === null) return;
+    const { groups, around } = this.snapshot;
+    groups.join(group, pod.metadata?.uid ?? "");
+    if (groups.members(group).size === around.quorumOf(group)) this.groupChanged(group, now);
+  }
+
   removePod(pod: Readonly<Pod>, now: number): void {
     const uid = pod.metadata?.uid ?? "";
+    this.snapshot.groups.leave(groupOf(pod) ?? "", uid);
     this.#queue.delete(uid);
     this.release(uid, now);
     const removed = this.snapshot.removePod(uid);
@@ -101,7 +116,8 @@ export class ClusterView {
 
   /** Takes back a decision whose bind failed; what it held is free again. */
   forget(info: PodInfo, now: number): void {
-    if (this.snapshot.forget(info.uid)) this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: info }, now);
+    this.snapshot.forget(info.uid);
+    this.#queue.wakeFor({ kind: "AssignedPodDelete", pod: info }, now);
   }
 
   #setWaiting(old: Readonly<Pod> | undefined, pod: Readonly<Pod>, now: number): void {

@@ -1,6 +1,28 @@
-import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
-import { bestVolume, classOf, isReachedFrom, waitsForConsumer } from "../../api/volume_binding.ts";
-import type { PodInfo } from "./node_info.ts";
+import type {
+  CSIDriver,
+  CSINode,
+  CSIStorageCapacity,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  StorageClass,
+  Volume,
+  VolumeAttachment,
+} from "../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
+import { parseQuantity } from "../../api/quantity.ts";
+import {
+  bestVolume,
+  bindingMarks,
+  classOf,
+  isReachedFrom,
+  localProvisioner,
+  otherDiskLabel,
+  requestedSize,
+  waitsForConsumer,
+} from "../../api/volume_binding.ts";
+import { labelOf, type PodInfo } from "./node_info.ts";
+import { emptyShelf, type Shelf } from "./shelf.ts";
 
 /** What a pod's claims ask of its node, as of now. */
 export interface VolumeNeeds {
@@ -15,20 +37,44 @@ export interface VolumeNeeds {
 }
 
 export interface UnboundClaim {
+  readonly key: string;
   readonly claim: Readonly<PersistentVolumeClaim>;
+  readonly storageClass: Readonly<StorageClass>;
+  /** The node that was chosen for it with another pod, or in an earlier attempt. */
+  readonly selected: string | undefined;
   /** Among which one must be reached from the node, unless one can be made. */
   readonly free: readonly Readonly<PersistentVolume>[];
-  readonly isMade: boolean;
+  /** Where its driver has room for it; null: the driver does not tell. */
+  readonly room: readonly Readonly<CSIStorageCapacity>[] | null;
 }
 
-/** Where claims and volumes are looked up; informers have this shape. */
 export interface VolumeSources {
-  readonly claims: { get(key: string): Readonly<PersistentVolumeClaim> | undefined };
-  readonly volumes: {
-    get(name: string): Readonly<PersistentVolume> | undefined;
-    list(): readonly Readonly<PersistentVolume>[];
+  readonly claims: Shelf<PersistentVolumeClaim>;
+  /** Index `free`: by class those that are not bound. */
+  readonly volumes: Shelf<PersistentVolume>;
+  readonly classes: Shelf<StorageClass>;
+  readonly drivers: Shelf<CSIDriver>;
+  readonly csiNodes: Shelf<CSINode>;
+  /** Index `class`. */
+  readonly capacities: Shelf<CSIStorageCapacity>;
+  /** Index `node`. */
+  readonly attachments: Shelf<VolumeAttachment>;
+  /** By claim, while its pod is being bound: where, and which free volume is counted on. */
+  readonly promised: Map<string, { readonly node: string; readonly volume: string | undefined }>;
+}
+
+export function noVolumes(): VolumeSources {
+  const none = emptyShelf;
+  return {
+    claims: none,
+    volumes: none,
+    classes: none,
+    drivers: none,
+    csiNodes: none,
+    capacities: none,
+    attachments: none,
+    promised: new Map(),
   };
-  readonly classes: { get(name: string): Readonly<StorageClass> | undefined };
 }
 
 const nothing = { reason: null, bound: [], unbound: [], exclusive: [] } satisfies VolumeNeeds;
@@ -38,10 +84,11 @@ export function withVolumes(pod: PodInfo, sources: VolumeSources): PodInfo {
 }
 
 /** @see kubernetes pkg/scheduler/framework/plugins/volumebinding */
-export function volumeNeeds(pod: PodInfo, { claims, volumes, classes }: VolumeSources): VolumeNeeds {
+export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
+  const { claims, volumes, classes } = sources;
   const bound: Readonly<PersistentVolume>[] = [];
   const unbound: UnboundClaim[] = [];
-  for (const key of pod.claims) {
+  for (const key of new Set(pod.claims)) {
     const name = key.slice(pod.namespace.length + 1);
     const claim = claims.get(key);
     if (claim === undefined) {
@@ -64,21 +111,88 @@ export function volumeNeeds(pod: PodInfo, { claims, volumes, classes }: VolumeSo
       continue;
     }
     const storageClass = classes.get(classOf(claim) ?? "");
-    if (!waitsForConsumer(storageClass)) {
+    if (storageClass === undefined || !waitsForConsumer(storageClass)) {
       return { ...nothing, reason: "pod has unbound immediate PersistentVolumeClaims" };
     }
-    const isMade = storageClass?.provisioner.startsWith("kubernetes.io/") === false;
-    unbound.push({ claim, free: isMade ? [] : volumes.list(), isMade });
+    unbound.push(unboundClaim(key, claim, storageClass, sources));
   }
+  unbound.sort((a, b) => Number(requestedSize(a.claim) - requestedSize(b.claim)));
   const exclusive = pod.claims.filter((key) => claims.get(key)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   return { reason: null, bound, unbound, exclusive };
 }
 
+function unboundClaim(
+  key: string,
+  claim: Readonly<PersistentVolumeClaim>,
+  storageClass: Readonly<StorageClass>,
+  { volumes, drivers, capacities, promised }: VolumeSources,
+): UnboundClaim {
+  const name = classOf(claim) ?? "";
+  const taken = new Set(promised.entries().filter(([other]) => other !== key).map(([, { volume }]) => volume));
+  const holdsIt = ({ capacity = "0", maximumVolumeSize = capacity }: Readonly<CSIStorageCapacity>) =>
+    parseQuantity(maximumVolumeSize).nanos >= requestedSize(claim);
+  const tells = drivers.get(storageClass.provisioner)?.spec?.storageCapacity === true;
+  // Where volumes are only found, a node that has lost its last one must not hold the claim for ever.
+  const marked = provisions(storageClass) ? claim.metadata?.annotations?.[bindingMarks.selectedNode] : undefined;
+  return {
+    key,
+    claim,
+    storageClass,
+    selected: promised.get(key)?.node ?? marked,
+    free: volumes.byIndex("free", name).filter(({ metadata }) => !taken.has(metadata?.name)),
+    room: tells ? capacities.byIndex("class", name).filter(holdsIt) : null,
+  };
+}
+
+function provisions({ provisioner }: Readonly<StorageClass>): boolean {
+  return !provisioner.startsWith("kubernetes.io/");
+}
+
+function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {
+  const { provisioner, allowedTopologies = [] } = storageClass;
+  if (!provisions(storageClass) || (provisioner === localProvisioner && labelOf(node, otherDiskLabel) !== undefined)) {
+    return false;
+  }
+  return allowedTopologies.length === 0 ||
+    allowedTopologies.some(({ matchLabelExpressions: all = [] }) =>
+      all.length > 0 && all.every(({ key, values }) => values.some((value) => value === labelOf(node, key)))
+    );
+}
+
+/** The free volume that each claim without one would get on this node, if any; no two get the same. */
+export function matchVolumes({ unbound }: VolumeNeeds, node: Readonly<Node>) {
+  const matches = new Map<UnboundClaim, Readonly<PersistentVolume> | undefined>();
+  for (const each of unbound) {
+    const taken = new Set(matches.values());
+    matches.set(each, bestVolume(each.claim, each.free.filter((volume) => !taken.has(volume)), node));
+  }
+  return matches;
+}
+
 /** Why the pod cannot have its volumes on this node. */
-export function volumeConflicts({ bound, unbound }: VolumeNeeds, node: Readonly<Node>): string[] {
-  if (!bound.every((volume) => isReachedFrom(volume, node))) {
+export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): string[] {
+  if (!needs.bound.every((volume) => isReachedFrom(volume, node))) {
     return ["node(s) didn't match PersistentVolume's node affinity"];
   }
-  const isServed = ({ claim, free, isMade }: UnboundClaim) => isMade || bestVolume(claim, free, node) !== undefined;
-  return unbound.every(isServed) ? [] : ["node(s) didn't find available persistent volumes to bind"];
+  const { name, labels } = node.metadata ?? {};
+  for (const [{ storageClass, selected = name, room }, volume] of matchVolumes(needs, node)) {
+    if (selected !== name || (volume === undefined && !provisionsOn(storageClass, node))) {
+      return ["node(s) didn't find available persistent volumes to bind"];
+    }
+    const hasRoom = room?.some(({ nodeTopology }) =>
+      nodeTopology !== undefined && matchesLabelSelector(nodeTopology, labels)
+    );
+    if (volume === undefined && hasRoom === false) return ["node(s) did not have enough free storage"];
+  }
+  return [];
+}
+
+/** The disks that a pod's volume names by itself, without a claim. */
+export function disksOf(volume: Readonly<Volume>): { id: string; readOnly: boolean | undefined }[] {
+  const { gcePersistentDisk: gce, awsElasticBlockStore: aws, iscsi, rbd } = volume;
+  if (gce) return [{ id: `gce ${gce.pdName}`, readOnly: gce.readOnly }];
+  if (aws) return [{ id: `aws ${aws.volumeID}`, readOnly: false }];
+  if (iscsi) return [{ id: `iscsi ${iscsi.iqn}`, readOnly: iscsi.readOnly }];
+  return rbd?.monitors?.map((monitor) => ({ id: `rbd ${monitor} ${rbd.pool} ${rbd.image}`, readOnly: rbd.readOnly })) ??
+    [];
 }

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import { node, pod } from "../testing.ts";
 import { podInfo } from "./node_info.ts";
-import { volumeConflicts, volumeNeeds, type VolumeSources } from "./volumes.ts";
+import { emptyShelf } from "./shelf.ts";
+import { noVolumes, volumeConflicts, volumeNeeds, type VolumeSources } from "./volumes.ts";
 
 const info = podInfo(pod("web", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] } }));
 
@@ -12,9 +13,14 @@ function sources(
   storageClass?: StorageClass,
 ): VolumeSources {
   return {
-    claims: { get: (key) => key === "default/data" ? claim : undefined },
-    volumes: { get: (name) => volumes.find(({ metadata }) => metadata?.name === name), list: () => volumes },
-    classes: { get: () => storageClass },
+    ...noVolumes(),
+    claims: { ...emptyShelf, get: (key) => key === "default/data" ? claim : undefined },
+    volumes: {
+      ...emptyShelf,
+      get: (name) => volumes.find(({ metadata }) => metadata?.name === name),
+      byIndex: () => volumes,
+    },
+    classes: { ...emptyShelf, get: () => storageClass },
   };
 }
 

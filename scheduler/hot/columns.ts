@@ -47,8 +47,8 @@ export class Columns {
     return this.#count;
   }
 
-  /** Takes over what changed. */
-  sync(snapshot: Snapshot): void {
+  /** Takes over what changed. @returns the indexes of those nodes */
+  sync(snapshot: Snapshot): readonly number[] {
     const { nodes } = snapshot;
     const changed = snapshot.takeDirty(this.#profile.name);
     // A profile of this name may have been here before.
@@ -58,12 +58,13 @@ export class Columns {
       this.#engine = createScoreEngine(Math.max(nodes.length, this.#engine.capacity * 2), limits.maxSignatures);
       this.#slots.clear();
       for (const node of nodes) this.#write(node);
-      return;
+      return changed;
     }
     for (const index of dirty) {
       const node = nodes[index];
       if (node !== undefined) this.#write(node);
     }
+    return changed;
   }
 
   #write(node: NodeInfo): void {

@@ -1,11 +1,13 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
 import { invariant } from "../../base/assert.ts";
 import type { Evaluator } from "../core/evaluation.ts";
+import type { PodInfo } from "../core/node_info.ts";
 import { normalized } from "../core/plugin.ts";
 import type { Profile } from "../core/profile.ts";
+import { Blocks } from "./blocks.ts";
 import { Columns } from "./columns.ts";
 import { OneByOne, type Share } from "./one_by_one.ts";
-import { type Kernel, twinKernel } from "./twin.ts";
+import { twinKernel } from "./twin.ts";
 
 /** How long filter and score take, in the unit of `now`. */
 export interface KernelTimes {
@@ -27,28 +29,38 @@ export function hotEvaluator(
   invariant(compiled, "the kernel filters by NodeResourcesFit, so every profile lists it");
   const columns = new Columns(profile);
   const oneByOne = new OneByOne(profile);
-  let engine: ScoreEngine | undefined;
-  let kernel: Kernel | undefined;
+  const runnersOf = (engine: ScoreEngine) => {
+    const kernel = kind === "wasm" ? engine : twinKernel(engine);
+    return { engine, kernel, blocks: new Blocks(kernel, engine) };
+  };
+  let runners = runnersOf(columns.engine);
+  /** The pod for which the columns hold the kernel's results and nothing else, and how many like it came before it. */
+  let last: PodInfo | null = null;
+  let run = 0;
+  let staticVersion = -1;
   return {
     profile,
     evaluate(snapshot, pod) {
-      columns.sync(snapshot);
-      if (engine !== columns.engine || kernel === undefined) {
-        engine = columns.engine;
-        kernel = kind === "wasm" ? engine : twinKernel(engine);
-      }
+      const changed = columns.sync(snapshot);
+      if (runners.engine !== columns.engine) runners = runnersOf(columns.engine);
+      const { engine, kernel, blocks } = runners;
+      run = last !== null && staticVersion === snapshot.staticVersion && areAlike(last, pod) ? run + 1 : 0;
+      staticVersion = snapshot.staticVersion;
+      if (run < 2) blocks.reset(columns.count, run === 0);
+      else for (const index of changed) blocks.changed(index);
       const { reasons, scores, result } = engine;
       const { count } = columns;
       const word = (index: number): number => result[index] ?? 0;
       const startedAt = times === null ? 0 : times.now();
       const slot = columns.slot(snapshot, pod);
-      kernel.filter(count, slot, columns.extra(snapshot, pod), pod.request);
-      oneByOne.filter(snapshot, pod, engine, slot);
+      blocks.filter(slot, columns.extra(snapshot, pod), pod.request);
+      const wasAsked = oneByOne.filter(snapshot, pod, engine, slot);
+      if (wasAsked) blocks.reset(count, true);
       const feasible = word(resultWords.feasible);
       const filteredAt = times === null ? 0 : times.now();
       let shares: ReadonlyMap<string, Share> | undefined;
       if (feasible > 0) {
-        kernel.score(count, slot, pod.request, profile.weights);
+        blocks.score(slot, pod.request, profile.weights);
         shares = oneByOne.score(snapshot, pod, engine);
       } else scores.fill(-1, 0, count);
       if (times !== null) {
@@ -57,7 +69,8 @@ export function hotEvaluator(
         if (feasible > 0) times.scored(times.now() - filteredAt);
       }
       const best = feasible > 0 ? word(resultWords.best) : -1;
-      const using = kernel;
+      const isKernels = !wasAsked && shares?.size === 0;
+      last = isKernels ? pod : null;
       return {
         feasible,
         best,
@@ -73,10 +86,17 @@ export function hotEvaluator(
           }
           return byPlugin;
         },
-        pick: (tie) => using.pick(count, best, tie),
+        pick: (tie) => isKernels ? blocks.pick(best, tie) : kernel.pick(count, best, tie),
         reason: (index) => reasons[index] ?? 0,
         score: (index) => scores[index] ?? -1,
       };
     },
   };
+}
+
+/** To the kernel. */
+function areAlike({ signature, request: a }: PodInfo, { signature: other, request: b }: PodInfo): boolean {
+  return a.cpu === b.cpu && a.memory === b.memory && a.ephemeral === b.ephemeral && a.any === b.any &&
+    a.nonZeroCpu === b.nonZeroCpu && a.nonZeroMemory === b.nonZeroMemory &&
+    a.extended.length + b.extended.length === 0 && signature === other;
 }

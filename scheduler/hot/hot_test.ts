@@ -48,6 +48,9 @@ function mutate(random: Prng, snapshot: Snapshot, step: number, placed: string[]
   }
 }
 
+/** A hundred cases each. `deno task soak:scheduler` makes it a million in all. */
+const seeds = Number(Deno.env.get("SCHEDULER_SEEDS") ?? 30);
+
 /** Filters at both ends of the list and a score, none of which compiles to anything. */
 const odd: Plugin = {
   name: "Odd",
@@ -68,7 +71,7 @@ for (
     new Profile([odd, ...plugins, last]),
   ]] as const
 ) {
-  Deno.test(`hotEvaluator in WASM equals evaluation by ${title} in 3,000 random clusters: reasons, scores, winners`, () => {
+  Deno.test(`hotEvaluator in WASM equals evaluation by ${title} in ${seeds * 100} random clusters: reasons, scores, winners`, () => {
     compare(profile);
   });
 }
@@ -76,7 +79,7 @@ for (
 function compare(profile: Profile): void {
   let feasible = 0;
   let ties = 0;
-  for (let seed = 1; seed <= 30; seed++) {
+  for (let seed = 1; seed <= seeds; seed++) {
     const random = prng(seed);
     // The dirty set has one consumer a profile, so each evaluator gets a snapshot of its own, fed by the same calls.
     const worlds = [
@@ -107,6 +110,26 @@ function compare(profile: Profile): void {
   assert.ok(feasible > 5_000, `the clusters must have feasible nodes, had ${feasible}`);
   assert.ok(ties > 50, `there must be ties, were ${ties}`);
 }
+
+Deno.test("hotEvaluator rescoring only what changed, for runs of like pods, equals evaluation from scratch", () => {
+  for (let seed = 1; seed <= seeds / 10; seed++) {
+    const random = prng(seed);
+    const snapshot = new Snapshot();
+    const count = 130 + random.int(70);
+    for (let i = 0; i < count; i++) snapshot.setNode(randomNode(random, `n${i}`));
+    const [hot, reference] = [hotEvaluator(defaultProfile), referenceEvaluator(defaultProfile)];
+    let like = podInfo(randomPod(random, "first"));
+    for (let step = 0; step < 200; step++) {
+      if (random.int(20) === 0) like = podInfo(randomPod(random, "next"));
+      if (random.int(50) === 0) snapshot.setNode(randomNode(random, `n${random.int(count + 5)}`));
+      if (random.int(50) === 0) snapshot.sort();
+      if (random.int(4) === 0) snapshot.removePod(`${random.int(step + 1)}`);
+      const got = copy(hot.evaluate(snapshot, like), snapshot);
+      assert.deepEqual(got, copy(reference.evaluate(snapshot, like), snapshot), `seed ${seed} step ${step}`);
+      snapshot.setPod({ ...like, uid: `${step}` }, snapshot.nodes[got.winners[0] ?? 0]?.name ?? "");
+    }
+  }
+});
 
 Deno.test("hotEvaluator keeps answering right when more signatures are used than it has slots", () => {
   const random = prng(7);

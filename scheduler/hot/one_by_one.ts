@@ -24,8 +24,8 @@ export class OneByOne {
     this.#scores = profile.scores.filter(({ compiles }) => compiles === null);
   }
 
-  /** After the kernel's `filter`: a node keeps the reason of the plugin that comes first in the profile. */
-  filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): void {
+  /** After the kernel's `filter`: a node keeps the reason of the plugin that comes first in the profile. @returns whether any was asked */
+  filter(snapshot: Snapshot, pod: PodInfo, engine: ScoreEngine, slot: number): boolean {
     const { nodes, nominations } = snapshot;
     const { reasons } = engine;
     let wasAsked = this.#preselect(snapshot, pod, reasons);
@@ -48,6 +48,7 @@ export class OneByOne {
       }
     }
     if (wasAsked) sumUp(nodes.length, engine, slot);
+    return wasAsked;
   }
 
   /** Not in the signature's column: it may depend on anything, such as the pod's claims. @returns whether there is one */

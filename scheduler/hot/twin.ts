@@ -67,12 +67,12 @@ export function twinKernel(engine: ScoreEngine): Kernel {
   }
 
   return {
-    filter(count, slot, useExtra, request) {
+    filter(count, slot, useExtra, request, from = 0) {
       const { code, taints, affinity } = engine.slot(slot);
       let feasible = 0;
       let maxTaints = 0;
       let maxAffinity = 0;
-      for (let i = 0; i < count; i++) {
+      for (let i = from; i < count; i++) {
         let reason = code[i] as number;
         if (reason === 0) reason = fit(i, request) | (useExtra ? extra[i] as number : 0);
         reasons[i] = reason;
@@ -85,14 +85,14 @@ export function twinKernel(engine: ScoreEngine): Kernel {
       result[resultWords.maxTaints] = maxTaints;
       result[resultWords.maxAffinity] = maxAffinity;
     },
-    score(count, slot, request, weights) {
+    score(count, slot, request, weights, from = 0) {
       const { taints, affinity } = engine.slot(slot);
       const maxTaints = result[resultWords.maxTaints] as number;
       const maxAffinity = result[resultWords.maxAffinity] as number;
       const useBalance = request.cpu !== 0 || request.memory !== 0;
       let best = -1;
       let ties = 0;
-      for (let i = 0; i < count; i++) {
+      for (let i = from; i < count; i++) {
         if (reasons[i] !== 0) {
           scores[i] = -1;
           continue;
@@ -112,9 +112,9 @@ export function twinKernel(engine: ScoreEngine): Kernel {
       result[resultWords.best] = best;
       result[resultWords.ties] = ties;
     },
-    pick(count, best, tie) {
+    pick(count, best, tie, from = 0) {
       let left = tie;
-      for (let i = 0; i < count; i++) {
+      for (let i = from; i < count; i++) {
         if (scores[i] === best && left-- === 0) return i;
       }
       return -1;

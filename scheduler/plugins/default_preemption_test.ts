@@ -29,12 +29,13 @@ function victims(
       }, `n${i}`);
     }
   });
-  const before = structuredClone(snapshot.nodes);
+  const state = () => structuredClone(snapshot.nodes.map(({ podsVersion: _, ...rest }) => rest));
+  const before = state();
   const wanted = podInfo(pod("new", { requests: { cpu: `${cpu}` }, spec: { priority: 10, ...more.spec } }));
   const decision = decide(snapshot, wanted, { evaluator: hotEvaluator(defaultProfile), random: prng(1) }, {
     explain: 1,
   });
-  assert.deepEqual(snapshot.nodes, before, "all that was supposed is taken back");
+  assert.deepEqual(state(), before, "all that was supposed is taken back");
   assert.ok(!decision.ok && decision.remedy !== undefined);
   return decision.remedy.kind === "preempt"
     ? decision.remedy.victims.map(({ name }) => name).join()

@@ -2,6 +2,7 @@ import type { NodeAffinity, TopologySpreadConstraint } from "../../api/gen/types
 import type { Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
 import { defaultPreemption, type DefaultPreemptionArgs } from "./default_preemption.ts";
+import { extenders } from "./extenders.ts";
 import { interPodAffinity, type InterPodAffinityArgs } from "./inter_pod_affinity.ts";
 import { plugins } from "./mod.ts";
 import { withAddedAffinity } from "./node_affinity.ts";
@@ -19,15 +20,49 @@ export interface ProfileSettings {
   readonly off?: Readonly<Partial<Record<ExtensionPoint, readonly string[]>>>;
   readonly weights?: Readonly<Record<string, number>>;
   readonly args?: PluginArgs;
+  readonly userPlugins?: readonly UserPluginSettings[];
+  readonly extenders?: readonly ExtenderSettings[];
+}
+
+export interface UserPluginSettings {
+  readonly name: string;
+  /** An absolute path. */
+  readonly module: string;
+  readonly args: Readonly<Record<string, string>>;
+}
+
+/** By upstream's names. */
+export interface ExtenderSettings {
+  readonly urlPrefix: string;
+  readonly filterVerb?: string;
+  readonly prioritizeVerb?: string;
+  readonly preemptVerb?: string;
+  readonly bindVerb?: string;
+  readonly weight?: number;
+  /** Milliseconds. */
+  readonly httpTimeout?: number;
+  readonly nodeCacheCapable?: boolean;
+  readonly ignorable?: boolean;
+  readonly managedResources?: readonly { readonly name: string; readonly ignoredByScheduler?: boolean }[];
+  /** PEM. */
+  readonly tlsConfig?: { readonly ca?: string; readonly cert?: string; readonly key?: string };
 }
 
 export interface PluginArgs extends InterPodAffinityArgs, DefaultPreemptionArgs {
   readonly scoringStrategy?: ScoringStrategy;
+  readonly ignoredResources?: readonly string[];
+  readonly ignoredResourceGroups?: readonly string[];
   readonly addedAffinity?: NodeAffinity;
   readonly defaultConstraints?: readonly TopologySpreadConstraint[];
 }
 
-export function profileOf({ schedulerName, off = {}, weights = {}, args = {} }: ProfileSettings): Profile {
+export function profileOf(settings: ProfileSettings): Profile {
+  return profileWith([], settings);
+}
+
+/** @param users the user's plugins, which come after ours */
+export function profileWith(users: readonly Plugin[], settings: ProfileSettings): Profile {
+  const { schedulerName, off = {}, weights = {}, args = {} } = settings;
   const { scoringStrategy, addedAffinity, defaultConstraints } = args;
   const told: (Plugin | undefined)[] = [
     interPodAffinity(args),
@@ -36,14 +71,30 @@ export function profileOf({ schedulerName, off = {}, weights = {}, args = {} }: 
     addedAffinity && withAddedAffinity(addedAffinity),
     scoringStrategy && { ...nodeResourcesFit, score: scoreBy(scoringStrategy) },
   ];
-  const listed = plugins.map((usual) => {
+  const listed = [...plugins, ...users, ...settings.extenders?.length ? [extenders] : []].map((usual: Plugin) => {
     const plugin = { ...told.find((each) => each?.name === usual.name) ?? usual };
     for (const point of extensionPoints) if (off[point]?.includes(plugin.name)) delete plugin[point];
-    if (off.filter?.includes(plugin.name)) delete plugin.preFilter;
+    if (off.filter?.includes(plugin.name)) {
+      delete plugin.preFilter;
+      if (plugins.includes(usual)) delete plugin.reserve;
+    }
     if (plugin.score !== undefined) {
       plugin.score = { ...plugin.score, weight: weights[plugin.name] ?? plugin.score.weight };
     }
     return plugin;
   });
-  return new Profile(listed, schedulerName);
+  return new Profile(listed, schedulerName, (resource) => isIgnored(resource, settings));
+}
+
+function isIgnored(resource: string, { args = {}, extenders = [] }: ProfileSettings): boolean {
+  const { ignoredResources = [], ignoredResourceGroups = [] } = args;
+  return ignoredResources.includes(resource) ||
+    ignoredResourceGroups.some((group) => resource.startsWith(`${group}/`)) ||
+    extenders.flatMap(({ managedResources = [] }) => managedResources)
+      .some(({ name, ignoredByScheduler }) => ignoredByScheduler && name === resource);
+}
+
+/** Whether it shows pods and nodes to somebody else's code. */
+export function seesAll({ userPlugins = [], extenders = [] }: ProfileSettings): boolean {
+  return userPlugins.length + extenders.length > 0;
 }

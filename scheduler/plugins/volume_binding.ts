@@ -1,5 +1,5 @@
 import type { Plugin } from "../core/plugin.ts";
-import { volumeConflicts } from "../core/volumes.ts";
+import { matchVolumes, volumeConflicts } from "../core/volumes.ts";
 
 /** A pod runs where its volumes are, or can be. */
 export const volumeBinding = {
@@ -9,6 +9,14 @@ export const volumeBinding = {
     applies: ({ volumes }) => volumes !== null,
     reject: ({ volumes }, { node }) => volumes === null ? [] : volumeConflicts(volumes, node),
   },
-  hint: (_pod, { kind }) =>
-    kind === "NodeAdd" || kind === "NodeUpdate" || kind === "PodUpdate" || kind === "StorageChange",
+  reserve({ volumes }, { node, name }, { around: { storage: { promised } } }) {
+    if (volumes === null) return null;
+    const matches = [...matchVolumes(volumes, node)].filter(([{ key }]) => !promised.has(key));
+    for (const [{ key }, volume] of matches) promised.set(key, { node: name, volume: volume?.metadata?.name });
+    return () => matches.forEach(([{ key }]) => promised.delete(key));
+  },
+  hint(_pod, event) {
+    if (event.kind === "AssignedPodDelete") return event.pod.claims.length > 0;
+    return ["NodeAdd", "NodeUpdate", "PodUpdate", "StorageChange"].includes(event.kind);
+  },
 } satisfies Plugin;

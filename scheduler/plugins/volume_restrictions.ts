@@ -1,22 +1,42 @@
+import type { PodInfo } from "../core/node_info.ts";
 import { passes, type Plugin } from "../core/plugin.ts";
+import { disksOf } from "../core/volumes.ts";
 
+const noDisk = ["node(s) had no available disk"];
 const inUse = [
   "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
 ];
 
-/** A claim of mode ReadWriteOncePod serves one pod of the whole cluster. @see KEP-2485 */
+function disks({ pod }: PodInfo) {
+  return pod.spec?.volumes?.flatMap(disksOf) ?? [];
+}
+
+function clash(a: PodInfo, b: PodInfo): boolean {
+  return disks(b).some((one) => disks(a).some(({ id, readOnly }) => id === one.id && !(readOnly && one.readOnly)));
+}
+
+/**
+ * A claim of mode ReadWriteOncePod serves one pod of the whole cluster (KEP-2485). A disk that a pod names itself is
+ * written by one pod of a node.
+ */
 export const volumeRestrictions = {
   name: "VolumeRestrictions",
   filter: {
-    prepare({ volumes }, { census }) {
-      if (volumes === null || volumes.exclusive.length === 0) return null;
-      return () => volumes.exclusive.some((claim) => census.isInUse(claim)) ? inUse : passes;
+    prepare(pod, { census }) {
+      const exclusive = pod.volumes?.exclusive ?? [];
+      const hasDisks = disks(pod).length > 0;
+      if (exclusive.length === 0 && !hasDisks) return null;
+      return ({ pods }) => {
+        if (hasDisks && pods.values().some((other) => clash(pod, other))) return noDisk;
+        return exclusive.some((claim) => census.isInUse(claim)) ? inUse : passes;
+      };
     },
-    sameWords: true,
     preemptible: () => true,
   },
   hint(pod, event) {
-    if (event.kind === "AssignedPodDelete") return event.pod.claims.some((claim) => pod.claims.includes(claim));
-    return event.kind === "StorageChange" || event.kind === "NodeDelete";
+    if (event.kind === "AssignedPodDelete") {
+      return clash(pod, event.pod) || event.pod.claims.some((claim) => pod.claims.includes(claim));
+    }
+    return event.kind === "StorageChange" || event.kind === "NodeDelete" || event.kind === "NodeAdd";
   },
 } satisfies Plugin;

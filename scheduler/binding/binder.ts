@@ -1,0 +1,155 @@
+import { pods } from "../../api/resources.ts";
+import type { Pod } from "../../api/gen/types.ts";
+import { ApiError, isNotFound, type RestClient, wasNotSent } from "../../client/mod.ts";
+import type { Log, Timers } from "../../platform/mod.ts";
+import { adjust } from "../core/census.ts";
+import type { PodInfo } from "../core/node_info.ts";
+import * as limits from "../limits.ts";
+import type { Binding, BindPlugin } from "./plugin.ts";
+
+export interface BinderDeps {
+  readonly client: RestClient;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly stop: AbortSignal;
+  /** What is being written of the pod and has to arrive first. */
+  readonly settle: (uid: string) => Promise<void> | undefined;
+  /** `size` has become less. */
+  readonly onRoom: () => void;
+}
+
+export interface BindOrder {
+  readonly pod: PodInfo;
+  readonly node: string;
+  readonly plugins: readonly BindPlugin[];
+  /** Whether the decision still holds, after a wait. */
+  readonly stands: () => boolean;
+}
+
+const beforeBind = [["permit", "Permit"], ["preBind", "PreBind"]] as const;
+
+/** First delay between two looks at a pod whose bind got no answer; doubles up to the maximum. */
+const lookAgainBaseMs = 50;
+const lookAgainMaxMs = 2_000;
+
+/** Runs binds beside the scheduling loop. The caller keeps `size` within `limits.maxConcurrentBinds`. */
+export class Binder {
+  readonly #deps: BinderDeps;
+  readonly #running = new Set<Promise<void>>();
+  readonly #waits = new Map<BindOrder, number>();
+
+  constructor(deps: BinderDeps) {
+    this.#deps = deps;
+  }
+
+  /** Without those that only wait. */
+  get size(): number {
+    return this.#running.size - this.#waits.size;
+  }
+
+  /** @param done called once, with null when the pod has the node for certain; else the `cause` is what the plugin threw */
+  start(order: BindOrder, done: (error: Error | null) => void): void {
+    const run = this.#bind(order).then((error) => {
+      this.#running.delete(run);
+      done(error);
+      this.#deps.onRoom();
+    });
+    this.#running.add(run);
+  }
+
+  async idle(): Promise<void> {
+    while (this.#running.size > 0) await Promise.all(this.#running);
+  }
+
+  async #bind(order: BindOrder): Promise<Error | null> {
+    const { pod, node, plugins } = order;
+    const binding: Binding = { pod, node, until: (isDone, timeoutMs) => this.#until(order, isDone, timeoutMs) };
+    await this.#deps.settle(pod.uid);
+    for (const [point, title] of beforeBind) {
+      for (const plugin of plugins) {
+        const work = plugin[point]?.(binding);
+        if (work === undefined) continue;
+        try {
+          await work;
+          requireStanding(order);
+        } catch (cause) {
+          // The pod has not been touched: its room is free again.
+          return failure(title, plugin.name, cause);
+        }
+      }
+    }
+    const error = await this.#write(binding, plugins);
+    if (error === null) plugins.forEach((plugin) => plugin.postBind?.(binding));
+    return error;
+  }
+
+  async #write(binding: Binding, plugins: readonly BindPlugin[]): Promise<Error | null> {
+    const { pod, node } = binding;
+    let name = "";
+    try {
+      for (const plugin of plugins) {
+        name = plugin.name;
+        const work = plugin.bind?.(binding);
+        if (work !== undefined && await work) return null;
+      }
+      name = "DefaultBinder";
+      await this.#deps.client.bind(pod.namespace, pod.name, pod.uid, node);
+      return null;
+    } catch (cause) {
+      const error = failure("Bind", name, cause);
+      return isDecided(cause) ? error : await this.#look(pod, node, error);
+    }
+  }
+
+  async #until(order: BindOrder, isDone: () => boolean, timeoutMs: number): Promise<void> {
+    adjust(this.#waits, order, 1);
+    this.#deps.onRoom();
+    try {
+      for (let waitedMs = 0; !isDone();) {
+        requireStanding(order);
+        if (waitedMs >= timeoutMs) throw new Error("context deadline exceeded");
+        const delayMs = Math.min(1 + Math.floor(waitedMs / 4), limits.lookMaxMs);
+        await this.#deps.timers.sleep(delayMs, this.#deps.stop);
+        waitedMs += delayMs;
+      }
+    } finally {
+      adjust(this.#waits, order, -1);
+    }
+  }
+
+  /**
+   * Whether a bind without an answer was carried out. Until that is known the pod keeps its place in the snapshot, since
+   * others must not be given room that it may hold; and its bind slot, since nobody answers anyway.
+   */
+  async #look(info: PodInfo, nodeName: string, failure: Error): Promise<Error | null> {
+    for (let delayMs = lookAgainBaseMs;; delayMs = Math.min(delayMs * 2, lookAgainMaxMs)) {
+      if (this.#deps.stop.aborted) return failure;
+      try {
+        const pod = await this.#deps.client.get<Pod>(pods, info.name, info.namespace);
+        return pod.metadata?.uid === info.uid && pod.spec?.nodeName === nodeName ? null : failure;
+      } catch (error) {
+        if (isNotFound(error)) return failure;
+        this.#deps.log.debug("Cannot learn whether a pod was bound", { pod: info.key, error: String(error) });
+      }
+      try {
+        await this.#deps.timers.sleep(delayMs, this.#deps.stop);
+      } catch {
+        return failure;
+      }
+    }
+  }
+}
+
+/** A clear no. A timeout (504) or an error behind the server (500) may hide a write that happened. */
+function isDecided(error: unknown): boolean {
+  return wasNotSent(error) || error instanceof ApiError && error.code !== 504 && error.code !== 500;
+}
+
+function requireStanding({ stands }: BindOrder): void {
+  if (!stands()) throw new Error("the pod is gone, or another scheduler leads");
+}
+
+function failure(point: string, plugin: string, cause: unknown): Error {
+  const text = `running ${point} plugin "${plugin}": ${cause instanceof Error ? cause.message : cause}`;
+  return new Error(point === "Bind" ? `binding rejected: ${text}` : text, { cause });
+}

@@ -1,0 +1,114 @@
+import type { AllocationResult, Pod } from "../../api/gen/types.ts";
+import { pods, resourceClaims } from "../../api/resources.ts";
+import { formatTime } from "../../api/time.ts";
+import { isConflict, type RestClient } from "../../client/mod.ts";
+import type { Clock } from "../../platform/mod.ts";
+import type { Claim } from "../core/devices/inventory.ts";
+import { claimsOf, type DeviceSources } from "../core/devices/wishes.ts";
+import * as limits from "../limits.ts";
+import type { Binding, BindPlugin } from "./plugin.ts";
+
+const finalizer = "resource.kubernetes.io/delete-protection";
+
+export interface DeviceBinderDeps {
+  readonly client: RestClient;
+  readonly clock: Clock;
+  readonly devices: DeviceSources;
+  /** Resolves when `devices` shows all that has been written. */
+  readonly caughtUp: () => Promise<void>;
+}
+
+/** Writes into a pod's claims which devices they have and that the pod uses them, and waits until the devices are ready. */
+export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
+  async function bind(binding: Binding): Promise<void> {
+    const claims = claimsOf(binding.pod.pod, deps.devices);
+    if (typeof claims === "string") throw new Error(claims);
+    const isSeenReady = ({ metadata }: Claim) => {
+      const seen = deps.devices.claims.get(`${metadata?.namespace}/${metadata?.name}`);
+      return seen !== undefined && isReserved(seen, binding) && isReady(seen);
+    };
+    try {
+      for (const claim of claims) await reserve(claim, binding, deps);
+      await binding.until(() => claims.every(isSeenReady), limits.deviceBindMs);
+    } catch (error) {
+      await Promise.allSettled(claims.map((claim) => giveUp(claim, binding.pod.uid, deps.client)));
+      // The devices stay promised until it is known which writes went through.
+      await deps.caughtUp();
+      throw error;
+    }
+  }
+  return {
+    name: "DynamicResources",
+    preBind: (binding) => binding.pod.pod.spec?.resourceClaims?.length ? bind(binding) : undefined,
+  };
+}
+
+function reserve(known: Claim, binding: Binding, { client, clock, devices }: DeviceBinderDeps): Promise<void> {
+  const decided = devices.inventory.allocationOf(known);
+  return change(known, client, async (claim) => {
+    const { finalizers = [], name } = claim.metadata ?? {};
+    const { allocation = { ...decided, allocationTimestamp: formatTime(clock.now()) }, reservedFor = [] } =
+      claim.status ?? {};
+    if (decided === undefined || devicesOf(allocation) !== devicesOf(decided)) {
+      throw new Error(`claim ${name} got allocated elsewhere in the meantime`);
+    }
+    if (isReserved(claim, binding)) return;
+    const guarded = finalizers.includes(finalizer) ? claim : await client.update(resourceClaims, {
+      ...claim,
+      metadata: { ...claim.metadata, finalizers: [...finalizers, finalizer] },
+    });
+    const pod = { resource: "pods", name: binding.pod.name, uid: binding.pod.uid };
+    await client.update(resourceClaims, {
+      ...guarded,
+      status: { ...claim.status, allocation, reservedFor: [...reservedFor, pod] },
+    }, "status");
+  });
+}
+
+/** Takes the pod off the claim, which loses its devices if no other pod uses it. A pod that has a node keeps them. */
+export function giveUp(known: Claim, podUid: string, client: RestClient): Promise<void> {
+  return change(known, client, async (claim) => {
+    const { reservedFor: all = [] } = claim.status ?? {};
+    const own = all.find(({ uid }) => uid === podUid);
+    if (own !== undefined && (await client.get<Pod>(pods, own.name, claim.metadata?.namespace)).spec?.nodeName) return;
+    const reservedFor = all.filter((each) => each !== own);
+    const status = reservedFor.length === 0 ? {} : { ...claim.status, reservedFor };
+    await client.update(resourceClaims, { ...claim, status }, "status");
+  });
+}
+
+async function change(known: Claim, client: RestClient, write: (claim: Claim) => Promise<void>): Promise<void> {
+  const { name = "", namespace, uid } = known.metadata ?? {};
+  for (let tries = 1;; tries++) {
+    const claim = await client.get<Claim>(resourceClaims, name, namespace);
+    if (claim.metadata?.uid !== uid) throw new Error(`claim ${name} got replaced in the meantime`);
+    try {
+      return await write(claim);
+    } catch (error) {
+      if (!isConflict(error) || tries === limits.maxClaimTries) throw error;
+    }
+  }
+}
+
+function idOf({ driver, pool, device }: { driver: string; pool: string; device: string }): string {
+  return `${driver}/${pool}/${device}`;
+}
+
+function devicesOf({ devices }: AllocationResult): string {
+  return devices?.results?.map(idOf).join() ?? "";
+}
+
+function isReserved({ status }: Claim, { pod }: Binding): boolean {
+  return status?.reservedFor?.some(({ uid }) => uid === pod.uid) ?? false;
+}
+
+/** @throws when a device says that it never will be @see KEP-5007 */
+function isReady({ metadata, status }: Claim): boolean {
+  return (status?.allocation?.devices?.results ?? []).map((result) => {
+    const said = status?.devices?.find((each) => idOf(each) === idOf(result))?.conditions ?? [];
+    const holds = (type: string) => said.some((each) => each.type === type && each.status === "True");
+    const failure = result.bindingFailureConditions?.find(holds);
+    if (failure !== undefined) throw new Error(`claim ${metadata?.name} binding failed: ${failure}`);
+    return result.bindingConditions?.every(holds) ?? true;
+  }).every(Boolean);
+}

@@ -1,0 +1,54 @@
+import type { AllocationResult, DeviceRequestAllocationResult, NodeSelectorTerm } from "../../../api/gen/types.ts";
+import type { Claim } from "./inventory.ts";
+import type { Choice } from "./search.ts";
+import { concerns } from "./wishes.ts";
+
+/** A claim's `status.allocation`. @param all for all claims of the pod */
+export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: string): AllocationResult {
+  const choices = all.filter(({ way }) => way.claim === claim);
+  const ways = [...new Set(choices.map(({ way }) => way))];
+  const config = [
+    ...ways.flatMap(({ deviceClass, name }) =>
+      (deviceClass.spec?.config ?? []).map((each) => ({ ...each, source: "FromClass", requests: [name] }))
+    ),
+    ...(claim.spec?.devices?.config ?? []).filter((each) => ways.some((way) => concerns(each, way)))
+      .map((each) => ({ ...each, source: "FromClaim" })),
+  ];
+  const term = termOf(choices, nodeName);
+  return {
+    devices: { results: choices.map(resultOf), ...config.length > 0 && { config } },
+    ...term && { nodeSelector: { nodeSelectorTerms: [term] } },
+  };
+}
+
+function resultOf({ way, offer: { device, slice }, consumes }: Choice, index: number): DeviceRequestAllocationResult {
+  const { adminAccess, tolerations, claim } = way;
+  const { bindingConditions, bindingFailureConditions } = device;
+  // As unique as the claim's uid, and the same when the decision is made again.
+  const shareID = `${claim.metadata?.uid?.slice(0, -2)}${index.toString(16).padStart(2, "0")}`;
+  return {
+    request: way.name,
+    driver: slice.driver,
+    pool: slice.pool.name,
+    device: device.name,
+    ...adminAccess && { adminAccess },
+    ...tolerations && { tolerations },
+    ...bindingConditions && { bindingConditions },
+    ...bindingFailureConditions && { bindingFailureConditions },
+    ...device.allowMultipleAllocations && { shareID, consumedCapacity: consumes },
+  };
+}
+
+/** Where all of the devices can be used; null: everywhere. A device's selector has one term. */
+function termOf(choices: readonly Choice[], nodeName: string): NodeSelectorTerm | null {
+  if (choices.some(({ offer }) => offer.reach.nodeName || offer.device.bindsToNode)) {
+    return { matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] };
+  }
+  const terms = choices.flatMap(({ offer }) => offer.reach.nodeSelector?.nodeSelectorTerms ?? []);
+  const joined: NodeSelectorTerm = {};
+  for (const part of ["matchExpressions", "matchFields"] as const) {
+    const distinct = new Map(terms.flatMap((term) => term[part] ?? []).map((each) => [JSON.stringify(each), each]));
+    if (distinct.size > 0) joined[part] = [...distinct.values()];
+  }
+  return terms.length === 0 ? null : joined;
+}

@@ -1,0 +1,68 @@
+/** What is used up of devices: capacity of one that several claims share (KEP-5075), counters of its partitions (KEP-4815). */
+import type { DeviceCapacity } from "../../../api/gen/types.ts";
+import { bigValue, formatQuantity, parseQuantity, quantityFromInteger } from "../../../api/quantity.ts";
+import type { Offer } from "./inventory.ts";
+
+export type Amounts = Readonly<Record<string, string>>;
+
+function nanos(text = "0"): bigint {
+  return parseQuantity(text).nanos;
+}
+
+/** A name without a domain has the driver's. */
+export function named<T>({ slice }: Offer, values: Readonly<Record<string, T>> = {}, name: string): T | undefined {
+  const full = (each: string) => each.includes("/") ? each : `${slice.driver}/${each}`;
+  return Object.entries(values).find(([key]) => full(key) === full(name))?.[1];
+}
+
+/** What a request takes of each capacity of the device; null: the device cannot give that. */
+export function consumption(offer: Offer, requests: Amounts = {}): Amounts | null {
+  const { capacity = {} } = offer.device;
+  if (Object.keys(requests).some((name) => named(offer, capacity, name) === undefined)) return null;
+  const taken: [string, string][] = [];
+  for (const [name, each] of Object.entries(capacity)) {
+    const amount = roundedUp(named(offer, requests, name), each);
+    if (amount === undefined || nanos(amount) > nanos(each.value)) return null;
+    taken.push([name, amount]);
+  }
+  return Object.fromEntries(taken);
+}
+
+function roundedUp(
+  asked: string | undefined,
+  { value, requestPolicy: policy = {} }: DeviceCapacity,
+): string | undefined {
+  if (asked === undefined) return policy.default ?? value;
+  if (policy.validValues?.length) return policy.validValues.find((each) => nanos(each) >= nanos(asked));
+  if (policy.validRange === undefined) return asked;
+  const { min, max = value, step = "0" } = policy.validRange;
+  if (nanos(asked) <= nanos(min)) return min;
+  const [least = 0n, size = 0n, wanted = 0n] = [min, step, asked].map((each) => bigValue(parseQuantity(each)));
+  const amount = size <= 0n ? asked : formatQuantity(
+    quantityFromInteger(least + (wanted - least + size - 1n) / size * size, parseQuantity(step).format),
+  );
+  return nanos(amount) > nanos(max) ? undefined : amount;
+}
+
+export function holdsAll({ device }: Offer, shares: readonly Amounts[]): boolean {
+  return Object.entries(device.capacity ?? {}).every(([name, { value }]) =>
+    shares.reduce((sum, share) => sum + (Object.hasOwn(share, name) ? nanos(share[name]) : 0n), 0n) <= nanos(value)
+  );
+}
+
+/** Whether the counters that the device draws on are enough for it beside the devices in use. */
+export function countersSuffice(offer: Offer, isUsed: (other: Offer) => boolean): boolean {
+  const { device: { consumesCounters = [] }, pool } = offer;
+  if (consumesCounters.length === 0) return true;
+  const draws = pool.offers.filter((other) => other === offer || isUsed(other))
+    .flatMap(({ device }) => device.consumesCounters ?? []);
+  return consumesCounters.every(({ counterSet, counters = {} }) => {
+    const set = pool.slices.flatMap(({ sharedCounters = [] }) => sharedCounters).find(({ name }) =>
+      name === counterSet
+    );
+    const onSet = draws.filter((draw) => draw.counterSet === counterSet);
+    return Object.keys(counters).every((name) =>
+      onSet.reduce((sum, draw) => sum + nanos(draw.counters?.[name]?.value), 0n) <= nanos(set?.counters?.[name]?.value)
+    );
+  });
+}

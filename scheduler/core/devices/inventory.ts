@@ -1,0 +1,144 @@
+import type {
+  AllocationResult,
+  Device,
+  DeviceRequestAllocationResult,
+  Node,
+  ResourceSlice,
+  ResourceSliceSpec,
+  ResourceV1ResourceClaim,
+} from "../../../api/gen/types.ts";
+import { matchesNodeSelector } from "../../../api/node_selector.ts";
+
+export type Claim = Readonly<ResourceV1ResourceClaim>;
+
+/** The newest slices of one pool of one driver. */
+export interface Pool {
+  /** `driver/pool`. */
+  readonly id: string;
+  readonly slices: readonly Readonly<ResourceSliceSpec>[];
+  readonly offers: readonly Offer[];
+  /** False while its driver is publishing it: nothing is taken from it then. */
+  readonly isWhole: boolean;
+}
+
+export interface Offer {
+  /** `driver/pool/device`. */
+  readonly id: string;
+  readonly device: Readonly<Device>;
+  readonly slice: Readonly<ResourceSliceSpec>;
+  readonly pool: Pool;
+  /** From which nodes it can be used. */
+  readonly reach: Pick<Device, "nodeName" | "nodeSelector" | "allNodes">;
+}
+
+export function reaches({ nodeName, nodeSelector, allNodes }: Offer["reach"], node: Readonly<Node>): boolean {
+  if (nodeName) return nodeName === node.metadata?.name;
+  return nodeSelector === undefined ? allNodes === true : matchesNodeSelector(nodeSelector, node);
+}
+
+/** Sets by a key; an empty one is gone. */
+class Groups<T> {
+  readonly #byKey = new Map<string, Set<T>>();
+
+  of(key: string): T[] {
+    return [...this.#byKey.get(key) ?? []];
+  }
+
+  record(key: string, item: T, sign: 1 | -1): void {
+    const items = this.#byKey.get(key) ?? new Set();
+    if (sign === 1) this.#byKey.set(key, items.add(item));
+    else if (items.delete(item) && items.size === 0) this.#byKey.delete(key);
+  }
+}
+
+/** Which devices there are, and who has them: by the API's word, or by a decision that is on its way there. */
+export class Inventory {
+  readonly #slicesOfPool = new Groups<Readonly<ResourceSlice>>();
+  /** Under "" those that name no node. */
+  readonly #slicesOfNode = new Groups<Readonly<ResourceSlice>>();
+  readonly #pools = new Map<string, Pool>();
+  /** Both by the claim's uid. */
+  readonly #written = new Map<string, AllocationResult>();
+  readonly #promised = new Map<string, { readonly allocation: AllocationResult; pods: number }>();
+  readonly #uses = new Groups<DeviceRequestAllocationResult>();
+
+  /** @param sign -1 with the very object that was recorded with 1 */
+  recordSlice(slice: Readonly<ResourceSlice>, sign: 1 | -1): void {
+    this.#slicesOfPool.record(poolIdOf(slice), slice, sign);
+    this.#slicesOfNode.record(slice.spec.nodeName ?? "", slice, sign);
+    this.#pools.delete(poolIdOf(slice));
+  }
+
+  recordClaim(claim: Claim, sign: 1 | -1): void {
+    const allocation = claim.status?.allocation;
+    if (allocation === undefined) return;
+    this.#change(claim, (uid) => sign === 1 ? this.#written.set(uid, allocation) : this.#written.delete(uid));
+  }
+
+  /** Keeps the devices for the claim. Pods that share it each do so. @returns what ends that */
+  promise(claim: Claim, allocation: AllocationResult): () => void {
+    const promise = this.#promised.get(claim.metadata?.uid ?? "") ?? { allocation, pods: 0 };
+    promise.pods++;
+    this.#change(claim, (uid) => this.#promised.set(uid, promise));
+    return () => this.#change(claim, (uid) => --promise.pods === 0 && this.#promised.delete(uid));
+  }
+
+  allocationOf({ metadata: { uid = "" } = {} }: Claim): AllocationResult | undefined {
+    return this.#written.get(uid) ?? this.#promised.get(uid)?.allocation;
+  }
+
+  isPromised({ metadata: { uid = "" } = {} }: Claim): boolean {
+    return this.#promised.has(uid);
+  }
+
+  /** Without those by administrators, which take nothing away. */
+  usesOf({ id }: Offer): readonly DeviceRequestAllocationResult[] {
+    return this.#uses.of(id);
+  }
+
+  /** Those that may have something for the node, in order of name. */
+  poolsNear(node: Readonly<Node>): Pool[] {
+    const shared = this.#slicesOfNode.of("").filter(({ spec }) => spec.perDeviceNodeSelection || reaches(spec, node));
+    const ids = new Set([...this.#slicesOfNode.of(node.metadata?.name ?? ""), ...shared].map(poolIdOf));
+    return [...ids].sort().map((id) => {
+      const pool = this.#pools.get(id) ?? poolOf(id, this.#slicesOfPool.of(id));
+      this.#pools.set(id, pool);
+      return pool;
+    });
+  }
+
+  #change(claim: Claim, change: (uid: string) => unknown): void {
+    const count = (sign: 1 | -1) => {
+      for (const use of this.allocationOf(claim)?.devices?.results ?? []) {
+        if (!use.adminAccess) this.#uses.record(`${use.driver}/${use.pool}/${use.device}`, use, sign);
+      }
+    };
+    count(-1);
+    change(claim.metadata?.uid ?? "");
+    count(1);
+  }
+}
+
+function poolIdOf({ spec }: Readonly<ResourceSlice>): string {
+  return `${spec.driver}/${spec.pool.name}`;
+}
+
+function poolOf(id: string, all: Readonly<ResourceSlice>[]): Pool {
+  const generation = all.reduce((newest, { spec }) => Math.max(newest, spec.pool.generation ?? 0), 0);
+  const slices = all.sort((a, b) => `${a.metadata?.name}` < `${b.metadata?.name}` ? -1 : 1).map(({ spec }) => spec)
+    .filter(({ pool }) => (pool.generation ?? 0) === generation);
+  const offers: Offer[] = [];
+  const pool = { id, slices, offers, isWhole: slices.length === slices[0]?.pool.resourceSliceCount };
+  for (const slice of slices) {
+    for (const device of slice.devices ?? []) {
+      offers.push({
+        id: `${id}/${device.name}`,
+        device,
+        slice,
+        pool,
+        reach: slice.perDeviceNodeSelection ? device : slice,
+      });
+    }
+  }
+  return pool;
+}

@@ -1,0 +1,76 @@
+import type { DeviceClass, ExactDeviceRequest, Pod } from "../../../api/gen/types.ts";
+import { controllerOf } from "../../../api/pods.ts";
+import type { Claim, Inventory, Offer } from "./inventory.ts";
+
+/** Whether a CEL expression holds for a device, or why that cannot be told. */
+export type Selects = (expression: string, offer: Offer) => boolean | string;
+
+export interface DeviceSources {
+  readonly claims: { get(key: string): Claim | undefined };
+  readonly classes: { get(name: string): Readonly<DeviceClass> | undefined };
+  readonly inventory: Inventory;
+  /** Null until CEL is loaded, which a cluster without claims is spared. */
+  readonly selects: Selects | null;
+}
+
+/** One way to serve a request: the only one, or one of its `firstAvailable`. */
+export interface Way extends Readonly<ExactDeviceRequest> {
+  readonly claim: Claim;
+  readonly request: string;
+  /** `request`, or `request/subrequest`. */
+  readonly name: string;
+  /** Its place among `firstAvailable`; null: it is the only one. */
+  readonly rank: number | null;
+  readonly deviceClass: Readonly<DeviceClass>;
+}
+
+/** The claims that a pod needs, or why it has to wait for them. */
+export function claimsOf({ metadata, spec, status }: Readonly<Pod>, { claims }: DeviceSources): Claim[] | string {
+  const pod = `${metadata?.namespace}/${metadata?.name}`;
+  const found = new Set<Claim>();
+  for (const entry of spec?.resourceClaims ?? []) {
+    const naming = entry.resourceClaimName
+      ? entry
+      : status?.resourceClaimStatuses?.find(({ name }) => name === entry.name);
+    if (naming === undefined) return `pod "${pod}": ResourceClaim not created yet`;
+    if (naming.resourceClaimName === undefined) continue; // Its controller found that none is needed.
+    const key = `${metadata?.namespace}/${naming.resourceClaimName}`;
+    const claim = claims.get(key);
+    if (claim === undefined) return `could not find ResourceClaim "${key}"`;
+    if (claim.metadata?.deletionTimestamp !== undefined) {
+      return `resourceclaim "${naming.resourceClaimName}" is being deleted`;
+    }
+    if (naming !== entry && controllerOf(claim.metadata)?.uid !== metadata?.uid) {
+      return `ResourceClaim ${key} was not created for pod ${pod} (pod is not owner)`;
+    }
+    found.add(claim);
+  }
+  return [...found];
+}
+
+/** For each request of the claims its ways, the preferred one first; or what is wrong with one. */
+export function wishesOf(claims: readonly Claim[], { classes }: DeviceSources): Way[][] | string {
+  const wishes: Way[][] = [];
+  for (const claim of claims) {
+    for (const { name: request, exactly, firstAvailable = [] } of claim.spec?.devices?.requests ?? []) {
+      const asked = exactly === undefined
+        ? firstAvailable.map((each, rank) => ({ ...each, name: `${request}/${each.name}`, rank }))
+        : [{ ...exactly, name: request, rank: null }];
+      const ways: Way[] = [];
+      for (const each of asked) {
+        const deviceClass = classes.get(each.deviceClassName);
+        if (deviceClass === undefined) {
+          return `request ${each.name}: device class ${each.deviceClassName} does not exist`;
+        }
+        ways.push({ ...each, claim, request, deviceClass });
+      }
+      wishes.push(ways);
+    }
+  }
+  return wishes;
+}
+
+/** Whether a constraint or a configuration that names these requests is meant for this way. */
+export function concerns({ requests = [] }: { readonly requests?: readonly string[] }, way: Way): boolean {
+  return requests.length === 0 || requests.includes(way.request) || requests.includes(way.name);
+}

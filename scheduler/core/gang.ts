@@ -1,0 +1,89 @@
+import type { PodInfo } from "./node_info.ts";
+import { type Placement, refused, takeBack } from "./placement.ts";
+import type { Remedy } from "./plugin.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+const plugin = "GangScheduling";
+
+/** How many more pods of the pod's gang must find a node before one may be bound. */
+export function shortOfQuorum({ around, groups }: Snapshot, { group }: PodInfo): number {
+  return group === null ? 0 : Math.max(0, (around.quorumOf(group) ?? 0) - groups.placed(group));
+}
+
+/**
+ * Places `needed` of a gang's waiting pods or more, or none. It is one synchronous step, so two gangs never hold half of
+ * the room each. Pods are ended for a gang only if that makes room for enough of it.
+ */
+export function placeGang(
+  snapshot: Snapshot,
+  pods: readonly PodInfo[],
+  needed: number,
+  place: (pod: PodInfo) => Placement,
+): Placement[] {
+  // Room that is kept for a member must not count beside the member itself.
+  const kept = pods.flatMap(({ uid }) => snapshot.nominations.of(uid) ?? []);
+  const restore = () => kept.forEach((each) => snapshot.nominations.set(each));
+  const inTurn = (pod: PodInfo) => {
+    const placement = place(pod);
+    if (placement.decision.ok || preemptionOf(placement) !== null) snapshot.nominations.delete(pod.uid);
+    return placement;
+  };
+  const plain = pods.map(inTurn);
+  restore();
+  if (plain.filter(({ decision }) => decision.ok).length >= needed) {
+    // Those left over have all chosen their victims in the same cluster: they choose again, one by one.
+    return plain.map((each) => preemptionOf(each) === null ? each : withRemedy(each, { kind: "again", message: "" }));
+  }
+  for (const placement of plain) takeBack(snapshot, placement);
+  const isWaiting = kept.some(({ victims }) => victims.some((uid) => snapshot.pod(uid) !== undefined));
+  const forced = isWaiting || !plain.some(preemptionOf) ? [] : tryByForce(snapshot, pods, inTurn);
+  restore();
+  if (forced.filter(preemptionOf).length >= needed) return forced;
+  return plain.map((each) => {
+    const message = isWaiting ? waitingMessage : "pod group is unschedulable";
+    if (!each.decision.ok && each.decision.remedy?.kind === "deallocate") return each;
+    return withRemedy(each.decision.ok ? refused(each, plugin, message) : each, {
+      kind: isWaiting ? "wait" : "none",
+      message,
+    });
+  });
+}
+
+const waitingMessage = "pod group is waiting for preemption to complete";
+
+/** Each member with the victims of those before it gone. One that needs none has its room kept. Changes nothing. */
+function tryByForce(snapshot: Snapshot, pods: readonly PodInfo[], place: (pod: PodInfo) => Placement): Placement[] {
+  const undo: (() => void)[] = [];
+  const placements = pods.map((pod) => {
+    const placement = place(pod);
+    const { decision } = placement;
+    if (decision.ok) {
+      undo.push(() => takeBack(snapshot, placement));
+      return withRemedy(refused(placement, plugin, waitingMessage), {
+        kind: "preempt",
+        node: decision.node,
+        victims: [],
+      });
+    }
+    const remedy = preemptionOf(placement);
+    if (remedy === null) return placement;
+    for (const victim of remedy.victims) {
+      const assumed = snapshot.placement(victim.uid)?.assumed;
+      if (snapshot.removePod(victim.uid) === undefined) continue;
+      undo.push(() => assumed ? snapshot.assume(victim, remedy.node) : snapshot.setPod(victim, remedy.node));
+    }
+    snapshot.assume(pod, remedy.node);
+    undo.push(() => snapshot.forget(pod.uid));
+    return placement;
+  });
+  for (const step of undo.reverse()) step();
+  return placements;
+}
+
+function preemptionOf({ decision }: Placement): Remedy & { kind: "preempt" } | null {
+  return !decision.ok && decision.remedy?.kind === "preempt" ? decision.remedy : null;
+}
+
+function withRemedy(placement: Placement, remedy: Remedy): Placement {
+  return placement.decision.ok ? placement : { ...placement, decision: { ...placement.decision, remedy } };
+}

@@ -1,0 +1,32 @@
+import { adjust } from "./census.ts";
+
+const nobody: ReadonlySet<string> = new Set();
+
+/** Which pods belong to which PodGroup, by `namespace/name`. */
+export class PodGroups {
+  readonly #members = new Map<string, Set<string>>();
+  readonly #placed = new Map<string, number>();
+
+  /** Uids, with a node or without. */
+  members(group: string): ReadonlySet<string> {
+    return this.#members.get(group) ?? nobody;
+  }
+
+  /** How many have a node, seen or assumed. */
+  placed(group: string): number {
+    return this.#placed.get(group) ?? 0;
+  }
+
+  join(group: string, uid: string): void {
+    this.#members.set(group, (this.#members.get(group) ?? new Set<string>()).add(uid));
+  }
+
+  leave(group: string, uid: string): void {
+    const members = this.#members.get(group);
+    if (members?.delete(uid) && members.size === 0) this.#members.delete(group);
+  }
+
+  recordPlacement(group: string | null, sign: 1 | -1): void {
+    if (group !== null) adjust(this.#placed, group, sign);
+  }
+}

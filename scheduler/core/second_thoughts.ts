@@ -1,0 +1,99 @@
+import type { Pod } from "../../api/gen/types.ts";
+import { isPodTerminal } from "../../api/pods.ts";
+import type { Evaluator } from "./evaluation.ts";
+import { placeGang, shortOfQuorum } from "./gang.ts";
+import { groupOf, type PodInfo, podInfo } from "./node_info.ts";
+import { place } from "./placement.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** Where a pod went, and where it would. Null: to no node. */
+export interface Outcome {
+  /** `namespace/name`. */
+  readonly pod: string;
+  was: string | null;
+  would: string | null;
+  /** Why to none. */
+  reason: string;
+}
+
+/**
+ * Is told what became of pods, and decides about each again at the moment at which it was bound. From then on it counts
+ * where it would be, for as long as it really lived.
+ */
+export class SecondThoughts {
+  /** By uid, in the order of the decisions. */
+  readonly outcomes: Map<string, Outcome> = new Map();
+  readonly #snapshot: Snapshot;
+  readonly #evaluators: ReadonlyMap<string, Evaluator>;
+  readonly #seed: number;
+  readonly #waiting = new Map<string, PodInfo>();
+  #hasEnded = false;
+
+  constructor(snapshot: Snapshot, evaluators: readonly Evaluator[], seed: number) {
+    this.#snapshot = snapshot;
+    this.#evaluators = new Map(evaluators.map((each) => [each.profile.name, each]));
+    this.#seed = seed;
+  }
+
+  setPod(pod: Readonly<Pod>): void {
+    if (isPodTerminal(pod)) return this.removePod(pod);
+    const info = podInfo(pod);
+    const { nodeName = "", schedulerName = "" } = pod.spec ?? {};
+    if (info.group !== null) this.#snapshot.groups.join(info.group, info.uid);
+    const waited = this.#waiting.get(info.uid);
+    if (nodeName !== "" && waited !== undefined && !this.outcomes.get(info.uid)?.was) this.#decide(waited);
+    const outcome = this.outcomes.get(info.uid);
+    if (outcome !== undefined && nodeName !== "") outcome.was = nodeName;
+    const where = outcome === undefined ? nodeName : outcome.would;
+    if (where) this.#snapshot.setPod(info, where);
+    else if (nodeName === "" && this.#evaluators.has(schedulerName)) this.#waiting.set(info.uid, info);
+  }
+
+  removePod(pod: Readonly<Pod>): void {
+    const uid = pod.metadata?.uid ?? "";
+    this.#waiting.delete(uid);
+    this.#snapshot.groups.leave(groupOf(pod) ?? "", uid);
+    this.#snapshot.removePod(uid);
+  }
+
+  /** Those that have no node in the end get one more turn. */
+  finish(): void {
+    this.#hasEnded = true;
+    const tried = new Set<PodInfo>();
+    for (const pod of [...this.#waiting.values()].sort((a, b) => b.priority - a.priority)) {
+      if (!tried.has(pod)) this.#decide(pod).forEach((each) => tried.add(each));
+    }
+  }
+
+  /** @returns the pod, or its gang */
+  #decide(first: PodInfo): readonly PodInfo[] {
+    const snapshot = this.#snapshot;
+    const evaluator = this.#evaluators.get(first.pod.spec?.schedulerName ?? "");
+    if (evaluator === undefined) return [];
+    const gate = evaluator.profile.gate(first.pod, snapshot);
+    if (gate !== null) {
+      this.#note(first, null, gate);
+      return [first];
+    }
+    const one = (pod: PodInfo) => place(snapshot, pod, evaluator, this.#seed);
+    const needed = shortOfQuorum(snapshot, first);
+    const fellows = needed === 0 ? [] : [...snapshot.groups.members(first.group ?? "")];
+    const pods = [...new Set([first, ...fellows.flatMap((uid) => this.#waiting.get(uid) ?? [])])];
+    for (const { pod, decision, release } of needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one)) {
+      // While history is played, it tells who has which volume and device.
+      if (!this.#hasEnded) release(true);
+      if (decision.ok) this.#note(pod, decision.node, "");
+      else {this.#note(
+          pod,
+          null,
+          decision.remedy?.kind === "preempt" ? `it would preempt on ${decision.remedy.node}` : decision.message,
+        );}
+    }
+    return pods;
+  }
+
+  #note({ uid, key }: PodInfo, would: string | null, reason: string): void {
+    if (would !== null) this.#waiting.delete(uid);
+    this.outcomes.set(uid, { pod: key, was: this.outcomes.get(uid)?.was ?? null, would, reason });
+  }
+}

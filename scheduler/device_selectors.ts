@@ -1,0 +1,72 @@
+/** The CEL of DeviceClasses and ResourceClaims. Imported when the first claim is seen. */
+import { Budget } from "../api/cel/budget.ts";
+import { evaluate, scopeOf } from "../api/cel/evaluate.ts";
+import { Expressions } from "../api/cel/expressions.ts";
+import { CelError, fromJson, type Key, QuantityValue, typeName, type Value } from "../api/cel/values.ts";
+import type { DeviceAttribute } from "../api/gen/types.ts";
+import { parseQuantity } from "../api/quantity.ts";
+import type { Offer } from "./core/devices/inventory.ts";
+import type { Selects } from "./core/devices/wishes.ts";
+import * as limits from "./limits.ts";
+
+/** Upstream's CELSelectorExpressionMaxCost. */
+const costMax = 1_000_000;
+
+/** A domain that a device knows nothing of is empty, so that an expression can ask what is in it. */
+class Domains extends Map<Key, Map<Key, Value>> {
+  override get(domain: Key): Map<Key, Value> {
+    return super.get(domain) ?? new Map();
+  }
+}
+
+function byDomain<T>(driver: string, values: Readonly<Record<string, T>> = {}, read: (value: T) => Value): Domains {
+  const domains = new Domains();
+  for (const [key, value] of Object.entries(values)) {
+    const [name = "", domain = driver] = key.split("/").reverse();
+    domains.set(domain, domains.get(domain).set(name, read(value)));
+  }
+  return domains;
+}
+
+export async function loadSelectors(): Promise<Selects> {
+  const engine = await new Expressions().engine();
+  const programOf = (expression: string) => {
+    let tree: ReturnType<typeof engine.parse> | undefined;
+    return (values: Record<string, Value>) =>
+      evaluate(tree ??= engine.parse(expression), scopeOf(values), new Budget(costMax), engine);
+  };
+  const semver = programOf("semver(version)");
+  const attribute = ({ version, ...other }: DeviceAttribute) =>
+    version === undefined ? fromJson(Object.values(other)[0]) : semver({ version });
+
+  function ask(run: ReturnType<typeof programOf>, { device, slice: { driver } }: Offer): boolean | string {
+    try {
+      const answer = run({
+        device: new Map<Key, Value>([
+          ["driver", driver],
+          ["attributes", byDomain(driver, device.attributes, attribute)],
+          ["capacity", byDomain(driver, device.capacity, ({ value }) => new QuantityValue(parseQuantity(value)))],
+          ["allowMultipleAllocations", device.allowMultipleAllocations ?? false],
+        ]),
+      });
+      return typeof answer === "boolean"
+        ? answer
+        : `CEL result of type ${typeName(answer)} could not be converted to bool`;
+    } catch (error) {
+      if (error instanceof CelError) return `CEL runtime error: ${error.message}`;
+      throw error;
+    }
+  }
+
+  const known = new Map<string, { run: ReturnType<typeof programOf>; answers: WeakMap<Offer, boolean | string> }>();
+  return (expression, offer) => {
+    let selector = known.get(expression);
+    if (selector === undefined) {
+      if (known.size >= limits.maxDeviceSelectors) known.clear();
+      known.set(expression, selector = { run: programOf(expression), answers: new WeakMap() });
+    }
+    const answer = selector.answers.get(offer) ?? ask(selector.run, offer);
+    selector.answers.set(offer, answer);
+    return answer;
+  };
+}

@@ -1,0 +1,103 @@
+import assert from "node:assert/strict";
+import type { Device, DeviceClaim, ExactDeviceRequest } from "../api/gen/types.ts";
+import { deviceClasses, resourceClaims, resourceSlices } from "../api/resources.ts";
+import type { Claim } from "./core/devices/inventory.ts";
+import { setUp } from "./test_cluster.ts";
+
+// Which devices suit which claim is compared with kube-scheduler in tests/long/kube_scheduler_test.ts.
+
+const driver = "gpu.example.com";
+
+function asking(more: Partial<ExactDeviceRequest> = {}): DeviceClaim {
+  return { requests: [{ name: "r", exactly: { deviceClassName: "gpu", ...more } }] };
+}
+
+async function withDevices(byNode: Record<string, Device[]>) {
+  const it = setUp();
+  const { client } = it.api;
+  await client.create(deviceClasses, {
+    metadata: { name: "gpu" },
+    spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] },
+  });
+  for (const [name, devices] of Object.entries(byNode)) {
+    await it.addNode(name);
+    await client.create(resourceSlices, {
+      metadata: { name },
+      spec: { driver, nodeName: name, pool: { name, generation: 1, resourceSliceCount: 1 }, devices },
+    });
+  }
+  const scheduler = it.start();
+  const claim = (name: string) => client.get<Claim>(resourceClaims, name, "default");
+  return {
+    ...it,
+    claim,
+    async ask(name: string, devices = asking(), users = [name]) {
+      for (const user of users) {
+        await it.addPod(user, { spec: { resourceClaims: [{ name: "c", resourceClaimName: name }] } });
+      }
+      await client.create(resourceClaims, { metadata: { name, namespace: "default" }, spec: { devices } });
+    },
+    async settle() {
+      await it.time.advance(100);
+      while (scheduler.queue().some(({ gate }) => gate?.includes("CEL"))) {
+        await new Promise((done) => setTimeout(done, 5));
+      }
+      await it.time.advance(500);
+    },
+    devicesOf: async (name: string) =>
+      (await claim(name)).status?.allocation?.devices?.results?.map(({ device }) => device).join(),
+    [Symbol.asyncDispose]: () => it.stop(scheduler),
+  };
+}
+
+Deno.test("pods that come at once never get the same device, share a claim, and take over what is freed", async () => {
+  await using it = await withDevices({ n1: [{ name: "d1" }], n2: [{ name: "d2" }] });
+  await it.ask("a", asking(), ["a1", "a2"]);
+  await it.ask("b");
+  await it.ask("c");
+  await it.settle();
+  const [a, b, c] = await Promise.all(["a", "b", "c"].map(it.devicesOf));
+  assert.deepEqual([[a, b].sort(), c], [["d1", "d2"], undefined]);
+  assert.deepEqual([await it.where("a1"), await it.where("a2")], [`n${a?.[1]}`, `n${a?.[1]}`]);
+  const { metadata, status } = await it.claim("a");
+  assert.deepEqual([metadata?.finalizers, status?.reservedFor?.length], [
+    ["resource.kubernetes.io/delete-protection"],
+    2,
+  ]);
+  assert.match(`${it.eventsOf("c")[0]?.message}`, /2 cannot allocate all claims/);
+  await it.api.client.update(resourceClaims, { ...await it.claim("b"), status: {} }, "status");
+  await it.settle();
+  assert.equal(await it.devicesOf("c"), b);
+});
+
+Deno.test("a pod is bound when its device says so, and its claim starts anew when the device fails", async () => {
+  await using it = await withDevices({
+    n1: [{ name: "d", bindingConditions: ["Attached"], bindingFailureConditions: ["Broken"] }],
+  });
+  async function say(type: string): Promise<void> {
+    const claim = await it.claim("a");
+    const devices = [{ driver, pool: "n1", device: "d", conditions: [{ type, status: "True" }] }];
+    await it.api.client.update(resourceClaims, { ...claim, status: { ...claim.status, devices } }, "status");
+    await it.settle();
+  }
+  await it.ask("a");
+  await it.settle();
+  assert.deepEqual([await it.devicesOf("a"), await it.where("a")], ["d", ""]);
+  await say("Broken");
+  assert.equal(await it.devicesOf("a"), undefined);
+  await it.time.advance(10_000);
+  await say("Attached");
+  assert.equal(await it.where("a"), "n1");
+});
+
+Deno.test("a claim with a wrong selector, or whose search would not end, is told so and holds nobody up", async () => {
+  const devices = Array.from({ length: 60 }, (_, i) => ({ name: `d${i}`, attributes: { bus: { int: i % 15 } } }));
+  await using it = await withDevices({ n1: devices });
+  await it.ask("wrong", asking({ selectors: [{ cel: { expression: `device.attributes["other"].size > 1` } }] }));
+  await it.ask("hard", { ...asking({ count: 16 }), constraints: [{ distinctAttribute: `${driver}/bus` }] });
+  await it.ask("easy");
+  await it.settle();
+  assert.match(`${it.eventsOf("wrong")[0]?.message}`, /claim wrong, request r: CEL runtime error: no such key: size/);
+  assert.match(`${it.eventsOf("hard")[0]?.message}`, /timed out trying to allocate devices/);
+  assert.equal(await it.where("easy"), "n1");
+});

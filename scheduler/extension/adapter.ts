@@ -1,0 +1,132 @@
+/** A user's plugin in the shape of ours. It has every point, since the next version of the file may use others. */
+import type { Binding, BindPlugin } from "../binding/plugin.ts";
+import type { NodeInfo, PodInfo } from "../core/node_info.ts";
+import { type Check, maxNodeScore, passes, type Plugin, type Remedy } from "../core/plugin.ts";
+import type { Snapshot } from "../core/snapshot.ts";
+import * as limits from "../limits.ts";
+import type { Guest } from "./guest.ts";
+import type { SchedulerNode } from "./user_plugin.ts";
+
+class ShownNode implements SchedulerNode {
+  readonly #info: NodeInfo;
+  readonly name;
+  readonly node;
+  readonly allocatable;
+  readonly requested;
+
+  constructor(info: NodeInfo) {
+    this.#info = info;
+    this.name = info.name;
+    this.node = info.node;
+    this.allocatable = { cpu: info.allocatable.cpu, memory: info.allocatable.memory };
+    this.requested = { cpu: info.used.cpu, memory: info.used.memory };
+  }
+
+  get pods() {
+    return Array.from(this.#info.pods.values(), ({ pod }) => pod);
+  }
+}
+
+function shown(nodes: readonly NodeInfo[]): SchedulerNode[] {
+  return nodes.map((node) => new ShownNode(node));
+}
+
+function wrong(answer: unknown, wanted: string): never {
+  // A rejection that nobody hears of ends the process.
+  if (answer instanceof Promise) answer.catch(() => {});
+  throw new Error(`it answered ${String(answer)}, where ${wanted} is wanted`);
+}
+
+function refusal(answer: unknown): string | null {
+  if (answer === undefined || answer === null) return null;
+  return typeof answer === "string" ? answer || null : wrong(answer, "a reason or nothing");
+}
+
+function number(answer: unknown): number {
+  return typeof answer === "number" && Number.isFinite(answer) ? answer : wrong(answer, "a number");
+}
+
+function atOnce<T>(answer: T): T {
+  return answer instanceof Promise ? wrong(answer, "an answer at once") : answer;
+}
+
+export function pluginOf(guest: Guest): Plugin {
+  return {
+    name: guest.settings.name,
+    preEnqueue: (pod) => guest.ask("preEnqueue", pod, (it) => refusal(it.preEnqueue?.(pod))) ?? null,
+    queueSort: ({ pod }) => guest.ask("queueSort", pod, (it) => number(it.queueSort?.(pod))) ?? null,
+    filter: { prepare: (pod, { nodes }) => checkOf(guest, pod, nodes), preemptible: () => true },
+    postFilter: ({ judge }) => remedyOf(guest, judge.pod, judge.snapshot),
+    score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(guest, pod, nodes) },
+    reserve({ pod }, { name }) {
+      return guest.ask("reserve", pod, (it) => refusal(it.reserve?.(pod, name))) ??
+        ((wasBound) => wasBound || guest.ask("unreserve", pod, (it) => atOnce(it.unreserve?.(pod, name))));
+    },
+  };
+}
+
+/** All nodes in one call, for a watchdog costs more than a filter. One is asked about again when its pods are others. */
+function checkOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): Check | null {
+  let state: unknown;
+  const answers = guest.ask("filter", pod, (it) => {
+    const all = shown(nodes);
+    state = atOnce(it.preFilter?.(pod, all));
+    return all.map((node) => refusal(it.filter?.(pod, node, state)));
+  }, nodes.length);
+  if (answers === undefined) return null;
+  const versions = nodes.map(({ podsVersion }) => podsVersion);
+  return (node) => {
+    const answer = versions[node.index] === node.podsVersion
+      ? answers[node.index]
+      : guest.ask("filter", pod, (it) => refusal(it.filter?.(pod, new ShownNode(node), state)), 1);
+    return answer ? [answer] : passes;
+  };
+}
+
+function scoresOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): number[] {
+  if (nodes.length === 0) return [];
+  return guest.ask("score", pod, (it) => {
+    const all = shown(nodes);
+    const state = atOnce(it.preScore?.(pod, all));
+    const raws = all.map((node) => number(it.score?.(pod, node, state)));
+    const scores = atOnce(it.normalizeScore?.(raws)) ?? raws;
+    return raws.map((_, i) => {
+      const score = Math.floor(number(scores[i]));
+      return score >= 0 && score <= maxNodeScore ? score : wrong(score, `a score from 0 to ${maxNodeScore}`);
+    });
+  }, nodes.length) ?? [];
+}
+
+function remedyOf(guest: Guest, { pod }: PodInfo, snapshot: Snapshot): Remedy | null {
+  return guest.ask("postFilter", pod, (it): Remedy | null => {
+    const answer = atOnce(it.postFilter?.(pod, shown(snapshot.nodes)));
+    if (!answer?.victims.length) return null;
+    const victims = answer.victims.map(({ metadata }) =>
+      snapshot.node(answer.node)?.pods.get(metadata?.uid ?? "") ?? wrong(metadata?.name, `a pod of ${answer.node}`)
+    );
+    return { kind: "preempt", node: answer.node, victims: [...new Set(victims)] };
+  }) ?? null;
+}
+
+/** A promise that is rejected fails the one pod: these points talk to the world, which is down at times. */
+export function bindPluginOf(guest: Guest, onLateFailure: (error: unknown) => void): BindPlugin {
+  const call = (point: "permit" | "preBind" | "bind" | "postBind", { pod: { pod }, node }: Binding) =>
+    guest.ask(point, pod, (it) => Promise.resolve<unknown>(it[point]?.(pod, node)));
+  function awaited(point: "permit" | "preBind" | "bind", binding: Binding): Promise<unknown> | undefined {
+    let isSettled = false;
+    const answer = call(point, binding)?.finally(() => isSettled = true);
+    return answer && Promise.all([answer, binding.until(() => isSettled, limits.pluginWaitMs)]).then(() => answer);
+  }
+  const refusing = (point: "permit" | "preBind") => (binding: Binding) =>
+    awaited(point, binding)?.then((answer) => {
+      const reason = refusal(answer);
+      if (reason !== null) throw new Error(reason);
+    });
+  return {
+    name: guest.settings.name,
+    permit: refusing("permit"),
+    preBind: refusing("preBind"),
+    bind: (binding) => awaited("bind", binding)?.then((answer) => answer === true),
+    postBind: (binding) => void call("postBind", binding)?.catch(onLateFailure),
+  };
+}

@@ -1,0 +1,34 @@
+import { must } from "../../base/assert.ts";
+import { prng } from "../../base/prng.ts";
+import { decide } from "../core/cycle.ts";
+import type { Evaluator } from "../core/evaluation.ts";
+import type { PodInfo } from "../core/node_info.ts";
+import type { Snapshot } from "../core/snapshot.ts";
+import type { Extenders } from "./extenders.ts";
+
+/** Nodes that are proposed to extenders for a preemption, one after the other, in one attempt. */
+const proposalsMax = 10;
+
+/** The pod with what extenders say of it. The cluster changes meanwhile, so our plugins are asked again afterwards. */
+export async function consult(
+  waiting: PodInfo,
+  snapshot: Snapshot,
+  evaluator: Evaluator,
+  extenders: Extenders,
+): Promise<PodInfo> {
+  const pod = evaluator.profile.complete(waiting, snapshot);
+  const evaluation = evaluator.evaluate(snapshot, pod);
+  const advice = await extenders.advise(pod, snapshot.nodes.filter(({ index }) => evaluation.reason(index) === 0));
+  if (advice.scores.size > 0) return { ...waiting, advice };
+  const open = new Map(snapshot.nodes.filter(({ name }) => !advice.refused.has(name)).map(({ name }) => [name, 0]));
+  const hopeful = { ...pod, advice: { ...advice, scores: open } };
+  for (let proposals = 0; proposals < proposalsMax; proposals++) {
+    const decision = decide(snapshot, hopeful, { evaluator, random: prng(snapshot.version) }, { explain: 0 });
+    if (decision.ok || decision.remedy?.kind !== "preempt") break;
+    const { node, victims: chosen } = decision.remedy;
+    const victims = await extenders.victims(pod, must(snapshot.node(node), "it was chosen"), chosen);
+    if (victims !== null) return { ...waiting, advice: { ...advice, preemption: { node, victims } } };
+    open.delete(node);
+  }
+  return { ...waiting, advice };
+}

@@ -1,0 +1,152 @@
+import { dig, items, record, text } from "../../api/json_value.ts";
+import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
+import type { BindPlugin } from "../binding/plugin.ts";
+import type { Advice, NodeInfo, PodInfo } from "../core/node_info.ts";
+import type { ExtenderSettings } from "../plugins/settings.ts";
+import { messageOf } from "./guest.ts";
+
+export interface ExtenderDeps {
+  readonly http: Pick<Http, "client">;
+  readonly timers: Timers;
+  readonly log: Log;
+}
+
+const adviceVerbs = ["filterVerb", "prioritizeVerb", "preemptVerb"] as const;
+type Verb = typeof adviceVerbs[number] | "bindVerb";
+type Extender = ExtenderSettings & { readonly client: HttpClient };
+
+const defaultTimeoutMs = 5_000;
+/** Theirs go to 10, ours to 100. Some give more, which upstream takes; a total must stay an int32. */
+const scoreFactor = 10;
+const scoreMax = 2 ** 30;
+
+/** Servers that have a say about pods, by kube-scheduler's protocol (`k8s.io/kube-scheduler/extender/v1`). */
+export class Extenders {
+  readonly #all: readonly Extender[];
+  readonly #deps: ExtenderDeps;
+
+  constructor(settings: readonly ExtenderSettings[], deps: ExtenderDeps) {
+    this.#all = settings.map((each) => ({ ...each, client: deps.http.client({ tls: each.tlsConfig ?? {} }) }));
+    this.#deps = deps;
+  }
+
+  close(): void {
+    for (const { client } of this.#all) client.close();
+  }
+
+  haveAdviceOn(pod: PodInfo): boolean {
+    return adviceVerbs.some((verb) => this.#with(verb, pod).length > 0);
+  }
+
+  /** @param nodes those that our plugins have let pass @throws when a filter that is not `ignorable` fails */
+  async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<Advice> {
+    const refused = new Map<string, string>();
+    const left = () => nodes.filter(({ name }) => !refused.has(name));
+    for (const extender of this.#with("filterVerb", pod)) {
+      if (left().length === 0) break;
+      const answer = await this.#ask(extender, "filterVerb", argsOf(extender, pod, left()), extender.ignorable);
+      if (answer === undefined) continue;
+      const listed = items(field(field(answer, "nodes"), "items")).map((node) => dig(node, "metadata", "name"));
+      const kept = new Set([...items(field(answer, "nodenames")), ...listed]);
+      const reasons = new Map(
+        ["failednodes", "failedandunresolvablenodes"].flatMap((name) => Object.entries(record(field(answer, name)))),
+      );
+      for (const { name } of left()) {
+        if (!kept.has(name)) {
+          refused.set(name, text(reasons.get(name)) || `node(s) were left out by ${extender.urlPrefix}`);
+        }
+      }
+    }
+    const scores = new Map(left().map(({ name }) => [name, 0]));
+    const scorers = scores.size < 2 ? [] : this.#with("prioritizeVerb", pod);
+    await Promise.all(scorers.map(async (extender) => {
+      for (const each of items(await this.#ask(extender, "prioritizeVerb", argsOf(extender, pod, left()), true))) {
+        const [host, score] = [text(field(each, "host")), Math.trunc(Number(field(each, "score")))];
+        const before = scores.get(host);
+        if (before !== undefined && score > 0) {
+          scores.set(host, Math.min(before + score * scoreFactor * (extender.weight ?? 1), scoreMax));
+        }
+      }
+    }));
+    return { refused, scores };
+  }
+
+  /** The pods that they let be ended on the node, which may be others; null: not there. */
+  async victims(pod: PodInfo, node: NodeInfo, chosen: readonly PodInfo[]): Promise<readonly PodInfo[] | null> {
+    let victims = chosen;
+    for (const extender of this.#with("preemptVerb", pod)) {
+      const { nodeCacheCapable, ignorable } = extender;
+      const byNode = {
+        [node.name]: {
+          Pods: victims.map((each) => nodeCacheCapable ? { UID: each.uid } : each.pod),
+          NumPDBViolations: 0,
+        },
+      };
+      const args = { Pod: pod.pod, [nodeCacheCapable ? "NodeNameToMetaVictims" : "NodeNameToVictims"]: byNode };
+      const answer = await this.#ask(extender, "preemptVerb", args, ignorable);
+      if (answer === undefined) continue;
+      const named = items(field(field(field(answer, "nodenametometavictims"), node.name), "pods"));
+      if (named.length === 0) return null;
+      victims = named.flatMap((each) => node.pods.get(text(field(each, "uid"))) ?? []);
+    }
+    return victims;
+  }
+
+  readonly binder: BindPlugin = {
+    name: "Extenders",
+    bind: ({ pod, node }) => {
+      const [extender] = this.#with("bindVerb", pod);
+      const args = { PodName: pod.name, PodNamespace: pod.namespace, PodUID: pod.uid, Node: node };
+      return extender &&
+        this.#ask(extender, "bindVerb", args, extender.ignorable).then((answer) => answer !== undefined);
+    },
+  };
+
+  #with(verb: Verb, { pod: { spec } }: PodInfo): Extender[] {
+    const asked = [...spec?.containers ?? [], ...spec?.initContainers ?? []]
+      .flatMap(({ resources }) => Object.keys({ ...resources?.requests, ...resources?.limits }));
+    return this.#all.filter(({ managedResources: managed = [], [verb]: path }) =>
+      path && (managed.length === 0 || managed.some(({ name }) => asked.includes(name)))
+    );
+  }
+
+  /** Undefined: it failed, and may. */
+  async #ask(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
+    const url = `${extender.urlPrefix.replace(/\/+$/, "")}/${extender[verb]}`;
+    const timeoutMs = extender.httpTimeout || defaultTimeoutMs;
+    const late = new AbortController();
+    const timer = this.#deps.timers.schedule(timeoutMs, () => late.abort());
+    try {
+      const headers = { "content-type": "application/json" };
+      const response = await extender.client.fetch(url, {
+        method: "POST",
+        headers,
+        body: JSON.stringify(args),
+        signal: late.signal,
+      });
+      const body = await response.text();
+      if (response.status !== 200) throw new Error(`code ${response.status}`);
+      const answer: unknown = JSON.parse(body);
+      if (field(answer, "error")) throw new Error(text(field(answer, "error")));
+      return answer;
+    } catch (cause) {
+      const why = late.signal.aborted ? `no answer within ${timeoutMs} ms` : messageOf(cause);
+      const error = new Error(`failed ${extender[verb]} with extender at URL ${url}, ${why}`, { cause });
+      if (!mayFail) throw error;
+      return void this.#deps.log.warn("An extender is passed over", { error: error.message });
+    } finally {
+      timer.cancel();
+    }
+  }
+}
+
+function argsOf({ nodeCacheCapable }: Extender, { pod }: PodInfo, nodes: readonly NodeInfo[]): object {
+  return nodeCacheCapable
+    ? { Pod: pod, Nodes: null, NodeNames: nodes.map(({ name }) => name) }
+    : { Pod: pod, Nodes: { metadata: {}, items: nodes.map(({ node }) => node) }, NodeNames: null };
+}
+
+/** In whatever case it is written, as Go reads it. */
+function field(value: unknown, lowerCase: string): unknown {
+  return Object.entries(record(value)).find(([name]) => name.toLowerCase() === lowerCase)?.[1];
+}

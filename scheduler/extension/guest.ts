@@ -1,0 +1,92 @@
+import type { Pod } from "../../api/gen/types.ts";
+import type { Clock, UserModules } from "../../platform/mod.ts";
+import * as limits from "../limits.ts";
+import type { UserPluginSettings } from "../plugins/settings.ts";
+import { type Point, points, type SchedulerPlugin } from "./user_plugin.ts";
+
+export interface GuestDeps {
+  readonly modules: UserModules;
+  readonly clock: Clock;
+  /** It has been switched off while it was asked about this pod. */
+  readonly onFailure: (message: string, pod: Readonly<Pod>) => void;
+}
+
+export interface GuestState {
+  readonly name: string;
+  /** Why it is switched off, or why its newest version is not in use. */
+  readonly failure: string | null;
+  /** Of a call of filter or score, since it was loaded; null: it was not asked yet. */
+  readonly microsecondsPerNode: number | null;
+}
+
+/** A user's plugin in our process. One that throws or does not return is switched off until it is loaded again. */
+export class Guest {
+  readonly settings: UserPluginSettings;
+  readonly #deps: GuestDeps;
+  #plugin: SchedulerPlugin = {};
+  #failure: string | null = null;
+  #cost = { ms: 0, nodes: 0 };
+
+  constructor(settings: UserPluginSettings, deps: GuestDeps) {
+    this.settings = settings;
+    this.#deps = deps;
+  }
+
+  get state(): GuestState {
+    const { ms, nodes } = this.#cost;
+    return {
+      name: this.settings.name,
+      failure: this.#failure,
+      microsecondsPerNode: nodes === 0 ? null : 1000 * ms / nodes,
+    };
+  }
+
+  /** A version that cannot be loaded leaves the one before it in use. @returns why it cannot */
+  async load(): Promise<string | null> {
+    const { name, module, args } = this.settings;
+    const { modules } = this.#deps;
+    try {
+      const exported = await modules.load(module);
+      const made: unknown = typeof exported === "function"
+        ? modules.within(limits.pluginCallMs, () => exported(args))
+        : exported;
+      if (!isPlugin(made)) throw new Error(`its default export has none of ${points.join(", ")}`);
+      this.#plugin = made;
+      this.#cost = { ms: 0, nodes: 0 };
+      return this.#failure = null;
+    } catch (error) {
+      return this.#failure = `plugin "${name}" cannot be loaded from ${module}: ${messageOf(error)}`;
+    }
+  }
+
+  /** Undefined: it does not take part in that point, or has failed. @param nodes how many `call` asks about */
+  ask<T>(point: Point, pod: Readonly<Pod>, call: (plugin: SchedulerPlugin) => T, nodes = 0): T | undefined {
+    const plugin = this.#plugin;
+    if (plugin[point] === undefined) return undefined;
+    const { modules, clock, onFailure } = this.#deps;
+    try {
+      return modules.within(limits.pluginCallMs, () => {
+        const since = clock.monotonic();
+        const answer = call(plugin);
+        if (nodes > 0) this.#cost = { ms: this.#cost.ms + clock.monotonic() - since, nodes: this.#cost.nodes + nodes };
+        return answer;
+      });
+    } catch (error) {
+      this.#plugin = {};
+      this.#failure = `plugin "${this.settings.name}" is off until its file is saved again: ${point}: ${
+        messageOf(error)
+      }`;
+      onFailure(this.#failure, pod);
+      return undefined;
+    }
+  }
+}
+
+function isPlugin(value: unknown): value is SchedulerPlugin {
+  return typeof value === "object" && value !== null &&
+    points.some((point) => typeof Reflect.get(value, point) === "function");
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,110 @@
+import { resultWords, type ScoreEngine, type ScoreRequest, type ScoreWeights } from "../../asm/mod.ts";
+import type { Kernel } from "./twin.ts";
+
+/** Nodes a block: about the root of a large cluster, where one block costs as much as a look at all blocks' sums. */
+const blockNodes = 64;
+
+interface Block {
+  readonly from: number;
+  readonly to: number;
+  isFiltered: boolean;
+  isScored: boolean;
+  feasible: number;
+  maxTaints: number;
+  maxAffinity: number;
+  best: number;
+  ties: number;
+}
+
+/**
+ * Runs the kernel block by block and keeps what each block came to. For a pod like the one before it, as a controller's
+ * are, only the blocks in which a node has changed are worked out again.
+ */
+export class Blocks {
+  readonly #kernel: Kernel;
+  readonly #result: Int32Array;
+  #blocks: Block[] = [];
+  /** What the scores were normalized by. */
+  #maxTaints = 0;
+  #maxAffinity = 0;
+
+  constructor(kernel: Kernel, { result }: ScoreEngine) {
+    this.#kernel = kernel;
+    this.#result = result;
+  }
+
+  /** Nothing that is kept holds any more. @param isOne all nodes as one block, which is quicker where nothing will be kept */
+  reset(count: number, isOne: boolean): void {
+    const size = isOne ? Math.max(count, 1) : blockNodes;
+    this.#blocks = Array.from({ length: Math.ceil(count / size) }, (_, i) => ({
+      from: i * size,
+      to: Math.min(count, (i + 1) * size),
+      isFiltered: false,
+      isScored: false,
+      feasible: 0,
+      maxTaints: 0,
+      maxAffinity: 0,
+      best: -1,
+      ties: 0,
+    }));
+  }
+
+  changed(index: number): void {
+    const block = this.#blocks[Math.floor(index / blockNodes)];
+    if (block !== undefined) block.isFiltered = block.isScored = false;
+  }
+
+  filter(slot: number, useExtra: boolean, request: ScoreRequest): void {
+    const result = this.#result;
+    let feasible = 0, maxTaints = 0, maxAffinity = 0;
+    for (const block of this.#blocks) {
+      if (!block.isFiltered) {
+        this.#kernel.filter(block.to, slot, useExtra, request, block.from);
+        block.isFiltered = true;
+        block.feasible = result[resultWords.feasible] ?? 0;
+        block.maxTaints = result[resultWords.maxTaints] ?? 0;
+        block.maxAffinity = result[resultWords.maxAffinity] ?? 0;
+      }
+      feasible += block.feasible;
+      if (block.maxTaints > maxTaints) maxTaints = block.maxTaints;
+      if (block.maxAffinity > maxAffinity) maxAffinity = block.maxAffinity;
+    }
+    result[resultWords.feasible] = feasible;
+    result[resultWords.maxTaints] = maxTaints;
+    result[resultWords.maxAffinity] = maxAffinity;
+  }
+
+  score(slot: number, request: ScoreRequest, weights: ScoreWeights): void {
+    const result = this.#result;
+    const hasSameScale = this.#maxTaints === result[resultWords.maxTaints] &&
+      this.#maxAffinity === result[resultWords.maxAffinity];
+    this.#maxTaints = result[resultWords.maxTaints] ?? 0;
+    this.#maxAffinity = result[resultWords.maxAffinity] ?? 0;
+    let best = -1, ties = 0;
+    for (const block of this.#blocks) {
+      if (!block.isScored || !hasSameScale) {
+        this.#kernel.score(block.to, slot, request, weights, block.from);
+        block.isScored = true;
+        block.best = result[resultWords.best] ?? -1;
+        block.ties = result[resultWords.ties] ?? 0;
+      }
+      if (block.best > best) {
+        best = block.best;
+        ties = 0;
+      }
+      if (block.best === best) ties += block.ties;
+    }
+    result[resultWords.best] = best;
+    result[resultWords.ties] = ties;
+  }
+
+  pick(best: number, tie: number): number {
+    let left = tie;
+    for (const block of this.#blocks) {
+      if (block.best !== best) continue;
+      if (left < block.ties) return this.#kernel.pick(block.to, best, left, block.from);
+      left -= block.ties;
+    }
+    return -1;
+  }
+}

@@ -1,0 +1,102 @@
+import { pods } from "../api/resources.ts";
+import { must } from "../base/assert.ts";
+import { createEventRecorder, type EventRecorder, referenceTo } from "../client/mod.ts";
+import { deviceBinder } from "./binding/devices.ts";
+import type { BindPlugin } from "./binding/plugin.ts";
+import { volumeBinder } from "./binding/volumes.ts";
+import type { Evaluator } from "./core/evaluation.ts";
+import { Profile } from "./core/profile.ts";
+import type { Plugin } from "./core/plugin.ts";
+import { bindPluginOf, pluginOf } from "./extension/adapter.ts";
+import { Extenders } from "./extension/extenders.ts";
+import { Guest, messageOf } from "./extension/guest.ts";
+import { hotEvaluator } from "./hot/evaluator.ts";
+import * as limits from "./limits.ts";
+import { type SchedulerMetrics, schedulerMetrics } from "./metrics.ts";
+import { type ProfileSettings, profileWith } from "./plugins/settings.ts";
+import type { Sources } from "./sources.ts";
+import type { SchedulerDeps } from "./types.ts";
+
+export interface LaneDeps extends SchedulerDeps {
+  readonly sources: Sources;
+  /** A user's plugin is another one, or off. */
+  readonly onPluginChange: () => void;
+}
+
+/** One profile at work: all that it has of its own. */
+export class Lane {
+  readonly profile: Profile;
+  readonly evaluator: Evaluator;
+  readonly metrics: SchedulerMetrics;
+  readonly recorder: EventRecorder;
+  readonly guests: readonly Guest[];
+  readonly extenders: Extenders | null;
+  readonly binders: readonly BindPlugin[];
+  /** The user's plugins have been loaded, or have failed to. */
+  readonly loaded: Promise<unknown>;
+  readonly #stop = new AbortController();
+
+  /** @param listed in the place of the usual plugins */
+  constructor(settings: ProfileSettings, listed: readonly Plugin[] | undefined, deps: LaneDeps) {
+    const { schedulerName: name, userPlugins = [], extenders = [] } = settings;
+    const { client, clock, log, sources: { around, caughtUp }, onPluginChange } = deps;
+    const modules = () => must(deps.modules, "who names modules gives a way to load them");
+    this.metrics = schedulerMetrics(deps.metrics, name);
+    this.recorder = createEventRecorder({ component: name }, { ...deps, client: deps.eventClient ?? client });
+    this.guests = userPlugins.map((each) =>
+      new Guest(each, {
+        modules: modules(),
+        clock,
+        onFailure: (message, pod) => {
+          log.error("A plugin failed", { profile: name, message });
+          this.recorder.event(
+            referenceTo(pods, pod),
+            "Warning",
+            "PluginFailed",
+            message.slice(0, limits.maxEventMessage),
+          );
+          queueMicrotask(onPluginChange); // The queue may be the one that asked.
+        },
+      })
+    );
+    this.loaded = Promise.all(
+      this.guests.map((guest) =>
+        modules().follow(guest.settings.module, this.#stop.signal, async () => {
+          const failure = await guest.load();
+          if (failure !== null) return log.error("A plugin failed", { profile: name, message: failure });
+          log.info("Loaded a plugin", { profile: name, plugin: guest.settings.name });
+          onPluginChange();
+        })
+      ),
+    );
+    this.extenders = extenders.length === 0
+      ? null
+      : new Extenders(extenders, { ...deps, http: must(deps.http, "who names extenders gives a way to reach them") });
+    this.profile = listed === undefined ? profileWith(this.guests.map(pluginOf), settings) : new Profile(listed, name);
+    this.evaluator = hotEvaluator(this.profile, "wasm", {
+      now: () => clock.monotonic(),
+      filtered: (tookMs) => this.metrics.filtered(tookMs / 1000),
+      scored: (tookMs) => this.metrics.scored(tookMs / 1000),
+    });
+    const ours = [
+      volumeBinder(client, around.storage),
+      deviceBinder({ client, clock, devices: around.devices, caughtUp }),
+    ];
+    this.binders = [
+      ...ours.filter((binder) => this.profile.filters.some((filter) => filter.name === binder.name)),
+      ...this.extenders === null ? [] : [this.extenders.binder],
+      ...this.guests.map((guest) =>
+        bindPluginOf(
+          guest,
+          (error) => log.warn("PostBind failed", { plugin: guest.settings.name, error: messageOf(error) }),
+        )
+      ),
+    ];
+  }
+
+  stop(): void {
+    this.#stop.abort();
+    this.recorder.stop();
+    this.extenders?.close();
+  }
+}

@@ -1,0 +1,188 @@
+import type {
+  CSIDriver,
+  CSINode,
+  CSIStorageCapacity,
+  DeviceClass,
+  Namespace,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+  ReplicaSet,
+  ReplicationController,
+  ResourceSlice,
+  Service,
+  StatefulSet,
+  StorageClass,
+  V1alpha2PodGroup,
+  VolumeAttachment,
+} from "../api/gen/types.ts";
+import { matchesSelector, type Selector, selectorFromLabels, selectorFromObject } from "../api/labels.ts";
+import type { KubeObject } from "../api/meta.ts";
+import * as resources from "../api/resources.ts";
+import { classOf } from "../api/volume_binding.ts";
+import type { InformerHandlers, InformerOptions } from "../client/mod.ts";
+import { type Claim, Inventory } from "./core/devices/inventory.ts";
+import type { Selects } from "./core/devices/wishes.ts";
+import type { Shelf } from "./core/shelf.ts";
+import type { PodInfo } from "./core/node_info.ts";
+import type { Surroundings } from "./core/surroundings.ts";
+import * as limits from "./limits.ts";
+import { selectorOnly, slimNode, slimPod } from "./slim.ts";
+
+export interface Source<T extends KubeObject> extends Shelf<T> {
+  subscribe(handlers: InformerHandlers<T>): void;
+}
+
+/** Makes the source of one kind: an informer, or a piece of history that is played. */
+export type Open = <T extends KubeObject>(info: resources.ResourceInfo, options?: InformerOptions<T>) => Source<T>;
+
+export interface Wants {
+  /** Pods and nodes with all that they say: nobody knows what users' plugins and extenders read. */
+  readonly whole?: boolean;
+  readonly podGroups?: boolean;
+}
+
+/** All that the scheduler knows of the cluster. */
+export interface Lookups {
+  readonly nodes: Source<Node>;
+  /** Index `claim`: those without a node, by their ResourceClaims. */
+  readonly pods: Source<Pod>;
+  readonly namespaces: Source<Namespace>;
+  readonly storage: readonly Source<KubeObject>[];
+  readonly devices: Pick<ReturnType<typeof openDevices>, "claims" | "classes" | "slices">;
+  readonly groups: Source<V1alpha2PodGroup> | null;
+  /** Some time after the first ResourceClaim. */
+  readonly selectorsLoaded: Promise<void>;
+  readonly around: Surroundings;
+}
+
+const gatherMs = limits.standbyGatherMs;
+
+export function openLookups(inform: Open, { whole, podGroups }: Wants): Lookups {
+  const nodes = inform<Node>(resources.nodes, { ...!whole && { transform: slimNode }, gatherMs });
+  const pods = inform<Pod>(resources.pods, {
+    ...!whole && { transform: slimPod },
+    gatherMs,
+    indexers: { claim: awaitedClaims },
+  });
+  const groups = podGroups ? inform<V1alpha2PodGroup>(resources.podGroups) : null;
+  const storage = openStorage(inform);
+  const devices = openDevices(inform);
+  const replicaSets = inform<ReplicaSet>(resources.replicaSets, { transform: selectorOnly, gatherMs });
+  const statefulSets = inform<StatefulSet>(resources.statefulSets, { transform: selectorOnly });
+  const replicators = inform<ReplicationController>(resources.replicationControllers, { transform: selectorOnly });
+  const namespaces = inform<Namespace>(resources.namespaces);
+  const services = inform<Service>(resources.services, {
+    transform: selectorOnly,
+    // By any one of its labels: a pod that it selects has all.
+    indexers: { label: ({ metadata, spec }) => labelKeys(metadata?.namespace, spec?.selector).slice(0, 1) },
+  });
+  const budgets = inform<PodDisruptionBudget>(resources.podDisruptionBudgets, {
+    indexers: { namespace: ({ metadata }) => [metadata?.namespace ?? ""] },
+  });
+
+  function ofController({ namespace, pod }: PodInfo): Selector {
+    const owner = pod.metadata?.ownerReferences?.find(({ controller }) => controller === true);
+    if (owner === undefined) return [];
+    const key = `${namespace}/${owner.name}`;
+    if (owner.kind === "ReplicationController") return selectorFromLabels(replicators.get(key)?.spec?.selector);
+    const owners = owner.kind === "ReplicaSet" ? replicaSets : owner.kind === "StatefulSet" ? statefulSets : null;
+    return selectorFromObject(owners?.get(key)?.spec?.selector) ?? [];
+  }
+
+  function ofServices({ namespace, pod: { metadata } }: PodInfo): Selector {
+    return labelKeys(namespace, metadata?.labels).flatMap((key) => services.byIndex("label", key))
+      .map(({ spec }) => selectorFromLabels(spec?.selector))
+      .filter((selector) => matchesSelector(selector, metadata?.labels)).flat();
+  }
+
+  return {
+    nodes,
+    pods,
+    namespaces,
+    storage: Object.values(storage),
+    devices,
+    groups,
+    selectorsLoaded: devices.loaded,
+    around: {
+      namespaceLabels: (name) => namespaces.get(name)?.metadata?.labels,
+      peersOf: (pod) => [...ofServices(pod), ...ofController(pod)],
+      budgets: (namespace) => budgets.byIndex("namespace", namespace),
+      storage: { ...storage, promised: new Map() },
+      devices,
+      quorumOf(key) {
+        const group = groups?.get(key);
+        return groups !== null && group === undefined ? undefined : group?.spec.schedulingPolicy.gang?.minCount ?? 0;
+      },
+    },
+  };
+}
+
+function openStorage(inform: Open) {
+  return {
+    claims: inform<PersistentVolumeClaim>(resources.persistentVolumeClaims),
+    volumes: inform<PersistentVolume>(resources.persistentVolumes, {
+      indexers: { free: (volume) => volume.status?.phase === "Bound" ? [] : [classOf(volume) ?? ""] },
+    }),
+    classes: inform<StorageClass>(resources.storageClasses),
+    drivers: inform<CSIDriver>(resources.csiDrivers),
+    csiNodes: inform<CSINode>(resources.csiNodes),
+    capacities: inform<CSIStorageCapacity>(resources.csiStorageCapacities, {
+      indexers: { class: ({ storageClassName }) => [storageClassName] },
+    }),
+    attachments: inform<VolumeAttachment>(resources.volumeAttachments, {
+      indexers: { node: ({ spec }) => [spec.nodeName] },
+    }),
+  };
+}
+
+function openDevices(inform: Open) {
+  const inventory = new Inventory();
+  const claims = inform<Claim>(resources.resourceClaims, { gatherMs });
+  const slices = inform<ResourceSlice>(resources.resourceSlices);
+  keepBook(claims, (claim, sign) => inventory.recordClaim(claim, sign));
+  keepBook(slices, (slice, sign) => inventory.recordSlice(slice, sign));
+  let selects: Selects | null = null;
+  const loaded = new Promise((added) => claims.subscribe({ added })).then(async () => {
+    selects = await (await import("./device_selectors.ts")).loadSelectors();
+  });
+  return {
+    claims,
+    slices,
+    classes: inform<DeviceClass>(resources.deviceClasses),
+    inventory,
+    loaded,
+    get selects() {
+      return selects;
+    },
+  };
+}
+
+function keepBook<T extends KubeObject>(source: Source<T>, record: (object: Readonly<T>, sign: 1 | -1) => void): void {
+  // A deletion may come with another version than the one that was recorded.
+  const recorded = new Map<string, Readonly<T>>();
+  const keyOf = ({ metadata }: Readonly<T>) => `${metadata?.namespace}/${metadata?.name}`;
+  const deleted = (object: Readonly<T>) => {
+    const before = recorded.get(keyOf(object));
+    if (before !== undefined) record(before, -1);
+    recorded.delete(keyOf(object));
+  };
+  const added = (object: Readonly<T>) => {
+    deleted(object);
+    recorded.set(keyOf(object), object);
+    record(object, 1);
+  };
+  source.subscribe({ added, updated: (_old, object) => added(object), deleted });
+}
+
+function awaitedClaims({ metadata, spec, status }: Readonly<Pod>): string[] {
+  if (spec?.resourceClaims === undefined || spec.nodeName) return [];
+  return [...spec.resourceClaims, ...status?.resourceClaimStatuses ?? []]
+    .flatMap(({ resourceClaimName: name }) => name === undefined ? [] : `${metadata?.namespace}/${name}`);
+}
+
+function labelKeys(namespace = "", labels: Readonly<Record<string, string>> = {}): string[] {
+  return Object.entries(labels).map(([key, value]) => `${namespace} ${key}=${value}`);
+}

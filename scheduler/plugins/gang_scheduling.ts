@@ -1,0 +1,20 @@
+import { groupOf } from "../core/node_info.ts";
+import type { Plugin } from "../core/plugin.ts";
+
+/** A gang's pods wait until there are enough of them. `core/gang.ts` then places them together. @see KEP-4671 */
+export const gangScheduling = {
+  name: "GangScheduling",
+  preEnqueue(pod, { around, groups }) {
+    const group = groupOf(pod);
+    if (group === null) return null;
+    const quorum = around.quorumOf(group);
+    if (quorum === undefined) {
+      return `waiting for pods's pod group "${pod.spec?.schedulingGroup?.podGroupName}" to appear in scheduling queue`;
+    }
+    return groups.members(group).size < quorum
+      ? "waiting for minCount pods from a gang to appear in scheduling queue"
+      : null;
+  },
+  // Whatever wakes one of them has all tried again.
+  hint: () => false,
+} satisfies Plugin;

@@ -1,0 +1,55 @@
+import type { PersistentVolume } from "../../api/gen/types.ts";
+import { classOf } from "../../api/volume_binding.ts";
+import { passes, type Plugin } from "../core/plugin.ts";
+import type { VolumeSources } from "../core/volumes.ts";
+
+const tooMany = ["node(s) exceed max volume count"];
+
+interface Attachable {
+  readonly driver: string;
+  readonly volumeHandle: string;
+}
+
+function ofVolume(volume: Readonly<PersistentVolume> | undefined): Attachable[] {
+  return volume?.spec?.csi === undefined ? [] : [volume.spec.csi];
+}
+
+/** A claim without a volume will get one of its class's driver. */
+function ofClaim(key: string, { claims, volumes, classes }: VolumeSources): Attachable[] {
+  const claim = claims.get(key);
+  if (claim === undefined) return [];
+  const volume = volumes.get(claim.spec?.volumeName ?? "");
+  if (volume !== undefined) return ofVolume(volume);
+  const driver = classes.get(classOf(claim) ?? "")?.provisioner;
+  return driver === undefined ? [] : [{ driver, volumeHandle: `for ${key}` }];
+}
+
+/** A node takes as many volumes of a CSI driver as its CSINode says. One that several pods use counts once. */
+export const nodeVolumeLimits = {
+  name: "NodeVolumeLimits",
+  filter: {
+    prepare({ claims }, { around: { storage } }) {
+      if (claims.length === 0) return null;
+      const wanted = claims.flatMap((key) => ofClaim(key, storage));
+      return ({ name, pods }) => {
+        for (const { name: driver, allocatable } of storage.csiNodes.get(name)?.spec?.drivers ?? []) {
+          if (allocatable?.count === undefined) continue;
+          const handles = (all: readonly Attachable[]) =>
+            new Set(all.filter((each) => each.driver === driver).map(({ volumeHandle }) => volumeHandle));
+          const used = handles([...pods.values()].flatMap((pod) => pod.claims).flatMap((key) => ofClaim(key, storage)));
+          if (handles(wanted).isSubsetOf(used)) continue;
+          const attached = storage.attachments.byIndex("node", name)
+            .flatMap(({ spec }) => ofVolume(storage.volumes.get(spec.source?.persistentVolumeName ?? "")));
+          if (used.union(handles([...wanted, ...attached])).size > allocatable.count) return tooMany;
+        }
+        return passes;
+      };
+    },
+    sameWords: true,
+    preemptible: () => true,
+  },
+  hint: (_pod, event) =>
+    event.kind === "AssignedPodDelete"
+      ? event.pod.claims.length > 0
+      : event.kind === "StorageChange" || event.kind === "NodeAdd",
+} satisfies Plugin;

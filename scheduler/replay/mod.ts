@@ -1,0 +1,79 @@
+import type { Node } from "../../api/gen/types.ts";
+import { namespaces } from "../../api/resources.ts";
+import type { RestClient } from "../../client/mod.ts";
+import { type Outcome, SecondThoughts } from "../core/second_thoughts.ts";
+import { Snapshot } from "../core/snapshot.ts";
+import { pluginOf } from "../extension/adapter.ts";
+import { Guest, type GuestDeps } from "../extension/guest.ts";
+import { hotEvaluator } from "../hot/evaluator.ts";
+import { openLookups } from "../lookups.ts";
+import { type ProfileSettings, profileWith, seesAll } from "../plugins/settings.ts";
+import { Tape } from "./tape.ts";
+
+export interface ReplayRequest {
+  /** Pods that had a node at this revision keep it. */
+  readonly from: number;
+  readonly profiles: readonly ProfileSettings[];
+  readonly seed: number;
+  readonly gangs: boolean;
+  /** There all the time, in the place of those with their names. */
+  readonly withNodes: readonly Node[];
+  readonly withoutNodes: readonly string[];
+}
+
+export interface Replayed {
+  readonly from: number;
+  readonly to: number;
+  readonly pods: readonly Readonly<Outcome>[];
+}
+
+/** Decides again what has been decided since a revision. Nothing is written, and no extender is asked. @throws RangeError */
+export async function replay(request: ReplayRequest, client: RestClient, deps: GuestDeps): Promise<Replayed> {
+  const { from, profiles, seed, gangs, withNodes, withoutNodes } = request;
+  const to = Number((await client.list(namespaces, { limit: 1 })).metadata.resourceVersion);
+  if (from > to) throw new RangeError(`the cluster is at revision ${to}`);
+  const tape = new Tape(client, from, to);
+  const lookups = openLookups(tape.open, { whole: profiles.some(seesAll), podGroups: gangs });
+  const snapshot = new Snapshot(lookups.around);
+  const thoughts = new SecondThoughts(
+    snapshot,
+    await Promise.all(profiles.map((each) => evaluatorOf(each, deps))),
+    seed,
+  );
+
+  const nameOf = ({ metadata }: Readonly<Node>) => metadata?.name ?? "";
+  const supposed = new Set([...withoutNodes, ...withNodes.map(nameOf)]);
+  const unseen = new Set(withoutNodes);
+  const setNode = (node: Readonly<Node>) =>
+    supposed.has(nameOf(node)) ? unseen.delete(nameOf(node)) : snapshot.setNode(node);
+  for (const node of withNodes) snapshot.setNode(node);
+  lookups.nodes.subscribe({
+    added: setNode,
+    updated: (_old, node) => setNode(node),
+    deleted: (node) => supposed.has(nameOf(node)) || snapshot.removeNode(nameOf(node)),
+  });
+  lookups.pods.subscribe({
+    added: (pod) => thoughts.setPod(pod),
+    updated: (_old, pod) => thoughts.setPod(pod),
+    deleted: (pod) => thoughts.removePod(pod),
+  });
+  lookups.namespaces.subscribe({ added: () => snapshot.census.forget(), updated: () => snapshot.census.forget() });
+  let hasClaims = false;
+  lookups.devices.claims.subscribe({ added: () => hasClaims = true });
+
+  for (const change of await tape.read()) {
+    change.play();
+    if (hasClaims) await lookups.selectorsLoaded;
+  }
+  if (unseen.size > 0) throw new RangeError(`there was no node ${[...unseen].join(", ")}`);
+  thoughts.finish();
+  return { from, to, pods: [...thoughts.outcomes.values()] };
+}
+
+async function evaluatorOf(settings: ProfileSettings, deps: GuestDeps) {
+  const guests = settings.userPlugins?.map((each) => new Guest(each, deps)) ?? [];
+  for (const failure of await Promise.all(guests.map((guest) => guest.load()))) {
+    if (failure !== null) throw new RangeError(failure);
+  }
+  return hotEvaluator(profileWith(guests.map(pluginOf), settings));
+}

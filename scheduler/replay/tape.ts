@@ -1,0 +1,89 @@
+import type { KubeObject } from "../../api/meta.ts";
+import type { ResourceInfo } from "../../api/resources.ts";
+import { keyOf, ObjectCache } from "../../client/cache.ts";
+import { errorFromBody } from "../../client/errors.ts";
+import type { InformerHandlers, InformerOptions, RestClient } from "../../client/mod.ts";
+import type { Open, Source } from "../lookups.ts";
+
+interface Change {
+  readonly revision: number;
+  play(): void;
+}
+
+/** Changes that one replay holds in memory. */
+const changesMax = 1_000_000;
+
+/**
+ * A stretch of the cluster's history, of several kinds, to be played in the order in which it happened. That takes
+ * resourceVersions of different kinds for revisions of one store, which they are here.
+ */
+export class Tape {
+  readonly #client: RestClient;
+  readonly #from: number;
+  readonly #to: number;
+  readonly #readers: (() => Promise<void>)[] = [];
+  readonly #changes: Change[] = [];
+
+  constructor(client: RestClient, from: number, to: number) {
+    this.#client = client;
+    this.#from = from;
+    this.#to = to;
+  }
+
+  readonly open: Open = <T extends KubeObject>(info: ResourceInfo, options: InformerOptions<T> = {}): Source<T> => {
+    const cache = new ObjectCache<T>(options.indexers ?? {});
+    const listeners: InformerHandlers<T>[] = [];
+    const play = (object: T, isGone: boolean) => {
+      const old = cache.get(keyOf(object));
+      if (isGone) cache.delete(keyOf(object));
+      else cache.set(keyOf(object), object);
+      for (const { added, updated, deleted } of listeners) {
+        if (isGone) deleted?.(object);
+        else if (old === undefined) added?.(object);
+        else updated?.(old, object);
+      }
+    };
+    this.#readers.push(() =>
+      this.#read<T>(info, (revision, whole, isGone) => {
+        if (this.#changes.length === changesMax) {
+          throw new RangeError(`more than ${changesMax} changes have happened since`);
+        }
+        this.#changes.push({ revision, play: play.bind(null, options.transform?.(whole) ?? whole, isGone) });
+      })
+    );
+    return {
+      get: (key) => cache.get(key),
+      list: () => cache.list(),
+      byIndex: (index, value) => cache.byIndex(index, value),
+      subscribe: (handlers) => listeners.push(handlers),
+    };
+  };
+
+  /** Of all that was opened; first what there was at the beginning. @throws ApiError 410 when that is compacted */
+  async read(): Promise<readonly Change[]> {
+    await Promise.all(this.#readers.map((read) => read()));
+    return this.#changes.sort((a, b) => a.revision - b.revision);
+  }
+
+  async #read<T extends KubeObject>(
+    info: ResourceInfo,
+    keep: (revision: number, object: T, isGone: boolean) => void,
+  ): Promise<void> {
+    let reached = this.#from;
+    const { items } = await this.#client.list<T>(info, {
+      resourceVersion: `${reached}`,
+      resourceVersionMatch: "Exact",
+    });
+    for (const object of items) keep(reached, object, false);
+    while (reached < this.#to) {
+      // A bookmark tells that nothing else has happened: at once to who names a pace, or when the watch ends.
+      const options = { resourceVersion: `${reached}`, allowWatchBookmarks: true, timeoutSeconds: 2, gatherMs: 0 };
+      for await (const { type, object } of this.#client.watch<T>(info, options)) {
+        if (type === "ERROR") throw errorFromBody(object.code ?? 500, object);
+        reached = Number(object.metadata?.resourceVersion);
+        if (type !== "BOOKMARK" && reached <= this.#to) keep(reached, object, type === "DELETED");
+        if (reached >= this.#to) break;
+      }
+    }
+  }
+}

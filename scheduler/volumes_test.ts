@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import type { PersistentVolumeClaim } from "../api/gen/types.ts";
+import * as resources from "../api/resources.ts";
+import { bindingMarks } from "../api/volume_binding.ts";
+import { setUp } from "./test_cluster.ts";
+
+const host = "kubernetes.io/hostname";
+
+/** Nodes a and b, and claims of 1Gi that wait for their pod. Nobody binds them. */
+async function withClass(storageClass: object) {
+  const it = setUp();
+  const create = (info: resources.ResourceInfo, name: string, rest: object) =>
+    it.api.client.create(info, { metadata: { name, ...info.namespaced && { namespace: "default" } }, ...rest });
+  for (const name of ["a", "b"]) await it.addNode(name);
+  await create(resources.storageClasses, "disk", {
+    provisioner: "csi",
+    volumeBindingMode: "WaitForFirstConsumer",
+    ...storageClass,
+  });
+  const scheduler = it.start();
+  return {
+    ...it,
+    create,
+    /** For one more pod the node that its claim is told, or why none is. */
+    async verdict(name: string): Promise<string> {
+      await create(resources.persistentVolumeClaims, name, {
+        spec: { storageClassName: "disk", resources: { requests: { storage: "1Gi" } } },
+      });
+      await it.time.advance(100);
+      await it.addPod(name, { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: name } }] } });
+      await it.time.advance(300);
+      const { metadata } = await it.api.client.get<PersistentVolumeClaim>(
+        resources.persistentVolumeClaims,
+        name,
+        "default",
+      );
+      return metadata?.annotations?.[bindingMarks.selectedNode] ?? `${it.eventsOf(name)[0]?.message}`;
+    },
+    [Symbol.asyncDispose]: () => it.stop(scheduler),
+  };
+}
+
+Deno.test("a free volume is counted on by one claim", async () => {
+  await using it = await withClass({ provisioner: "kubernetes.io/no-provisioner" });
+  await it.create(resources.persistentVolumes, "only", {
+    spec: { storageClassName: "disk", capacity: { storage: "1Gi" } },
+    status: { phase: "Available" },
+  });
+  assert.match(await it.verdict("first"), /^[ab]$/);
+  assert.match(await it.verdict("second"), /2 node\(s\) didn't find available persistent volumes/);
+});
+
+Deno.test("a volume is made where its class allows, up to the node's limit", async () => {
+  await using it = await withClass({ allowedTopologies: [{ matchLabelExpressions: [{ key: host, values: ["b"] }] }] });
+  await it.create(resources.csiNodes, "b", {
+    spec: { drivers: [{ name: "csi", nodeID: "b", allocatable: { count: 2 } }] },
+  });
+  assert.deepEqual([await it.verdict("first"), await it.verdict("second")], ["b", "b"]);
+  assert.match(await it.verdict("third"), /1 node\(s\) didn't find available .* 1 node\(s\) exceed max volume count/);
+});
+
+Deno.test("a volume is made where its driver has room", async () => {
+  await using it = await withClass({});
+  const offer = (name: string, capacity: string) =>
+    it.create(resources.csiStorageCapacities, name, {
+      storageClassName: "disk",
+      capacity,
+      nodeTopology: { matchLabels: { [host]: name } },
+    });
+  await it.create(resources.csiDrivers, "csi", { spec: { storageCapacity: true } });
+  await offer("b", "1G");
+  assert.match(await it.verdict("first"), /2 node\(s\) did not have enough free storage/);
+  await offer("a", "1Gi");
+  assert.equal(await it.verdict("second"), "a");
+});
