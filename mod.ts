@@ -30,6 +30,7 @@ import {
 import type { Progress, UpRequest } from "./cluster/mod.ts";
 
 export type { ListOptions, ObjectList, RestClient, WatchChange, WatchOptions } from "./client/types.ts";
+export type { SchedulerNode, SchedulerPlugin } from "./scheduler/mod.ts";
 export type * from "./api/gen/types.ts";
 export * as resources from "./api/resources.ts";
 export type {

@@ -80,6 +80,8 @@ export interface ServerConfig {
   readonly traceSamplingPerMillion?: number;
   /** Who this server is to extension apiservers; absent: none is asked. */
   readonly frontProxy?: FrontProxy;
+  /** What the schedulers say of `namespace/name`; null: they know no such pod. */
+  readonly askWhy?: (pod: string) => Promise<object | null>;
   /** Where `kubectl explain` gets its descriptions from; absent: there are none. */
   readonly declarationOf?: DeclarationOf;
 }

@@ -62,6 +62,9 @@ export interface UnservedRequest {
 
 export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | UnservedRequest;
 
+/** What the schedulers answer. */
+export const whyPath = /^\/apis\/sauropod\.dev\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/why$/;
+
 /** @param catalog what is served now */
 export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "find" | "remote">): RequestInfo {
   const common = { method, path: url.pathname, query: url.searchParams };
@@ -85,7 +88,7 @@ export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "fi
   if (watched?.subresource === "") return { kind: "resource", ...common, ...watched, verb: "watch", tail };
   const target = resourceOf(catalog, group, version, rest);
   if (target === null) {
-    if (parts[0] === "apis" && catalog.remote(group, version) !== undefined) {
+    if (parts[0] === "apis" && (catalog.remote(group, version) !== undefined || whyPath.test(url.pathname))) {
       return { kind: "remote", ...common, group, version, ...remoteTarget(method, url.searchParams, rest) };
     }
     return { kind: "unserved", problem: "notFound", ...common };

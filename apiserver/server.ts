@@ -43,12 +43,13 @@ import { limits } from "./limits.ts";
 import { handlePlain, type PlainDeps } from "./plain_handler.ts";
 import { makeParts, type Parts, withEncryption } from "./parts.ts";
 import { strategiesOf } from "./strategies.ts";
-import { requestInfo } from "./request_info.ts";
+import { requestInfo, whyPath } from "./request_info.ts";
 import { handleResource } from "./resource_handler.ts";
 import { pageNotFound } from "./respond.ts";
 import { handleReview } from "./reviews/handle.ts";
 import { handleSubresource, isViewOfObject } from "./subresources/handle.ts";
 import type { ResourceCache } from "./watchcache/resource_cache.ts";
+import { handleWhy } from "./why.ts";
 
 /** An apiserver without a socket. */
 export interface ApiServer {
@@ -252,7 +253,9 @@ function route(own: Parts, deps: ServerDeps, plain: PlainDeps): Handler {
       case "plain": {
         const remote = remoteOf(parts.catalog, exchange);
         if (remote !== undefined) return await proxyToRemote(parts, exchange, remote);
-        if (info.kind === "remote") return pageNotFound();
+        if (info.kind === "remote") {
+          return whyPath.test(info.path) ? await handleWhy(parts.config, info) : pageNotFound();
+        }
         if (isIssuerDiscovery(info.path)) return await handleIssuerDiscovery(parts, exchange);
         return handlePlain(plain, exchange);
       }

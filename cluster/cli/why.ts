@@ -4,10 +4,9 @@ import { pods } from "../../api/resources.ts";
 import { isNotFound } from "../../client/mod.ts";
 import type { Why } from "../../scheduler/mod.ts";
 import { adminClient } from "../api_access.ts";
-import { askComponent } from "../component_socket.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { requireRunning, toolPlatform } from "../lifecycle.ts";
-import { componentsOf } from "../plan.ts";
+import { askWhy } from "../scheduling.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { print, table } from "./output.ts";
 
@@ -28,22 +27,16 @@ export async function why(
   const pod = await adminClient(spec, platform).get<Pod>(pods, name, namespace).catch((error) => {
     throw isNotFound(error) ? new CliError(exitCode.usage, `There is no pod ${name} in namespace ${namespace}`) : error;
   });
-  const answers: Why[] = [];
-  for (const scheduler of componentsOf(spec).filter(({ kind }) => kind === "scheduler")) {
-    const text = await askComponent(
-      spec.name,
-      scheduler.name,
-      `/why?${new URLSearchParams({ pod: `${namespace}/${name}` })}`,
-    );
-    if (text !== null) answers.push(JSON.parse(text));
-  }
-  // All know the cluster; the one that led then knows the decision.
-  const [answer] = answers.sort((a, b) => (b.decision?.at ?? 0) - (a.decision?.at ?? 0));
-  if (answer === undefined) {
+  const answer = await askWhy(spec, `${namespace}/${name}`);
+  if (answer === null) {
     const reason = isPodTerminal(pod) ? "it has ended" : `it asks for the scheduler ${pod.spec?.schedulerName}`;
     throw new CliError(exitCode.failed, `No scheduler of this cluster knows of ${name}: ${reason}`);
   }
-  print(output === "json" ? JSON.stringify(answer, null, 2) : paragraphs(pod, answer).join("\n\n"));
+  print(
+    output === "json"
+      ? JSON.stringify(answer, null, 2)
+      : [...paragraphs(pod, answer), ...aboutUserPlugins(answer)].join("\n\n"),
+  );
 }
 
 function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, refusing, weights }: Why): string[] {
@@ -75,6 +68,12 @@ function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, 
     "All that stands in its way now, the nearest miss first:",
     table(["NODES", "PLUGIN", "REASON"], rows),
   ];
+}
+
+function aboutUserPlugins({ userPlugins = [] }: Why): string[] {
+  return userPlugins.flatMap(({ name, failure, microsecondsPerNode: cost }) =>
+    failure ?? (cost === null ? [] : `${name} takes ${cost.toFixed(1)} microseconds a node.`)
+  );
 }
 
 function scoreTable(nodes: Why["fitting"], weights: Why["weights"]): string {

@@ -1,69 +1,13 @@
-import { numberBetween, truth, unwrapped, ValueError } from "../../base/values/mod.ts";
-import { type PluginArgs, strategyTypes } from "../../scheduler/mod.ts";
-import { choiceOf } from "../value_types.ts";
+import { truth, ValueError } from "../../base/values/mod.ts";
+import { type PluginArgs, plugins, strategyTypes, type UserPluginSettings } from "../../scheduler/mod.ts";
 import type { Tree } from "./document.ts";
+import { between, fields, list, oneOf, type Reader, said, text, then, value } from "./readers.ts";
 import type { Reading } from "./reading.ts";
 
 /** `pluginConfig` of a KubeSchedulerConfiguration's profile, described as data. */
 
-/** Undefined: it was refused, or says nothing. */
-type Reader<T> = (tree: Tree, reading: Reading) => T | undefined;
-type Readers<T> = { readonly [Name in keyof T]: Reader<T[Name]> };
-
-function value<T>(read: (text: string) => T): Reader<T> {
-  return (tree, reading) => reading.value(tree, read);
-}
-
-function between(low: number, high: number): Reader<number> {
-  return value((text) => numberBetween(text, low, high));
-}
-
-function oneOf<T extends string>(...choices: T[]): Reader<T> {
-  return value((text) => choiceOf(choices, text));
-}
-
-function list<T>(item: Reader<T>): Reader<T[]> {
-  return (tree, reading) => reading.items(tree).map((each) => item(each, reading)).filter((each) => each !== undefined);
-}
-
-function fields<Required, Optional>(
-  required: Readers<Required>,
-  optional: Readers<Optional>,
-): Reader<Required & Partial<Optional>> {
-  return (tree, reading) => {
-    const found = new Map<string, unknown>();
-    const readers = Object.entries<Reader<unknown>>({ ...required, ...optional });
-    const problems = reading.problems.length;
-    reading.fields(
-      tree,
-      Object.fromEntries(readers.map(([name, read]) => [name, (each: Tree) => found.set(name, read(each, reading))])),
-    );
-    if (reading.problems.length > problems) return undefined;
-    const missing = Object.keys(required).filter((name) => found.get(name) === undefined);
-    if (missing.length > 0) return void reading.refuse(tree, `needs ${missing.join(" and ")}`);
-    // Each was made by the reader of its name.
-    return Object.fromEntries([...found].filter(([, each]) => each !== undefined)) as Required & Partial<Optional>;
-  };
-}
-
-/** @param convert throws ValueError for fields that do not go together */
-function then<T, U>(read: Reader<T>, convert: (found: T) => U): Reader<U> {
-  return (tree, reading) => {
-    const found = read(tree, reading);
-    try {
-      return found === undefined ? undefined : convert(found);
-    } catch (error) {
-      if (!(error instanceof ValueError)) throw error;
-      return void reading.refuse(tree, error.message);
-    }
-  };
-}
-
-const text = value(unwrapped);
 const int32Max = 2 ** 31 - 1;
-const said: Reader<never> = () => undefined;
 const typed = { apiVersion: said, kind: said };
-const notHere: Reader<never> = (tree, reading) => void reading.refused("this scheduler cannot be told that")(tree);
 const resources = list(
   then(fields({ name: text }, { weight: between(0, 100) }), ({ name, weight }) => ({ name, weight: weight || 1 })),
 );
@@ -106,8 +50,8 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
   NodeResourcesFit: fields({}, {
     ...typed,
     scoringStrategy,
-    ignoredResources: notHere,
-    ignoredResourceGroups: notHere,
+    ignoredResources: list(text),
+    ignoredResourceGroups: list(text),
   }),
   NodeResourcesBalancedAllocation: then(fields({}, { ...typed, resources }), ({ resources = [] }) => {
     if (["", "cpu,memory"].includes(resources.map(({ name }) => name).sort().join())) return {};
@@ -136,8 +80,28 @@ const argsByPlugin: Readonly<Record<string, Reader<PluginArgs>>> = {
   DynamicResources: ignored,
 };
 
-export function readPluginArgs(tree: Tree, reading: Reading): PluginArgs {
-  const entries =
-    list(fields({ name: oneOf(...Object.keys(argsByPlugin)), args: (each: Tree) => each }, {}))(tree, reading) ?? [];
-  return Object.assign({}, ...entries.map(({ name, args }) => argsByPlugin[name]?.(args, reading)));
+const anyTree: Reader<Tree> = (tree) => tree;
+
+/** An entry with a name that is none of ours, and `args.module`, brings a plugin of the user's. */
+export function readPluginConfig(
+  tree: Tree,
+  reading: Reading,
+): { args: PluginArgs; userPlugins?: UserPluginSettings[] } {
+  const args: PluginArgs = {};
+  const userPlugins: UserPluginSettings[] = [];
+  for (const entry of list(fields({ name: anyTree, args: anyTree }, {}))(tree, reading) ?? []) {
+    if (entry.args.kind !== "mapping" || !entry.args.entries.has("module")) {
+      Object.assign(
+        args,
+        argsByPlugin[oneOf(...Object.keys(argsByPlugin))(entry.name, reading) ?? ""]?.(entry.args, reading),
+      );
+      continue;
+    }
+    const name = reading.text(entry.name);
+    const { module = "", ...own } = reading.texts(entry.args);
+    const isTaken = name === "Extenders" || [...plugins, ...userPlugins].some((other) => other.name === name);
+    if (!isTaken && /^[A-Z][\w-]*$/.test(name)) userPlugins.push({ name, module, args: own });
+    else reading.refuse(entry.name, "a plugin from a module needs a name of its own, such as MyPlugin");
+  }
+  return { args, ...userPlugins.length > 0 && { userPlugins } };
 }

@@ -1,8 +1,15 @@
 import { nearest, numberBetween, objectName } from "../../base/values/mod.ts";
-import { type ExtensionPoint, extensionPoints, plugins, type ProfileSettings } from "../../scheduler/mod.ts";
+import {
+  type ExtenderSettings,
+  type ExtensionPoint,
+  extensionPoints,
+  plugins,
+  type ProfileSettings,
+} from "../../scheduler/mod.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import type { Handler, Reading } from "./reading.ts";
-import { readPluginArgs } from "./scheduler_args.ts";
+import { readPluginConfig } from "./scheduler_args.ts";
+import { readExtenders } from "./scheduler_extenders.ts";
 
 /** kube-scheduler's own file: `kubescheduler.config.k8s.io/v1`. */
 
@@ -10,8 +17,7 @@ import { readPluginArgs } from "./scheduler_args.ts";
 const elsewhere = new Map([
   ["PrioritySort", "it is always on"],
   ["DefaultBinder", "it is always on"],
-  ["NodeVolumeLimits", "this scheduler does not have it"],
-  ["DynamicResources", "this scheduler does not have it"],
+  ["NodeDeclaredFeatures", "all nodes here can do the same"],
 ]);
 /** A node's total is an int32. */
 const weightMax = 1_000_000;
@@ -20,6 +26,7 @@ const weightMax = 1_000_000;
 export function readSchedulerFormat(text: string, reading: Reading): ProfileSettings[] {
   const profiles: ProfileSettings[] = [];
   const own = reading.noted("the cluster sees to that");
+  const extenders: ExtenderSettings[] = [];
   let isNamed = false;
   try {
     const [tree, ...others] = readDocuments(text);
@@ -41,7 +48,7 @@ export function readSchedulerFormat(text: string, reading: Reading): ProfileSett
             profiles.push(profile);
           }
         },
-        extenders: reading.refused("this scheduler asks no extenders"),
+        extenders: (each) => extenders.push(...readExtenders(each, reading) ?? []),
         percentageOfNodesToScore: reading.noted("all nodes are scored"),
         podInitialBackoffSeconds: reading.only(/^1$/, reading.noted("it is 1")),
         podMaxBackoffSeconds: reading.only(/^10$/, reading.noted("it is 10")),
@@ -58,20 +65,28 @@ export function readSchedulerFormat(text: string, reading: Reading): ProfileSett
     if (!(error instanceof DocumentError)) throw error;
     reading.problems.push(error.message);
   }
-  return profiles.length === 0 ? [{ schedulerName: "default-scheduler" }] : profiles;
+  if (profiles.length === 0) profiles.push({ schedulerName: "default-scheduler" });
+  return extenders.length === 0 ? profiles : profiles.map((profile) => ({ ...profile, extenders }));
 }
 
 function readProfile(tree: Tree, reading: Reading): ProfileSettings {
   let profile: ProfileSettings = { schedulerName: "default-scheduler" };
+  let switches: Tree | undefined;
   reading.fields(tree, {
     schedulerName: (each) =>
       profile = { ...profile, schedulerName: reading.value(each, objectName) ?? profile.schedulerName },
-    plugins: (each) => profile = { ...profile, ...readPlugins(each, reading) },
-    pluginConfig: (each) => profile = { ...profile, args: readPluginArgs(each, reading) },
+    plugins: (each) => switches = each,
+    pluginConfig: (each) => profile = { ...profile, ...readPluginConfig(each, reading) },
     percentageOfNodesToScore: reading.noted("all nodes are scored"),
   });
-  return profile;
+  const known = [
+    ...plugins.map((plugin) => ({ name: plugin.name, points: extensionPoints.filter((point) => point in plugin) })),
+    ...profile.userPlugins?.map(({ name }) => ({ name, points: extensionPoints })) ?? [],
+  ];
+  return switches === undefined ? profile : { ...profile, ...readPlugins(switches, known, reading) };
 }
+
+type Known = readonly { readonly name: string; readonly points: readonly ExtensionPoint[] }[];
 
 /** What one point's `enabled` and `disabled` say. */
 interface PluginSet {
@@ -80,27 +95,27 @@ interface PluginSet {
   readonly enabled: Map<string, number>;
 }
 
-function readPlugins(tree: Tree, reading: Reading): Pick<ProfileSettings, "off" | "weights"> {
+function readPlugins(tree: Tree, known: Known, reading: Reading): Pick<ProfileSettings, "off" | "weights"> {
   const sets = new Map<string, PluginSet>();
-  const follows = reading.noted("plugins take part there when they do in filter or score");
+  const follows = reading.noted("every plugin that has this point takes part in it");
   reading.fields(tree, {
-    multiPoint: (each) => sets.set("multiPoint", readSet(each, null, reading)),
+    multiPoint: (each) => sets.set("multiPoint", readSet(each, null, known, reading)),
     ...Object.fromEntries(
       extensionPoints.map((
         point,
-      ): [string, Handler] => [point, (each) => sets.set(point, readSet(each, point, reading))]),
+      ): [string, Handler] => [point, (each) => sets.set(point, readSet(each, point, known, reading))]),
     ),
     ...Object.fromEntries(
-      ["preFilter", "preScore", "reserve", "permit", "preBind", "postBind"].map((point) => [point, follows]),
+      ["queueSort", "preFilter", "preScore", "reserve", "permit", "preBind", "bind", "postBind"].map((
+        point,
+      ) => [point, follows]),
     ),
-    queueSort: reading.noted("pods are taken by priority"),
-    bind: reading.noted("pods are bound by the API"),
   });
   // A point says more than multiPoint, and enabled more than disabled.
   const verdict = (name: string, set: PluginSet | undefined) =>
     set?.enabled.has(name) ? "on" : set?.disabled.has(name) || set?.disabled.has("*") ? "off" : undefined;
   const offAt = (point: ExtensionPoint) =>
-    plugins.filter((plugin) => point in plugin).map(({ name }) => name)
+    known.filter(({ points }) => points.includes(point)).map(({ name }) => name)
       .filter((name) => (verdict(name, sets.get(point)) ?? verdict(name, sets.get("multiPoint"))) === "off");
   if (offAt("filter").includes("NodeResourcesFit")) {
     reading.refuse(tree, "NodeResourcesFit always filters: enable it under filter");
@@ -112,7 +127,7 @@ function readPlugins(tree: Tree, reading: Reading): Pick<ProfileSettings, "off" 
 }
 
 /** @param point null: all */
-function readSet(tree: Tree, point: ExtensionPoint | null, reading: Reading): PluginSet {
+function readSet(tree: Tree, point: ExtensionPoint | null, known: Known, reading: Reading): PluginSet {
   const set: PluginSet = { enabled: new Map(), disabled: new Map() };
   const into = (list: keyof PluginSet): Handler => (items) => {
     for (const item of reading.items(items)) {
@@ -121,12 +136,12 @@ function readSet(tree: Tree, point: ExtensionPoint | null, reading: Reading): Pl
         name: (each) => name = reading.text(each),
         weight: (each) => weight = reading.value(each, (text) => numberBetween(text, 0, weightMax)) || 1,
       });
-      const plugin = plugins.find((each) => each.name === name);
+      const plugin = known.find((each) => each.name === name);
       if (elsewhere.has(name)) reading.note(item, `${name}: ${elsewhere.get(name)}`);
       else if (plugin === undefined && !(name === "*" && list === "disabled")) {
-        const near = nearest(name, plugins.map((each) => each.name));
+        const near = nearest(name, known.map((each) => each.name));
         reading.refuse(item, `there is no plugin "${name}"${near === null ? "" : `; did you mean ${near}?`}`);
-      } else if (list === "enabled" && point !== null && plugin?.[point] === undefined) {
+      } else if (list === "enabled" && point !== null && !plugin?.points.includes(point)) {
         reading.refuse(item, `${name} does not take part in ${point}`);
       } else set[list].set(name, weight);
     }

@@ -44,6 +44,9 @@ Deno.test("readSchedulerFormat() names what is wrong by line and path", () => {
       /needs .*shape/,
     ],
     ["pluginConfig: [{ name: PodTopologySpread, args: { defaultConstraints: [maxSkew: 1] } }]", /needs topologyKey/],
+    ["pluginConfig: [{ name: NodePorts, args: { module: a.ts } }]", /a name of its own/],
+    ["{}\nextenders: [urlPrefix: localhost]", /urlPrefix.*http:/],
+    ["{}\nextenders: [{ urlPrefix: 'http://localhost', prioritizeVerb: p }]", /positive weight/],
     ["{}\n- {}", /default-scheduler already/],
   ];
   for (const [profile, problem] of cases) assert.match(read(profile).problems.join("\n"), problem);

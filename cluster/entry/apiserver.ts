@@ -6,6 +6,8 @@ import { apiServerHost, apiServerPort, serviceCidr } from "../plan.ts";
 import { hasForeignNetwork } from "../network.ts";
 import { clusterInfoPath } from "../machines/welcome.ts";
 import { auditLogPath, loadApiServerOptions } from "../api_server_options.ts";
+import { askWhy } from "../scheduling.ts";
+import { readOwnSpec } from "../spec.ts";
 import { type Entry, hasPkiFile, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { openStore } from "./_store.ts";
 import { openTracer } from "./_tracing.ts";
@@ -37,6 +39,8 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
       ...(hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" }),
       allowLoopbackEndpoints: true,
       declarationOf,
+      // Control planes come and go while this runs.
+      askWhy: (pod) => askWhy(readOwnSpec(), pod),
       traceSamplingPerMillion: spec.traceSamplingPerMillion ?? 0,
       ...(encryption === undefined ? {} : { encryption }),
       ...(auditPolicy === undefined || auditFile === null ? {} : { audit: { policy: auditPolicy, log: auditFile } }),

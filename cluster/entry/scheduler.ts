@@ -1,8 +1,10 @@
 import type { Component } from "../../platform/mod.ts";
+import { loadUserModules } from "../../platform/deno/mod.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import type { Transport } from "../../client/mod.ts";
 import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
+import { schedulingOf } from "../scheduling.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -18,12 +20,13 @@ export async function scheduler(entry: Entry): Promise<Component> {
   const transport = apiTransport(entry, { tls });
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
   const requestTimeoutMs = timers.leaderElection.renewDeadlineMs / 3;
+  const scheduling = schedulingOf(entry.spec);
+  const hasGuests = scheduling.profiles.some(({ userPlugins }) => userPlugins?.length);
   const timings = timingLog();
   const scheduler = startScheduler({
     identity: plan.name,
     schedulerName: "default-scheduler",
-    profiles: entry.spec.schedulerProfiles,
-    seed: platform.random.int(2 ** 31),
+    ...scheduling,
     timers: timers.leaderElection,
     onScheduled: timings.add,
   }, {
@@ -31,6 +34,8 @@ export async function scheduler(entry: Entry): Promise<Component> {
     client: clientOver(createBatchingTransport(transport)),
     eventClient: clientOver(createBatchingTransport(transport)),
     electionClient: clientOver(apiTransport(entry, { tls, requestTimeoutMs })),
+    modules: hasGuests ? await loadUserModules() : undefined,
+    http: platform.network.http,
     ...platform,
   });
   // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.

@@ -21,7 +21,17 @@ function affinity(kind: string, app: string): string {
 
 Deno.test("pods keep together and apart, cluster why says why, and a profile packs", async (t) => {
   await using test = await TestHome.make();
-  await test.clusterOk("up", "--control-planes", "1", "--workers", "0", "--hollow-nodes", "3");
+  await test.clusterOk(
+    "up",
+    "--control-planes",
+    "1",
+    "--workers",
+    "0",
+    "--hollow-nodes",
+    "3",
+    "--feature-gates",
+    "GangScheduling=true",
+  );
   const nodesOf = (app: string) => test.podFields(`app=${app}`, ".spec.nodeName");
 
   await t.step("a pod waits for the one that it wants to be with", async () => {
@@ -47,7 +57,32 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     await test.ok("rollout", "status", "deployment/db");
     assert.match(await test.clusterOk("why", pending), /went to hollow-3; 1 of 3 [^]*PodTopologySpread +2 +200/);
     assert.doesNotMatch(await test.clusterOk("why", pending), /NodeName/, "it is asked as if it had no node");
+    const path = `/apis/sauropod.dev/v1/namespaces/default/${pending.replace("pod/", "pods/")}/why`;
+    assert.equal(JSON.parse(await test.ok("get", "--raw", path)).decision.node, "hollow-3");
+    assert.match((await test.kubectl(["get", "--raw", path, "--as", "bob"])).stderr, /cannot get resource "pods\/why"/);
     assert.match((await test.cluster(["why", "nobody"])).stderr, /There is no pod nobody in namespace default/);
+  });
+
+  await t.step("a replay decides the same, and otherwise without a node", async () => {
+    assert.match(await test.clusterOk("replay"), /: 0 of 4 pods would go elsewhere/);
+    assert.match(
+      await test.clusterOk("replay", "--without-nodes", "hollow-3"),
+      /db-\S+ +hollow-3 +Pending: 0\/2 nodes/,
+    );
+    assert.match((await test.cluster(["replay", "--without-nodes", "holow"])).stderr, /there was no node holow/);
+  });
+
+  await t.step("a gang runs once it is whole", async () => {
+    const spec = "{ schedulingPolicy: { gang: { minCount: 2 } } }";
+    await test.apply(`apiVersion: scheduling.k8s.io/v1alpha2\nkind: PodGroup\nmetadata: { name: pair }\nspec: ${spec}`);
+    const member = "{ containers: [{ name: c, image: nginx }], schedulingGroup: { podGroupName: pair } }";
+    const run = (name: string) => test.apply(`apiVersion: v1\nkind: Pod\nmetadata: { name: ${name} }\nspec: ${member}`);
+    await run("one");
+    await test.until("it waits", async () => /waiting for minCount/.test((await test.cluster(["why", "one"])).stdout));
+    await run("two");
+    await test.ok("wait", "--for=condition=PodGroupScheduled", "podgroup/pair");
+    await test.ok("wait", "--for=condition=Ready", "pod/one", "pod/two");
+    await test.ok("delete", "pod", "one", "two", "--force");
   });
 
   await t.step("pods of a profile wait until it is configured, and a wrong file changes nothing", async () => {
@@ -59,6 +94,30 @@ Deno.test("pods keep together and apart, cluster why says why, and a profile pac
     const [fullest] = await nodesOf("cache");
     assert.deepEqual(await nodesOf("packed"), [fullest, fullest]);
   });
+
+  await t.step(
+    "a plugin of the user's is loaded, loaded again when it is saved, and left out when it loops",
+    async () => {
+      await test.runs("cp", "-r", "examples/scheduler-plugin", test.home);
+      const folder = `${test.home}/scheduler-plugin`;
+      await test.ok("annotate", "node", "hollow-2", "example.com/price=9");
+      await test.clusterOk("config", "scheduler", `${folder}/config.yaml`);
+      await test.ok(
+        "run",
+        "thrifty",
+        "--image=nginx",
+        '--overrides={"spec":{"nodeSelector":{"kubernetes.io/hostname":"hollow-2"}}}',
+      );
+      await test.ok("wait", "--for=condition=PodScheduled=False", "pod/thrifty");
+      assert.match(
+        await test.clusterOk("why", "thrifty"),
+        /hollow-2 +Cheapest +node\(s\) cost more than 5[^]*Cheapest takes/,
+      );
+      await Deno.writeTextFile(`${folder}/cheapest.ts`, "export default { filter() { for (;;); } };");
+      await test.ok("wait", "--for=condition=PodScheduled", "pod/thrifty");
+      assert.match(await test.clusterOk("why", "thrifty"), /plugin "Cheapest" is off .*timed out/);
+    },
+  );
 
   await t.step("a workload of scheduler_perf runs by a kubeconfig, and takes away what it made", async () => {
     const objects = () => test.ok("get", "nodes,pods,namespaces,priorityclasses", "-A", "-o", "name");

@@ -60,6 +60,7 @@ import { trace } from "./trace.ts";
 import { up } from "./up.ts";
 import { upgrade } from "./upgrade.ts";
 import { version } from "./version.ts";
+import { replay } from "./replay.ts";
 import { why } from "./why.ts";
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
@@ -97,6 +98,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   events,
   top,
   why,
+  replay,
   trace,
   {
     name: "image",

@@ -1,0 +1,13 @@
+import { methodNotAllowed, notFound, serviceUnavailable } from "../api/status.ts";
+import type { ServerConfig } from "./config.ts";
+import type { RemoteRequest } from "./request_info.ts";
+import { respondJson } from "./respond.ts";
+
+/** Why a pod is on its node, or on none. The answer names nodes, so it takes a right of its own: `pods/why` of our group. */
+export async function handleWhy({ askWhy }: ServerConfig, request: RemoteRequest): Promise<Response> {
+  if (request.verb !== "get") throw methodNotAllowed(request, request.verb);
+  if (askWhy === undefined) throw serviceUnavailable("this apiserver reaches no scheduler");
+  const answer = await askWhy(`${request.namespace}/${request.name}`);
+  if (answer === null) throw notFound(request, request.name);
+  return respondJson(200, answer);
+}
