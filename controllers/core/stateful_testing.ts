@@ -83,7 +83,7 @@ export class StatefulWorld {
       this.set = { ...this.set, ...(action.object as StatefulSet) };
       return;
     }
-    const objects = action.kind === "create" || action.kind === "patch" ? [action.object] : action.objects;
+    const objects = "object" in action ? [action.object] : action.objects;
     for (const object of objects) {
       const name = object.metadata?.name ?? "";
       if (action.kind === "delete") this.delete(name);
