@@ -66,7 +66,7 @@ class World {
     }
   }
 
-  #write(action: Action & { kind: "patch" | "updateStatus" }): void {
+  #write(action: Extract<Action, { kind: "patch" | "update" | "updateStatus" }>): void {
     const current = action.info.kind === "Deployment"
       ? this.deployment
       : this.replicaSets.get(action.object.metadata?.name ?? "");
