@@ -112,4 +112,18 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     isUsual: false,
     objects: async () => (await import("../addons/vpa/mod.ts")).vpaObjects(),
   },
+  dashboard: {
+    summary: "the dashboard, for everybody with a token",
+    isUsual: false,
+    program: {
+      runtimes: ["container", "process"],
+      v8Flags: "--optimize-for-size",
+      substitute: "Headlamp",
+      hint: "deno task cluster dashboard needs no pod",
+    },
+    async objects() {
+      const { dashboardObjects } = await import("../addons/dashboard/mod.ts");
+      return dashboardObjects(await (await import("./dashboard_page.ts")).buildPage());
+    },
+  },
 };

@@ -17,7 +17,7 @@ export const workerRuntimes = ["process", "hollow", "container", "cri"] as const
 export type WorkerRuntime = typeof workerRuntimes[number];
 
 /** What `up` puts into a cluster that is no component of it. */
-export const addOns = ["dns", "storage", "snapshots", "ingress", "metrics", "logging", "vpa"] as const;
+export const addOns = ["dns", "storage", "snapshots", "ingress", "metrics", "logging", "vpa", "dashboard"] as const;
 export type AddOn = typeof addOns[number];
 
 export type ProxyMode = "nft" | "userspace";

@@ -12,6 +12,8 @@ export const ownBodyBytesMax = 64 * 1024;
 /** A stream waits while the browser is so far behind. */
 export const backlogBytes = 1024 * 1024;
 export const backlogPollMs = 20;
+/** Our apiservers may keep a watch's changes so long and send them together; others ignore it. */
+export const gatherMs = 50;
 /** A terminal cannot be made to wait: it is cut off. */
 export const terminalBacklogBytesMax = 16 * 1024 * 1024;
 export const reviewTimeoutMs = 5_000;

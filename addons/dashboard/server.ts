@@ -66,7 +66,7 @@ export function startDashboard(
     if (!path.startsWith("/")) throw status.badRequest("path must begin with a slash");
     if (session.sockets.size >= limits.socketsMax) throw status.tooManyRequests("Too many streams are open", 1);
     const { response, channel } = context.upgradeWebSocket(request, socketProtocol);
-    if (pathname === "/exec") void relayExec(channel, session, path);
+    if (pathname === "/exec") void relayExec(channel, session, { path, first: searchParams.get("first") });
     else void relayBody(channel, session, { path, accept: searchParams.get("accept") ?? "*/*" }, timers);
     return response;
   }
@@ -81,7 +81,10 @@ export function startDashboard(
     if (file !== null) return file;
     if (route === "GET /livez" || route === "GET /readyz") return json("ok");
     if (route === "GET /stream" || route === "GET /exec") return openSocket(request, url, context);
-    if (route === "POST /session") return json({ id: (await signIn(await readJson(request))).id });
+    if (route === "POST /session") {
+      const { id, identity } = await signIn(await readJson(request));
+      return json({ id, identity });
+    }
 
     const session = sessions.use(headers.get(sessionHeader) ?? "");
     if (url.pathname.startsWith("/k8s/")) return await passOn(request, url.pathname.slice(4) + url.search, session);

@@ -3,6 +3,7 @@
  * would use them up. Binary messages are the API's bytes; a text message is a Status that says why there are no more.
  */
 import { ApiError, errorFromBody, serviceUnavailable } from "../../api/status.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { chunksOf } from "../../client/wire.ts";
 import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
@@ -16,7 +17,10 @@ export function relayBody(
   timers: Timers,
 ): Promise<void> {
   return whileOpen(browser, session, async (signal) => {
-    const response = await session.upstream.fetch(path, { headers: { accept }, signal });
+    const response = await session.upstream.fetch(path, {
+      headers: { accept, prefer: `gather=${limits.gatherMs}` },
+      signal,
+    });
     if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
     for await (const chunk of chunksOf(response.body)) {
       browser.send(chunk);
@@ -26,9 +30,15 @@ export function relayBody(
 }
 
 /** The channels of `pods/exec`, both ways. An empty message tells the browser that it may begin. */
-export function relayExec(browser: WebSocketChannel, session: Session, path: string): Promise<void> {
+export function relayExec(
+  browser: WebSocketChannel,
+  session: Session,
+  { path, first }: { readonly path: string; readonly first: string | null },
+): Promise<void> {
   return whileOpen(browser, session, async (signal) => {
     const pod = await session.upstream.exec(path);
+    // The terminal's size: a kubelet waits less long for it than a busy browser may take to answer.
+    if (first !== null) pod.send(utf8(first));
     await new Promise<void>((resolve, reject) => {
       const passTo = (to: WebSocketChannel) => (data: Uint8Array | string) => {
         if (to.bufferedBytes > limits.terminalBacklogBytesMax) reject(new Error("The terminal fell too far behind"));

@@ -36,10 +36,12 @@ const note = (name: string, value: number) => (figures[name] ??= []).push(Math.r
 const perSecond = (gaps: number[]) => gaps.length * 1000 / gaps.reduce((sum, gap) => sum + gap, 0);
 
 await using browser = await launch();
-const empty = await browser.newPage(options);
+const context = await browser.newContext(options);
+const empty = await context.newPage();
+// A new window is busy with itself at first, and so is a new tab.
+await empty.waitForTimeout(3000);
 for (let round = 0; round < rounds; round++) {
-  await using page = await browser.newPage(options);
-  // A new window is busy with itself at first.
+  await using page = await context.newPage();
   await page.waitForTimeout(1000);
   await page.goto(given("LINK"), { waitUntil: "commit" });
   note("firstPaintMs", await firstPaint(page));
@@ -50,10 +52,18 @@ await map.goto(given("LINK"));
 const tile = map.getByRole("group", { name: "Pods ready" });
 await tile.getByText(`/ ${pods.toLocaleString("en-US")}`).waitFor({ timeout: 300_000 });
 note("wholeMapMs", await map.evaluate(() => performance.now()));
+const devTools = await map.context().newCDPSession(map);
+await devTools.send("Performance.enable");
+async function threadMs(): Promise<number> {
+  const { metrics } = await devTools.send("Performance.getMetrics");
+  return 1000 * (metrics.find(({ name }) => name === "ThreadTime")?.value ?? NaN);
+}
 await fetch(given("LOAD"));
 await map.waitForTimeout(3000);
 for (let round = 0; round < rounds; round++) {
+  const before = await threadMs();
   const gaps = await frameGaps(map);
+  note("pageCpuPerFrameMicros", 1000 * (await threadMs() - before) / gaps.length);
   note("framesPerSecond", perSecond(gaps));
   note("longestFrameMs", Math.max(...gaps));
   note("changesSeenPerSecond", Number(/([\d,]+) changes/.exec(await tile.innerText())?.[1]?.replaceAll(",", "")));

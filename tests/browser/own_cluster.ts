@@ -31,6 +31,18 @@ export const ownCluster: Stories = {
     await admin.sees(/exit code.* 7/);
   },
 
+  async "the add-on's pod serves the same page, to those with a token"(admin) {
+    kubectl("-n kube-system rollout status deployment/dashboard --timeout=120s");
+    const address = kubectl("-n kube-system get pods -l k8s-app=dashboard -o jsonpath={.items[0].status.podIP}");
+    assert.match(address, /^127\./);
+    await using reader = await admin.stranger(`http://${address}:9090`);
+    await reader.signIn(kubectl("create token reader"));
+    await reader.click("ConfigMaps", "link");
+    await reader.sees("notes");
+    kubectl("create configmap later");
+    await reader.sees("later");
+  },
+
   async "the map leads to a node by keyboard, and follows it"(admin) {
     await admin.click("Live map", "link");
     kubectl("cordon worker-1");

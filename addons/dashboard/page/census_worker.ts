@@ -19,7 +19,7 @@ export interface CensusNews {
   readonly changesPerSecond: number;
 }
 
-const newsMs = 100;
+const newsMs = 200;
 
 onmessage = ({ data: { namespace, at, ...order } }: MessageEvent<CensusOrder>) => {
   session.id = order.session;

@@ -19,12 +19,9 @@ addEventListener("hashchange", () => keyInAddress() === undefined || location.re
 
 const key = keyInAddress();
 try {
-  if (key !== undefined) {
-    history.replaceState(null, "", "#/");
-    await signIn({ key });
-  }
+  if (key !== undefined) history.replaceState(null, "", "#/");
   session.id = localStorage.getItem("session") ?? "";
-  const identity = await ask<Identity>("session");
+  const identity = await (key === undefined ? ask<Identity>("session") : signIn({ key }));
   session.onEnded = signOut;
   render(<Shell identity={identity} />, document.body);
 } catch (error) {

@@ -46,13 +46,15 @@ export function withQuery(path: string, query: Query): string {
 export interface Listening {
   readonly path: string;
   readonly accept?: string;
+  /** A message that the server sends to the pod as soon as it has reached it. */
+  readonly first?: string;
   readonly signal: AbortSignal;
   onBytes(bytes: Uint8Array, socket: WebSocket): void;
 }
 
 /** Resolves at the end of the stream; rejects when it was refused or broke, or `onBytes` threw. */
-export function listen(route: "stream" | "exec", { path, accept, signal, onBytes }: Listening): Promise<void> {
-  const url = new URL(withQuery(route, { path, accept }), location.href).href.replace(/^http/, "ws");
+export function listen(route: "stream" | "exec", { signal, onBytes, ...query }: Listening): Promise<void> {
+  const url = new URL(withQuery(route, query), location.href).href.replace(/^http/, "ws");
   const socket = new WebSocket(url, [socketProtocol, session.id]);
   const close = () => socket.close();
   socket.binaryType = "arraybuffer";

@@ -5,9 +5,10 @@ import { naturally } from "../ui/words.ts";
 
 /** The page's copy of the census. It outlives the map, so that coming back to it does not list every pod again. */
 export class CensusFeed {
-  readonly cells = new Map<string, Cell>();
-  /** Of the nodes, in the map's order; a new array when they change. */
-  names: readonly string[] = [];
+  readonly #cells = new Map<string, Cell>();
+  /** In the map's order. Cells change in place; the array is new when a node comes or goes. */
+  nodes: readonly Cell[] = [];
+  totals = noTotals();
   news: CensusNews = { cells: [], errors: { nodes: null, pods: null }, changesPerSecond: 0 };
   onNews = () => {};
   #worker: Worker | null = null;
@@ -29,15 +30,44 @@ export class CensusFeed {
   }
 
   #take(news: CensusNews, isFirst: boolean): void {
-    if (isFirst) this.cells.clear();
-    let namesChange = isFirst;
-    for (const cell of news.cells) {
-      namesChange ||= cell.name !== "" && (isEmpty(cell) || !this.cells.has(cell.name));
-      if (isEmpty(cell)) this.cells.delete(cell.name);
-      else this.cells.set(cell.name, cell);
+    if (isFirst) {
+      this.#cells.clear();
+      this.totals = noTotals();
     }
-    if (namesChange) this.names = [...this.cells.keys()].filter(Boolean).sort(naturally);
+    let nodesChange = isFirst;
+    for (const cell of news.cells) {
+      const known = this.#cells.get(cell.name);
+      if (known !== undefined) this.#count(known, -1);
+      this.#count(cell, 1);
+      nodesChange ||= cell.name !== "" && (isEmpty(cell) || known === undefined);
+      if (isEmpty(cell)) this.#cells.delete(cell.name);
+      else this.#cells.set(cell.name, known === undefined ? cell : Object.assign(known, cell));
+    }
+    if (nodesChange) {
+      this.nodes = [...this.#cells.values()].filter(({ name }) => name).sort((a, b) => naturally(a.name, b.name));
+    }
     this.news = news;
     this.onNews();
   }
+
+  #count({ name, state, requested, allocatable, unready }: Cell, sign: 1 | -1): void {
+    const { totals } = this;
+    totals.nodes[state] += sign;
+    totals.pods.all += sign * requested.pods;
+    totals.pods.unready += sign * unready;
+    if (name === "") return void (totals.pods.waiting += sign * requested.pods);
+    for (const what of ["cpu", "memory"] as const) {
+      totals[what].part += sign * requested[what];
+      totals[what].whole += sign * allocatable[what];
+    }
+  }
+}
+
+function noTotals() {
+  return {
+    nodes: { ready: 0, notReady: 0, cordoned: 0, absent: 0 },
+    pods: { all: 0, unready: 0, waiting: 0 },
+    cpu: { part: 0, whole: 0 },
+    memory: { part: 0, whole: 0 },
+  };
 }

@@ -86,7 +86,7 @@ function Outcome({ outcome }: Pick<Trial, "outcome">) {
 
 const margin = { left: 48, bottom: 18, top: 6 };
 
-/** Each request as a stroke as high as it took long, on a logarithmic scale. */
+/** Each request as a dot: when it was due, and how long it took on a logarithmic scale. */
 function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial }) {
   const { ref, width, height } = useSize();
   const spanMs = Math.max(outcome === null ? 4_000 : 1_000, elapsedMs);
@@ -94,8 +94,8 @@ function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial
   const floor = height - margin.bottom;
   const x = (atMs: number) => margin.left + atMs / spanMs * (width - margin.left - 10);
   const y = (tookMs: number) => floor - Math.log10(Math.max(1.1, tookMs)) / decades * (floor - margin.top);
-  const strokes = (answered: boolean) =>
-    requests.map(([at, took, isAnswered]) => isAnswered === answered ? `M${x(at)} ${floor}V${y(took)}` : "").join("");
+  const dots = (answered: boolean) =>
+    requests.map(([at, took, isAnswered]) => isAnswered === answered ? `M${x(at)} ${y(took)}h0` : "").join("");
   const stepSeconds = Math.ceil(spanMs / 8_000);
   return (
     <div class="plot" ref={ref}>
@@ -110,8 +110,8 @@ function Plot({ trial: { requests, marks, elapsedMs, outcome } }: { trial: Trial
         {Array.from({ length: spanMs / 1000 / stepSeconds + 1 }, (_, i) => i * stepSeconds).map((second) => (
           <text key={`${second}s`} x={x(second * 1000)} y={height - 2} text-anchor="middle">{second} s</text>
         ))}
-        <path class="answered" d={strokes(true)} />
-        <path class="fault" d={strokes(false)} />
+        <path class="dots good" d={dots(true)} />
+        <path class="dots bad" d={dots(false)} />
         {marks.map(({ what, atMs }) => <path key={what} class={`mark ${what}`} d={`M${x(atMs)} 0V${floor}`} />)}
       </svg>
     </div>

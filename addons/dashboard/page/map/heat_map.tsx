@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Cell } from "../../core/census.ts";
 import { useTask } from "../data/hooks.ts";
 import { linkTo } from "../data/kinds.ts";
@@ -9,7 +9,7 @@ import { HeatPainter, type Measure, podsOf, shades, troubleOf } from "./heat_pai
 
 const measures = [["pods", "Pods"], ["cpu", "CPU"], ["memory", t("Memory")]] as const;
 
-export function HeatMap({ feed: { names, cells, news } }: { feed: CensusFeed }) {
+export function HeatMap({ feed: { nodes, news } }: { feed: CensusFeed }) {
   const [measure, setMeasure] = useState<Measure>("pods");
   const [chosen, choose] = useState(-1);
   const [spoken, speak] = useState("");
@@ -17,24 +17,26 @@ export function HeatMap({ feed: { names, cells, news } }: { feed: CensusFeed }) 
   const { ref, ...size } = useSize();
   const canvas = useRef<HTMLCanvasElement>(null);
   const painter = useRef<HeatPainter | null>(null);
-  const all = names.flatMap((name) => cells.get(name) ?? []);
   // In steps, so that one pod more seldom colours every node anew.
-  const fullest = Math.ceil(all.reduce((most, { requested }) => Math.max(most, requested.pods), 1) / 10) * 10;
+  const fullest = useMemo(
+    () => Math.ceil(nodes.reduce((most, { requested }) => Math.max(most, requested.pods), 1) / 10) * 10,
+    [news],
+  );
 
   useTask((signal) => addEventListener("themechange", setTheme, { signal }), []);
   useLayoutEffect(() => {
-    painter.current = canvas.current && new HeatPainter(canvas.current, size, names.length);
-  }, [names, size.width, size.height, theme]);
-  useLayoutEffect(() =>
-    all.forEach((cell, i) => {
+    painter.current = canvas.current && new HeatPainter(canvas.current, size, nodes.length);
+  }, [nodes, size.width, size.height, theme]);
+  useLayoutEffect(() => {
+    nodes.forEach((cell, i) => {
       const whole = measure === "pods" ? fullest : cell.allocatable[measure];
       painter.current?.paint(i, cell, measure, whole > 0 ? cell.requested[measure] / whole : 0);
-    })
-  );
+    });
+  }, [news, measure, size.width, size.height, theme]);
 
   const indexOf = ({ offsetX, offsetY }: MouseEvent) => painter.current?.indexAt(offsetX, offsetY) ?? -1;
   function open(index: number): void {
-    if (names[index] !== undefined) location.hash = linkTo("nodes", { name: names[index] });
+    if (nodes[index] !== undefined) location.hash = linkTo("nodes", { name: nodes[index].name });
   }
   function onKey(event: KeyboardEvent): void {
     if (event.key === "Enter") return open(chosen);
@@ -43,12 +45,12 @@ export function HeatMap({ feed: { names, cells, news } }: { feed: CensusFeed }) 
       { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -row, ArrowDown: row, Home: -Infinity, End: Infinity }[event.key];
     if (step === undefined) return;
     event.preventDefault();
-    const next = Math.max(0, Math.min(names.length - 1, chosen + step));
+    const next = Math.max(0, Math.min(nodes.length - 1, chosen + step));
     choose(next);
-    speak(describe(all[next]));
+    speak(describe(nodes[next]));
   }
 
-  const box = all[chosen] && painter.current?.box(chosen);
+  const box = nodes[chosen] && painter.current?.box(chosen);
   const tools = measures.map(([each, words]) => (
     <Button
       key={each}
@@ -76,11 +78,13 @@ export function HeatMap({ feed: { names, cells, news } }: { feed: CensusFeed }) 
           onMouseLeave={() => choose(-1)}
           onClick={(event) => open(indexOf(event))}
         />
-        {box && <i style={Object.fromEntries(Object.entries(box).map(([side, px]) => [side, `${px}px`]))} />}
+        {box && (
+          <i style={{ width: `${box.width}px`, height: `${box.height}px`, translate: `${box.left}px ${box.top}px` }} />
+        )}
       </div>
       <span class="unseen" aria-live="polite">{spoken}</span>
       <small class="legend">
-        {describe(all[chosen]) || (
+        {describe(nodes[chosen]) || (
           <>
             0<span>
               {Array.from({ length: shades }, (_, i) => <i key={i} style={{ background: `var(--heat-${i})` }} />)}

@@ -1,5 +1,4 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Cell } from "../../core/census.ts";
 import { useScope } from "../data/hooks.ts";
 import { Events } from "../objects/events.tsx";
 import { count, percent, t } from "../ui/words.ts";
@@ -27,14 +26,9 @@ function Workers({ feed }: { feed: CensusFeed }) {
     feed.onNews();
     return () => void (feed.onNews = () => {});
   }, []);
-  const cells = [...feed.cells.values()];
-  const sum = (of: (cell: Cell) => number | boolean) => cells.reduce((total, cell) => total + Number(of(cell)), 0);
-  const pods = sum(({ requested }) => requested.pods);
-  const cordoned = sum(({ state }) => state === "cordoned");
-  const waiting = feed.cells.get("")?.requested.pods ?? 0;
+  const { nodes, pods } = feed.totals;
   const share = (what: "cpu" | "memory", unit: number, phrase: "{0} of {1} cores" | "{0} of {1} GiB") => {
-    const part = sum(({ name, requested }) => name !== "" && requested[what]);
-    const whole = sum(({ allocatable }) => allocatable[what]);
+    const { part, whole } = feed.totals[what];
     const note = whole > 0 ? t(phrase, part < 10 * unit ? (part / unit).toFixed(1) : part / unit, whole / unit) : "";
     return { part, whole, note, asPercent: true, error: errors.pods || errors.nodes };
   };
@@ -44,16 +38,16 @@ function Workers({ feed }: { feed: CensusFeed }) {
         <Tile
           title={t("Nodes ready")}
           error={errors.nodes}
-          part={sum(({ state }) => state === "ready") + cordoned}
-          whole={sum(({ state }) => state !== "absent")}
-          note={t("{0} cordoned", cordoned)}
+          part={nodes.ready + nodes.cordoned}
+          whole={nodes.ready + nodes.cordoned + nodes.notReady}
+          note={t("{0} cordoned", nodes.cordoned)}
         />
         <Tile
           title={t("Pods ready")}
           error={errors.pods}
-          part={pods - sum(({ unready }) => unready)}
-          whole={pods}
-          note={t("{0} unscheduled · {1} changes/s", waiting, changesPerSecond)}
+          part={pods.all - pods.unready}
+          whole={pods.all}
+          note={t("{0} unscheduled · {1} changes/s", pods.waiting, changesPerSecond)}
         />
         <Tile title={t("CPU requested")} {...share("cpu", 1000, "{0} of {1} cores")} />
         <Tile title={t("Memory requested")} {...share("memory", 2 ** 30, "{0} of {1} GiB")} />

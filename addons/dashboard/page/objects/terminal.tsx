@@ -81,6 +81,7 @@ function openTerminal(pane: HTMLElement, signal: AbortSignal): Terminal {
   terminal.loadAddon(fit);
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   terminal.open(pane);
+  fit.fit();
   terminal.focus();
   const observer = new ResizeObserver(() => fit.fit());
   observer.observe(pane);
@@ -92,12 +93,13 @@ function openTerminal(pane: HTMLElement, signal: AbortSignal): Terminal {
 }
 
 function connect(terminal: Terminal, path: string, onOpen: () => void, signal: AbortSignal): Promise<void> {
+  const size = () => JSON.stringify({ Width: terminal.cols, Height: terminal.rows });
   let isOpen = false;
   function begin(socket: WebSocket): void {
     function send(channel: number, text: string): void {
       if (socket.readyState === WebSocket.OPEN) socket.send(concatBytes([Uint8Array.of(channel), utf8(text)]));
     }
-    const resize = () => send(channels.resize, JSON.stringify({ Width: terminal.cols, Height: terminal.rows }));
+    const resize = () => send(channels.resize, size());
     terminal.onData((text) => send(channels.stdin, text));
     terminal.onResize(resize);
     resize();
@@ -106,6 +108,7 @@ function connect(terminal: Terminal, path: string, onOpen: () => void, signal: A
   }
   return listen("exec", {
     path,
+    first: String.fromCharCode(channels.resize) + size(),
     signal,
     onBytes(bytes, socket) {
       if (!isOpen) begin(socket);

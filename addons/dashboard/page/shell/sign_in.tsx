@@ -1,12 +1,15 @@
+import type { Identity } from "../../types.ts";
 import { ask, session } from "../data/api.ts";
 import { useAction } from "../data/hooks.ts";
 import { Button, Form, Problem } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
 
 /** No cookie: browsers send those to every port of 127.0.0.1. */
-export async function signIn(body: { key: string } | { token: string }): Promise<void> {
-  localStorage.setItem("session", (await ask<{ id: string }>("session", { body })).id);
+export async function signIn(body: { key: string } | { token: string }): Promise<Identity> {
+  const { id, identity } = await ask<{ id: string; identity: Identity }>("session", { body });
+  localStorage.setItem("session", session.id = id);
   sessionStorage.clear();
+  return identity;
 }
 
 export async function signOut(): Promise<void> {

@@ -1,0 +1,20 @@
+import { dashboardPod, mountedPage, startDashboard } from "../../addons/dashboard/mod.ts";
+import { runInPod } from "./_pod.ts";
+
+/** `sauropod.dev/dashboard` */
+
+await runInPod("dashboard", async ({ platform, tls, servers, host, read }) => {
+  const client = platform.network.http.client({ tls });
+  const answering = servers.map(async (url) => {
+    await (await client.fetch(`${url}/livez`)).body?.cancel();
+    return url;
+  });
+  const server = await Promise.any(answering).finally(() => client.close());
+  return startDashboard({
+    address: `tcp:${host}:${dashboardPod.port}`,
+    cluster: { name: "sauropod", server, ca: tls.ca },
+    files: mountedPage(read),
+    owner: null,
+    plane: null,
+  }, platform);
+});
