@@ -41,12 +41,16 @@ export function restartPolicyOf(spec: Readonly<PodSpec>): "Always" | "OnFailure"
  */
 export function restartsAfter(spec: Readonly<PodSpec>, container: Readonly<Container>, exitCode: number): boolean {
   const own = container.restartPolicy !== undefined;
-  if (own && (container.restartPolicyRules ?? []).some((rule) => ruleMatches(rule, exitCode))) return true;
+  if (own && actionAfter(container, exitCode) !== undefined) return true;
   const policy = own ? container.restartPolicy : restartPolicyOf(spec);
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 }
 
-/** Every action there is restarts. */
+/** Of the first rule that matches. Every action there is restarts the container. */
+export function actionAfter({ restartPolicyRules }: Readonly<Container>, exitCode: number): string | undefined {
+  return restartPolicyRules?.find((rule) => ruleMatches(rule, exitCode))?.action;
+}
+
 function ruleMatches({ exitCodes }: ContainerRestartRule, exitCode: number): boolean {
   if (exitCodes === undefined) return false;
   const listed = (exitCodes.values ?? []).includes(exitCode);

@@ -4,6 +4,7 @@ import { parseTime } from "../../api/time.ts";
 import { nextBackoff, retryAt } from "./backoff.ts";
 import { currentSandbox, latestOf, pastInit, podText, restartsAfter } from "./containers.ts";
 import { planResize } from "./resize.ts";
+import { followRounds, thisRound } from "./restart_all.ts";
 import { crashRetryAt, startErrorShownUntil, statusOf } from "./status.ts";
 import type { Effect, ObservedContainer, PodMemory, StartFailure, StepInput, StepResult } from "./types.ts";
 
@@ -39,9 +40,13 @@ export function step(input: StepInput, memory: PodMemory): StepResult {
   const phase = input.pod.status?.phase;
   const deleted = input.gone || input.pod.metadata?.deletionTimestamp !== undefined;
   const over = memory.failure !== null || phase === "Failed" || phase === "Succeeded";
+  const goesOn = !deleted && !over && memory.terminatingSinceMs < 0;
+  const outdated = goesOn ? followRounds(draft.spec, input.observed, memory) : [];
   if (deleted || over) {
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
     endPod(draft, deleted);
+  } else if (memory.isRestartingAll) {
+    for (const each of outdated) kill(draft, each, minimumGraceSeconds, null);
   } else if (isComplete(draft)) {
     // Sidecars have nobody left to serve.
     if (memory.terminatingSinceMs < 0) memory.terminatingSinceMs = input.now;
@@ -86,9 +91,9 @@ function forgetDeadKills(draft: Draft): void {
 }
 
 /** Whether all its ordinary containers have ended for good. */
-function isComplete({ input, spec }: Draft): boolean {
+function isComplete({ input, spec, memory }: Draft): boolean {
   return spec.containers.length > 0 && spec.containers.every((container) => {
-    const latest = latestOf(input.observed, container.name);
+    const latest = latestOf(thisRound(input.observed, memory), container.name);
     return latest?.state === "exited" && !restartsAfter(spec, container, latest.exitCode);
   });
 }
@@ -214,7 +219,7 @@ function containerToStart(draft: Draft): Container | undefined {
   for (const name of memory.inFlight) if (name.startsWith("start:")) return undefined;
   const startable = (container: Container) => mayStart(draft, container, latestOf(input.observed, container.name));
   const debugging = (spec.ephemeralContainers ?? []).filter(({ name }) => latestOf(input.observed, name) === undefined);
-  const past = pastInit(spec, input.observed);
+  const past = pastInit(spec, thisRound(input.observed, memory));
   if (past || debugging.length > 0) {
     const sidecars = past ? (spec.initContainers ?? []).filter((each) => isSidecar(each) && isDown(draft, each)) : [];
     const found = [...debugging, ...sidecars].find(startable);
@@ -228,16 +233,16 @@ function containerToStart(draft: Draft): Container | undefined {
 }
 
 /** Not there yet, or ended and to be started again. */
-function isDown({ input, spec }: Draft, container: Readonly<Container>): boolean {
-  const latest = latestOf(input.observed, container.name);
+function isDown({ input, spec, memory }: Draft, container: Readonly<Container>): boolean {
+  const latest = latestOf(thisRound(input.observed, memory), container.name);
   return latest === undefined || (latest.state === "exited" && restartsAfter(spec, container, latest.exitCode));
 }
 
 /** The first init container that the others wait for; null: all are done. */
 function nextToInitialize(draft: Draft): { readonly container: Container; readonly start: boolean } | null {
-  const { input, spec } = draft;
+  const { input, spec, memory } = draft;
   for (const container of spec.initContainers ?? []) {
-    const latest = latestOf(input.observed, container.name);
+    const latest = latestOf(thisRound(input.observed, memory), container.name);
     const isDone = isSidecar(container)
       ? latest?.state === "running" && input.probes.started.get(latest.id) !== false
       : latest?.state === "exited" && latest.exitCode === 0;

@@ -500,3 +500,52 @@ Deno.test("step() resizes in place, kills where the policy asks for it, and says
   const restarted = step(inputOf(sized("2", "2Gi", { resizePolicy }), running, { now }), memory);
   assert.deepEqual(kinds(restarted.effects), ["killContainer"]);
 });
+
+for (const kubelet of ["one kubelet", "a new kubelet at every step"]) {
+  Deno.test(`RestartAllContainers ends the others and begins with the init containers, once, under ${kubelet}`, () => {
+    const rule = (action: string, operator: string, code: number) => ({
+      action,
+      exitCodes: { operator, values: [code] },
+    });
+    const restartPolicyRules = [rule("Restart", "In", 7), rule("RestartAllContainers", "NotIn", 0)];
+    const pod = podOf({
+      restartPolicy: "Never",
+      initContainers: [{ name: "init" }],
+      containers: [{ name: "a", restartPolicy: "Never", restartPolicyRules }, { name: "b" }],
+    });
+    const kept = createPodMemory(start);
+    const all = new Map<string, ObservedContainer>();
+    let now = start;
+    /** An instance begins or ends; what the kubelet does and says then. */
+    function after(name: string, attempt: number, exitCode?: number): string {
+      now += 3_600_000;
+      const { createdAtMs = now - 1 } = all.get(name + attempt) ?? {};
+      all.set(
+        name + attempt,
+        container({
+          name,
+          attempt,
+          createdAtMs,
+          ...(exitCode === undefined ? {} : { state: "exited", exitCode, finishedAtMs: now }),
+        }),
+      );
+      kept.inFlight.clear();
+      const result = step(
+        inputOf(pod, [...all.values()], { now }),
+        kubelet === "one kubelet" ? kept : createPodMemory(now),
+      );
+      const effects = kinds(result.effects).filter((kind) => kind !== "removeContainer");
+      return [result.status?.phase, conditionOf(result, "AllContainersRestarting")?.status, ...effects].join(" ");
+    }
+    after("init", 0, 0);
+    after("a", 0);
+    after("b", 0);
+    assert.equal(after("a", 0, 7), "Running False start a/1", "the first rule that matches counts");
+    assert.equal(after("a", 1, 42), "Running True killContainer");
+    assert.equal(after("b", 0, 137), "Running False start init/1");
+    assert.equal(after("init", 1), "Running False");
+    assert.equal(after("init", 1, 0), "Running False start a/2");
+    assert.equal(after("a", 2, 0), "Running False start b/1");
+    assert.equal(after("b", 1, 0), "Succeeded False stopSandbox");
+  });
+}

@@ -14,6 +14,7 @@ import { formatTime } from "../../api/time.ts";
 import { goDuration, retryAt } from "./backoff.ts";
 import { allContainers, currentSandbox, latestOf, pastInit, podText, previousOf, restartsAfter } from "./containers.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
+import { mayRestartAll } from "./restart_all.ts";
 import type { ObservedContainer, PodMemory, StepInput } from "./types.ts";
 
 /** How long a failed pull shows as ErrImagePull before it shows as ImagePullBackOff, and a failed start as what it was. */
@@ -131,6 +132,11 @@ function containerStatus(
     status.ready = place.kind !== "ephemeral" && !isInit && started && (input.probes.ready.get(latest.id) ?? true);
   } else if (latest.state === "created") {
     status.state = waitingState(input, memory, spec);
+  } else if (!place.ending && memory.superseded?.has(latest.id)) {
+    status.lastState = terminatedState(input, latest);
+    status.state = memory.startFailures.has(spec.name)
+      ? waitingState(input, memory, spec)
+      : waiting("RestartingAllContainers", "The container is removed because RestartAllContainers in place");
   } else {
     status.state = terminatedState(input, latest);
     if (isInit) status.ready = latest.exitCode === 0;
@@ -333,9 +339,23 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
     ready,
     { type: "PodScheduled", status: "True" },
     ...resizeConditions(memory),
+    ...(mayRestartAll(spec) ? [allRestarting(status, memory)] : []),
     ...(failure?.disruption === undefined ? [] : [disrupted(failure.disruption)]),
   ]);
   return status;
+}
+
+function allRestarting({ phase }: PodStatus, { isRestartingAll }: PodMemory): Condition {
+  const type = "AllContainersRestarting";
+  if (phase === "Succeeded") return { type, status: "False", reason: "PodCompleted" };
+  if (phase === "Failed") return { type, status: "False", reason: "PodFailed" };
+  if (!isRestartingAll) return { type, status: "False" };
+  return {
+    type,
+    status: "True",
+    reason: "RestartAllContainersStarted",
+    message: "container exited with restart policy rule",
+  };
 }
 
 /** By which controllers know that the pod's own program did not fail. */

@@ -89,6 +89,10 @@ export interface PodMemory {
   readonly conditions: Map<string, Pick<PodCondition, "status" | "lastTransitionTime">>;
   /** When the kubelet first saw that the pod has to end; -1 before. */
   terminatingSinceMs: number;
+  /** Ids of the instances that RestartAllContainers has put behind; null: not looked at, or the pod has no such rule. */
+  superseded: ReadonlySet<string> | null;
+  /** Some of them still run. */
+  isRestartingAll: boolean;
   /** Resources that containers have, or will be started with: the spec may want others. */
   readonly allocated: Map<string, ResourceRequirements>;
   readonly resize: {
@@ -141,7 +145,7 @@ export type Effect =
     readonly id: string;
     readonly name: string;
     readonly graceSeconds: number;
-    /** Of the Killing event; null: `prepareStop` came before, said it and ran the preStop hook. */
+    /** Of the Killing event; null: no event and no preStop hook, as after `prepareStop`. */
     readonly message: string | null;
   }
   /** Runs the preStop hook of a container whose turn to end has not come. */
@@ -181,6 +185,8 @@ export function createPodMemory(nowMs: number): PodMemory {
     startTimeMs: nowMs,
     conditions: new Map(),
     terminatingSinceMs: -1,
+    superseded: null,
+    isRestartingAll: false,
     allocated: new Map(),
     resize: { pending: null, error: null, retryAtMs: 0 },
   };
