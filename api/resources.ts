@@ -345,6 +345,20 @@ export const resources: readonly ResourceInfo[] = known;
 
 // Behind feature gates: api/kinds/gated.ts.
 
+export const clusterTrustBundles: ResourceInfo = defineResource(
+  "certificates.k8s.io",
+  "v1beta1",
+  "ClusterTrustBundle",
+  "clustertrustbundles",
+  { namespaced: false },
+);
+export const podCertificateRequests: ResourceInfo = defineResource(
+  "certificates.k8s.io",
+  "v1beta1",
+  "PodCertificateRequest",
+  "podcertificaterequests",
+  { subresources: ["status"] },
+);
 export const podGroups: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "PodGroup", "podgroups", {
   subresources: ["status"],
 });

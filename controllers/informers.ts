@@ -34,6 +34,8 @@ import type {
   ServiceCIDR,
   StatefulSet,
   StorageClass,
+  V1beta1ClusterTrustBundle,
+  V1beta1PodCertificateRequest,
   V1beta1StorageVersionMigration,
   V2HorizontalPodAutoscaler,
   VolumeAttachment,
@@ -142,7 +144,9 @@ export interface Informers {
   readonly serviceCidrs: Informer<ServiceCIDR>;
   readonly statefulSets: Informer<StatefulSet>;
   readonly storageClasses: Informer<StorageClass>;
-  /** Undefined without its feature gate. */
+  /** Undefined without its feature gate, as are the next two. */
+  readonly trustBundles: Informer<V1beta1ClusterTrustBundle> | undefined;
+  readonly podCertificateRequests: Informer<V1beta1PodCertificateRequest> | undefined;
   readonly storageMigrations: Informer<V1beta1StorageVersionMigration> | undefined;
   readonly volumeAttachments: Informer<VolumeAttachment>;
   readonly volumeAttributesClasses: Informer<VolumeAttributesClass>;
@@ -272,6 +276,12 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     serviceCidrs: inform<ServiceCIDR>(resources.serviceCidrs),
     statefulSets: inform<StatefulSet>(resources.statefulSets),
     storageClasses: inform<StorageClass>(resources.storageClasses),
+    trustBundles: gates.some((gate) => gate.startsWith("ClusterTrustBundle"))
+      ? inform<V1beta1ClusterTrustBundle>(resources.clusterTrustBundles)
+      : undefined,
+    podCertificateRequests: gates.includes("PodCertificateRequest")
+      ? inform<V1beta1PodCertificateRequest>(resources.podCertificateRequests)
+      : undefined,
     storageMigrations: gates.includes("StorageVersionMigrator")
       ? inform<V1beta1StorageVersionMigration>(resources.storageVersionMigrations)
       : undefined,

@@ -74,6 +74,12 @@ export const certificateShortMs = 8 * 3_600_000;
 /** How long a certificate request is kept that nobody judges, and one that is judged (upstream's). */
 export const pendingRequestMs = 24 * 3_600_000;
 export const settledRequestMs = 3_600_000;
+/** Pods' certificates: how far back they are dated, how many Services they name, and the life of their authority. */
+export const podCertificateBackdateMs = 60_000;
+export const certifiedServices = 100;
+export const podAuthorityMs = 10 * certificateTtlMs;
+/** How long a PodCertificateRequest is kept, answered or not. A kubelet that still waits asks again. */
+export const podRequestMs = 15 * 60_000;
 /** A timer's longest wait; what is due later is looked at again then. */
 export const requestLookMs = 3_600_000;
 /** Finished pods that a Job's status lists by uid before they are counted (upstream's bound, about 20 KB). */

@@ -21,6 +21,7 @@ import { loadBalancerController } from "./load_balancer.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
 import { nodeRangeController, type NodeRanges } from "./node_ranges.ts";
+import { podCertificateControllers } from "./pod_certificates.ts";
 import { podGarbageCollector } from "./pod_gc.ts";
 import { recommenderController } from "./recommender.ts";
 import { replicaSetController, replicationController } from "./replica_set.ts";
@@ -147,6 +148,13 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
       certificateRequestController(informers, client, random, config.signing),
       { ...base, recorder: other },
     )]),
+    ...podCertificateControllers({
+      informers,
+      client,
+      random,
+      clusterCaPem: config.clusterCaPem,
+      certificates: config.signing?.certificates,
+    }).map((each) => createRunner(each, { ...base, recorder: other })),
     ...(config.nodeRanges === undefined
       ? []
       : [createRunner(nodeRangeController(informers, config.nodeRanges), { ...base, recorder: node })]),

@@ -3,7 +3,7 @@ import type { Node, Pod, Service, Taint } from "../api/gen/types.ts";
 import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
-import type { Component, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Certificates, Component, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import type { NodeDescription } from "./core/node.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
 import type { LifecycleTimings } from "./core/types.ts";
@@ -23,6 +23,7 @@ import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import { Manifests } from "./static_pods/manifests.ts";
 import { createUsage } from "./usage.ts";
+import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 import { createVolumes } from "./volumes/volumes.ts";
 
@@ -77,6 +78,8 @@ export type KubeletDeps =
     readonly client: RestClient;
     /** Reaches the sockets of storage drivers; absent: the node has none. */
     readonly connectCsi?: ConnectCsi;
+    /** Makes the keys of podCertificate volumes. */
+    readonly certificates?: Certificates;
     /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
     readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
   };
@@ -122,7 +125,7 @@ class Kubelet {
     const { isolates, mounts } = runtime;
     const hasOwners = isolates && this.#config.hasOneUser !== true;
     const agents: NodeAgent[] = [];
-    const { connectCsi } = this.#deps;
+    const { connectCsi, certificates } = this.#deps;
     const csi = connectCsi === undefined || !runtime.reachable ? undefined : await openCsi(dataDirectory, {
       ...this.#deps,
       nodeName: this.#config.nodeName,
@@ -132,8 +135,16 @@ class Kubelet {
       say: (...event) => agents[0]?.say(...event),
     });
     this.#closers.push(() => csi?.stop());
+    const podCertificates = certificates &&
+      new PodCertificates({
+        client,
+        clock,
+        timers,
+        certificates,
+        warn: (pod, ...what) => agents[0]?.say(pod, "Warning", ...what),
+      });
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi })
+      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const server = await network.http.serve({

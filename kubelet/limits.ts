@@ -116,6 +116,8 @@ export const maxStatusTries = 1_000_000;
 export const nodeStatusReportMs = 300_000;
 /** Between two looks for drivers' sockets. */
 export const pluginPollMs = 1_000;
-/** A pod's start looks whether its volume is attached after pauses that double from the first to the second of these. */
-export const attachPauseMs = 50;
-export const attachPauseMaxMs = 1_600;
+/** A pod's start looks for an attachment or a certificate after pauses that double from the first to the second of these. */
+export const answerPauseMs = 50;
+export const answerPauseMaxMs = 1_600;
+/** A certificate that is not renewed this long after its signer wanted gets an event. */
+export const certificateOverdueMs = 600_000;

@@ -11,6 +11,7 @@ import type {
 import { parseQuantity } from "../quantity.ts";
 import { labelAt, localDescendingPath, localNonReservedPath, noBacksteps, optionalOneOf, unset } from "./common.ts";
 import { validateFieldRef, validateResourceFieldRef } from "./env.ts";
+import { validateBundleProjection, validateCertificateProjection } from "./pod_certificates.ts";
 
 const modeText = "must be a number between 0 and 0777 (octal), both inclusive";
 
@@ -136,6 +137,12 @@ function validateProjection(source: VolumeProjection, path: string): FieldError[
   }
   if (source.downwardAPI !== undefined) {
     errors.push(...validateDownward(source.downwardAPI.items, `${path}.downwardAPI`));
+  }
+  if (source.clusterTrustBundle !== undefined) {
+    errors.push(...validateBundleProjection(source.clusterTrustBundle, `${path}.clusterTrustBundle`));
+  }
+  if (source.podCertificate !== undefined) {
+    errors.push(...validateCertificateProjection(source.podCertificate, `${path}.podCertificate`));
   }
   const token = source.serviceAccountToken;
   if (token !== undefined) {

@@ -100,10 +100,15 @@ function requester({ name, uid, groups, extra }: User): Record<string, unknown> 
 
 function requireSigner(authorizer: Authorizer, user: User, verb: "approve" | "sign", old: KubeObject): void {
   const signer = text(dig(old, "spec", "signerName"));
-  const domain = signer.split("/")[0] ?? "";
-  const signers = { group: "certificates.k8s.io", resource: "signers" };
-  const may = (name: string) => authorizer.decide(user, attributesOn(verb, signers, "", name)).allowed;
-  if (may(signer) || may(`${domain}/*`)) return;
+  if (mayForSigner(authorizer, user, verb, signer)) return;
   const why = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
   throw forbidden(certificateSigningRequests, old.metadata?.name ?? "", why);
+}
+
+/** The right may be given for one signer, or for all of a domain. */
+export function mayForSigner(authorizer: Authorizer, user: User, verb: string, signer: string): boolean {
+  const signers = { group: "certificates.k8s.io", resource: "signers" };
+  return [signer, `${signer.split("/")[0]}/*`].some((name) =>
+    authorizer.decide(user, attributesOn(verb, signers, "", name)).allowed
+  );
 }

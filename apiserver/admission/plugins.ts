@@ -8,6 +8,7 @@ import { limitRanger } from "./limit_ranger.ts";
 import { namespaceLifecycle } from "./namespace_lifecycle.ts";
 import { nodeRestriction } from "./node_restriction.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { podCertificates, trustBundleAttest } from "./pod_certificates.ts";
 import { podSecurity } from "./pod_security/admit.ts";
 import { podTopologyLabels } from "./pod_topology.ts";
 import { priority } from "./priority.ts";
@@ -41,7 +42,9 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   runtimeClass,
   certificateApproval,
   certificateSigning,
+  trustBundleAttest,
   certificateSubjects,
+  podCertificates,
   defaultIngressClass,
   podTopologyLabels,
   policiesAndWebhooks,

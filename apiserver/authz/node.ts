@@ -64,6 +64,12 @@ export function decideNode(node: string, it: ResourceAttributes, view: NodeView)
     case "persistentvolumeclaims/status":
       if (it.verb !== "update" && it.verb !== "patch") return no("can only get/update/patch this type");
       return related(node, it, view, "persistentvolumeclaims");
+    case "podcertificaterequests":
+      // Admission looks into a new one.
+      if (it.verb === "create" || (["list", "watch"].includes(it.verb) && it.fields["spec.nodeName"] === node)) {
+        return allow;
+      }
+      return no("can only create podcertificaterequests, and list/watch them with nodeName field selector");
     case "resourceslices":
       return decideSlice(node, it, view);
     case "serviceaccounts":
@@ -81,6 +87,7 @@ const storage: readonly string[] = ["storage.k8s.io"];
 /** The groups of what a kubelet may have to do with. */
 const groupOf: Readonly<Record<string, readonly string[]>> = {
   certificatesigningrequests: ["certificates.k8s.io"],
+  clustertrustbundles: ["certificates.k8s.io"],
   configmaps: core,
   csidrivers: storage,
   csinodes: storage,
@@ -91,6 +98,7 @@ const groupOf: Readonly<Record<string, readonly string[]>> = {
   nodes: core,
   persistentvolumeclaims: core,
   persistentvolumes: core,
+  podcertificaterequests: ["certificates.k8s.io"],
   pods: core,
   resourceclaims: ["resource.k8s.io"],
   resourceslices: ["resource.k8s.io"],
@@ -106,6 +114,7 @@ const groupOf: Readonly<Record<string, readonly string[]>> = {
 /** What every kubelet may do to every object of a kind. */
 const uniform: Readonly<Record<string, readonly string[]>> = {
   certificatesigningrequests: ["create", ...reads],
+  clustertrustbundles: reads,
   csidrivers: reads,
   endpoints: ["get"],
   events: ["create", "patch", "update"],

@@ -17,7 +17,7 @@ import { compactRules, missingRules } from "../authz/policy_rule.ts";
 import type { Subject } from "../authz/rbac.ts";
 import { dig, equalJson, items, record } from "../../api/json_value.ts";
 import { type DefaultFlow, defaultLevels, defaultSchemas } from "../flowcontrol/defaults.ts";
-import { defaultBindings, defaultRoles } from "./default_roles.ts";
+import { defaultBindings, defaultRoles, trustBundleDiscovery } from "./default_roles.ts";
 import type { DefaultBinding, DefaultRole } from "./role_terms.ts";
 
 const rbacGroup = "rbac.authorization.k8s.io";
@@ -39,6 +39,9 @@ export function defaultObjects(now: number, { stored, builtin }: Pick<Catalog, "
   return [
     ...defaultRoles(stored).map(roleObject),
     ...defaultBindings.map(bindingObject),
+    ...(stored.some(({ kind }) => kind === "ClusterTrustBundle")
+      ? [roleObject(trustBundleDiscovery.role), bindingObject(trustBundleDiscovery.binding)]
+      : []),
     ...systemPriorities.map(priorityObject),
     ...defaultLevels.map((level) => flowObject(priorityLevelConfigurations, level)),
     ...defaultSchemas.map((schema) => flowObject(flowSchemas, schema, { conditions: [foundLevel(schema.spec)] })),

@@ -6,6 +6,7 @@ import { ownRoles } from "./own_roles.ts";
 import {
   bind,
   bindRole,
+  clusterRole,
   type DefaultBinding,
   type DefaultRole,
   eventRule,
@@ -111,3 +112,11 @@ export const defaultBindings: readonly DefaultBinding[] = [
   })),
   ...controllerBindings,
 ];
+
+/** Where ClusterTrustBundles are served: any pod could mount them anyway. */
+export const trustBundleDiscovery = {
+  role: clusterRole("system:cluster-trust-bundle-discovery", [
+    rule("get list watch", "certificates.k8s.io", "clustertrustbundles"),
+  ]),
+  binding: bind("system:cluster-trust-bundle-discovery", [group("system:serviceaccounts")]),
+};

@@ -46,7 +46,7 @@ export function ownRoles(stored: readonly ResourceInfo[]): DefaultRole[] {
       rule("get", "custom.metrics.k8s.io", "*"),
       rule("create", "snapshot.storage.k8s.io", "volumesnapshotcontents"),
       rule("escalate", "rbac.authorization.k8s.io", "clusterroles"),
-      rule("approve sign", "certificates.k8s.io", "signers"),
+      rule("approve attest sign", "certificates.k8s.io", "signers"),
     ]),
     // One process stands for many kubelets: what each may do, for all nodes.
     clusterRole("system:sauropod:hollow-nodes", [

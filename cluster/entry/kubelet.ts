@@ -4,7 +4,7 @@ import { otherDiskLabel } from "../../api/volume_binding.ts";
 import { createRestClient } from "../../client/mod.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
-import { callHttps, http2, loadArchives } from "../../platform/deno/mod.ts";
+import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
 import { addOnPrograms, hasDns } from "../addons.ts";
 import { criOf } from "../cri.ts";
 import { hasManyIds } from "../enclosed/ids.ts";
@@ -52,7 +52,13 @@ export async function kubelet(entry: Entry): Promise<Component> {
     evictionHard: spec.evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
     manifestsDirectory: `${dataDirectory}/data/${plan.name}/manifests`,
-  }, { client, ...platform, connectCsi: csiConnector(entry), probes: { callHttps, dialHttp2: http2.dial } });
+  }, {
+    client,
+    ...platform,
+    certificates,
+    connectCsi: csiConnector(entry),
+    probes: { callHttps, dialHttp2: http2.dial },
+  });
   return {
     ready: component.ready,
     async stop() {

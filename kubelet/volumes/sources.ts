@@ -23,12 +23,15 @@ import {
   type VolumeFiles,
 } from "../core/volume_files.ts";
 import * as limits from "../limits.ts";
+import type { PodCertificates } from "./pod_certificates.ts";
 import type { Tokens } from "./tokens.ts";
+import { trustAnchors } from "./trust_bundles.ts";
 import { type VolumeContext, VolumeError } from "./types.ts";
 
 export interface SourceDeps {
   readonly client: RestClient;
   readonly tokens: Tokens;
+  readonly podCertificates: PodCertificates | undefined;
 }
 
 /** Of a volume that is made of API objects. @throws VolumeError */
@@ -81,6 +84,17 @@ class Reader {
       this.addDownward(source.downwardAPI.items ?? [], mode);
     } else if (source.serviceAccountToken !== undefined) {
       await this.#addToken(source.serviceAccountToken, mode);
+    } else if (source.clusterTrustBundle !== undefined) {
+      this.#put(source.clusterTrustBundle.path, {
+        bytes: utf8(await trustAnchors(this.#deps.client, source.clusterTrustBundle)),
+        mode,
+      });
+    } else if (source.podCertificate !== undefined && this.#deps.podCertificates !== undefined) {
+      const { credentialBundlePath, keyPath, certificateChainPath } = source.podCertificate;
+      const { key, cert } = await this.#deps.podCertificates.get(this.#pod, this.#volume, source.podCertificate);
+      if (credentialBundlePath) this.#putPrivate(credentialBundlePath, key + cert, mode);
+      if (keyPath) this.#putPrivate(keyPath, key, mode);
+      if (certificateChainPath) this.#putPrivate(certificateChainPath, cert, mode);
     } else {
       const [kind = "unknown"] = Object.keys(source);
       throw this.#error(`a projected source of kind ${kind} is not supported on this node`);
@@ -124,14 +138,21 @@ class Reader {
     }
   }
 
-  /** Nobody but the pod may read a token: its one user owns it, or its group is let in later. */
-  async #addToken(source: ServiceAccountTokenProjection, defaultMode: number): Promise<void> {
-    const { path, audience = "", expirationSeconds = 3600 } = source;
+  /** Nobody but the pod may read a credential: its one user owns it, or its group is let in later. */
+  #putPrivate(path: string, text: string, defaultMode: number): void {
     const uid = soleUser(this.#pod);
     const isPrivate = uid !== undefined || this.#pod.spec?.securityContext?.fsGroup !== undefined;
+    this.#put(path, {
+      bytes: utf8(text),
+      mode: isPrivate ? 0o600 : defaultMode,
+      ...(uid === undefined ? {} : { uid }),
+    });
+  }
+
+  async #addToken(source: ServiceAccountTokenProjection, defaultMode: number): Promise<void> {
+    const { path, audience = "", expirationSeconds = 3600 } = source;
     try {
-      const bytes = utf8((await this.#deps.tokens.get(this.#pod, audience, expirationSeconds)).token);
-      this.#put(path, { bytes, mode: isPrivate ? 0o600 : defaultMode, ...(uid === undefined ? {} : { uid }) });
+      this.#putPrivate(path, (await this.#deps.tokens.get(this.#pod, audience, expirationSeconds)).token, defaultMode);
     } catch (error) {
       if (error instanceof VolumeError) throw error;
       throw this.#error(`failed to fetch token: ${error instanceof Error ? error.message : String(error)}`, error);

@@ -15,6 +15,7 @@ import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
 import { giveToGroup, giveToPod } from "./ownership.ts";
+import type { PodCertificates } from "./pod_certificates.ts";
 import { filesOf } from "./sources.ts";
 import { resolveSubPath } from "./sub_path.ts";
 import { createTokens } from "./tokens.ts";
@@ -28,12 +29,13 @@ export interface VolumesDeps {
   readonly mounts?: MachineMounts | undefined;
   /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
   readonly hasOwners: boolean;
+  readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
 }
 
 /** Every volume of the node's pods, in `pods/UID/volumes/NAME` of the kubelet's directory or where it says itself. */
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
-  const { client, disk, clock, mounts, hasOwners, csi } = deps;
+  const { client, disk, clock, mounts, hasOwners, csi, podCertificates } = deps;
   /** By pod: what was found when. */
   const known = new Map<string, { readonly at: number; readonly volumes: ReadonlyMap<string, ReadyVolume> }>();
   const tokens = createTokens(client, clock);
@@ -68,7 +70,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     }
     // The place is made while the API answers. Both end before anything is tried again.
     const place = makeEmpty(directory, configMap === undefined ? limits.secretMountBytes : null, group);
-    const [read] = await Promise.allSettled([filesOf(pod, volume, context, { client, tokens }), place]);
+    const [read] = await Promise.allSettled([
+      filesOf(pod, volume, context, { client, tokens, podCertificates }),
+      place,
+    ]);
     await place;
     if (read.status === "rejected") throw read.reason;
     const files = read.value;
@@ -158,15 +163,17 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   async function setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>> {
     const found = new Map<string, ReadyVolume>();
+    // All are tried: the token comes last, and must be renewed though a driver or a signer is away.
+    let failure: VolumeError | undefined;
     for (const volume of pod.spec?.volumes ?? []) {
       try {
         found.set(volume.name, await ready(pod, volume, context));
       } catch (error) {
-        if (error instanceof VolumeError) throw error;
         const message = error instanceof Error ? error.message : String(error);
-        throw new VolumeError(volume.name, message, { cause: error });
+        failure ??= error instanceof VolumeError ? error : new VolumeError(volume.name, message, { cause: error });
       }
     }
+    if (failure !== undefined) throw failure;
     known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), volumes: found });
     return found;
   }
@@ -200,6 +207,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     async tearDown(podUid) {
       known.delete(podUid);
       tokens.forget(podUid);
+      podCertificates?.forget(podUid);
       // Removing goes into whatever is mounted below.
       await unmount(podUid);
       await disk.remove(directoryOf(podUid), { recursive: true });

@@ -264,3 +264,15 @@ Deno.test("a claim gives the local or host path that it is bound to, and its gro
     assert.equal((await disk.inspect("/disks/1/new"))?.gid, 0, "the root matched: all below stays");
   });
 });
+
+Deno.test("the volumes of a pod that an earlier kubelet started are due at once, and one that fails holds up no other", () =>
+  withVolumes({}, { inMemory: false }, async ({ volumes, setUp, text }) => {
+    const pod = podOf([{ name: "gone", configMap: { name: "gone" } }, {
+      name: "api",
+      projected: { sources: [{ serviceAccountToken: { path: "token" } }] },
+    }]);
+    assert.equal(volumes.isStale(pod), false);
+    assert.equal(volumes.isStale({ ...pod, status: { podIP: "10.0.0.2" } }), true);
+    await assert.rejects(setUp(pod), /configmap "gone" not found/);
+    assert.equal(await text(`${root}/api/token`), "token");
+  }));

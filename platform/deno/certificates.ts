@@ -1,13 +1,13 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
-import type { CertificateRequest, KeyPair, SignRequest } from "../x509.ts";
+import type { CertificateFacts, CertificateRequest, KeyPair, PublicKey, SignRequest, Validity } from "../x509.ts";
 
 /** PEM's outer lines: what Go's pem.Decode looks for. */
 const requestPem = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]*?)-----END CERTIFICATE REQUEST-----/;
 
 const subjectAlternativeName = "2.5.29.17";
 
-export async function readRequest(pem: string): Promise<CertificateRequest> {
+export async function readRequest(pem: string): Promise<CertificateRequest & PublicKey> {
   const request = parse(pem);
   let verified = false;
   try {
@@ -25,6 +25,8 @@ export async function readRequest(pem: string): Promise<CertificateRequest> {
     ipAddresses: of("ip"),
     emailAddresses: of("email"),
     uris: of("url"),
+    publicKey: request.publicKey.toString("base64"),
+    keyType: keyTypeOf(request.publicKey),
   };
 }
 
@@ -34,11 +36,14 @@ export async function sign(
 ): Promise<string> {
   const request = parse(wanted.requestPem);
   const issuer = new x509.X509Certificate(authority.cert);
-  const names = alternativeNames(request);
+  const names = wanted.names === undefined ? alternativeNames(request) : [
+    ...wanted.names.uris.map((value) => ({ type: "url", value } as const)),
+    ...wanted.names.dnsNames.map((value) => ({ type: "dns", value } as const)),
+  ];
   const signingKey = await authorityKey(authority.key);
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialText(wanted.serial),
-    subject: request.subjectName,
+    subject: wanted.names === undefined ? request.subjectName : [],
     issuer: issuer.subjectName,
     notBefore: new Date(wanted.notBefore),
     notAfter: new Date(Math.min(wanted.notAfter, issuer.notAfter.getTime())),
@@ -48,30 +53,86 @@ export async function sign(
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       ...usageExtensions(wanted.usages),
-      ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : []),
+      // RFC 5280 4.2.1.6: critical where there is no subject.
+      ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names, wanted.names !== undefined)] : []),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
     ],
   });
   return `${certificate.toString("pem")}\n`;
 }
 
-export async function selfSigned(host: string, days: number): Promise<KeyPair> {
+export function selfSigned(host: string, days: number): Promise<KeyPair> {
   const dayMs = 86_400_000;
-  const keys = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, true, ["sign", "verify"]);
+  // For machines whose clocks are behind.
+  return signItself(host, { notBefore: Date.now() - dayMs, notAfter: Date.now() + days * dayMs }, [
+    ...usageExtensions(["server auth"]),
+    new x509.SubjectAlternativeNameExtension([{ type: "dns", value: host }]),
+  ]);
+}
+
+export function makeAuthority(name: string, validity: Validity): Promise<KeyPair> {
+  return signItself(name, validity, [
+    new x509.BasicConstraintsExtension(true, 0, true),
+    ...usageExtensions(["cert sign"]),
+  ]);
+}
+
+async function signItself(name: string, validity: Validity, extensions: x509.Extension[]): Promise<KeyPair> {
+  const { keys, key, signingAlgorithm } = await generate("ECDSAP256");
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-    name: [{ CN: [host] }],
-    // For machines whose clocks are behind.
-    notBefore: new Date(Date.now() - dayMs),
-    notAfter: new Date(Date.now() + days * dayMs),
+    name: [{ CN: [name] }],
+    notBefore: new Date(validity.notBefore),
+    notAfter: new Date(validity.notAfter),
     keys,
-    signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
-    extensions: [
-      ...usageExtensions(["server auth"]),
-      new x509.SubjectAlternativeNameExtension([{ type: "dns", value: host }]),
-    ],
+    signingAlgorithm,
+    extensions: [...extensions, await x509.SubjectKeyIdentifierExtension.create(keys.publicKey)],
   });
+  return { cert: `${certificate.toString("pem")}\n`, key };
+}
+
+export async function makeKey(keyType: string): Promise<{ key: string; request: Uint8Array }> {
+  const { key, ...signing } = await generate(keyType);
+  return { key, request: new Uint8Array((await x509.Pkcs10CertificateRequestGenerator.create(signing)).rawData) };
+}
+
+const anyRsa = { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256", publicExponent: new Uint8Array([1, 0, 1]) };
+const algorithms = new Map(Object.entries({
+  RSA3072: { ...anyRsa, modulusLength: 3072 },
+  RSA4096: { ...anyRsa, modulusLength: 4096 },
+  ECDSAP256: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },
+  ECDSAP384: { name: "ECDSA", namedCurve: "P-384", hash: "SHA-384" },
+  ECDSAP521: { name: "ECDSA", namedCurve: "P-521", hash: "SHA-512" },
+  ED25519: { name: "Ed25519" },
+}));
+
+async function generate(keyType: string) {
+  const signingAlgorithm = algorithms.get(keyType);
+  if (signingAlgorithm === undefined) throw new Error(`unknown key type "${keyType}"`);
+  const keys = await crypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"]) as CryptoKeyPair; // none is symmetric
   const key = x509.PemConverter.encode(await crypto.subtle.exportKey("pkcs8", keys.privateKey), "PRIVATE KEY");
-  return { cert: `${certificate.toString("pem")}\n`, key: `${key}\n` };
+  return { keys, key: `${key}\n`, signingAlgorithm };
+}
+
+function keyTypeOf({ algorithm }: x509.PublicKey): string {
+  if ("modulusLength" in algorithm) return `RSA${algorithm.modulusLength}`;
+  const curve = "namedCurve" in algorithm ? String(algorithm.namedCurve) : "";
+  return algorithm.name === "ECDSA" ? `ECDSA${curve.replace("-", "")}` : (curve || algorithm.name).toUpperCase();
+}
+
+export function read(der: Uint8Array): CertificateFacts | null {
+  // The library would take PEM and hex here too.
+  if (der[0] !== 0x30) return null;
+  try {
+    const certificate = new x509.X509Certificate(new Uint8Array(der));
+    return {
+      isAuthority: certificate.getExtension(x509.BasicConstraintsExtension)?.ca === true,
+      publicKey: certificate.publicKey.toString("base64"),
+      notBefore: certificate.notBefore.getTime(),
+      notAfter: certificate.notAfter.getTime(),
+    };
+  } catch {
+    return null;
+  }
 }
 
 export function notAfter(pem: string): number | null {

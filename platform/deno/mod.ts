@@ -128,6 +128,9 @@ export const certificates: Certificates = {
   readRequest: async (pem) => await (await import("./certificates.ts")).readRequest(pem),
   sign: async (authority, request) => await (await import("./certificates.ts")).sign(authority, request),
   notAfter: async (pem) => (await import("./certificates.ts")).notAfter(pem),
+  read: async (der) => (await import("./certificates.ts")).read(der),
+  makeKey: async (keyType) => await (await import("./certificates.ts")).makeKey(keyType),
+  makeAuthority: async (name, validity) => await (await import("./certificates.ts")).makeAuthority(name, validity),
 };
 
 /** A server's certificate that is its own authority, and can be nobody else's. */

@@ -138,7 +138,7 @@ export class CsiVolumes {
     const { client, nodeName, records, timers, signal } = this.#deps;
     const shows = ({ status }: Node) =>
       status?.volumesAttached?.some(({ name }) => name === uniqueVolumeName(publication));
-    for (let pauseMs = limits.attachPauseMs; pauseMs <= limits.attachPauseMaxMs; pauseMs *= 2) {
+    for (let pauseMs = limits.answerPauseMs; pauseMs <= limits.answerPauseMaxMs; pauseMs *= 2) {
       if (shows(await client.get<Node>(nodes, nodeName))) {
         await records.add(publication);
         if (!shows(await this.#reportInUse())) break;

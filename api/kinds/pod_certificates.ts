@@ -1,0 +1,123 @@
+/** What needs X.509 to be checked is in apiserver/admission/pod_certificates.ts. */
+import { base64Length } from "../base64.ts";
+import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
+import type { V1beta1ClusterTrustBundle, V1beta1PodCertificateRequest } from "../gen/types.ts";
+import { dig, equalJson, items, text } from "../json_value.ts";
+import { dns1123Subdomain } from "../names.ts";
+import { bundlePrefix, lifetime } from "../pod_certificates.ts";
+import { clusterTrustBundles, podCertificateRequests } from "../resources.ts";
+import { checkSignerName } from "../rules/certificates.ts";
+import { each, oneOf, subdomainAt, unset } from "../rules/common.ts";
+import { specOf } from "../rules/generic.ts";
+import { immutable } from "../rules/meta.ts";
+import { validateTerms, validateUserAnnotations } from "../rules/pod_certificates.ts";
+import { nameOf, orElse } from "../table/cells.ts";
+import { columns } from "../table/columns.ts";
+import { defineKind } from "./kind.ts";
+
+const bytesMax = { bundle: 1024 * 1024, request: 10 * 1024, chain: 100 * 1024 };
+
+export const clusterTrustBundle = defineKind<V1beta1ClusterTrustBundle>(clusterTrustBundles, {
+  updatesUnconditionally: false,
+  example: { spec: { trustBundle: "PEM" } },
+  fields: (it) => ({ "spec.signerName": text(dig(it, "spec", "signerName")) }),
+  rules: {
+    // It depends on the signer.
+    name: () => [],
+    check({ metadata: { name = "" } = {}, spec }) {
+      const { signerName = "", trustBundle = "" } = spec ?? {};
+      const prefix = signerName === "" ? "" : bundlePrefix(signerName);
+      const problems = name.startsWith(prefix)
+        ? dns1123Subdomain(name.slice(prefix.length))
+        : [`ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`];
+      return [
+        ...each(problems, "metadata.name", name),
+        ...(signerName === "" ? [] : checkSignerName(signerName, "spec.signerName")),
+        ...(trustBundle.length > bytesMax.bundle ? [tooLong("spec.trustBundle", bytesMax.bundle)] : []),
+      ];
+    },
+    checkUpdate: (next, old) => immutable(next.spec?.signerName, old.spec?.signerName, "spec.signerName"),
+  },
+  printer: {
+    columns: columns("Name", "SignerName"),
+    cells: (it) => [nameOf(it), orElse(dig(it, "spec", "signerName"), "<none>")],
+  },
+});
+
+export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(podCertificateRequests, {
+  updatesUnconditionally: false,
+  example: {
+    spec: {
+      signerName: "example.com/s",
+      podName: "p",
+      podUID: "1",
+      serviceAccountName: "a",
+      serviceAccountUID: "2",
+      nodeName: "n",
+      nodeUID: "3",
+      stubPKCS10Request: "MAA=",
+    },
+  },
+  fields: (it) =>
+    Object.fromEntries(
+      ["signerName", "podName", "nodeName"].map((field) => [`spec.${field}`, text(dig(it, "spec", field))]),
+    ),
+  rules: {
+    fixed: ["spec"],
+    needs: ["spec.stubPKCS10Request"],
+    setDefaults: (object) => void (specOf(object).maxExpirationSeconds ??= lifetime.usual),
+    check: ({ spec }) => [
+      ...validateTerms(spec, "spec"),
+      ...validateUserAnnotations(spec.unverifiedUserAnnotations, "spec.unverifiedUserAnnotations"),
+      ...(["podName", "serviceAccountName", "nodeName"] as const).flatMap((field) =>
+        unset(spec[field]) ? [] : subdomainAt(spec[field], `spec.${field}`)
+      ),
+      ...(spec.pkixPublicKey || spec.proofOfPossession
+        ? [forbidden("spec.pkixPublicKey", "deprecated and not supported here: use stubPKCS10Request")]
+        : []),
+      ...(base64Length(spec.stubPKCS10Request ?? "") > bytesMax.request
+        ? [tooLong("spec.stubPKCS10Request", bytesMax.request)]
+        : []),
+    ],
+    checkStatus,
+  },
+  printer: {
+    columns: columns("Name", "PodName", "ServiceAccountName", "NodeName", "SignerName", "State"),
+    cells: (it) => [
+      nameOf(it),
+      ...["podName", "serviceAccountName", "nodeName", "signerName"].map((field) => text(dig(it, "spec", field))),
+      orElse(dig(items(dig(it, "status", "conditions"))[0], "type"), "Pending"),
+    ],
+  },
+});
+
+/** A request is answered once, by one condition. */
+function checkStatus({ status = {} }: V1beta1PodCertificateRequest, old: V1beta1PodCertificateRequest): FieldError[] {
+  if (equalJson(status, old.status ?? {})) return [];
+  const refuse = (why: string) => [invalid("status", "<value omitted>", why)];
+  if (old.status?.conditions?.length) {
+    return refuse("immutable after PodCertificateRequest is issued, denied, or failed");
+  }
+  const { conditions: [verdict, second] = [], ...answer } = status;
+  if (verdict === undefined) {
+    return refuse('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
+  }
+  if (second !== undefined) {
+    return refuse('There may be at most one condition with type "Issued", "Denied", or "Failed"');
+  }
+  const at = "status.conditions[0]";
+  const errors = [
+    ...oneOf(verdict.type, `${at}.type`, ["Issued", "Denied", "Failed"]),
+    ...oneOf(verdict.status, `${at}.status`, ["True"]),
+    ...(unset(verdict.reason) ? [required(`${at}.reason`)] : []),
+  ];
+  if (verdict.type !== "Issued" && Object.values(answer).some(Boolean)) {
+    errors.push(
+      ...refuse("non-condition status fields must be empty when denying or failing the PodCertificateRequest"),
+    );
+  }
+  if ((answer.certificateChain ?? "").length > bytesMax.chain) {
+    errors.push(tooLong("status.certificateChain", bytesMax.chain));
+  }
+  return errors;
+}

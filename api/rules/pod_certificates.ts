@@ -1,0 +1,68 @@
+/** Trust bundles and certificates, as pods ask for them. */
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { ClusterTrustBundleProjection, PodCertificateProjection } from "../gen/types.ts";
+import { validateLabelSelector } from "../labels.ts";
+import { keyTypes, lifetime } from "../pod_certificates.ts";
+import { checkSignerName } from "./certificates.ts";
+import { localNonReservedPath, optionalOneOf, qualifiedAt, unset } from "./common.ts";
+
+export function validateBundleProjection(source: ClusterTrustBundleProjection, at: string): FieldError[] {
+  const { name, signerName, labelSelector, path } = source;
+  const errors = unset(path) ? [required(`${at}.path`)] : localNonReservedPath(path, `${at}.path`);
+  if (signerName !== undefined) {
+    if (name !== undefined) errors.push(invalid(at, source, "only one of name and signerName may be used"));
+    return [
+      ...errors,
+      ...checkSignerName(signerName, `${at}.signerName`),
+      ...validateLabelSelector(labelSelector, `${at}.labelSelector`),
+    ];
+  }
+  if (unset(name)) errors.push(required(at, "either name or signerName must be specified"));
+  else if (labelSelector !== undefined) {
+    errors.push(invalid(`${at}.labelSelector`, labelSelector, "labelSelector must be unset if name is specified"));
+  }
+  return errors;
+}
+
+export function validateCertificateProjection(source: PodCertificateProjection, at: string): FieldError[] {
+  const fields = (["credentialBundlePath", "keyPath", "certificateChainPath"] as const).filter((field) =>
+    !unset(source[field])
+  );
+  const paths = fields.map((field) => source[field]);
+  return [
+    ...validateTerms(source, at),
+    ...validateUserAnnotations(source.userAnnotations, `${at}.userAnnotations`),
+    ...optionalOneOf(source.keyType ?? "", `${at}.keyType`, keyTypes),
+    ...fields.flatMap((field) => localNonReservedPath(source[field] ?? "", `${at}.${field}`)),
+    ...(new Set(paths).size < paths.length ? [invalid(at, paths, "conflicting duplicate paths")] : []),
+    ...(fields.length === 0
+      ? [required(at, "specify at least one of credentialBundlePath, keyPath, and certificateChainPath")]
+      : []),
+  ];
+}
+
+/** Kubernetes's own signers give a day at most. */
+export function validateTerms(
+  terms: { readonly signerName?: string; readonly maxExpirationSeconds?: number },
+  at: string,
+): FieldError[] {
+  const { signerName = "", maxExpirationSeconds: seconds = lifetime.usual } = terms;
+  const errors = checkSignerName(signerName, `${at}.signerName`);
+  const most = /(^|\.)kubernetes\.io\//.test(signerName) ? lifetime.usual : lifetime.most;
+  if (seconds >= lifetime.least && seconds <= most) return errors;
+  return [
+    ...errors,
+    invalid(`${at}.maxExpirationSeconds`, seconds, `must be in the range [${lifetime.least}, ${most}]`),
+  ];
+}
+
+export function validateUserAnnotations(
+  annotations: Readonly<Record<string, string>> | undefined,
+  at: string,
+): FieldError[] {
+  return Object.keys(annotations ?? {}).flatMap((key) =>
+    key.includes("/")
+      ? qualifiedAt(key.toLowerCase(), at)
+      : invalid(at, key, 'must be a domain-prefixed key (such as "acme.io/foo")')
+  );
+}

@@ -1,0 +1,149 @@
+/** Who may write trust bundles and pods' certificates, and whether the X.509 in them is sound. */
+import { type FieldError, invalid as invalidField } from "../../api/field_errors.ts";
+import type { V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
+import { dig, equalJson, text } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { readPem, writePem } from "../../api/pem.ts";
+import { keyTypes, lifetime, requestMismatch, stubRequestPem } from "../../api/pod_certificates.ts";
+import { clusterTrustBundles, nodes, podCertificateRequests, pods, serviceAccounts } from "../../api/resources.ts";
+import { forbidden, invalid } from "../../api/status.ts";
+import { parseTime } from "../../api/time.ts";
+import type { Certificates } from "../../platform/mod.ts";
+import { nodeOfUser, type User } from "../authn/user.ts";
+import { findObject } from "../registry/write.ts";
+import { mayForSigner } from "./certificates.ts";
+import type { Admission, AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
+
+const minuteMs = 60_000;
+
+/** A bundle that names a signer is written by those who may `attest` for it. */
+export const trustBundleAttest: AdmissionPluginDefinition = {
+  name: "ClusterTrustBundleAttest",
+  takesPart: "by default",
+  make: ({ authorizer }) => ({
+    validate({ info, name, object, old }, { user }) {
+      if (info !== clusterTrustBundles || object === null) return;
+      const signer = text(dig(object, "spec", "signerName"));
+      // Labels decide which pods get it. Finalizers and owners are the garbage collector's.
+      const meaning = (of: KubeObject | null) => [dig(of, "spec"), of?.metadata?.labels, of?.metadata?.annotations];
+      if (
+        signer === "" || equalJson(meaning(object), meaning(old)) || mayForSigner(authorizer, user, "attest", signer)
+      ) return;
+      throw forbidden(info, name, `user not permitted to attest for signerName ${JSON.stringify(signer)}`);
+    },
+  }),
+};
+
+export const podCertificates: AdmissionPluginDefinition = {
+  name: "PodCertificates",
+  takesPart: "always",
+  seesValidOnly: true,
+  make: (needs) => ({
+    validate(write, { user }) {
+      const { info, object } = write;
+      if (object === null || (info !== clusterTrustBundles && info !== podCertificateRequests)) return;
+      return (info === clusterTrustBundles ? checkBundle(needs, write) : checkRequest(needs, write, user)).then(
+        (errors) => {
+          if (errors.length > 0) throw invalid(info, object.metadata?.name ?? "", errors);
+        },
+      );
+    },
+  }),
+};
+
+function wrong(field: string, why: string): FieldError[] {
+  return [invalidField(field, "<value omitted>", why)];
+}
+
+async function checkBundle({ certificates }: AdmissionNeeds, { object, old }: Admission): Promise<FieldError[]> {
+  const pem = text(dig(object, "spec", "trustBundle"));
+  if (certificates === undefined || pem === dig(old, "spec", "trustBundle")) return [];
+  const refuse = (why: string) => wrong("spec.trustBundle", why);
+  const seen = new Map<string, number>();
+  for (const [i, block] of readPem(pem).entries()) {
+    if (block.type !== "CERTIFICATE") return refuse(`entry ${i} has bad block type: ${block.type}`);
+    if (block.hasHeaders) return refuse(`entry ${i} has PEM block headers`);
+    const found = await certificates.read(block.bytes);
+    if (found === null) return refuse(`entry ${i} does not parse as X.509`);
+    if (!found.isAuthority) return refuse(`entry ${i} does not have the CA bit set`);
+    const plain = writePem(block);
+    if (seen.has(plain)) return refuse(`duplicate trust anchor (indices [${seen.get(plain)} ${i}])`);
+    seen.set(plain, i);
+  }
+  return seen.size === 0 ? refuse("at least one trust anchor must be provided") : [];
+}
+
+async function checkRequest(
+  needs: AdmissionNeeds,
+  { info, name, namespace, object, old }: Admission,
+  user: User,
+): Promise<FieldError[]> {
+  const { certificates, authorizer, clock } = needs;
+  const request = object as Request; // validation has seen it
+  if (old === null) {
+    const node = nodeOfUser(user);
+    const refusal = node === null ? null : await refuseNode(needs, node, namespace, request);
+    if (refusal !== null) throw forbidden(info, name, refusal);
+    const stub = await certificates?.readRequest(stubRequestPem(request)).catch(() => null);
+    if (stub === null) return wrong("spec.stubPKCS10Request", "must be a valid PKCS#10 CSR, signed with its own key");
+    return stub === undefined || keyTypes.includes(stub.keyType)
+      ? []
+      : wrong("spec.stubPKCS10Request", `its key is ${stub.keyType}, not one of ${keyTypes.join(", ")}`);
+  }
+  if (equalJson(request.status ?? {}, dig(old, "status") ?? {})) return [];
+  const { signerName } = request.spec;
+  if (!mayForSigner(authorizer, user, "sign", signerName)) {
+    throw forbidden(info, name, `user not permitted to sign requests with signerName ${JSON.stringify(signerName)}`);
+  }
+  const isIssued = request.status?.conditions?.[0]?.type === "Issued";
+  return isIssued && certificates !== undefined ? await checkIssued(certificates, request, clock.now()) : [];
+}
+
+/** Signers believe what a request says, so a kubelet may say only what is true of its own pods. */
+async function refuseNode(
+  needs: AdmissionNeeds,
+  node: string,
+  namespace: string,
+  request: Request,
+): Promise<string | null> {
+  const { nodeName, nodeUID, podName, serviceAccountName, serviceAccountUID } = request.spec;
+  if (nodeName !== node || (await findObject(needs, nodes, "", node))?.metadata?.uid !== nodeUID) {
+    return `node "${node}" can only ask under its own name and UID`;
+  }
+  const mismatch = requestMismatch(request, await findObject(needs, pods, namespace, podName) ?? undefined);
+  if (mismatch !== null) return mismatch;
+  const account = await findObject(needs, serviceAccounts, namespace, serviceAccountName);
+  return account?.metadata?.uid === serviceAccountUID
+    ? null
+    : `there is no service account "${serviceAccountName}" with the UID ${serviceAccountUID}`;
+}
+
+async function checkIssued(certificates: Certificates, request: Request, now: number): Promise<FieldError[]> {
+  const { status = {}, spec: { maxExpirationSeconds = lifetime.usual } } = request;
+  const refuse = (why: string) => wrong("status.certificateChain", why);
+  const chain = await Promise.all(
+    readPem(status.certificateChain ?? "").map(({ type, bytes }) =>
+      type === "CERTIFICATE" ? certificates.read(bytes) : null
+    ),
+  );
+  const [leaf] = chain;
+  if (!leaf || chain.includes(null)) return refuse("must consist of one or more valid CERTIFICATE PEM blocks");
+  const { publicKey } = await certificates.readRequest(stubRequestPem(request));
+  if (leaf.publicKey !== publicKey) return refuse("leaf certificate was not issued to the requested public key");
+  for (const field of ["notBefore", "notAfter"] as const) {
+    if (parseTime(status[field] ?? "") !== leaf[field]) {
+      return wrong(`status.${field}`, "must be present and consistent with the issued certificate");
+    }
+  }
+  if (Math.abs(leaf.notBefore - now) >= 5 * minuteMs) {
+    return wrong("status.notBefore", "must be set to within 5 minutes of kube-apiserver's current time");
+  }
+  const seconds = (leaf.notAfter - leaf.notBefore) / 1000;
+  if (seconds < lifetime.least) return refuse("leaf certificate lifetime must be >= 1 hour");
+  if (seconds > maxExpirationSeconds) {
+    return refuse(`leaf certificate lifetime must be <= spec.maxExpirationSeconds (${maxExpirationSeconds})`);
+  }
+  const refreshAt = parseTime(status.beginRefreshAt ?? "") ?? 0;
+  if (Math.min(refreshAt - leaf.notBefore, leaf.notAfter - refreshAt) >= 10 * minuteMs) return [];
+  return wrong("status.beginRefreshAt", "must be present and in the range [notbefore+10min, notafter-10min]");
+}

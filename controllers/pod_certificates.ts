@@ -1,0 +1,133 @@
+import type {
+  Pod,
+  Secret,
+  Service,
+  V1beta1ClusterTrustBundle,
+  V1beta1PodCertificateRequest,
+} from "../api/gen/types.ts";
+import { stubRequestPem } from "../api/pod_certificates.ts";
+import { podCertificateRequests as info, pods, secrets, services } from "../api/resources.ts";
+import { formatTime, parseTime } from "../api/time.ts";
+import { type Informer, keyOf, type RestClient } from "../client/mod.ts";
+import type { Certificates, KeyPair, Random } from "../platform/mod.ts";
+import { decide } from "./core/action.ts";
+import { identitySigner, judgeIdentity, publishBundle, servingSigner } from "./core/pod_certificate.ts";
+import type { Informers } from "./informers.ts";
+import * as limits from "./limits.ts";
+import { lookUp } from "./look_up.ts";
+import { onAnyChange } from "./owned.ts";
+import type { Controller } from "./runner.ts";
+
+interface Deps {
+  readonly informers: Informers;
+  readonly client: RestClient;
+  readonly random: Random;
+  readonly clusterCaPem: string;
+  /** Absent: nothing is signed. */
+  readonly certificates: Certificates | undefined;
+}
+
+/** Not the cluster's own authority, whose client certificates open the API and the store. */
+const authoritySecret = { namespace: "kube-system", name: "pod-identity-ca" };
+
+/** Those whose feature gates are on. */
+export function podCertificateControllers(deps: Deps): Controller[] {
+  const { trustBundles, podCertificateRequests } = deps.informers;
+  return [
+    ...trustBundles ? [bundlePublisher(trustBundles, deps)] : [],
+    ...podCertificateRequests ? [podSigner(podCertificateRequests, deps)] : [],
+  ];
+}
+
+/** Made when it is missing. Of two that make it at once, one fails and reads it at its next try. */
+async function authorityOf(client: RestClient, certificates: Certificates, now: number): Promise<KeyPair> {
+  const found = await lookUp<Secret>(client, secrets, authoritySecret.name, authoritySecret.namespace);
+  if (found !== undefined) {
+    return { cert: atob(found.data?.["tls.crt"] ?? ""), key: atob(found.data?.["tls.key"] ?? "") };
+  }
+  const made = await certificates.makeAuthority(identitySigner, {
+    notBefore: now - limits.certificateBackdateMs,
+    notAfter: now + limits.podAuthorityMs,
+  });
+  await client.create<Secret>(secrets, {
+    metadata: authoritySecret,
+    type: "kubernetes.io/tls",
+    stringData: { "tls.crt": made.cert, "tls.key": made.key },
+  });
+  return made;
+}
+
+/** A key is a signer's name. */
+function bundlePublisher(
+  bundles: Informer<V1beta1ClusterTrustBundle>,
+  { informers, client, clusterCaPem, certificates }: Deps,
+): Controller {
+  return {
+    name: "clustertrustbundle-publisher",
+    keys: () => [servingSigner, identitySigner],
+    subscribe(enqueue) {
+      onAnyChange(bundles, ({ spec }) => enqueue(spec.signerName ?? ""));
+      onAnyChange(
+        informers.secrets,
+        (secret) => keyOf(secret) === keyOf({ metadata: authoritySecret }) && enqueue(identitySigner),
+      );
+    },
+    async sync(signer, turn) {
+      const publish = (pem: string) => turn.carryOut(decide(publishBundle(signer, pem, bundles.list())));
+      if (signer === servingSigner) await publish(clusterCaPem);
+      if (signer === identitySigner && certificates !== undefined && informers.podCertificateRequests !== undefined) {
+        await publish((await authorityOf(client, certificates, turn.now)).cert);
+      }
+    },
+  };
+}
+
+/** Answers the requests to our signer, and removes old requests to any. */
+function podSigner(
+  requests: Informer<V1beta1PodCertificateRequest>,
+  { client, random, certificates }: Deps,
+): Controller {
+  async function answer(
+    request: Readonly<V1beta1PodCertificateRequest>,
+    certificates: Certificates,
+    now: number,
+  ): Promise<object> {
+    const { namespace = "" } = request.metadata ?? {};
+    // Asked of the API, because the answer is final, and a pod often comes in one file with its Service.
+    const pod = await lookUp<Pod>(client, pods, request.spec.podName, namespace);
+    const verdict = judgeIdentity(request, pod, (await client.list<Service>(services, { namespace })).items, now);
+    const stamp = { status: "True", lastTransitionTime: formatTime(now) };
+    if ("reason" in verdict) return { conditions: [{ type: "Denied", ...verdict, ...stamp }] };
+    const wanted = {
+      ...verdict,
+      requestPem: stubRequestPem(request),
+      usages: ["digital signature", "client auth", "server auth"],
+      serial: random.bytes(16),
+    };
+    return {
+      conditions: [{ type: "Issued", reason: "Issued", message: "", ...stamp }],
+      certificateChain: await certificates.sign(await authorityOf(client, certificates, now), wanted),
+      notBefore: formatTime(verdict.notBefore),
+      beginRefreshAt: formatTime(verdict.beginRefreshAt),
+      notAfter: formatTime(verdict.notAfter),
+    };
+  }
+
+  return {
+    name: "podcertificaterequest",
+    keys: () => requests.list().map(keyOf),
+    subscribe: (enqueue) => onAnyChange(requests, (request) => enqueue(keyOf(request))),
+    async sync(key, turn) {
+      const object = requests.get(key);
+      if (object === undefined) return;
+      const leftMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) + limits.podRequestMs - turn.now;
+      if (leftMs <= 0) return await turn.carryOut(decide([{ kind: "delete", info, objects: [object] }]));
+      await turn.carryOut(decide([], leftMs));
+      if (
+        certificates === undefined || object.spec.signerName !== identitySigner || object.status?.conditions?.length
+      ) return;
+      const status = await answer(object, certificates, turn.now);
+      await turn.carryOut(decide([{ kind: "patch", info, object, subresource: "status", patch: { status } }]));
+    },
+  };
+}

@@ -1,0 +1,123 @@
+import { encodeBase64 } from "../../api/base64.ts";
+import type { Pod, PodCertificateProjection, V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
+import { readPem, writePem } from "../../api/pem.ts";
+import { nodes, podCertificateRequests, serviceAccounts } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import { isNotFound, type RestClient } from "../../client/mod.ts";
+import type { Certificates, Clock, KeyPair, Timers } from "../../platform/mod.ts";
+import * as limits from "../limits.ts";
+
+export interface PodCertificatesDeps {
+  readonly client: RestClient;
+  readonly clock: Pick<Clock, "now">;
+  readonly timers: Pick<Timers, "sleep">;
+  readonly certificates: Pick<Certificates, "makeKey">;
+  readonly warn: (pod: Readonly<Pod>, reason: string, message: string) => void;
+}
+
+/** One source of one pod. */
+interface Slot {
+  issued?: KeyPair & { readonly refreshAtMs: number };
+  /** Kept until it is certified: an RSA key takes seconds to make. */
+  next?: Awaited<ReturnType<Certificates["makeKey"]>>;
+  /** Of the request that waits for its answer. */
+  requestName?: string;
+  /** A signer's refusal is final for the pod. */
+  refusal?: string;
+}
+
+/** Keys and certificates of this node's pods. A key is in memory and in its pod's volume; a new kubelet makes a new one. */
+export class PodCertificates {
+  readonly #deps: PodCertificatesDeps;
+  readonly #slots = new Map<string, Map<string, Slot>>();
+
+  constructor(deps: PodCertificatesDeps) {
+    this.#deps = deps;
+  }
+
+  /** One call at a time for a pod. While a renewal fails it gives the old pair. @throws Error while there is none */
+  async get(pod: Readonly<Pod>, volume: string, source: PodCertificateProjection): Promise<KeyPair> {
+    const [uid, id] = [
+      pod.metadata?.uid ?? "",
+      JSON.stringify([volume, source.credentialBundlePath, source.keyPath, source.certificateChainPath]),
+    ];
+    const ofPod = this.#slots.get(uid) ?? new Map<string, Slot>();
+    const slot = ofPod.get(id) ?? {};
+    this.#slots.set(uid, ofPod.set(id, slot));
+    if (slot.issued !== undefined && this.#deps.clock.now() < slot.issued.refreshAtMs) return slot.issued;
+    try {
+      return await this.#obtain(pod, source, slot);
+    } catch (error) {
+      if (slot.issued === undefined) throw error;
+      if (this.#deps.clock.now() > slot.issued.refreshAtMs + limits.certificateOverdueMs) {
+        this.#deps.warn(pod, "CertificateOverdueForRefresh", error instanceof Error ? error.message : String(error));
+      }
+      return slot.issued;
+    }
+  }
+
+  forget(podUid: string): void {
+    this.#slots.delete(podUid);
+  }
+
+  async #obtain(pod: Readonly<Pod>, source: PodCertificateProjection, slot: Slot): Promise<KeyPair> {
+    const { client, timers, certificates } = this.#deps;
+    if (slot.refusal !== undefined) throw new Error(slot.refusal);
+    const { key, request } = slot.next ??= await certificates.makeKey(source.keyType);
+    const name = slot.requestName ??= await this.#ask(pod, source, request);
+    // A kubelet may list its own node's requests.
+    const own = {
+      namespace: pod.metadata?.namespace ?? "",
+      fieldSelector: `spec.nodeName=${pod.spec?.nodeName},metadata.name=${name}`,
+    };
+    for (let pauseMs = limits.answerPauseMs; pauseMs <= limits.answerPauseMaxMs; pauseMs *= 2) {
+      await timers.sleep(pauseMs);
+      const { items: [found] } = await client.list<Request>(podCertificateRequests, own);
+      if (found?.spec.stubPKCS10Request !== encodeBase64(request)) {
+        delete slot.requestName;
+        break;
+      }
+      const { conditions: [verdict] = [], certificateChain = "", beginRefreshAt = "" } = found.status ?? {};
+      if (verdict === undefined) continue;
+      if (verdict.type !== "Issued") {
+        slot.refusal = `PodCertificateRequest ${name} is ${verdict.type}: ${verdict.reason}: ${verdict.message}`;
+        throw new Error(slot.refusal);
+      }
+      delete slot.next;
+      delete slot.requestName;
+      slot.issued = {
+        key,
+        cert: readPem(certificateChain).map(writePem).join(""),
+        refreshAtMs: parseTime(beginRefreshAt) ?? 0,
+      };
+      return slot.issued;
+    }
+    throw new Error(`credential bundle is not issued yet by ${source.signerName}`);
+  }
+
+  async #ask(pod: Readonly<Pod>, source: PodCertificateProjection, stub: Uint8Array): Promise<string> {
+    const { client } = this.#deps;
+    const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
+    const { nodeName = "", serviceAccountName = "" } = pod.spec ?? {};
+    const { signerName, maxExpirationSeconds, userAnnotations } = source;
+    const request: Request = {
+      metadata: { namespace, generateName: "req-", ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid }] },
+      spec: {
+        signerName,
+        podName: name,
+        podUID: uid,
+        serviceAccountName,
+        serviceAccountUID: (await client.get(serviceAccounts, serviceAccountName, namespace)).metadata?.uid ?? "",
+        nodeName,
+        nodeUID: (await client.get(nodes, nodeName)).metadata?.uid ?? "",
+        stubPKCS10Request: encodeBase64(stub),
+        ...(maxExpirationSeconds === undefined ? {} : { maxExpirationSeconds }),
+        ...(userAnnotations === undefined ? {} : { unverifiedUserAnnotations: userAnnotations }),
+      },
+    };
+    const made = await client.create(podCertificateRequests, request).catch((error) => {
+      throw isNotFound(error) ? new Error("the feature gate PodCertificateRequest is off") : error;
+    });
+    return made.metadata?.name ?? "";
+  }
+}

@@ -1,0 +1,26 @@
+import type { ClusterTrustBundleProjection, V1beta1ClusterTrustBundle as Bundle } from "../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
+import { readPem, writePem } from "../../api/pem.ts";
+import { clusterTrustBundles } from "../../api/resources.ts";
+import { isNotFound, type RestClient } from "../../client/mod.ts";
+
+/** The certificates of the bundles that `source` selects: each once, without comments. @throws Error for the user */
+export async function trustAnchors(client: RestClient, source: ClusterTrustBundleProjection): Promise<string> {
+  const { name, signerName, labelSelector, optional = false } = source;
+  const fieldSelector = name === undefined ? `spec.signerName=${signerName}` : `metadata.name=${name}`;
+  const { items } = await client.list<Bundle>(clusterTrustBundles, { fieldSelector }).catch((error) => {
+    throw isNotFound(error) ? new Error("the feature gate ClusterTrustBundle is off") : error;
+  });
+  // No selector selects nothing, an empty one everything.
+  const bundles = items.filter(({ metadata }) =>
+    name !== undefined || (labelSelector !== undefined && matchesLabelSelector(labelSelector, metadata?.labels))
+  );
+  if (bundles.length === 0 && !optional) {
+    throw new Error(
+      name === undefined
+        ? "combination of signerName and labelSelector matched zero ClusterTrustBundles"
+        : `clustertrustbundle "${name}" not found`,
+    );
+  }
+  return [...new Set(bundles.flatMap(({ spec }) => readPem(spec.trustBundle).map(writePem)))].sort().join("");
+}
