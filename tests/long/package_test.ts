@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { serveDashboard } from "./browser.ts";
 
 /** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
 
@@ -59,6 +60,11 @@ Deno.test({
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
     await runPod("first");
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
+  });
+
+  await t.step("its dashboard builds its page", async () => {
+    await using dashboard = await serveDashboard([], env, [`${project}/node_modules/.bin/sauropod`]);
+    assert.match(await (await fetch(new URL("main.js", dashboard.link))).text(), /Live map/);
   });
 
   await t.step("a program on Node imports the client, one on Deno all of it, with types", async () => {
