@@ -2,7 +2,7 @@
 export const sideProjects: readonly string[] = ["addons/dashboard/page", "tests/browser"];
 
 /**
- * Repo-relative paths of the TypeScript files under `root`, sorted; hidden directories, test data, node_modules and
+ * Repo-relative paths of the TypeScript files under `root`, sorted; hidden directories, test data, node_modules, dist and
  * {@linkcode sideProjects} left out.
  */
 export function sourceFiles(root: string): string[] {
@@ -11,7 +11,7 @@ export function sourceFiles(root: string): string[] {
     for (const entry of Deno.readDirSync(`${root}/${directory}`)) {
       if (entry.name.startsWith(".") || entry.name === "node_modules" || entry.name === "testdata") continue;
       const path = directory === "" ? entry.name : `${directory}/${entry.name}`;
-      if (sideProjects.includes(path)) continue;
+      if (path === "dist" || sideProjects.includes(path)) continue;
       if (entry.isDirectory) walk(path);
       else if (entry.isFile && entry.name.endsWith(".ts") && !entry.name.endsWith(".d.ts")) found.push(path);
     }
