@@ -9,13 +9,14 @@ export interface Upstream extends AsyncDisposable {
   /** Path of an administrator's. */
   readonly kubeconfig: string;
   readonly client: RestClient;
+  /** @param fields of its configuration */
+  startScheduler(fields?: object): Promise<void>;
 }
 
 export interface UpstreamOptions {
   /** Of etcd. Default 1. */
   readonly members?: number;
-  /** Fields of kube-scheduler's configuration; absent: none runs. */
-  readonly scheduler?: object;
+  readonly featureGates?: readonly string[];
   readonly apiServerFlags?: readonly string[];
 }
 
@@ -36,7 +37,8 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   const etcd = stack.adopt(await startEtcd(options.members ?? 1), (started) => started.stop());
   const [port = 0] = freePorts(1);
   const kubeconfig = await writeIdentities(directory, port);
-  const spawn = (program: string, args: string[]) => stack.use(new Program(program, args, directory));
+  const gates = options.featureGates?.map((name) => `--feature-gates=${name}=true`) ?? [];
+  const spawn = (program: string, args: string[]) => new Program(program, [...args, ...gates], directory);
   const apiServer = spawn("kube-apiserver", [
     `--etcd-servers=${etcd.endpoints.map((each) => each.replace("tcp:", "http://")).join()}`,
     ...[`--secure-port=${port}`, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1"],
@@ -46,6 +48,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
     ...["--service-account-issuer=https://kubernetes.default.svc", "--authorization-mode=Node,RBAC"],
     ...options.apiServerFlags ?? [],
   ]);
+  stack.use(apiServer);
   const platform = toolPlatform();
   const transport = createTransport(readKubeconfig(await Deno.readTextFile(kubeconfig)), platform);
   stack.defer(transport.close);
@@ -59,21 +62,21 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
       throw new Error(`kube-apiserver is not ready: ${apiServer.lastWords}`);
     }
   }
-  if (options.scheduler !== undefined) {
+  const running = stack.move();
+  async function startScheduler(fields = {}): Promise<void> {
     const configuration = {
       apiVersion: "kubescheduler.config.k8s.io/v1",
       kind: "KubeSchedulerConfiguration",
       // As scheduler_perf has it: by default it would send 50 requests a second.
       clientConnection: { kubeconfig, qps: 5_000, burst: 5_000 },
       leaderElection: { leaderElect: false },
-      ...options.scheduler,
+      ...fields,
     };
     await Deno.writeTextFile(`${directory}/scheduler.json`, JSON.stringify(configuration));
-    spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"]);
+    running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"]));
   }
-  const running = stack.move();
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-test" });
-  return { kubeconfig, client, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return { kubeconfig, client, startScheduler, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
 
 class Program implements AsyncDisposable {
