@@ -6,11 +6,12 @@ export async function writeReport(
   name: string,
   result: { readonly benchmark: string },
   latencies: Readonly<Record<string, Latency>>,
+  html: string = htmlReport(result, latencies),
 ): Promise<string[]> {
   await Deno.mkdir(directory, { recursive: true });
   const files: [string, string][] = [
     [`${name}.json`, JSON.stringify(result, null, 2) + "\n"],
-    [`${name}.html`, htmlReport(result, latencies)],
+    [`${name}.html`, html],
     ...Object.entries(latencies).map(([latency, each]): [string, string] => [`${name}.${latency}.hgrm`, each.hgrm()]),
   ];
   for (const [file, text] of files) await Deno.writeTextFile(`${directory}/${file}`, text);
@@ -20,7 +21,7 @@ export async function writeReport(
 const size = { width: 860, height: 420, left: 70, right: 150, top: 20, bottom: 50 } as const;
 const colours = ["#0b6e4f", "#c8553d", "#3d5a98", "#8a6d1d", "#7b3f8c"] as const;
 
-function escapeHtml(text: string): string {
+export function escapeHtml(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
 
@@ -29,20 +30,28 @@ export function htmlReport(
   latencies: Readonly<Record<string, Latency>>,
 ): string {
   const json = escapeHtml(JSON.stringify(result, null, 2));
+  const curves = Object.entries(latencies).map(([name, latency]) => ({ name, points: latency.curve() }));
+  const parts = [
+    "<h2>Latency by percentile</h2>",
+    plot(curves),
+    summaryTable(latencies),
+    "<h2>Result</h2>",
+    `<pre>${json}</pre>`,
+  ];
+  return page(result.benchmark, parts.join("\n"));
+}
+
+export function page(benchmark: string, html: string): string {
   return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><title>sauropod bench ${escapeHtml(result.benchmark)}</title>
+<html lang="en"><head><meta charset="utf-8"><title>sauropod bench ${escapeHtml(benchmark)}</title>
 <style>
 body { font: 15px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem; color: #222; }
 table { border-collapse: collapse; } td, th { padding: .2rem .8rem; text-align: right; border-bottom: 1px solid #ddd; }
 td:first-child, th:first-child { text-align: left; } pre { background: #f6f6f4; padding: 1rem; overflow: auto; }
 svg text { font: 12px system-ui, sans-serif; fill: #444; }
 </style></head><body>
-<h1>sauropod bench ${escapeHtml(result.benchmark)}</h1>
-<h2>Latency by percentile</h2>
-${plot(latencies)}
-${summaryTable(latencies)}
-<h2>Result</h2>
-<pre>${json}</pre>
+<h1>sauropod bench ${escapeHtml(benchmark)}</h1>
+${html}
 </body></html>
 `;
 }
@@ -57,10 +66,14 @@ function summaryTable(latencies: Readonly<Record<string, Latency>>): string {
     `${rows.join("")}</table>`;
 }
 
+export interface Curve {
+  readonly name: string;
+  readonly points: ReturnType<Latency["curve"]>;
+}
+
 /** Percentiles to the right in decades of 1/(1 - share), milliseconds upwards, both logarithmic. */
-function plot(latencies: Readonly<Record<string, Latency>>): string {
-  const curves = Object.entries(latencies).map(([name, latency]) => ({ name, points: latency.curve() }))
-    .filter(({ points }) => points.length > 0);
+export function plot(given: readonly Curve[]): string {
+  const curves = given.filter(({ points }) => points.length > 0);
   const all = curves.flatMap(({ points }) => points.map(({ ms }) => Math.max(ms, 0.001)));
   if (all.length === 0) return "<p>Nothing was recorded.</p>";
   const low = Math.floor(Math.log10(Math.min(...all)));

@@ -2,7 +2,8 @@
  * Question: how long do filter and score of one pod over all nodes take, in WASM SIMD and in TypeScript over the same
  * columns, and plugin by plugin over objects (upstream's way)?
  * Not measured: reading the API, the queue, binding, and writing changed columns (one node here, as after each bind).
- * Input: seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, 64 different pods in turn.
+ * Input: seeded random clusters of 100, 1,000 and 5,000 nodes with five pods each, 64 different pods in turn;
+ * `alike` is WASM with the same pod again and again.
  * Each way's results (reasons, scores, winner) are hashed and compared.
  *
  *     deno run -A bench/score_bench.ts [--json] [--quick]
@@ -21,7 +22,7 @@ const seed = 42;
 
 export interface ScoreResult {
   readonly nodes: number;
-  readonly way: "wasm" | "twin" | "plugins";
+  readonly way: "wasm" | "alike" | "twin" | "plugins";
   /** Median, smallest and largest of the rounds, microseconds a pod. */
   readonly microseconds: number;
   readonly microsecondsMin: number;
@@ -83,7 +84,7 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
       // One node changed since the last pod, as a bind changes it.
       const name = `node-${i % count}`;
       snapshot.setPod(touched, name);
-      const evaluation = evaluator.evaluate(snapshot, pods[i % pods.length] ?? touched);
+      const evaluation = evaluator.evaluate(snapshot, pods[way === "alike" ? 0 : i % pods.length] ?? touched);
       if (evaluation.feasible > 0) evaluation.pick(0);
     }
     rounds.push(((performance.now() - start) * 1000) / podsPerRound);
@@ -108,6 +109,7 @@ export function run(options: { readonly quick: boolean }): ScoreResult[] {
   for (const count of options.quick ? [100, 1000] : [100, 1000, 5000]) {
     const ways = [
       measure("wasm", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
+      measure("alike", hotEvaluator(defaultProfile, "wasm"), count, options.quick),
       measure("twin", hotEvaluator(defaultProfile, "twin"), count, options.quick),
       measure("plugins", referenceEvaluator(defaultProfile), count, options.quick),
     ];

@@ -31,10 +31,11 @@ export async function emit(
   result: { readonly benchmark: string },
   text: () => string,
   latencies: Readonly<Record<string, Latency>> = {},
+  html?: string,
 ): Promise<void> {
   if (flags.out !== undefined) {
     const { writeReport } = await import("../report.ts");
-    for (const file of await writeReport(flags.out, result.benchmark, result, latencies)) log(`wrote ${file}`);
+    for (const file of await writeReport(flags.out, result.benchmark, result, latencies, html)) log(`wrote ${file}`);
   }
   print(flags.output === "json" ? JSON.stringify(result, null, 2) : text());
 }

@@ -43,24 +43,36 @@ export const scheduling = verb({
     workload: { value: "<file>", help: "those of a performance-config.yaml of scheduler_perf", parse: path },
     only: { value: "<names>", help: "of those workloads, by commas: PreemptionBasic, 500Nodes", parse: names },
     kubeconfig: { value: "<file>", help: "run them on that cluster, whoever schedules there", parse: path },
+    against: {
+      value: "<peer>",
+      help: "each beside kube-apiserver, kube-scheduler and etcd from the PATH: A B B A",
+      choices: ["kubernetes"],
+    },
+    compare: {
+      value: "<directories>",
+      help: "beside earlier runs that --out has kept, by commas",
+      parse: (text: string) => text.split(",").map(path),
+    },
     failover: { help: "kill the leading scheduler in the middle of each" },
     ...outputFlags,
   },
   async run({ profile, ...given }) {
     if ((given.suite ?? given.workload) !== undefined) {
       const { benchWorkloads } = await import("../workloads/mod.ts");
-      const { result, latencies, text } = await benchWorkloads({
+      const { result, latencies, text, html } = await benchWorkloads({
         ...given,
         nodes: given.nodes ?? (given.full ? 5_000 : 500),
         log,
       });
-      await emit(given, result, () => text, latencies);
+      await emit(given, result, () => text, latencies, html);
       return result.workloads.some(({ violations }) => violations.length > 0) ? exitCode.violated : exitCode.ok;
     }
-    if (given.full || given.failover || (given.only ?? given.kubeconfig) !== undefined) {
+    if (
+      given.full || given.failover || (given.only ?? given.kubeconfig ?? given.against ?? given.compare) !== undefined
+    ) {
       throw new CliError(
         exitCode.usage,
-        "--full, --only, --kubeconfig and --failover go with --suite default or --workload",
+        "--full, --only, --kubeconfig, --against, --compare and --failover go with --suite default or --workload",
       );
     }
     const { benchScheduling } = await import("../scheduling.ts");

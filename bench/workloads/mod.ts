@@ -7,9 +7,11 @@ import { table } from "../../cluster/cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
+import { startUpstream, upstreamMissing } from "../../tests/long/upstream.ts";
 import type { Latency } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
+import { comparisonPage, comparisonText, readRuns } from "./comparison.ts";
 import { Maker } from "./maker.ts";
 import { readPerfConfig } from "./perf_config.ts";
 import { type Outcome, Run } from "./run.ts";
@@ -25,6 +27,9 @@ export interface WorkloadOptions {
   readonly only: readonly string[] | undefined;
   /** Undefined: a new cluster of ours for each workload. */
   readonly kubeconfig: string | undefined;
+  readonly against: "kubernetes" | undefined;
+  /** Directories of earlier runs. */
+  readonly compare: readonly string[] | undefined;
   readonly controlPlanes: number;
   readonly failover: boolean;
   readonly concurrency: number;
@@ -53,33 +58,56 @@ export async function benchWorkloads(options: WorkloadOptions) {
   if (workloads.length === 0) {
     throw new CliError(exitCode.usage, `No such workload: there are ${names.join(", ") || "none"}`);
   }
+  const missing = options.against === undefined ? null : upstreamMissing();
+  if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
+  const earlier = (await Promise.all(options.compare?.map(readRuns) ?? [])).flat();
   const machine = await describeMachine();
   const latencies: Record<string, Latency> = {};
   const rows = [];
+  const first = kubeconfig === undefined
+    ? { subject: "Sauropod", perform: onOwnCluster }
+    : { subject: "kubeconfig", perform: (workload: Workload) => onAnyCluster(workload, kubeconfig, options) };
+  const peer = { subject: "Kubernetes", perform: onKubernetes };
   for (const workload of workloads) {
     const { name, threshold = null } = workload;
-    const { measured, elapsedMs, createToBound, violations } = kubeconfig === undefined
-      ? await onOwnCluster(workload, options)
-      : await onAnyCluster(workload, kubeconfig, options);
-    const podsPerSecond = measured === 0 ? 0 : Math.round(measured / elapsedMs * 1_000);
-    log(`${name}: ${podsPerSecond} pods/s`);
-    latencies[name.replace(/\W/g, "-")] = createToBound;
-    rows.push({ name, measured, podsPerSecond, threshold, createToBoundMs: createToBound.summary("ms"), violations });
+    for (const { subject, perform } of options.against === undefined ? [first] : [peer, first, first, peer]) {
+      const { elapsedMs, createToBound, ...outcome } = await perform(workload, options);
+      const podsPerSecond = outcome.measured === 0 ? 0 : Math.round(outcome.measured / elapsedMs * 1_000);
+      log(`${name}, ${subject}: ${podsPerSecond} pods/s`);
+      latencies[`${name}-${subject}`.replace(/\W/g, "-")] = createToBound;
+      rows.push({
+        name,
+        subject,
+        podsPerSecond,
+        threshold,
+        ...outcome,
+        createToBoundMs: createToBound.summary("ms"),
+        curve: createToBound.curve(),
+      });
+    }
   }
-  const text = table(
-    ["WORKLOAD", "PODS", "PODS/S", "UPSTREAM'S FLOOR", "P50 MS", "P99 MS", "VERDICT"],
-    rows.map(({ name, measured, podsPerSecond, threshold, createToBoundMs: { p50, p99 }, violations }) =>
-      [name, measured, podsPerSecond, threshold ?? "-", Math.round(p50), Math.round(p99), violations[0] ?? "ok"].map(
+  const verdicts = table(
+    ["WORKLOAD", "PODS", "PODS/S", "UPSTREAM'S FLOOR", "P50 MS", "P99 MS", "LONGEST PAUSE MS", "VERDICT"],
+    rows.filter(({ subject }) => subject === first.subject).map((row) => {
+      const times = [row.createToBoundMs.p50, row.createToBoundMs.p99, row.longestPauseMs].map(Math.round);
+      return [row.name, row.measured, row.podsPerSecond, row.threshold ?? "-", ...times, row.violations[0] ?? "ok"].map(
         String,
-      )
-    ),
+      );
+    }),
   );
+  const all = [...earlier, ...rows];
+  const text = all.length === workloads.length ? verdicts : `${verdicts}\n\n${comparisonText(all)}`;
   const input = {
     ...options.workload === undefined ? { nodes: options.nodes } : {},
     ...kubeconfig === undefined ? { controlPlanes, failover } : {},
     concurrency,
   };
-  return { result: { benchmark: "workloads", input, machine, workloads: rows }, latencies, text };
+  return {
+    result: { benchmark: "workloads", input, machine, workloads: rows },
+    latencies,
+    text,
+    html: comparisonPage(all),
+  };
 }
 
 async function onOwnCluster(
@@ -90,6 +118,17 @@ async function onOwnCluster(
   const { direct: client, platform } = cluster;
   const halfway = failover ? () => killLeadingScheduler(cluster) : undefined;
   return await new Run({ client, maker: new Maker(client), platform, concurrency, halfway }).perform(workload);
+}
+
+/** One apiserver and one scheduler, with as many members of etcd as we have control planes. */
+async function onKubernetes(workload: Workload, { controlPlanes, concurrency }: WorkloadOptions): Promise<Outcome> {
+  await using upstream = await startUpstream({
+    members: controlPlanes,
+    apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"],
+  });
+  await upstream.startScheduler();
+  const { client } = upstream;
+  return await new Run({ client, maker: new Maker(client), platform: toolPlatform(), concurrency }).perform(workload);
 }
 
 async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {

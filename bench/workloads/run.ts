@@ -25,6 +25,8 @@ export interface Outcome {
   readonly measured: number;
   readonly elapsedMs: number;
   readonly createToBound: Latency;
+  /** Between two measured pods that got their nodes. */
+  readonly longestPauseMs: number;
   readonly violations: readonly string[];
 }
 
@@ -47,6 +49,7 @@ export class Run {
   #measured = 0;
   #elapsedMs = 0;
   #lastBoundAt = 0;
+  #longestPauseMs = 0;
 
   constructor(subject: Subject) {
     this.#subject = subject;
@@ -79,6 +82,7 @@ export class Run {
       measured: this.#measured,
       elapsedMs: this.#elapsedMs,
       createToBound: this.#createToBound,
+      longestPauseMs: this.#longestPauseMs,
       violations: this.#ledger.violations,
     };
   }
@@ -172,11 +176,15 @@ export class Run {
 
   #onBound(pod: Readonly<Pod>): void {
     this.#ledger.bound(pod);
+    const before = this.#lastBoundAt;
     this.#lastBoundAt = performance.now();
     const waited = this.#waiting.get(pod.metadata?.name ?? "");
     this.#waiting.delete(pod.metadata?.name ?? "");
     if (waited === undefined || !this.#collecting?.counts(waited.step)) return;
     this.#measured++;
+    if (before > this.#collecting.since) {
+      this.#longestPauseMs = Math.max(this.#longestPauseMs, this.#lastBoundAt - before);
+    }
     this.#createToBound.record(this.#lastBoundAt - waited.since);
   }
 

@@ -62,6 +62,13 @@ export function suiteOf(nodes: number): Workload[] {
     namespaceSelector: { matchLabels: labels },
   });
   const tooLarge = pod("large", { priority: 10 }, "9");
+  const room = { cpu: "10000", memory: "100Ti", pods: "90000" };
+  const vast = {
+    ...defaultNode,
+    metadata: { name: "bench-vast" },
+    status: { ...defaultNode.status, capacity: room, allocatable: room },
+  };
+  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [vast.metadata.name] }] }];
   const service: Service = {
     apiVersion: "v1",
     kind: "Service",
@@ -89,6 +96,19 @@ export function suiteOf(nodes: number): Workload[] {
     ),
     workload("TopologySpreading", 460, before(1, plain), measured(1, spread("DoNotSchedule"))),
     workload("PreferredTopologySpreading", 340, before(1, plain), measured(1, spread("ScheduleAnyway"))),
+    workload(
+      "SchedulingDaemonset",
+      1_100,
+      before(1, plain),
+      { opcode: "createNodes", count: 2 * nodes, template: defaultNode },
+      { opcode: "createNodes", count: 1, template: vast },
+      measured(
+        2,
+        pod("daemon", {
+          affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+        }),
+      ),
+    ),
     workload("Unschedulable", 590, before(1, plain), churn("create", 0, 200, tooLarge), measured(2, plain)),
     workload(
       "SchedulingWithMixedChurn",

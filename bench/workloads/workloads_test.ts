@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { node, pod } from "../../scheduler/testing.ts";
+import { comparisonPage, comparisonText } from "./comparison.ts";
 import { Ledger } from "./ledger.ts";
 import { readPerfConfig } from "./perf_config.ts";
 
@@ -28,4 +29,17 @@ Deno.test("readPerfConfig() fills in parameters and templates, and refuses by na
   assert.deepEqual([made, workload?.threshold], [["2 old-0 3", "2 old-1 3", "2 new 3"], 5]);
   await assert.rejects(read("Turnover/Forgetful"), /count of createNodes must be/);
   await assert.rejects(read("Devices/any"), /Devices\/any .* "createResourceDriver" is not supported/);
+});
+
+Deno.test("a comparison gives means and ratios of runs, and keeps names text", () => {
+  const run = (subject: string, podsPerSecond: number) => ({
+    name: "<b>",
+    subject,
+    podsPerSecond,
+    createToBoundMs: { p50: 1, p99: 2 },
+    curve: [{ percentile: 50, ms: 1 }],
+  });
+  const runs = [run("<i>", 90), run("ours", 250), run("ours", 350), run("<i>", 110)];
+  assert.match(comparisonText(runs), /ours +300 +250, 350 +3\.00/);
+  assert.doesNotMatch(comparisonPage(runs), /<[bi]>/);
 });

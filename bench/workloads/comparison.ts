@@ -1,0 +1,76 @@
+import { dig, items, text } from "../../api/json_value.ts";
+import { table } from "../../cluster/cli/output.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { readUserFile } from "../../cluster/user_file.ts";
+import { type Curve, escapeHtml, page, plot } from "../report.ts";
+
+/** One workload on one scheduler, once. */
+export interface Measured {
+  readonly name: string;
+  /** Who scheduled. */
+  readonly subject: string;
+  readonly podsPerSecond: number;
+  readonly createToBoundMs: { readonly p50: number; readonly p99: number };
+  readonly curve: Curve["points"];
+}
+
+const head = ["WORKLOAD", "SCHEDULER", "PODS/S", "RUNS", "OF THE FIRST", "P50 MS", "P99 MS"];
+
+/** A row for each scheduler of each workload: means of its runs. */
+function rowsOf(all: readonly Measured[]): string[][] {
+  const mean = (runs: readonly Measured[], of: (run: Measured) => number) =>
+    runs.reduce((sum, run) => sum + of(run), 0) / runs.length;
+  const rate = (runs: readonly Measured[] = []) => mean(runs, ({ podsPerSecond }) => podsPerSecond);
+  return [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, alike]) =>
+    [...Map.groupBy(alike, ({ subject }) => subject)].map(([subject, runs], _, [first]) => [
+      name,
+      subject,
+      rate(runs).toFixed(0),
+      runs.map(({ podsPerSecond }) => podsPerSecond).join(", "),
+      (rate(runs) / rate(first?.[1])).toFixed(2),
+      ...(["p50", "p99"] as const).map((at) => mean(runs, ({ createToBoundMs }) => createToBoundMs[at]).toFixed(0)),
+    ])
+  );
+}
+
+export function comparisonText(all: readonly Measured[]): string {
+  return table(head, rowsOf(all));
+}
+
+export function comparisonPage(all: readonly Measured[]): string {
+  const row = (tag: string, cells: readonly string[]) =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join("")}</tr>`;
+  const plots = [...Map.groupBy(all, ({ name }) => name)].map(([name, runs]) =>
+    `<h2>${escapeHtml(name)}: created to bound</h2>${
+      plot(runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
+    }`
+  );
+  return page(
+    "scheduling",
+    `<table>${row("th", head)}${rowsOf(all).map((cells) => row("td", cells)).join("")}</table>${plots.join("\n")}`,
+  );
+}
+
+/** The runs that `--out DIRECTORY` has kept, named after it. */
+export async function readRuns(directory: string): Promise<Measured[]> {
+  const file = `${directory}/workloads.json`;
+  const unusable = (): never => {
+    throw new CliError(exitCode.usage, `Cannot use ${file}: it is not what --out writes for workloads`);
+  };
+  const number = (value: unknown, ...path: string[]) => {
+    const found = dig(value, ...path);
+    return typeof found === "number" ? found : unusable();
+  };
+  const kept: unknown = await new Response(await readUserFile(file)).json().catch(unusable);
+  const runs = items(dig(kept, "workloads")).map((run) => ({
+    name: text(dig(run, "name")),
+    subject: `${directory.split("/").findLast(Boolean)}: ${text(dig(run, "subject"))}`,
+    podsPerSecond: number(run, "podsPerSecond"),
+    createToBoundMs: { p50: number(run, "createToBoundMs", "p50"), p99: number(run, "createToBoundMs", "p99") },
+    curve: items(dig(run, "curve")).map((point) => ({
+      percentile: number(point, "percentile"),
+      ms: number(point, "ms"),
+    })),
+  }));
+  return runs.length > 0 ? runs : unusable();
+}
