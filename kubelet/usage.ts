@@ -1,7 +1,8 @@
 import type { Pod } from "../api/gen/types.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import type { Clock, Disk } from "../platform/mod.ts";
-import { readMachineUsage } from "./core/machine_usage.ts";
+import { type MachineFiles, readMachineUsage } from "./core/machine_usage.ts";
+import { nodeMetrics } from "./core/node_metrics.ts";
 import { type PodOnNode, type UsageSample, type UsedPod, usedPods } from "./core/usage.ts";
 import { cadvisorMetrics, resourceMetrics } from "./core/usage_metrics.ts";
 import { usageSummary } from "./core/usage_summary.ts";
@@ -21,11 +22,12 @@ export interface UsageDeps {
   readonly storageOf: (pod: Readonly<Pod>) => Promise<MeasuredStorage>;
 }
 
-/** What the node and its pods use, in the three forms in which others ask for it. */
+/** What the node and its pods use, in the forms in which others ask for it. */
 export interface Usage {
   summary(): Promise<unknown>;
   resourceMetrics(): Promise<string>;
   cadvisorMetrics(): Promise<string>;
+  nodeMetrics(): Promise<string>;
 }
 
 export function createUsage(deps: UsageDeps): Usage {
@@ -38,14 +40,18 @@ export function createUsage(deps: UsageDeps): Usage {
     return fromUtf8(await readIfPresent(disk, path).catch(() => null) ?? new Uint8Array(0));
   }
 
-  async function take(): Promise<UsageSample> {
-    const [runtime, stat, memory, network] = await Promise.all([
-      deps.stats(),
+  async function machineFiles(): Promise<MachineFiles> {
+    const [stat, memory, network] = await Promise.all([
       text("/proc/stat"),
       text("/proc/meminfo"),
       text("/proc/net/dev"),
     ]);
-    const sample = { machine: readMachineUsage({ stat, memory, network }), runtime };
+    return { stat, memory, network };
+  }
+
+  async function take(): Promise<UsageSample> {
+    const [runtime, files] = await Promise.all([deps.stats(), machineFiles()]);
+    const sample = { machine: readMachineUsage(files), runtime };
     if (newer === null || runtime.takenAtMs - newer.runtime.takenAtMs >= limits.usageWindowMs) {
       [older, newer] = [newer, sample];
     }
@@ -78,6 +84,10 @@ export function createUsage(deps: UsageDeps): Usage {
     async resourceMetrics() {
       const now = await sample();
       return resourceMetrics(usedPods(deps.pods(), now.runtime), now);
+    },
+    async nodeMetrics() {
+      const [files, load, space] = await Promise.all([machineFiles(), text("/proc/loadavg"), disk.space(deps.storage)]);
+      return nodeMetrics({ ...files, load, disk: { ...space, path: deps.storage }, takenAtMs: clock.now() });
     },
     async cadvisorMetrics() {
       const now = await sample();

@@ -32,7 +32,10 @@ async function withUsage(body: (usage: Usage, passed: (ms: number) => Promise<vo
   async function passed(ms: number): Promise<void> {
     await timers.sleep(ms);
     const ticks = 1000 + Math.round((clock.now() - began) / 10);
-    await disk.writeFileAtomic("/proc/stat", utf8(`cpu  ${ticks} 0 0 99 0 0 0 0 0 0\nbtime 1700000000\n`));
+    await disk.writeFileAtomic(
+      "/proc/stat",
+      utf8(`cpu  ${ticks} 0 0 99 0 0 0 0 0 0\ncpu0 1 2 3 99 0 0 0 0 0 0\nbtime 1700000000\n`),
+    );
   }
   async function stats(): Promise<RuntimeStats> {
     const takenAtMs = clock.now();
@@ -88,8 +91,9 @@ Deno.test("createUsage() sums up what pods use, with the usage of the moment onc
     }]);
   }));
 
-Deno.test("createUsage() exposes the metrics that metrics-server and dashboards read", () =>
-  withUsage(async (usage, passed) => {
+Deno.test("createUsage() exposes the metrics that metrics-server and dashboards read", async () => {
+  const texts: string[] = [];
+  await withUsage(async (usage, passed) => {
     await passed(2_000);
     const resource = await usage.resourceMetrics();
     const line = (text: string, begin: string) => text.split("\n").find((each) => each.startsWith(begin));
@@ -101,5 +105,13 @@ Deno.test("createUsage() exposes the metrics that metrics-server and dashboards 
     const cadvisor = await usage.cadvisorMetrics();
     assert.match(cadvisor, /container_network_receive_bytes_total\{[^}]*interface="eth0"\} 7 /);
     assert.match(cadvisor, /container_memory_rss\{container="c",id="c1",image="nginx:1",name="c1"[^}]*\} 100 /);
-    for (const text of [resource, cadvisor]) await checkMetrics(text.replace(/ \d{13}$/gm, ""));
-  }));
+    assert.match(cadvisor, /^machine_cpu_cores 1 /m);
+    const node = await usage.nodeMetrics();
+    assert.match(node, /^node_cpu_seconds_total\{cpu="0",mode="idle"\} 0.99 /m);
+    assert.match(node, /^node_memory_MemAvailable_bytes 409600 /m);
+    assert.match(node, /^node_network_transmit_errs_total\{device="eth0"\} 3 /m);
+    texts.push(resource, cadvisor);
+  });
+  // Outside the simulated world, which does not wait for promtool.
+  for (const text of texts) await checkMetrics(text.replace(/ \d{13}$/gm, ""));
+});

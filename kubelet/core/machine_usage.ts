@@ -5,6 +5,7 @@ export interface MachineUsage {
   readonly bootedAtMs: number;
   /** Since then, of all CPUs. */
   readonly cpuMicros: number;
+  readonly cores: number;
   readonly totalBytes: number;
   readonly freeBytes: number;
   /** What programs could still get. */
@@ -13,10 +14,12 @@ export interface MachineUsage {
 }
 
 /** Of /proc/stat: a hundred a second, on every Linux that runs containers. */
-const microsPerTick = 10_000;
+export const microsPerTick = 10_000;
 
-/** @param files /proc/stat, /proc/meminfo and /proc/net/dev */
-export function readMachineUsage(files: { stat: string; memory: string; network: string }): MachineUsage {
+/** /proc/stat, /proc/meminfo and /proc/net/dev. */
+export type MachineFiles = Readonly<Record<"stat" | "memory" | "network", string>>;
+
+export function readMachineUsage(files: MachineFiles): MachineUsage {
   const cpu = (/^cpu\s+(.*)$/m.exec(files.stat)?.[1] ?? "").split(/\s+/).map(Number);
   // user, nice, system, idle, iowait, irq, softirq, steal; guests are counted as users already.
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal = 0] = cpu;
@@ -25,6 +28,7 @@ export function readMachineUsage(files: { stat: string; memory: string; network:
   return {
     bootedAtMs: booted * 1000,
     cpuMicros: (user + nice + system + irq + softirq + steal) * microsPerTick,
+    cores: files.stat.match(/^cpu\d/gm)?.length ?? 0,
     totalBytes: kilobytes("MemTotal") * 1024,
     freeBytes: kilobytes("MemFree") * 1024,
     availableBytes: kilobytes("MemAvailable") * 1024,

@@ -5,7 +5,7 @@ import type { UsageStats } from "./usage_types.ts";
 type Labels = Readonly<Record<string, string>>;
 
 /** Prometheus text, metric by metric, each sample with the time that it was taken. */
-class Exposition {
+export class Exposition {
   readonly #lines = new Map<string, string[]>();
   readonly #takenAtMs: number;
 
@@ -14,7 +14,7 @@ class Exposition {
   }
 
   declare(name: string, type: "counter" | "gauge", help: string): void {
-    this.#lines.set(name, [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]);
+    if (!this.#lines.has(name)) this.#lines.set(name, [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]);
   }
 
   /** What is not known is left out. */
@@ -68,7 +68,7 @@ export function resourceMetrics(pods: readonly UsedPod[], { machine, runtime }: 
 }
 
 /** The body of `GET /metrics/cadvisor`: what dashboards of containers ask for, by cAdvisor's names. */
-export function cadvisorMetrics(pods: readonly UsedPod[], { runtime }: UsageSample): string {
+export function cadvisorMetrics(pods: readonly UsedPod[], { machine, runtime }: UsageSample): string {
   const out = new Exposition(runtime.takenAtMs);
   out.declare("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed in seconds.");
   out.declare("container_memory_usage_bytes", "gauge", "Current memory usage in bytes, regardless of when accessed");
@@ -92,6 +92,10 @@ export function cadvisorMetrics(pods: readonly UsedPod[], { runtime }: UsageSamp
     out.add("container_processes", labels, stats.processes);
     out.add("container_start_time_seconds", labels, startedAtMs / 1000);
   }
+  out.declare("machine_cpu_cores", "gauge", "Logical CPUs of the machine.");
+  out.declare("machine_memory_bytes", "gauge", "Memory of the machine.");
+  out.add("machine_cpu_cores", {}, machine.cores);
+  out.add("machine_memory_bytes", {}, machine.totalBytes);
   for (const { namespace, name: pod, startedAtMs, stats, containers } of pods) {
     const ofPod = { container: "", id: stats.id, image: "", name: "", namespace, pod };
     add(ofPod, stats, startedAtMs);

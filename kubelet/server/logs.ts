@@ -148,11 +148,13 @@ async function* chosen(
   timers: Timers,
 ): AsyncGenerator<Uint8Array> {
   let left = options.limitBytes;
+  let goesOn = false;
   function render(lines: readonly LogLine[]): Uint8Array {
     const parts: Uint8Array[] = [];
     for (const line of lines) {
       if (left <= 0) break;
-      const text = options.timestamps ? concatBytes([utf8(`${line.time} `), line.text]) : line.text;
+      const text = options.timestamps && !goesOn ? concatBytes([utf8(`${line.time} `), line.text]) : line.text;
+      goesOn = line.text.at(-1) !== lineFeed;
       parts.push(text.subarray(0, Math.min(text.length, left)));
       left -= text.length;
     }

@@ -44,6 +44,7 @@ export interface KubeletServerDeps {
 const readable: Readonly<Record<string, "metrics" | "stats">> = {
   "/metrics": "metrics",
   "/metrics/cadvisor": "metrics",
+  "/metrics/node": "metrics",
   "/metrics/resource": "metrics",
   "/stats/summary": "stats",
 };
@@ -94,6 +95,7 @@ async function measured(path: string, { metrics, usage }: KubeletServerDeps): Pr
   if (usage === null) return plain(501, "the runtime of this node does not tell what its containers use");
   try {
     if (path === "/stats/summary") return Response.json(await usage.summary());
+    if (path === "/metrics/node") return exposed(await usage.nodeMetrics());
     return exposed(await (path === "/metrics/resource" ? usage.resourceMetrics() : usage.cadvisorMetrics()));
   } catch (error) {
     return plain(500, `cannot read what containers use: ${error instanceof Error ? error.message : String(error)}`);

@@ -179,6 +179,12 @@ Deno.test("containerLogs chooses lines by tail, time, bytes, and dates them when
     assert.equal(await waiting.text(), 'container "absent" in pod "web" is waiting to start: ContainerCreating');
   }));
 
+Deno.test("containerLogs dates a long line once, though the log has it in parts", () =>
+  withPod(["sh", "-c", "printf '%040000d\\nnext\\n' 0"], async ({ ask }) => {
+    const text = await (await ask("/containerLogs/default/web/main?follow=true&timestamps=true")).text();
+    assert.ok(/^\S+Z 0{40000}\n\S+Z next\n$/.test(text));
+  }));
+
 Deno.test("containerLogs?follow shows lines as they come and stops when the reader goes", () =>
   withPod([
     "sh",
