@@ -1,7 +1,9 @@
-# Scrapes every component of a cluster on this machine. Beside this file belong ca.crt, token, secure.json and
-# plain.json; docs/metrics.md says how they are made.
+# Scrapes every component of a cluster on this machine. Beside this file belong alerts.yml, ca.crt, token,
+# secure.json and plain.json; docs/metrics.md says how they are made.
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
+rule_files: [alerts.yml]
 scrape_configs:
   - job_name: sauropod
     scheme: https
@@ -15,3 +17,20 @@ scrape_configs:
   - job_name: sauropod-plain
     file_sd_configs:
       - files: [plain.json]
+  # What containers and machines use, from the kubelets.
+  - job_name: cadvisor
+    metrics_path: /metrics/cadvisor
+    <<: &kubelets
+      scheme: https
+      tls_config:
+        ca_file: ca.crt
+      authorization:
+        credentials_file: token
+      file_sd_configs:
+        - files: [secure.json]
+      relabel_configs:
+        - { source_labels: [component], regex: "kubelet-.*", action: keep }
+        - { source_labels: [component], regex: "kubelet-(.*)", target_label: node }
+  - job_name: node
+    metrics_path: /metrics/node
+    <<: *kubelets

@@ -103,7 +103,9 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
 Deno.test("the example configuration is one that Prometheus takes", async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-prometheus-" });
   try {
-    await Deno.copyFile("examples/prometheus/prometheus.yml", `${directory}/prometheus.yml`);
+    for (const file of ["prometheus.yml", "alerts.yml"]) {
+      await Deno.copyFile(`examples/prometheus/${file}`, `${directory}/${file}`);
+    }
     await Deno.writeTextFile(`${directory}/token`, "t");
     const pem = `-----BEGIN CERTIFICATE-----\n${btoa("x".repeat(60))}\n-----END CERTIFICATE-----\n`;
     await Deno.writeTextFile(`${directory}/ca.crt`, pem);
