@@ -125,3 +125,18 @@ Deno.test("a pod's history is found in its namespace, and not among the nodes'",
   }]);
   assert.equal((await get("metrics.k8s.io/v1beta1/nodes/shop%2Fweb/history")).code, 404);
 });
+
+Deno.test("Heapster's model API lists names and gives series, to those who may read metrics", async () => {
+  const { hear, get } = server();
+  for (const second of [1, 2]) hear(container("metrics", second / 4), second * 1000);
+  const model = "../api/v1/model/namespaces/shop";
+  const values = ({ metrics }: { metrics: { value: number }[] }) => metrics.map(({ value }) => value);
+  assert.deepEqual([await get(`${model}/pods/`), await get(`${model}/pods/web/containers`)], [["web"], ["metrics"]]);
+  assert.ok((await get(`${model}/metrics/`)).includes("cpu/usage_rate"));
+  assert.deepEqual(values(await get(`${model}/metrics/cpu/usage_rate`)), [1000, 250]);
+  assert.deepEqual(values(await get(`${model}/pods/web/metrics/cpu/usage_rate?start=1971-01-01T00:00:00Z`)), [250]);
+  assert.deepEqual(values(await get(`${model}/pods/web/containers/metrics/metrics/memory/usage`)), [2048]);
+  assert.deepEqual((await get(`${model}/pod-list/web,none/metrics/memory/usage`)).items.map(values), [[1, 2048], []]);
+  const refused = [get(`${model}/metrics/memory/usage?end=soon`), get(`${model}/pods`, {}), get(`${model}/other`)];
+  assert.deepEqual((await Promise.all(refused)).map(({ code }) => code), [400, 403, 404]);
+});

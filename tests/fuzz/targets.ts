@@ -7,6 +7,15 @@ import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { readRequest, readResponse, requestText } from "../../addons/ingress/core/http1.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
 import { isAmbiguous, normalPath } from "../../addons/ingress/core/paths.ts";
+import { readBulk } from "../../addons/logging/core/bulk.ts";
+import { Refusal } from "../../addons/logging/core/errors.ts";
+import { firstFields, indexDocument } from "../../addons/logging/core/fields.ts";
+import { entriesOf, readMessage } from "../../addons/logging/core/forward.ts";
+import { decodeValues, ForwardError, ValueSplitter } from "../../addons/logging/core/msgpack.ts";
+import { compileQuery } from "../../addons/logging/core/query.ts";
+import { Search } from "../../addons/logging/core/search.ts";
+import { bulkOf, sampleDocuments, sampleSearches } from "../../addons/logging/testing.ts";
+import { record } from "../../api/json_value.ts";
 import { readExposition } from "../../addons/metrics/core/exposition.ts";
 import { amountAt } from "../../addons/metrics/core/simulated.ts";
 import { decodeManagers } from "../../api/apply/managers.ts";
@@ -75,7 +84,7 @@ import { decodeConfiguration, encodeConfiguration } from "../../store/raft/confi
 import { chainStart, decodeSegment, encodeFrame } from "../../store/wal/codec.ts";
 import { decodeCommand, decodeEvents, encodeCommand, encodeEvents, unpack, WireError } from "../../store/wire.ts";
 import type { Revision } from "../../store/types.ts";
-import { bytesLike, jsonValue, textOf } from "./input.ts";
+import { bytesLike, jsonValue, planted, textOf } from "./input.ts";
 
 /** One parser that reads what strangers, or a damaged disk, may send. */
 export interface Target {
@@ -402,6 +411,43 @@ const texts: readonly Target[] = [
   target("Prometheus text", bytesLike([utf8('# TYPE a counter\na{b="c\\n",d="e"} 1e3 12\n')]), (input) => {
     ok(readExposition(fromUtf8(input), 0).every(({ value }) => Number.isFinite(value)));
   }),
+  target("log query", textOf(["a", "ns:", "@timestamp:", "now-1d", " ", " AND ", " TO ", ...'()[]"*\\->']), (query) => {
+    // Nothing that was typed reaches FTS5 outside of quotes.
+    const { match } = compileQuery({ query_string: { query } }, firstFields(), 0);
+    ok(/^("\d+:[^"]*"\*?|[() ]|AND|OR|NOT|all|none)+$/.test(match), match);
+  }, [Refusal]),
+  target(
+    "log search",
+    fc.tuple(fc.constantFrom(...sampleSearches), fc.array(fc.nat(), { maxLength: 6 }), jsonValue),
+    (input) => {
+      const [search, fields] = [new Search(record(planted(...input)), 0), firstFields()];
+      for (const each of sampleDocuments(3)) indexDocument(JSON.stringify(each), fields, 0);
+      compileQuery(search.query, fields, 0);
+      search.result();
+    },
+    [Refusal],
+  ),
+  target("log bulk", bytesLike([utf8(bulkOf(sampleDocuments(2)))]), (input) => {
+    for (const { source } of readBulk(fromUtf8(input), "a")) {
+      ok(Number.isInteger(indexDocument(source, firstFields(), 0).timeMs));
+    }
+  }, [Refusal]),
+  target(
+    "forward protocol",
+    bytesLike([encodeMsgpack(["t", [[1e9, { a: [1.5, -300, "b"] }]], { chunk: "c" }])]),
+    (input) => {
+      for (const message of new ValueSplitter().push(input).flatMap(decodeValues).map(readMessage)) {
+        const events = message?.events ?? [];
+        entriesOf(events instanceof Uint8Array ? decodeValues(events) : events, {
+          tag: "",
+          id: "",
+          isTrusted: false,
+          nowMs: 0,
+        });
+      }
+    },
+    [ForwardError],
+  ),
   target("simulated usage", textOf(["1", "0", "m", "e", "Gi", " for ", ",", "-"]), (input) => {
     ok((amountAt(input, 1) ?? 0) >= 0);
   }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { amountAt, simulateMeters, usageMistake } from "./simulated.ts";
+import { amountAt, checkedUsage, simulateMeters, usageMistake } from "./simulated.ts";
 
 Deno.test("amountAt() repeats its steps, and takes nothing else", () => {
   assert.deepEqual([0, 59, 60, 149, 150].map((seconds) => amountAt("2 for 1m, 100m for 1m30s", seconds * 1000)), [
@@ -35,4 +35,18 @@ Deno.test("simulateMeters() shares a load among the pods of one owner, and sums 
   assert.equal(meters?.node.usage?.cores, 11);
   assert.match(usageMistake(wrong) ?? "", /^sauropod.dev\/usage-cpu must be/);
   assert.equal(usageMistake(pod("one", "1")), undefined);
+});
+
+Deno.test("a usage function goes before annotations, and its mistakes cost only their pods' metrics", () => {
+  const pods = ["said", "left", "negative", "thrown"].map((name) => ({
+    metadata: { name, namespace: "a", annotations: { "sauropod.dev/usage-cpu": "1" } },
+    spec: { nodeName: "n", containers: [{ name: "c" }] },
+  }));
+  const reported: unknown[] = [];
+  const usageOf = checkedUsage(({ pod: { metadata }, nowMs }) => {
+    if (metadata?.name === "thrown") throw new Error("no");
+    return metadata?.name === "left" ? undefined : { cores: metadata?.name === "said" ? nowMs : -1, memoryBytes: 0 };
+  }, ({ metadata }) => reported.push(metadata?.name));
+  assert.equal(simulateMeters(["n"], pods, 7, usageOf).get("n")?.node.usage?.cores, 7 + 1);
+  assert.deepEqual(reported, ["negative", "thrown"]);
 });
