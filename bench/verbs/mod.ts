@@ -5,6 +5,7 @@ import { controllers } from "./controllers.ts";
 import { dashboard } from "./dashboard.ts";
 import { failover } from "./failover.ts";
 import { ingress } from "./ingress.ts";
+import { logs } from "./logs.ts";
 import { network } from "./network.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
@@ -19,5 +20,6 @@ export const benchmarks: readonly Verb[] = [
   containers,
   network,
   ingress,
+  logs,
   dashboard,
 ];

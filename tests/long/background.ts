@@ -4,7 +4,6 @@ import { root } from "../e2e/harness.ts";
 export class Background implements AsyncDisposable {
   /** The end of its output and its errors. */
   said = "";
-  readonly pid: number;
   readonly #process: Deno.ChildProcess;
   readonly #ended: Promise<unknown>;
   #hasEnded = false;
@@ -12,8 +11,7 @@ export class Background implements AsyncDisposable {
   constructor([program = "", ...args]: readonly string[], options: Pick<Deno.CommandOptions, "cwd" | "env"> = {}) {
     this.#process = new Deno.Command(program, { ...options, args, stdin: "null", stdout: "piped", stderr: "piped" })
       .spawn();
-    const { pid, stdout, stderr, status } = this.#process;
-    this.pid = pid;
+    const { stdout, stderr, status } = this.#process;
     const heard = [stdout, stderr].map(async (stream) => {
       for await (const text of stream.pipeThrough(new TextDecoderStream())) this.said = (this.said + text).slice(-1e6);
     });

@@ -46,5 +46,5 @@ export async function startOpenSearch(stack: AsyncDisposableStack, javaFlags: re
   const url = `http://127.0.0.1:${port}`;
   const ask = askBy((path, init) => fetch(url + path, init));
   await server.until(async () => (await ask("GET /_cluster/health")).status === "green", 400_000);
-  return { url, ask, pid: server.pid };
+  return { url, ask };
 }

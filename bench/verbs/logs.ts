@@ -1,0 +1,43 @@
+import { table } from "../../cluster/cli/output.ts";
+import { verb } from "../../cluster/cli/verb.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { onOwnMachine } from "../containers/own_machine.ts";
+import { Figures } from "../logs/figures.ts";
+import { describeMachine } from "../machine.ts";
+import { count, emit, log, outputFlags } from "./emit.ts";
+
+export const logs = verb({
+  name: "logs",
+  summary: "the add-ons logging and metrics in a cluster, and searches beside grep and OpenSearch",
+  flags: {
+    only: { value: "<part>", help: "live needs root", choices: ["live", "search"] },
+    lines: { value: "<n>", help: "that are searched", parse: count(1, 100_000_000), default: 300_000 },
+    rounds: { value: "<n>", help: "of each search", parse: count(1, 1_000), default: 20 },
+    against: { value: "<peer>", help: "on the PATH", choices: ["opensearch"] },
+    ...outputFlags,
+  },
+  async run({ output, out, only, ...options }) {
+    const code = only === "search" ? null : await onOwnMachine(Deno.args);
+    if (code !== null) return code;
+    const [machine, figures] = [await describeMachine(), new Figures()];
+    if (only !== "search") await (await import("../logs/live.ts")).benchLive(figures, log);
+    if (only !== "live") {
+      log(`storing and searching ${options.lines} lines`);
+      const interruption = new AbortController();
+      for (const signal of ["SIGINT", "SIGTERM"] as const) {
+        Deno.addSignalListener(signal, () => interruption.abort(new CliError(exitCode.interrupted, "Interrupted")));
+      }
+      await (await import("../logs/search.ts")).benchSearch(options, figures, interruption.signal);
+    }
+    const result = { benchmark: "logs", ...options, machine, rows: figures.rows() };
+    const cells = result.rows.map((row) => Object.values(row).map(String));
+    await emit(
+      { output, out },
+      result,
+      () =>
+        table(["WHAT", "UNIT", "MEDIAN", "P95", "LEAST", "MOST", "SAMPLES"], cells) +
+        `\nload average before: ${machine.loadAverage.join(" ")}, commit ${machine.commit}`,
+    );
+    return exitCode.ok;
+  },
+});
