@@ -100,7 +100,8 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           now: deps.clock.now(),
           async carryOut(decision) {
             const { wakeAfterMs } = decision;
-            if (wakeAfterMs !== undefined) own.addAfter(key, Math.min(wakeAfterMs, limits.requestLookMs));
+            // Whole ms: what rounding leaves of a wait would not move a virtual clock, and the key would spin.
+            if (wakeAfterMs !== undefined) own.addAfter(key, Math.min(Math.ceil(wakeAfterMs), limits.requestLookMs));
             try {
               await execute(writer, decision.actions, writes, executeDeps, leadership);
             } catch (error) {

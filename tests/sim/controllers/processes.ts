@@ -42,21 +42,27 @@ export class Supervised {
   readonly #program: Program;
   readonly #setting: Setting;
   #life: AbortController | undefined;
+  #underWay = 0;
 
   constructor(program: Program, setting: Setting) {
     this.#program = program;
     this.#setting = setting;
   }
 
-  /** Starts it unless it runs. */
+  /**
+   * Starts it unless it runs, or the apiserver still works for the last one: a Lease is no fence, and a pod that a dead leader
+   * asked for would be one too many until the next one deletes it.
+   */
   revive(): void {
-    if (this.#life?.signal.aborted === false) return;
+    if (this.#life?.signal.aborted === false || this.#underWay > 0) return;
     const life = this.#life = new AbortController();
     const { server, play, random, strikes } = this.#setting;
     const direct = inProcess(server, { commonName: "system:kube-controller-manager", organizations: [] });
-    const transport: Transport = (path, init) => {
+    const transport: Transport = async (path, init) => {
       const answer = play.stage.served.get(path);
-      return answer === undefined ? direct(path, init) : Promise.resolve(Response.json(answer()));
+      if (answer !== undefined) return Response.json(answer());
+      this.#underWay++;
+      return await direct(path, init).finally(() => this.#underWay--);
     };
     const components = this.#program({
       ...this.#setting,
