@@ -5,6 +5,7 @@ import { prng } from "../../../base/prng.ts";
 import type { Transport } from "../../../client/mod.ts";
 import { settle, silentLog, VirtualTime } from "../../../client/testing.ts";
 import { ContainerLog, originOf } from "../core/container_log.ts";
+import { entriesOf as forwarded } from "../core/forward.ts";
 import { protocols } from "../core/outputs.ts";
 import * as limits from "../limits.ts";
 import { testStore } from "../testing.ts";
@@ -90,6 +91,16 @@ Deno.test("a line whose fields a mapping refuses is stored as its text", async (
   for (const query of ["json.a:>0", "message:word+AND+ns:web"]) {
     assert.equal((await test.ask(`GET /_count?q=${query}`)).count, 1);
   }
+});
+
+Deno.test("one sender's numbers and chunk ids cost no other sender a record", async () => {
+  await using test = await testStore();
+  const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
+  for (const [id, message] of [["a", 5], ["b", "text"], ["a", 6], ["a", 6], ["/".repeat(256), 7]] as const) {
+    await shipper.ship(forwarded([[1, { message }]], { tag: "t", id, isTrusted: false, nowMs: 0 }), () => {});
+  }
+  await shipper.idle();
+  assert.equal((await test.ask("GET /_count")).count, 4);
 });
 
 Deno.test("while the output is away nothing is acknowledged, and reading waits once the queue is full", async () => {

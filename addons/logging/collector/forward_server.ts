@@ -59,7 +59,7 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
       const { tag, chunk } = message;
       const sending = {
         tag,
-        id: chunk ? encodeURIComponent(chunk) : deps.random.uuid(),
+        id: chunk || deps.random.uuid(),
         isTrusted: sharedKey !== "",
         nowMs: deps.clock.now(),
       };

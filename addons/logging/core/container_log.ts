@@ -93,7 +93,7 @@ export class ContainerLog {
   }
 }
 
-function checksum(text: string): string {
+export function checksum(text: string): string {
   return crc32c(utf8(text)).toString(36);
 }
 

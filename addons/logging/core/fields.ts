@@ -117,10 +117,11 @@ export function indexDocument(source: string, fields: Map<string, Field>, nowMs:
 }
 
 function guessType(name: string, value: Scalar | undefined): FieldType {
-  if (typeof value === "boolean") return "boolean";
+  // Whatever their first value is: a line that was refused comes again with only these.
+  if (/^(kubernetes\.|(level|tag|stream)$)/.test(name)) return "keyword";
+  if (name === "message" || typeof value === "string") return "text";
   // Not long: a first 0 would cut the fraction off all that follow.
-  if (typeof value === "number") return "double";
-  return /^(kubernetes\.|(level|tag|stream)$)/.test(name) ? "keyword" : "text";
+  return typeof value === "boolean" ? "boolean" : "double";
 }
 
 const mappedTypes: readonly (readonly [FieldType, RegExp])[] = [

@@ -2,6 +2,7 @@ import { isRecord, items, record, text } from "../../../api/json_value.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { lineLengthMax } from "../limits.ts";
 import type { Entry } from "../types.ts";
+import { checksum } from "./container_log.ts";
 import { EventTime, ForwardError } from "./msgpack.ts";
 
 /** @see https://github.com/fluent/fluentd/wiki/Forward-Protocol-Specification-v1 */
@@ -66,7 +67,8 @@ export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowM
     const whole = JSON.stringify(given);
     const text = whole.slice(0, 4 * lineLengthMax);
     return {
-      id: `${id}-${at}`,
+      // A chunk's id ought to be unique, but is the sender's to choose.
+      id: `${id.replace(/[^!-~]/g, "_")}-${at}-${checksum(`${id} ${tag} ${seconds} ${nanos} ${text}`)}`,
       timeMs: Math.floor(seconds === 0 ? nowMs : seconds * 1000 + Math.floor(nanos / 1e6)),
       nanos: nanos % 1e6,
       text,
