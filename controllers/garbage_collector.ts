@@ -2,7 +2,8 @@ import { equalJson } from "../api/json_value.ts";
 import type { KubeObject, OwnerReference } from "../api/meta.ts";
 import { apiVersionOf, customResourceDefinitions, preferred, type ResourceInfo } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
-import { type EventRecorder, keyOf, referenceTo, type RestClient } from "../client/mod.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
+import { announcer } from "./core/action.ts";
 import {
   type Dependent,
   foregroundFinalizer,
@@ -13,13 +14,13 @@ import {
 import { index, type Informers, type Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { type GroupKind, groupOf, isOf } from "./look_up.ts";
-import type { Controller } from "./runner.ts";
+import type { Controller, Turn } from "./runner.ts";
 
 /**
  * The graph of owners and dependents is the informers themselves: their `owner` index gives the dependents of a uid. Keys
  * are `type key`, e.g. `io.k8s.api.core.v1.Pod default/web`.
  */
-export function garbageCollector(informers: Informers, client: RestClient, recorder: EventRecorder): Controller {
+export function garbageCollector(informers: Informers, client: RestClient): Controller {
   /** Owners found absent, by {@linkcode placeOf}. A uid never comes back. */
   const absent = new Set<string>();
   /** Names of the definitions that were seen to go, by `group/Kind`. */
@@ -71,19 +72,19 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       {};
   }
 
-  async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>): Promise<OwnerState> {
+  async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>, turn: Turn): Promise<OwnerState> {
     const watched = watchedOf(reference);
     if (watched === undefined) return await wentWithItsKind(reference) ? "absent" : "unresolvable";
     const { info, informer } = watched;
     const namespace = dependent.object.metadata?.namespace;
     if (info.namespaced && namespace === undefined) {
-      recorder.event(
-        referenceTo(dependent.info, dependent.object),
+      const event = announcer(dependent.info, dependent.object)(
         "Warning",
         "OwnerRefInvalidNamespace",
         `ownerRef [${apiVersionOf(info)}/${info.kind}, namespace: , name: ${reference.name}, uid: ${reference.uid}] ` +
           `does not exist in namespace ""`,
       );
+      await turn.carryOut({ actions: [{ kind: "announce", event }] });
       return "unresolvable";
     }
     const inNamespace = info.namespaced ? namespace : undefined;
@@ -196,7 +197,7 @@ export function garbageCollector(informers: Informers, client: RestClient, recor
       const { info } = watched;
       const references = object.metadata?.ownerReferences ?? [];
       const owners = await Promise.all(
-        references.map(async (reference) => ({ reference, state: await stateOf({ info, object }, reference) })),
+        references.map(async (reference) => ({ reference, state: await stateOf({ info, object }, reference, turn) })),
       );
       for (const { reference, state } of owners) {
         // Taken for one without dependents, it would go at once, and its waiting owner before them.

@@ -65,42 +65,10 @@ import { clusterInfoKey, isTokenSecret } from "./core/bootstrap_token.ts";
 import { serviceNameLabel } from "./core/endpoint_slice.ts";
 import { rootCaName } from "./core/service_account.ts";
 import { storageIndexers } from "./core/storage/indexes.ts";
+import { index } from "./index_names.ts";
 import * as limits from "./limits.ts";
 
-/** Index names. Every informer has `owner` and `namespace`. */
-export const index = {
-  /** Uids of the owners. */
-  owner: "owner",
-  namespace: "namespace",
-  /** Uid of the controlling owner. */
-  controller: "controller",
-  /** The namespace of what nothing controls. */
-  orphan: "orphan",
-  /** Name of the node that a pod is bound to. */
-  node: "node",
-  /** `namespace/name` of the Service that a slice belongs to. */
-  service: "service",
-  /** `namespace/name` of the claims that a pod needs. */
-  claim: "claim",
-  /** `namespace/name` of the claim that a volume is kept for. */
-  claimed: "claimed",
-  /** Storage class of a volume that is nobody's. */
-  freeClass: "freeClass",
-  /** Storage class of a claim that has no volume yet. */
-  pendingClass: "pendingClass",
-  /** Cluster addresses of a Service. */
-  clusterAddress: "clusterAddress",
-  /** Addresses of a Service's load balancer. */
-  ingressAddress: "ingressAddress",
-  /** The `loadBalancerIP` of a Service that waits for an address; "" where any will do. */
-  awaitedAddress: "awaitedAddress",
-  /** `namespace/name` of the ResourceClaims and templates that a pod names. */
-  devices: "devices",
-  /** Uids of a ResourceClaim's pods. */
-  user: "user",
-  /** `driver/pool` of a ResourceSlice, and of a ResourceClaim's devices. */
-  pool: "pool",
-} as const;
+export { index };
 
 /** One watched resource: what the garbage collector and the namespace controller go over. */
 export interface Watched {

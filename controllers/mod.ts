@@ -14,7 +14,7 @@ import { endpointsController } from "./endpoints.ts";
 import { endpointSliceMirroringController } from "./endpoint_slice_mirroring.ts";
 import { endpointSliceController } from "./endpoint_slice.ts";
 import { garbageCollector } from "./garbage_collector.ts";
-import { createInformers } from "./informers.ts";
+import { createInformers, type Informers } from "./informers.ts";
 import { jobController } from "./job.ts";
 import { legacyTokenCleaner } from "./legacy_tokens.ts";
 import { loadBalancerController } from "./load_balancer.ts";
@@ -27,7 +27,7 @@ import { recommenderController } from "./recommender.ts";
 import { replicaSetController, replicationController } from "./replica_set.ts";
 import { podClaimsController, resourceClaimController } from "./resource_claims.ts";
 import { resourceQuotaController } from "./resource_quota.ts";
-import { createRunner } from "./runner.ts";
+import { type Controller, createRunner } from "./runner.ts";
 import { serviceAccountController } from "./service_account.ts";
 import { addressRepair, serviceCidrController } from "./service_addresses.ts";
 import { statefulSetController } from "./stateful_set.ts";
@@ -103,93 +103,14 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const { clock, timers, random, log, metrics } = platform;
   const informers = createInformers(client, { clock, timers, random, log }, config.featureGates);
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
-  const record = (component: string) => createEventRecorder({ component }, recorderDeps);
-  const recorders = {
-    daemonSet: record("daemonset-controller"),
-    job: record("job-controller"),
-    cronJob: record("cronjob-controller"),
-    deployment: record("deployment-controller"),
-    replicaSet: record("replicaset-controller"),
-    replication: record("replication-controller"),
-    node: record("node-controller"),
-    statefulSet: record("statefulset-controller"),
-    volumes: record("persistentvolume-controller"),
-    service: record("service-controller"),
-    autoscaler: record("horizontal-pod-autoscaler"),
-    other: record("kube-controller-manager"),
-  };
-  const { nodeMonitorPeriodMs, nodeMonitorGraceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } = config.timers;
-  const base = { client, informers, clock, timers, log, metrics };
-  const nodeTimers = { periodMs: nodeMonitorPeriodMs, graceMs: nodeMonitorGraceMs, podEvictionMs };
-  const gcTimers = { periodMs: 4 * nodeMonitorPeriodMs, quarantineMs: nodeMonitorGraceMs };
-  const { deployment, replicaSet, node, other } = recorders;
   const storage = storageControllers(informers, client, config);
-  const runners = [
-    createRunner(deploymentController(informers), { ...base, recorder: deployment }),
-    createRunner(daemonSetController(informers), { ...base, recorder: recorders.daemonSet }),
-    createRunner(jobController(informers), { ...base, recorder: recorders.job }),
-    createRunner(cronJobController(informers), { ...base, recorder: recorders.cronJob }),
-    createRunner(ttlAfterFinishedController(informers), { ...base, recorder: other }),
-    createRunner(replicaSetController(informers), { ...base, recorder: replicaSet }),
-    createRunner(replicationController(informers), { ...base, recorder: recorders.replication }),
-    createRunner(statefulSetController(informers), { ...base, recorder: recorders.statefulSet }),
-    createRunner(autoscalerController(informers, client, autoscalerPeriodMs), {
-      ...base,
-      recorder: recorders.autoscaler,
-    }),
-    createRunner(recommenderController(informers, client, autoscalerPeriodMs), { ...base, recorder: other }),
-    createRunner(namespaceController(informers, client), { ...base, recorder: other }),
-    createRunner(serviceAccountController(informers, config.clusterCaPem), { ...base, recorder: other }),
-    createRunner(garbageCollector(informers, client, other), { ...base, recorder: other }),
-    ...(config.nodeLifecycle === false
-      ? []
-      : [createRunner(nodeLifecycleController(informers, nodeTimers, platform), { ...base, recorder: node })]),
-    ...(config.signing === undefined ? [] : [createRunner(
-      certificateRequestController(informers, client, random, config.signing),
-      { ...base, recorder: other },
-    )]),
-    ...podCertificateControllers({
-      informers,
-      client,
-      random,
-      clusterCaPem: config.clusterCaPem,
-      certificates: config.signing?.certificates,
-    }).map((each) => createRunner(each, { ...base, recorder: other })),
-    ...(config.nodeRanges === undefined
-      ? []
-      : [createRunner(nodeRangeController(informers, config.nodeRanges), { ...base, recorder: node })]),
-    createRunner(podGarbageCollector(informers, client, gcTimers, clock), { ...base, recorder: node }),
-    ...(config.loadBalancerCidr === undefined ? [] : [
-      createRunner(loadBalancerController(informers, config.loadBalancerCidr), {
-        ...base,
-        recorder: recorders.service,
-      }),
-    ]),
-    createRunner(endpointSliceController(informers), { ...base, recorder: other }),
-    createRunner(endpointSliceMirroringController(informers), { ...base, recorder: other }),
-    createRunner(endpointsController(informers), { ...base, recorder: other }),
-    createRunner(serviceCidrController(informers, client), { ...base, recorder: other }),
-    createRunner(addressRepair(informers, client), { ...base, recorder: other }),
-    createRunner(accountTokenController(informers, client, config.clusterCaPem), { ...base, recorder: other }),
-    createRunner(legacyTokenCleaner(informers, client), { ...base, recorder: other }),
-    ...(informers.storageMigrations === undefined
-      ? []
-      : [createRunner(storageMigrator(informers.storageMigrations, informers, client), { ...base, recorder: other })]),
-    createRunner(tokenCleaner(informers), { ...base, recorder: other }),
-    createRunner(bootstrapSigner(informers), { ...base, recorder: other }),
-    createRunner(clusterRoleAggregationController(informers), { ...base, recorder: other }),
-    createRunner(disruptionController(informers, client), { ...base, recorder: other }),
-    createRunner(resourceQuotaController(informers, client), { ...base, recorder: other }),
-    createRunner(claimController(informers, storage.drivers), { ...base, recorder: recorders.volumes }),
-    createRunner(volumeController(informers, client), { ...base, recorder: recorders.volumes }),
-    ...storage.controllers.map((each) => createRunner(each, { ...base, recorder: recorders.volumes })),
-    createRunner(claimProtection(informers, client), { ...base, recorder: other }),
-    createRunner(volumeProtection(informers), { ...base, recorder: other }),
-    createRunner(attributesClassProtection(informers, client), { ...base, recorder: other }),
-    createRunner(podClaimsController(informers), { ...base, recorder: other }),
-    createRunner(resourceClaimController(informers, client), { ...base, recorder: other }),
-    createRunner(ephemeralVolumeController(informers), { ...base, recorder: other }),
-  ];
+  const sources = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
+    .map(([component, controllers]) => ({ controllers, recorder: createEventRecorder({ component }, recorderDeps) }));
+  const runners = sources.flatMap(({ controllers, recorder }) =>
+    controllers.flatMap((each) =>
+      each ? createRunner(each, { client, informers, clock, timers, log, metrics, recorder }) : []
+    )
+  );
   const led = Promise.withResolvers<void>();
   const working = new Set<Promise<unknown>>();
   const election = runLeaderElection({
@@ -226,8 +147,69 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     await election.stop();
     informers.stop();
     storage.drivers.close();
-    for (const recorder of Object.values(recorders)) recorder.stop();
+    for (const { recorder } of sources) recorder.stop();
     await Promise.all(working);
   }
   return { ready: led.promise, stop: () => stopped ??= stop() };
+}
+
+/** By the component that their Events name. False and undefined stand for one that this cluster does not have. */
+function controllersBySource(
+  config: ControllerManagerConfig,
+  parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },
+): Record<string, (Controller | false | undefined)[]> {
+  const { client, informers, platform, storage } = parts;
+  const { clock, random } = platform;
+  const { clusterCaPem, loadBalancerCidr, nodeLifecycle = true, nodeRanges, signing } = config;
+  const { nodeMonitorPeriodMs: periodMs, nodeMonitorGraceMs: graceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } =
+    config.timers;
+  return {
+    "deployment-controller": [deploymentController(informers)],
+    "daemonset-controller": [daemonSetController(informers)],
+    "job-controller": [jobController(informers)],
+    "cronjob-controller": [cronJobController(informers)],
+    "replicaset-controller": [replicaSetController(informers)],
+    "replication-controller": [replicationController(informers)],
+    "statefulset-controller": [statefulSetController(informers)],
+    "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs)],
+    "node-controller": [
+      nodeLifecycle && nodeLifecycleController(informers, { periodMs, graceMs, podEvictionMs }, platform),
+      nodeRanges && nodeRangeController(informers, nodeRanges),
+      podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),
+    ],
+    "service-controller": [loadBalancerCidr !== undefined && loadBalancerController(informers, loadBalancerCidr)],
+    "persistentvolume-controller": [
+      claimController(informers, storage.drivers),
+      volumeController(informers, client),
+      ...storage.controllers,
+    ],
+    "kube-controller-manager": [
+      ttlAfterFinishedController(informers),
+      recommenderController(informers, client, autoscalerPeriodMs),
+      namespaceController(informers, client),
+      serviceAccountController(informers, clusterCaPem),
+      garbageCollector(informers, client),
+      endpointSliceController(informers),
+      endpointSliceMirroringController(informers),
+      endpointsController(informers),
+      serviceCidrController(informers, client),
+      addressRepair(informers, client),
+      accountTokenController(informers, client, clusterCaPem),
+      legacyTokenCleaner(informers, client),
+      tokenCleaner(informers),
+      bootstrapSigner(informers),
+      clusterRoleAggregationController(informers),
+      disruptionController(informers, client),
+      resourceQuotaController(informers, client),
+      claimProtection(informers, client),
+      volumeProtection(informers),
+      attributesClassProtection(informers, client),
+      podClaimsController(informers),
+      resourceClaimController(informers, client),
+      ephemeralVolumeController(informers),
+      signing && certificateRequestController(informers, client, random, signing),
+      ...podCertificateControllers({ informers, client, random, clusterCaPem, certificates: signing?.certificates }),
+      informers.storageMigrations && storageMigrator(informers.storageMigrations, informers, client),
+    ],
+  };
 }

@@ -1,14 +1,10 @@
 /** The kinds of autoscaling.k8s.io/v1. The recommender is one of the controller manager's. */
-import {
-  clusterRoleBindings,
-  clusterRoles,
-  customResourceDefinitions,
-  type ResourceInfo,
-} from "../../api/resources.ts";
+import { clusterRoleBindings, clusterRoles } from "../../api/resources.ts";
 import { recommenderRole, usageCheckpoints, verticalAutoscalers } from "../../api/vertical_autoscalers.ts";
 import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
-import { about, integer, list, object, oneOf, type Schema, string } from "../ingress/definitions/schema.ts";
+import { about, definer, integer, list, object, oneOf, string } from "../common/definitions.ts";
 
+const definition = definer("https://github.com/kubernetes/kubernetes/pull/63797");
 const containersMax = 1_000;
 const time = { type: "string", format: "date-time", nullable: true };
 const quantity = {
@@ -102,23 +98,4 @@ export function vpaObjects(): Manifest[] {
       Provided: '.status.conditions[?(@.type=="RecommendationProvided")].status',
     }),
   ];
-}
-
-function definition(info: ResourceInfo, openAPIV3Schema: Schema, columns: Readonly<Record<string, string>>): Manifest {
-  const { group, version: name, kind, resource: plural, singular, shortNames } = info;
-  const annotations = { "api-approved.kubernetes.io": "https://github.com/kubernetes/kubernetes/pull/63797" };
-  const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
-    .map(([name, jsonPath]) => ({ name, type: name === "Age" ? "date" : "string", jsonPath }));
-  const subresources = Object.fromEntries(info.subresources.map((each) => [each, {}]));
-  const versions = [{
-    name,
-    served: true,
-    storage: true,
-    schema: { openAPIV3Schema },
-    subresources,
-    additionalPrinterColumns,
-  }];
-  return manifest(customResourceDefinitions, { name: `${plural}.${group}`, annotations }, {
-    spec: { group, scope: "Namespaced", names: { kind, plural, singular, shortNames }, versions },
-  });
 }

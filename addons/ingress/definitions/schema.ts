@@ -1,69 +1,11 @@
-/** Builders of structural schemas, and the types that the Gateway API's kinds share. */
+/** The types that the Gateway API's kinds share. */
+import { integer, list, object, oneOf, orEmpty, type Schema, text, usually } from "../../common/definitions.ts";
 
-export type Schema = Readonly<Record<string, unknown>>;
-export type Check = readonly [cel: string, message: string];
-
-/** A name that ends with `!` is required. */
-export function object(fields: Readonly<Record<string, Schema>>, ...checks: Check[]): Schema {
-  const required = Object.keys(fields).filter((name) => name.endsWith("!")).map((name) => name.slice(0, -1));
-  const properties = Object.fromEntries(Object.entries(fields).map(([name, each]) => [name.replace("!", ""), each]));
-  return checked({ type: "object", properties, ...(required.length > 0 ? { required } : {}) }, ...checks);
-}
-
-export function checked(schema: Schema, ...checks: Check[]): Schema {
-  if (checks.length === 0) return schema;
-  return { ...schema, "x-kubernetes-validations": checks.map(([rule, message]) => ({ rule, message })) };
-}
-
-/** @param key the field that tells its items apart */
-export function list(items: Schema, maxItems: number, key?: string): Schema {
-  const keyed = key === undefined ? {} : { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [key] };
-  return { type: "array", items, maxItems, ...keyed };
-}
-
-export function text(maxLength: number, pattern?: string): Schema {
-  return { type: "string", minLength: 1, maxLength, ...(pattern === undefined ? {} : { pattern: `^${pattern}$` }) };
-}
-
-export function orEmpty(schema: Schema): Schema {
-  return { ...schema, minLength: 0 };
-}
-
-export function oneOf(...values: string[]): Schema {
-  return { type: "string", enum: values };
-}
-
-export function integer(minimum: number, maximum = 2 ** 31 - 1): Schema {
-  return { type: "integer", format: "int32", minimum, maximum };
-}
-
-export function usually(value: unknown, schema: Schema): Schema {
-  return { ...schema, default: value };
-}
-
-/** For `kubectl explain`. */
-export function about(description: string, schema: Schema): Schema {
-  return { ...schema, description };
-}
-
-/** `type` names the one field that is there. @param members by type: the field's name and schema */
-export function union(members: Readonly<Record<string, readonly [string, Schema]>>): Schema {
-  const checks = Object.entries(members).map(([type, [field]]): Check => [
-    `has(self.${field}) == (self.type == '${type}')`,
-    `${field} must be specified if type is ${type}, and only then`,
-  ]);
-  return object({ "type!": oneOf(...Object.keys(members)), ...Object.fromEntries(Object.values(members)) }, ...checks);
-}
-
-/** In CEL: an optional field, or its zero. */
-export function optional(field: string, zero = "''"): string {
-  return `(has(${field}) ? ${field} : ${zero})`;
-}
+export * from "../../common/definitions.ts";
 
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const labels = `${label}(\\.${label})*`;
 
-export const string: Schema = { type: "string" };
 export const name = text(253);
 export const namespace = text(63, label);
 export const domain = text(253, labels);
