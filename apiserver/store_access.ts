@@ -15,7 +15,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from "../store/types.ts";
-import { expired, serviceUnavailable, timeout } from "../api/status.ts";
+import { ApiError, expired, serviceUnavailable, timeout } from "../api/status.ts";
 import { limits } from "./limits.ts";
 
 /** Something that must change together with the object: an address taken or given back. */
@@ -67,13 +67,14 @@ interface AccessDeps {
   readonly isStale?: (key: Uint8Array) => boolean;
 }
 
+const unconfirmed = "the store did not confirm in time: the request may have been carried out";
 const durationHelp = "Time to the store's answer in seconds, retries included.";
 const durationBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /**
  * The store with its outages ridden out: a call is tried again until there is a leader and an answer. A write whose
  * answer was lost is sent again too: it is conditional, so it cannot happen twice, and when it turns out to have
- * happened the first time the bytes under the key are ours.
+ * happened the first time the key's history has our bytes.
  */
 export class StoreAccess {
   readonly store: Store;
@@ -147,7 +148,7 @@ export class StoreAccess {
       (trace) => this.store.txn({ compare, success, failure }, trace),
     );
     if (answer.succeeded) return { kind: "written", revision: answer.revision };
-    return this.#explain(write, answer, uncertain);
+    return await this.#explain(write, answer, uncertain);
   }
 
   /** Several conditional writes as one. A repeated attempt may find its own work done, and then fails its comparisons. */
@@ -160,17 +161,13 @@ export class StoreAccess {
     return (await this.#persist("create", null, () => this.store.leaseGrant(ttlSeconds))).answer.id;
   }
 
-  #explain(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): WriteOutcome {
+  async #explain(write: ConditionalWrite, answer: TxnResponse, uncertain: boolean): Promise<WriteOutcome> {
     const found = answer.responses.map((it) => it.kind === "range" ? it.response.kvs[0] ?? null : null);
     const current = found[0] ?? null;
-    if (uncertain) {
-      if (write.value === null && current === null) return { kind: "written", revision: answer.revision };
-      if (
-        write.value !== null && current !== null && current.modRevision > write.expected &&
-        equalBytes(current.value, write.value)
-      ) return { kind: "written", revision: current.modRevision };
+    if ((current?.modRevision ?? 0) !== write.expected) {
+      const revision = uncertain ? await this.#ownRevision(write, current, answer.revision) : null;
+      return revision === null ? { kind: "conflict", current } : { kind: "written", revision };
     }
-    if ((current?.modRevision ?? 0) !== write.expected) return { kind: "conflict", current };
     const hasParent = write.parent !== undefined;
     if (hasParent && (found[1] ?? null) === null) return { kind: "parentMissing" };
     const taken: number[] = [];
@@ -178,6 +175,34 @@ export class StoreAccess {
       if (it.mustBeAbsent && (found[index + (hasParent ? 2 : 1)] ?? null) !== null) taken.push(index);
     }
     return { kind: "sideTaken", taken };
+  }
+
+  /**
+   * When an unanswered attempt was carried out; null: it was not. It can only be the version that followed the expected
+   * one, and others may have written since. @throws ApiError 504 where the history does not tell
+   */
+  async #ownRevision(
+    { key, expected, value }: ConditionalWrite,
+    current: KeyValue | null,
+    now: number,
+  ): Promise<number | null> {
+    const wasDeleted = current === null || (expected !== 0 && current.createRevision > expected);
+    if (value === null) return wasDeleted ? now : null;
+    const at = (revision: number) =>
+      this.range({ key, revision }).then(({ kvs }) => kvs[0], (error) => {
+        if (error instanceof ApiError && error.reason === "Expired") return undefined;
+        throw timeout(unconfirmed);
+      });
+    const ifOurs = (kv?: KeyValue) => kv !== undefined && equalBytes(kv.value, value) ? kv.modRevision : null;
+    if (wasDeleted) throw timeout(unconfirmed);
+    // A creation that is compacted is not of a moment ago.
+    if (expected === 0) return ifOurs(current.version === 1 ? current : await at(current.createRevision));
+    for (let later: KeyValue | undefined = current; later !== undefined;) {
+      const earlier = await at(later.modRevision - 1);
+      if (earlier !== undefined && earlier.modRevision <= expected) return ifOurs(later);
+      later = earlier;
+    }
+    throw timeout(unconfirmed);
   }
 
   /** `uncertain`: an earlier attempt was sent and never answered. */
@@ -221,9 +246,7 @@ export class StoreAccess {
         if (!isPassing(error)) throw statusOf(error);
         if (error.code === "Unavailable") uncertain = true;
         if (this.#clock.monotonic() >= deadline || this.#stopping.signal.aborted) {
-          throw uncertain
-            ? timeout("the store did not confirm in time: the request may have been carried out", 1)
-            : statusOf(error);
+          throw uncertain ? timeout(unconfirmed, 1) : statusOf(error);
         }
       }
       // An aborted pause ends early; the next attempt is the last one.

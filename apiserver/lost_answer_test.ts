@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { utf8 } from "../base/bytes.ts";
+import { createLocalStore } from "../store/mod.ts";
+import { StoreError } from "../store/types.ts";
+import { StoreAccess } from "./store_access.ts";
+import { testRandom, VirtualTime } from "./testing.ts";
+
+const key = utf8("/registry/configmaps/default/a");
+/** Null: a deletion. */
+type Value = string | null;
+
+/** What is made of a write whose first attempt has no answer, while others write before the second. */
+async function outcomeOf(
+  before: Value,
+  ours: Value,
+  first: "arrived" | "lost",
+  others: readonly Value[],
+): Promise<string> {
+  const time = new VirtualTime();
+  const deps = { clock: time, timers: time, random: testRandom(1) };
+  const store = createLocalStore(deps);
+  const txn = store.txn.bind(store);
+  const write = (value: Value) =>
+    txn({
+      compare: [],
+      success: [value === null ? { kind: "delete", key } : { kind: "put", key, value: utf8(value) }],
+      failure: [],
+    });
+  const expected = before === null ? 0 : (await write(before)).revision;
+  store.txn = async (request) => {
+    store.txn = txn;
+    if (first === "arrived") await txn(request);
+    for (const value of others) await write(value);
+    throw new StoreError("Unavailable", "the leader is gone");
+  };
+  const outcome = new StoreAccess(store, deps).write({ key, expected, value: ours === null ? null : utf8(ours) })
+    .then(({ kind }) => kind, ({ reason }) => reason);
+  await time.advance(1_000);
+  return await outcome;
+}
+
+Deno.test("a write that arrived without an answer is not made again, whatever was written over it", async () => {
+  assert.equal(await outcomeOf("old", "ours", "arrived", []), "written");
+  assert.equal(await outcomeOf("old", "ours", "arrived", ["x", "y"]), "written");
+  assert.equal(await outcomeOf(null, "ours", "arrived", ["x", "y"]), "written");
+  assert.equal(await outcomeOf("old", null, "arrived", ["anew"]), "written");
+  assert.equal(await outcomeOf("old", "ours", "arrived", [null, "anew"]), "Timeout");
+});
+
+Deno.test("a write that did not arrive is made, or meets the one that came first", async () => {
+  assert.equal(await outcomeOf("old", "ours", "lost", []), "written");
+  assert.equal(await outcomeOf("old", "ours", "lost", ["x", "y"]), "conflict");
+  assert.equal(await outcomeOf(null, "ours", "lost", ["x", "y"]), "conflict");
+  assert.equal(await outcomeOf("old", null, "lost", ["x"]), "conflict");
+});
