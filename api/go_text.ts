@@ -2,6 +2,7 @@
 
 /** fmt's `%q`: a double-quoted string with Go's escapes. */
 export function quote(text: string): string {
+  if (/^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
   let out = '"';
   for (const char of text) {
     const code = char.codePointAt(0) as number;

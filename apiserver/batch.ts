@@ -8,6 +8,7 @@ import {
   maxBatchBytes,
 } from "../api/batch.ts";
 import { badRequest, methodNotAllowed, requestEntityTooLarge } from "../api/status.ts";
+import { BytesResponse } from "../platform/bytes_response.ts";
 import { headerLines } from "../platform/header_lines.ts";
 import type { Exchange, Handler } from "./exchange.ts";
 import { isLongRunning, isReadOnly } from "./exchange.ts";
@@ -86,6 +87,6 @@ async function answerOf(response: Response): Promise<BatchAnswer> {
     contentType: headers.get("content-type") ?? "",
     retryAfter: headers.get("retry-after") ?? "",
     warnings: warning === null ? [] : [warning],
-    body: new Uint8Array(await response.arrayBuffer()),
+    body: response instanceof BytesResponse ? response.whole : new Uint8Array(await response.arrayBuffer()),
   };
 }

@@ -61,7 +61,9 @@ export function negotiate(
   accept: string | null,
   request: { watch: boolean; shapes: boolean; pretty: boolean; protobuf?: boolean },
 ): Negotiated | null {
-  const clauses = accept === null || accept.trim() === "" ? [defaultClause] : parseAccept(accept);
+  const clauses = accept === null || accept === defaultClause.type || accept.trim() === ""
+    ? [defaultClause]
+    : parseAccept(accept);
   for (const clause of clauses) {
     const encoding = encodings[clause.type];
     if (encoding === undefined || (request.watch && encoding === "yaml")) continue;

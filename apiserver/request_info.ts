@@ -106,7 +106,7 @@ function decode(raw: readonly string[]): string[] | null {
   for (const segment of raw) {
     let text: string;
     try {
-      text = decodeURIComponent(segment);
+      text = segment.includes("%") ? decodeURIComponent(segment) : segment;
     } catch {
       return null;
     }

@@ -11,7 +11,7 @@ export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** UTF-8 in a buffer of its own kind, as Response bodies want it. */
 export function textBytes(text: string): Bytes {
-  return new Uint8Array(utf8(text));
+  return utf8(text);
 }
 
 export function respondBytes(code: number, contentType: string, body: Bytes): Response {

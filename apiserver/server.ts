@@ -280,11 +280,13 @@ function remoteOf(catalog: Catalog, { info }: Exchange): RemoteVersion | undefin
   return group === undefined || version === undefined ? undefined : catalog.remote(group, version);
 }
 
+const noBody = new Uint8Array(0);
+
 function exchangeOf(request: Request, context: RequestContext, parts: Parts): Exchange {
   const url = new URL(request.url);
   const info = requestInfo(request.method, url, parts.catalog);
   const auditId = givenAuditId(request) ?? parts.random.uuid();
-  return { request, context, url, info, auditId, user: anonymous, body: new Uint8Array(0), warnings: [] };
+  return { request, context, url, info, auditId, user: anonymous, body: noBody, warnings: [] };
 }
 
 /** A client that has a name for its request already, an aggregator say, may keep it. */

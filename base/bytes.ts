@@ -3,7 +3,7 @@ const decoder = new TextDecoder("utf-8", { fatal: false });
 
 export const emptyBytes: Uint8Array = new Uint8Array(0);
 
-export function utf8(text: string): Uint8Array {
+export function utf8(text: string): Uint8Array<ArrayBuffer> {
   return encoder.encode(text);
 }
 

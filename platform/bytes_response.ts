@@ -45,3 +45,13 @@ function streamOf(parts: readonly Uint8Array[], chunkBytes: number): ReadableStr
     },
   }, { highWaterMark: 0 });
 }
+
+/** A request whose whole body is at hand. Asking any Request for its `body` makes a stream, which `whole` spares. */
+export class BytesRequest extends Request {
+  readonly whole: Uint8Array<ArrayBuffer>;
+
+  constructor(url: string, bytes: Uint8Array<ArrayBuffer>, init: RequestInit) {
+    super(url, { ...init, body: bytes });
+    this.whole = bytes;
+  }
+}

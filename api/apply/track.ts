@@ -1,5 +1,5 @@
 import type { ManagedFieldsEntry } from "../gen/types.ts";
-import { isRecord, type Json } from "../json_value.ts";
+import { isRecord, type Json, record, setOwn } from "../json_value.ts";
 import { difference, emptySet, type FieldSet, isEmpty, union, withNamedParents } from "./field_set.ts";
 import { conflictsOf, type FieldConflict, type FieldManager, isSame } from "./managers.ts";
 import { mergeValues, removePaths } from "./merge.ts";
@@ -7,7 +7,7 @@ import type { ApplyType } from "./types.ts";
 import { compareValues, type Comparison, createdFields, fieldSetOf } from "./walk.ts";
 
 /** Fields that no one owns: they name the object, or only the server sets them. */
-const unowned = [
+const unowned: ReadonlySet<string> = new Set([
   "clusterName",
   "creationTimestamp",
   "generation",
@@ -17,14 +17,14 @@ const unowned = [
   "resourceVersion",
   "selfLink",
   "uid",
-] as const;
+]);
 
 /** `object` without what no one owns. A shallow copy. */
 export function ownable(object: unknown): Json {
   if (!isRecord(object)) return {};
   const { apiVersion: _apiVersion, kind: _kind, metadata, ...rest } = object;
-  const meta: Json = isRecord(metadata) ? { ...metadata } : {};
-  for (const name of unowned) delete meta[name];
+  const meta: Json = {};
+  for (const [name, value] of Object.entries(record(metadata))) if (!unowned.has(name)) setOwn(meta, name, value);
   return Object.keys(meta).length === 0 ? rest : { ...rest, metadata: meta };
 }
 

@@ -27,7 +27,7 @@ export const nodeRestriction: AdmissionPluginDefinition = {
     async mutate({ operation, info, subresource, namespace, name, object, old }, { user }) {
       const node = nodeOfUser(user);
       if (node === null) return;
-      const podNode = () => objects.strategy(pods).cache.get(namespace, name)?.fields["spec.nodeName"];
+      const podNode = () => objects.strategy(pods).cache.get(namespace, name)?.nodeName;
       if (operation === "DELETE") restrictDelete(node, info, name, podNode);
       else if (object !== null && old === null && info === pods && subresource === "") {
         restrictMirrorPod(node, object, await findObject(objects, nodes, "", node));

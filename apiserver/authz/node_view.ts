@@ -18,7 +18,7 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
 
   const isUsedByPod = (node: string, resource: PodReference, namespace: string, name: string) =>
     pods.list(namespace).some((pod) =>
-      pod.fields["spec.nodeName"] === node &&
+      pod.nodeName === node &&
       (resource === "serviceaccounts"
         ? pod.fields["spec.serviceAccountName"] === name
         : references[resource](parseCached(pod)).includes(name))
@@ -56,7 +56,7 @@ export function nodeView(cacheOf: (info: ResourceInfo) => ResourceCache): NodeVi
     }
   }
 
-  return { podNode: (namespace, name) => pods.get(namespace, name)?.fields["spec.nodeName"], nodeUses };
+  return { podNode: (namespace, name) => pods.get(namespace, name)?.nodeName, nodeUses };
 }
 
 /** What a pod names itself, in its own namespace. */

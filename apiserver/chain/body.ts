@@ -1,5 +1,6 @@
 import { requestEntityTooLarge, timeout } from "../../api/status.ts";
 import { concatBytes } from "../../base/bytes.ts";
+import { BytesRequest } from "../../platform/bytes_response.ts";
 import type { Timers } from "../../platform/mod.ts";
 import type { Filter } from "../exchange.ts";
 import { limits } from "../limits.ts";
@@ -11,15 +12,17 @@ import { limits } from "../limits.ts";
 export function readBody(timers: Pick<Timers, "schedule">): Filter {
   return async (exchange, next) => {
     const { request } = exchange;
-    if (request.body !== null && request.method !== "GET" && request.method !== "HEAD") {
+    if (request instanceof BytesRequest && request.whole.length <= limits.requestBodyBytes) {
+      exchange.body = request.whole;
+    } else if (request.body !== null && request.method !== "GET" && request.method !== "HEAD") {
       const announced = request.headers.get("content-length") ?? "";
       // An announced length is held by the HTTP server. Without one, or with the same one twice (`5, 5`, which it
       // allows), the stream itself is counted.
       const length = /^\d+$/.test(announced) ? Number(announced) : null;
       if (length !== null && length > limits.requestBodyBytes) throw tooLarge();
       exchange.body = await inTime(timers, length === null ? readAll(request.body) : readWhole(request));
-      if (exchange.audit !== undefined) exchange.audit.body = exchange.body;
     }
+    if (exchange.audit !== undefined && exchange.body.length > 0) exchange.audit.body = exchange.body;
     return await next(exchange);
   };
 }

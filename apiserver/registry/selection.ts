@@ -55,6 +55,7 @@ function matcher(labels: Selector, fields: FieldSelector): (object: CachedObject
 function fieldOf(object: CachedObject, field: string): string {
   if (field === "metadata.name") return object.name;
   if (field === "metadata.namespace") return object.namespace;
+  if (field === "spec.nodeName") return object.nodeName;
   return object.fields[field] ?? "";
 }
 

@@ -1,4 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
+import { peekText } from "../../base/json_peek.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Conversion } from "./conversion.ts";
@@ -90,6 +91,8 @@ export interface CachedObject {
   readonly foreign?: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly fields: Readonly<Record<string, string>>;
+  /** `spec.nodeName`, by which every change of a pod finds its kubelet: read without parsing the object. */
+  readonly nodeName: string;
   /**
    * The object itself, read-only, kept once somebody has asked: for the few that every request consults (a Namespace, a
    * ServiceAccount), never for what there are many of. {@linkcode parseCached} gives a copy to change.
@@ -97,6 +100,7 @@ export interface CachedObject {
   readonly parsed: Readonly<KubeObject>;
 }
 
+const nodeNamePath = ["spec", "nodeName"];
 const noLabels: Readonly<Record<string, string>> = Object.freeze({});
 
 interface Selectable {
@@ -117,6 +121,7 @@ class LazyObject implements CachedObject {
   readonly #resource: StoredResource;
   #bytes: Uint8Array<ArrayBuffer> | (() => Uint8Array<ArrayBuffer>);
   #selectable: Selectable | null = null;
+  #nodeName: string | null = null;
   #parsed: Readonly<KubeObject> | null = null;
 
   constructor(
@@ -148,6 +153,12 @@ class LazyObject implements CachedObject {
 
   get fields(): Readonly<Record<string, string>> {
     return this.#read().fields;
+  }
+
+  get nodeName(): string {
+    return this.#nodeName ??= this.#resource.form === undefined
+      ? peekText(this.bytes, nodeNamePath)
+      : this.fields["spec.nodeName"] ?? "";
   }
 
   get parsed(): Readonly<KubeObject> {

@@ -15,7 +15,7 @@ export class Change {
   readonly size: number;
   readonly #resource: StoredResource;
   #last: CachedObject | undefined;
-  readonly #frames = new Map<string, Uint8Array<ArrayBuffer>>();
+  #frames: Map<string, Uint8Array<ArrayBuffer>> | null = null;
 
   constructor(
     resource: StoredResource,
@@ -53,7 +53,7 @@ export class Change {
     if (subject === null) return null;
     if (sharedAs === undefined) return encode(type, subject);
     const name = `${sharedAs} ${type}`;
-    let frame = this.#frames.get(name);
+    let frame = (this.#frames ??= new Map()).get(name);
     if (frame === undefined) {
       frame = encode(type, subject);
       this.#frames.set(name, frame);
@@ -63,7 +63,7 @@ export class Change {
 
   /** Gives back the memory of shared frames; they are made again when a late watcher needs them. */
   dropFrames(): void {
-    this.#frames.clear();
+    this.#frames = null;
     this.#last = undefined;
   }
 }

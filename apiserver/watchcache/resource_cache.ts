@@ -169,10 +169,9 @@ export class ResourceCache {
     const { namespace, name } = change.object ?? must(change.previous, "a change has an object, now or before");
     this.#publishTo(`namespace=${namespace}`, change);
     this.#publishTo(`name=${namespace}/${name}`, change);
-    // Reading a field parses the object: not without somebody who asks for it.
     if (this.#byNode === 0) return;
-    const now = change.object?.fields["spec.nodeName"];
-    const before = change.previous?.fields["spec.nodeName"];
+    const now = change.object?.nodeName;
+    const before = change.previous?.nodeName;
     if (now !== undefined) this.#publishTo(nodeTrigger(now), change);
     if (before !== undefined && before !== now) this.#publishTo(nodeTrigger(before), change);
   }

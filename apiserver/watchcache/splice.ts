@@ -31,10 +31,10 @@ export function spliceRevision(
 ): Uint8Array<ArrayBuffer> {
   if (isCanonical(head, stored)) {
     const empty = stored[head.length] === closingBrace;
-    const field = utf8(`"resourceVersion":"${revision}"${empty ? "" : ","}`);
+    const field = `"resourceVersion":"${revision}"${empty ? "" : ","}`;
     const all = new Uint8Array(stored.length + field.length);
     all.set(head, 0);
-    all.set(field, head.length);
+    for (let i = 0; i < field.length; i++) all[head.length + i] = field.charCodeAt(i);
     all.set(stored.subarray(head.length), head.length + field.length);
     return all;
   }

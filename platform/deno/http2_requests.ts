@@ -1,4 +1,4 @@
-import { BytesResponse, PartsResponse } from "../bytes_response.ts";
+import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
 import { errorCode, type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import {
   closeFlushMs,
@@ -11,6 +11,8 @@ import { NetworkError } from "../mod.ts";
 import { StreamTimes } from "./stream_times.ts";
 import type { Time } from "./request_times.ts";
 import type { Wire } from "./wire.ts";
+
+type Body = Uint8Array<ArrayBuffer> | ReadableStream<Uint8Array<ArrayBuffer>> | null;
 
 /** Answers; never rejects. */
 export type Answer = (request: Request) => Promise<Response>;
@@ -130,7 +132,7 @@ class Reply {
     this.#reader?.cancel().catch(() => {});
   }
 
-  async send(fields: readonly Field[], body: BodyInit | null, answer: Answer): Promise<void> {
+  async send(fields: readonly Field[], body: Body, answer: Answer): Promise<void> {
     const stream = this.#stream;
     const request = requestOf(fields, body);
     if (request === null) return stream.sendHeaders([[":status", "400"], ["content-length", "0"]], true);
@@ -199,7 +201,7 @@ function drained(stream: Http2Stream): Promise<void> {
 }
 
 /** As a server behind TLS sees it: `http:` and the name that the client asked for. Null for what is no request. */
-function requestOf(fields: readonly Field[], body: BodyInit | null): Request | null {
+function requestOf(fields: readonly Field[], body: Body): Request | null {
   const headers: [string, string][] = [];
   let method = "";
   let path = "";
@@ -217,7 +219,9 @@ function requestOf(fields: readonly Field[], body: BodyInit | null): Request | n
   if (!path.startsWith("/") || method === "CONNECT") return null;
   const readOnly = method === "GET" || method === "HEAD";
   try {
-    return new Request(`http://${authority}${path}`, { method, headers, body: readOnly ? null : body });
+    const url = `http://${authority}${path}`;
+    if (body instanceof Uint8Array && !readOnly) return new BytesRequest(url, body, { method, headers });
+    return new Request(url, { method, headers, body: readOnly ? null : body });
   } catch {
     return null;
   }

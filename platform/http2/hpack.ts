@@ -102,7 +102,7 @@ const staticFields = new Map(staticTable.map(([name, value], i) => [`${name}\0${
 const staticNames = new Map([...staticTable].reverse().map(([name], i) => [name, staticTable.length - i]));
 /** What both ends must not remember (RFC 7541 7.1.3), and what hardly ever comes twice. */
 const secret: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
-const oneOff: ReadonlySet<string> = new Set(["grpc-message", "grpc-timeout", "content-length", "date"]);
+const oneOff: ReadonlySet<string> = new Set(["grpc-message", "grpc-timeout", "content-length", "date", "audit-id"]);
 const rememberedBytesMax = 256;
 
 /** The sending end. */

@@ -47,6 +47,7 @@ import { ProtobufError as ObjectProtobufError } from "../../apiserver/protobuf/w
 import { decodeContinue, encodeContinue } from "../../apiserver/registry/continue_token.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { parseImage } from "../../base/image_name.ts";
+import { peekText } from "../../base/json_peek.ts";
 import { prng } from "../../base/prng.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/control.ts";
@@ -255,6 +256,11 @@ const patterns = await loadPatterns();
 const self = fromJson({ a: { b: [1, 2, "x"] }, x: "y".repeat(50) });
 
 const texts: readonly Target[] = [
+  target("a text in stored JSON", fc.json(), (each) => {
+    const value: unknown = JSON.parse(each);
+    const found = peekText(text.encode(JSON.stringify({ before: value, a: { b: value } })), ["a", "b"]);
+    ok(found === (typeof value === "string" ? value : ""));
+  }),
   target("JSON agrees with JSON.parse wherever that accepts", textOf(json), (input) => {
     const mine = parseJson(input).value;
     if (mine !== undefined) {

@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { utf8 } from "./bytes.ts";
+import { peekText } from "./json_peek.ts";
+
+Deno.test("peekText() finds what parsing finds, whatever else has the same names", () => {
+  const name = fc.constantFrom("a", "b", "a", "b", "ab", '"a":{', "}", "\\", "é");
+  const value = fc.oneof(name, fc.anything({ key: name, values: [name, fc.nat()], maxDepth: 3 }));
+  let found = 0;
+  fc.assert(
+    fc.property(fc.dictionary(name, fc.oneof(value, fc.dictionary(name, value))), (object) => {
+      const text = JSON.stringify(object);
+      const wanted: unknown = JSON.parse(text).a?.b;
+      if (typeof wanted === "string") found++;
+      assert.equal(peekText(utf8(text), ["a", "b"]), typeof wanted === "string" ? wanted : "");
+    }),
+    { seed: 1, numRuns: 500 },
+  );
+  assert.ok(found > 20);
+});
