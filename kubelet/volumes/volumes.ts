@@ -37,7 +37,10 @@ export interface VolumesDeps {
 export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes {
   const { client, disk, clock, mounts, hasOwners, csi, podCertificates } = deps;
   /** By pod: what was found when. */
-  const known = new Map<string, { readonly at: number; readonly volumes: ReadonlyMap<string, ReadyVolume> }>();
+  const known = new Map<
+    string,
+    { readonly at: number; readonly marks: string; readonly volumes: ReadonlyMap<string, ReadyVolume> }
+  >();
   const tokens = createTokens(client, clock);
   const meter = createDiskMeter(disk, clock);
   /** Containers of one pod start together; its volumes are made once. */
@@ -174,7 +177,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       }
     }
     if (failure !== undefined) throw failure;
-    known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), volumes: found });
+    known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: marksOf(pod), volumes: found });
     return found;
   }
 
@@ -191,12 +194,13 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     },
     subPath: (volume, subPath) => resolveSubPath(disk, volume, subPath),
     isStale(pod) {
+      const last = known.get(pod.metadata?.uid ?? "");
       // A pod that runs and is not known was started by an earlier kubelet.
-      const at = known.get(pod.metadata?.uid ?? "")?.at ?? (pod.status?.podIP === undefined ? Infinity : -Infinity);
+      if (last === undefined) return pod.status?.podIP !== undefined;
       const fromApi = (pod.spec?.volumes ?? []).some(({ configMap, secret, downwardAPI, projected }) =>
         (configMap ?? secret ?? downwardAPI ?? projected) !== undefined
       );
-      return at === -Infinity || (fromApi && clock.monotonic() - at > limits.volumeRefreshMs);
+      return fromApi && (clock.monotonic() - last.at > limits.volumeRefreshMs || last.marks !== marksOf(pod));
     },
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
     release: (podUid) => turn(podUid, async () => await csi?.volumes.release(podUid)),
@@ -213,6 +217,11 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       await disk.remove(directoryOf(podUid), { recursive: true });
     },
   };
+}
+
+/** Files may show them; and to change one is the known way to have a changed ConfigMap mounted at once. */
+function marksOf({ metadata }: Readonly<Pod>): string {
+  return JSON.stringify([metadata?.labels, metadata?.annotations]);
 }
 
 /** Files that say where the pod is reached change once it has a sandbox. */

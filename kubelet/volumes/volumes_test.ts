@@ -276,3 +276,13 @@ Deno.test("the volumes of a pod that an earlier kubelet started are due at once,
     await assert.rejects(setUp(pod), /configmap "gone" not found/);
     assert.equal(await text(`${root}/api/token`), "token");
   }));
+
+Deno.test("volumes are due at once when their pod gets another annotation", () =>
+  withVolumes({}, { inMemory: false }, async ({ volumes, setUp }) => {
+    const pod = podOf([{ name: "own", downwardAPI: {} }]);
+    await setUp(pod);
+    assert.deepEqual([pod, { ...pod, metadata: { ...pod.metadata, annotations: { a: "b" } } }].map(volumes.isStale), [
+      false,
+      true,
+    ]);
+  }));

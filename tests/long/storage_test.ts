@@ -6,8 +6,10 @@ import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { MountingDriver } from "./storage/mounting_driver.ts";
-import { outsidePrograms, useOutsideDriver } from "./storage/outside_driver.ts";
+import { outsidePrograms, useOutsideDriver, useSnapshotSidecar } from "./storage/outside_driver.ts";
+import { restartAll, useCertificate } from "./storage/pods.ts";
 import { claim, from, image, object, pod, snapshot, User } from "./storage/user.ts";
+import { checkVolumeBehaviours } from "./storage/volume_catalogue.ts";
 
 async function loadImage(test: TestHome): Promise<void> {
   await makeBusyboxRoot(`${test.home}/root`);
@@ -21,12 +23,31 @@ inOwnNetwork(import.meta.url, () => {
   Deno.test("volumes are made, copied, moved, grown and removed", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await loadImage(test);
-    await test.clusterOk("up", "--control-planes=1", "--workers=2", "--addons=none,storage,snapshots", "--wait=150s");
+    await test.clusterOk(
+      "up",
+      "--control-planes=1",
+      "--workers=2",
+      "--addons=none,storage,snapshots",
+      "--feature-gates=ClusterTrustBundle,PodCertificateRequest",
+      "--wait=150s",
+    );
     const user = new User(test);
     await using driver = new MountingDriver(`${test.home}/disks`);
     const { name: provisioner } = driver.books;
     const mounts = async (below: string) =>
       (await Deno.readTextFile("/proc/self/mountinfo")).split("\n").filter((line) => line.includes(below));
+
+    async function withPrograms(title: string, names: string[], step: typeof useOutsideDriver): Promise<void> {
+      const programs = await outsidePrograms(names);
+      const missing = names.filter((name) => !programs.has(name)).join(", ");
+      const name = missing === "" ? title : `${title} (skipped: no ${missing} on the PATH)`;
+      await t.step({ name, ignore: missing !== "", fn: () => step(user, programs) });
+    }
+
+    let updatesShow = (): Promise<void> => Promise.reject(new Error("nothing was changed"));
+    await t.step("the conformance behaviours of volumes hold", async () => {
+      updatesShow = await checkVolumeBehaviours(user);
+    });
 
     await t.step("the default class restores what a snapshot saw, and clones what is there now", async () => {
       await user.apply(claim("data"), pod("writer", { data: "data" }));
@@ -38,7 +59,8 @@ inOwnNetwork(import.meta.url, () => {
       const clone = claim("clone", { dataSource: { kind: "PersistentVolumeClaim", name: "data" } });
       await user.apply(claim("restored", from("monday")), clone, pod("reader", { a: "restored", b: "clone" }));
       assert.equal(await user.sh("reader", "cat /a/day /b/day; stat -c %u:%g:%a /a/day"), "monday\ntuesday\n70:71:640");
-      await test.ok("delete", "pod,pvc,vs,pv", "--all");
+      await test.ok("delete", "pod", "writer", "reader");
+      await test.ok("delete", "pvc,vs,pv", "--all");
       assert.equal(await test.runs("find", `${test.home}/clusters/default/volumes`, "-type", "f"), "");
     });
 
@@ -53,14 +75,13 @@ inOwnNetwork(import.meta.url, () => {
       assert.equal(await Deno.readTextFile(`${user.csiOf("worker-2")}/plugins/m/f`), "inside\n");
     });
 
-    const programs = await outsidePrograms();
-    await t.step({
-      name: `Kubernetes's mock driver and registrar work from a pod${
-        programs.size < 2 ? " (skipped: mock-driver and csi-node-driver-registrar are not on the PATH)" : ""
-      }`,
-      ignore: programs.size < 2,
-      fn: () => useOutsideDriver(user, programs),
-    });
+    await withPrograms("Kubernetes's mock driver and registrar work from a pod", [
+      "mock-driver",
+      "csi-node-driver-registrar",
+    ], useOutsideDriver);
+    await withPrograms("Kubernetes's snapshot sidecar works", ["mock-driver", "csi-snapshotter"], useSnapshotSidecar);
+    await withPrograms("a pod's certificate is good by its trust bundle", ["openssl"], useCertificate);
+    await t.step("RestartAllContainers runs the init container again, on the same volume", () => restartAll(user));
 
     await t.step(
       "a driver's volume is shared on one node and refused on another; inline and block volumes",
@@ -136,6 +157,8 @@ inOwnNetwork(import.meta.url, () => {
       assert.equal(await test.runs("find", `${user.csiOf("worker-1")}/pods`, "-mindepth", "1"), "");
       assert.deepEqual(driver.broken, []);
     });
+
+    await t.step("changed ConfigMaps, Secrets, labels and annotations show in volumes", updatesShow);
 
     await t.step("down unmounts a driver's volumes and leaves their data", async () => {
       await test.clusterOk("down");

@@ -7,9 +7,9 @@ import { claim, from, image, object, patient, pod, snapshot, type User } from ".
 const driver = "io.kubernetes.storage.mock";
 
 /** By name, the paths of those on the PATH. */
-export async function outsidePrograms(): Promise<Map<string, string>> {
+export async function outsidePrograms(names: readonly string[]): Promise<Map<string, string>> {
   const found = new Map<string, string>();
-  for (const name of ["mock-driver", "csi-node-driver-registrar"]) {
+  for (const name of names) {
     const { code, stdout } = await run("sh", ["-c", `command -v ${name}`]);
     if (code === 0) found.set(name, stdout.trim());
   }
@@ -83,4 +83,25 @@ export async function useOutsideDriver(user: User, programs: ReadonlyMap<string,
     methods.flatMap((name) => /^((?:Node|Controller)\w+)Volume$/.exec(name)?.[1] ?? []).join(" "),
     "ControllerPublish NodeStage NodePublish ControllerExpand NodeExpand NodeUnpublish NodeUnstage ControllerUnpublish",
   );
+}
+
+/** A driver that names no socket: our snapshot controller and definitions, and upstream's sidecar. */
+export async function useSnapshotSidecar(user: User): Promise<void> {
+  const { test } = user;
+  const [driver, socket] = ["sidecar.example.com", `${test.home}/sidecar.sock`];
+  const start = (program: string, ...args: string[]) =>
+    new Deno.Command(program, { args, env: { CSI_ENDPOINT: socket }, stdout: "null", stderr: "null" }).spawn();
+  await using _driver = start("mock-driver", `-name=${driver}`);
+  await using _sidecar = start("csi-snapshotter", `--csi-address=${socket}`, `--kubeconfig=${test.kubeconfig}`);
+  // The mock driver begins with this volume.
+  const spec = { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, csi: { driver, volumeHandle: "1" } };
+  await user.apply(
+    object("v1", "PersistentVolume", "beside", { spec }),
+    claim("beside", { storageClassName: "", volumeName: "beside" }),
+    object("snapshot.storage.k8s.io/v1", "VolumeSnapshotClass", "beside", { driver, deletionPolicy: "Delete" }),
+    snapshot("beside", { persistentVolumeClaimName: "beside" }, "beside"),
+  );
+  await user.wait("vs/beside", ".status.readyToUse", "true");
+  await test.ok("delete", "vs/beside", "pvc/beside", "pv/beside");
+  assert.doesNotMatch(await test.ok("get", "volumesnapshotcontents"), /beside/);
 }

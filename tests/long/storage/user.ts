@@ -32,9 +32,9 @@ export class User {
   }
 
   /** Runs a script in a pod, once that runs. */
-  async sh(pod: string, script: string): Promise<string> {
+  async sh(pod: string, script: string, container = "c"): Promise<string> {
     await this.wait(`pod/${pod}`, ".status.phase", "Running");
-    return (await this.test.ok("exec", pod, "--", "sh", "-ec", script)).trim();
+    return (await this.test.ok("exec", pod, "-c", container, "--", "sh", "-ec", script)).trim();
   }
 
   hears(about: string, words: string): Promise<void> {

@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import type { PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "../../../api/snapshots.ts";
+import { restoreOrigin } from "./data_source.ts";
+import { dataSourceOf, finalizers } from "./objects.ts";
+import { secretOf } from "./parameters.ts";
+import { nextForContent, reconcileSnapshot } from "./snapshot.ts";
+import { allowedPlaces } from "./topology.ts";
+
+const dataSource = { apiGroup: snapshotGroup, kind: "VolumeSnapshot", name: "s" };
+const claim: PersistentVolumeClaim = {
+  metadata: { namespace: "ns", annotations: { "volume.kubernetes.io/storage-provisioner": "d" } },
+  spec: { dataSource, volumeMode: "Filesystem", resources: { requests: { storage: "1Ki" } } },
+};
+const owner = { namespace: "ns", name: "s", uid: "u" };
+const snapshot: VolumeSnapshot = {
+  metadata: { ...owner, finalizers: [finalizers.snapshot] },
+  spec: { source: { volumeSnapshotContentName: "c" } },
+};
+
+function content(spec: Partial<VolumeSnapshotContent["spec"]> = {}, status = {}, metadata = {}): VolumeSnapshotContent {
+  return {
+    metadata: { name: "c", finalizers: [finalizers.content], ...metadata },
+    spec: { driver: "d", deletionPolicy: "Delete", source: { snapshotHandle: "h" }, volumeSnapshotRef: owner, ...spec },
+    status: { snapshotHandle: "h", readyToUse: true, restoreSize: 1024, ...status },
+  };
+}
+
+Deno.test("restoreOrigin() takes only the snapshot's own content, ready, of the same driver and mode, that fits", () => {
+  const said = (of: VolumeSnapshotContent) => JSON.stringify(restoreOrigin(claim, snapshot, of));
+  assert.equal(said(content()), '{"snapshot":{"id":"h"}}');
+  assert.match(said(content({ volumeSnapshotRef: { ...owner, uid: "else" } })), /is not bound/);
+  assert.match(said(content({}, { readyToUse: false })), /is not ready/);
+  assert.match(said(content({ driver: "e" })), /belongs to the driver e/);
+  assert.match(said(content({}, { restoreSize: 1025 })), /1024 is less than the size 1025/);
+  assert.match(said(content({ sourceVolumeMode: "Block" })), /another volumeMode/);
+  assert.equal(
+    dataSourceOf({ ...claim, spec: { dataSourceRef: { ...dataSource, namespace: "else" } } })?.kind,
+    "populator",
+  );
+});
+
+Deno.test("an existing content is bound only to the snapshot that it names, and its data go only by its policy", () => {
+  const view = { snapshot, claim: undefined, volume: undefined, classes: [], isRead: false, now: 0 };
+  const first = (of: VolumeSnapshotContent, more = {}) => {
+    const [action] = reconcileSnapshot({ ...view, content: of, ...more });
+    return action?.kind === "patch" ? JSON.stringify(action.patch) : action?.kind ?? "";
+  };
+  assert.equal(
+    first(content({ volumeSnapshotRef: { namespace: "ns", name: "s" } })),
+    '{"spec":{"volumeSnapshotRef":{"uid":"u"}}}',
+  );
+  const foreign = content({ volumeSnapshotRef: { namespace: "else", name: "s" } });
+  assert.match(first(foreign), /bound to a different snapshot/);
+  const deletionTimestamp = "2026-01-01T00:00:00Z";
+  const deleted = { snapshot: { ...snapshot, metadata: { ...snapshot.metadata, deletionTimestamp } } };
+  const annotations = { "snapshot.storage.kubernetes.io/volumesnapshot-being-deleted": "yes" };
+  assert.equal(first(content({}, {}, { annotations }), deleted), "delete");
+  for (const kept of [foreign, content({ deletionPolicy: "Retain" }, {}, { annotations })]) {
+    assert.equal(first(kept, deleted), '{"metadata":{"finalizers":[]}}');
+  }
+  assert.deepEqual(nextForContent(content({}, {}, { deletionTimestamp })), []);
+  assert.equal(nextForContent(content({}, {}, { deletionTimestamp, annotations })), "delete");
+  assert.notEqual(
+    nextForContent(content({ deletionPolicy: "Retain" }, {}, { deletionTimestamp, annotations })),
+    "delete",
+  );
+});
+
+Deno.test("secretOf() lets a claim's name choose the Secret, but not its namespace", () => {
+  const tokens = { anywhere: { "pvc.namespace": "ns" }, inName: { "pvc.name": "kube-system" } };
+  const found = (name: string, namespace: string) =>
+    secretOf(
+      { "csi.storage.k8s.io/secret-name": name, "csi.storage.k8s.io/secret-namespace": namespace },
+      "provisioner",
+      tokens,
+    );
+  assert.deepEqual(found("${pvc.name}-key", "${pvc.namespace}"), { name: "kube-system-key", namespace: "ns" });
+  assert.match(String(found("key", "${pvc.name}")), /invalid tokens: \["pvc.name"\]/);
+  assert.match(String(found("key", "")), /must both be specified/);
+});
+
+Deno.test("allowedPlaces() puts the selected node's place first, and keeps to the class's topologies", () => {
+  const places = new Map(["a", "b", "b", "c"].map((zone, i) => [`n${i}`, { zone }]));
+  const storageClass = {
+    provisioner: "d",
+    allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["a", "b"] }] }],
+  };
+  assert.deepEqual(allowedPlaces(places, storageClass, "n2", 0), [{ zone: "b" }, { zone: "a" }]);
+  assert.match(String(allowedPlaces(places, storageClass, "n3", 0)), /"n3" is in no topology/);
+  assert.equal(allowedPlaces(new Map(), storageClass, undefined, 0), "no available topology found");
+});
