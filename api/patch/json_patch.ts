@@ -60,7 +60,7 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
         root = put(root, operation.path, clone(operation.value), "add");
         break;
       case "replace":
-        find(root, operation.path, "replace");
+        // Beyond RFC 6902, as upstream's library: a missing member of an object is added. CSI's sidecars rely on it.
         root = put(root, operation.path, clone(operation.value), "replace");
         break;
       case "test":
@@ -159,7 +159,7 @@ function put(root: unknown, path: string, value: unknown, op: "add" | "replace" 
   const { parent, last } = parentOf(root, path, op);
   if (Array.isArray(parent)) {
     const at = position(parent, last, op !== "replace");
-    if (at < 0 || at > parent.length) throw missing(op, path);
+    if (at < 0 || at > parent.length - (op === "replace" ? 1 : 0)) throw missing(op, path);
     parent.splice(at, op === "replace" ? 1 : 0, value);
   } else if (isRecord(parent)) {
     setOwn(parent, last, value);

@@ -268,3 +268,9 @@ Deno.test("applyStrategicMergePatch() equals a dumb twin over random lists: ever
     deepEqual(again, result, "a patch applied twice changes nothing the second time");
   }
 });
+
+Deno.test("applyJsonPatch() replaces a missing member, but no missing item and nothing in a missing parent, as kube-apiserver", () => {
+  const replace = (path: string) => applyJsonPatch({ list: [0] }, [{ op: "replace", path, value: 1 }]);
+  deepEqual(replace("/new"), { list: [0], new: 1 });
+  for (const path of ["/new/below", "/list/1", "/list/-"]) throws(() => replace(path), PatchError);
+});
