@@ -5,6 +5,7 @@ import { CorefileError } from "../../addons/dns/core/corefile.ts";
 import { decodeMessage, encodeMessage, MessageError } from "../../addons/dns/core/wire.ts";
 import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { readRequest, readResponse, requestText } from "../../addons/ingress/core/http1.ts";
+import { readPem, writePem } from "../../api/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
 import { isAmbiguous, normalPath } from "../../addons/ingress/core/paths.ts";
 import { readBulk } from "../../addons/logging/core/bulk.ts";
@@ -396,6 +397,10 @@ const texts: readonly Target[] = [
   target("netlink answers", bytesLike([deleteTableMessage("table")]), (input) => {
     forgetUdpFlows({ maxBytes: 4096, exchange: () => input }, () => true);
   }, [NetlinkError]),
+  target("PEM", bytesLike([utf8("a\n-----BEGIN A-----\nB: c\n\nAAAA\n-----END A-----\n")]), (input) => {
+    const written = readPem(fromUtf8(input)).map(writePem).join("");
+    equal(readPem(written).map(writePem).join(""), written);
+  }, []),
   target("Corefile", bytesLike([utf8(defaultCorefile)]), (input) => void readCorefile(fromUtf8(input)), [
     CorefileError,
   ]),

@@ -11,7 +11,7 @@ import { type FaultDeps, faultyClient } from "./faults.ts";
 import type { Play } from "./play.ts";
 import { faultyDriver } from "./storage_stories.ts";
 
-export const featureGates = ["StorageVersionMigrator"] as const;
+export const featureGates = ["ClusterTrustBundle", "StorageVersionMigrator"] as const;
 
 const timers = {
   leaseDurationMs: 60_000,

@@ -33,6 +33,7 @@ export const stories: Readonly<Record<string, Story>> = {
   devices,
   attachments,
   copies,
+  bundles,
 };
 
 async function quota({ truth, client, make, reach, end, insist }: Stage): Promise<void> {
@@ -217,4 +218,15 @@ async function devices({ truth, client, make, change, reach, end, insist }: Stag
     spec: { devices: [{ name: "d", taints: [{ key: "hot", effect: "NoExecute" }] }] },
   });
   await end("pod and claims", () => [pod(), all().length], [undefined, 0]);
+}
+
+async function bundles({ truth, make, change, reach, end, insist }: Stage): Promise<void> {
+  const all = () => truth.list(r.clusterTrustBundles);
+  const texts = () => all().map((each) => dig(each, "spec", "trustBundle"));
+  truth.on(r.clusterTrustBundles, () => insist(all().length > 0, "an old bundle stays until the new one is there"));
+  const spec = { signerName: "kubernetes.io/kube-apiserver-serving", trustBundle: "former" };
+  await make(r.clusterTrustBundles, "kubernetes.io:kube-apiserver-serving:former", { spec });
+  await reach("bundles", texts, ["CA"]);
+  await change(r.clusterTrustBundles, all()[0]?.metadata?.name ?? "", { spec });
+  await end("bundles", texts, ["CA"]);
 }
