@@ -41,7 +41,10 @@ export async function runExperiment(
     await probes?.stop();
     const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, watching[0]?.from ?? "");
     const deadline = performance.now() + limits.drainMs;
-    while (!watchers.every((each) => atLeast(each.seen, acknowledged)) && performance.now() < deadline) {
+    // A delete through the API, and a write of unknown outcome, have versions that only watchers know.
+    const newest = () =>
+      watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
+    while (!watchers.every((each) => atLeast(each.seen, newest())) && performance.now() < deadline) {
       await timers.sleep(20, config.signal);
     }
     const replayed = await subject.replay(watching[0]?.from ?? "", acknowledged);

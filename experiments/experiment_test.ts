@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { toolPlatform } from "../cluster/lifecycle.ts";
+import { runExperiment } from "./experiment.ts";
+import type { Subject } from "./subject.ts";
+import { judgeWatches, type WatcherConfig } from "./watchers.ts";
+
+Deno.test("runExperiment() waits for a slow watcher to see a last delete, whose answer names no version", async () => {
+  const platform = toolPlatform();
+  const { timers } = platform;
+  const watcher = (delayMs: number): WatcherConfig => ({
+    from: "1",
+    relist: async () => "1",
+    async open(from, onEvent, _onProgress, signal) {
+      if (delayMs > 0) await timers.sleep(delayMs, signal);
+      if (from === "1") onEvent({ type: "DELETED", key: "a", value: "", resourceVersion: "2" });
+      return "ended";
+    },
+  });
+  const subject: Subject = {
+    title: "two watchers",
+    timers: "fast",
+    clients: [{ perform: async () => ({ kind: "done", known: null, version: null }) }],
+    watchers: async () => [watcher(0), watcher(200)],
+    inject: () => Promise.reject(new Error("nothing is broken here")),
+    awaitRecovery: async () => {},
+    probes: async () => null,
+    replay: async () => null,
+    close: async () => {},
+  };
+  const { watches } = await runExperiment(
+    subject,
+    { scenario: "leader-kill", repeat: 0, rate: 1, seed: 1, onRun() {}, signal: new AbortController().signal },
+    { ...platform, timers: { ...timers, sleep: (_, signal) => timers.sleep(5, signal) } },
+  );
+  assert.equal(judgeWatches(watches, []).gaps, 0);
+});
