@@ -57,6 +57,8 @@ export interface Verdict {
   readonly acknowledged: number;
   readonly lost: number;
   readonly watchErrors: number;
+  /** As `cluster chaos run` prints it, with the counterexample if there is one. */
+  readonly report: string;
 }
 
 /** `POST /faults`. The target of `trial` is a scenario, `heal` has none, that of the others is a component. */

@@ -74,9 +74,15 @@ export const ownCluster: Stories = {
     await admin.click("Run");
     await admin.sees(/^fault store-\d/);
     await admin.sees(/^store-\d leads/);
-    // On a starved machine the search for an order may give up.
-    await admin.sees(/Passed: linearizable|Undecided/);
-    await admin.sees(/ 0 of [1-9][\d,]* writes lost · 0 watch errors/);
+
+    await admin.sees(/ 0 of [1-9][\d,]* writes lost/);
+    // Whether the cluster deserves green is for the chaos tests to say; the page must tell what the judges found.
+    const badge = await admin.find("region", "Failover").locator(".badge").innerText();
+    await admin.click("Report");
+    const report = await admin.page.getByRole("dialog").innerText();
+    assert.match(report, /VERDICT/);
+    assert.deepEqual([badge === "Linearizable", badge === "Failed"], [/ GREEN /.test(report), / RED /.test(report)]);
+    await admin.page.keyboard.press("Escape");
   },
 
   async "a store that has lost its quorum is shown, and healed"(admin) {

@@ -2,6 +2,7 @@ import type { Trial, TrialMark, Verdict } from "../../../addons/dashboard/mod.ts
 import { analyse } from "../../../experiments/analysis.ts";
 import { apiSubject } from "../../../experiments/api_subject.ts";
 import { runExperiment } from "../../../experiments/experiment.ts";
+import { reportText } from "../../../experiments/report_text.ts";
 import type { Scenario } from "../../../experiments/scenarios.ts";
 import { isAckedWrite } from "../../../experiments/strikes.ts";
 import type { Subject } from "../../../experiments/subject.ts";
@@ -16,6 +17,8 @@ export interface RunningTrial {
 
 /** Requests a second. */
 const rate = 100;
+/** The supervisor holds a killed process for ready until it has heard of its end. */
+const noticeMs = 300;
 
 /** `cluster chaos run SCENARIO --repeat 1`, told while it runs. */
 export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
@@ -38,6 +41,7 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
       return subject.inject(...args);
     },
     async awaitRecovery() {
+      if (marks.has("fault")) await platform.timers.sleep(Math.max(0, faultAt + noticeMs - clock.monotonic()));
       await subject.awaitRecovery();
       if (marks.has("fault")) mark("recovered", clock.monotonic());
     },
@@ -61,7 +65,8 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
         if (newLeader !== null) mark("leader", newLeader.at, newLeader.name);
       },
     }, platform);
-    const { runs: [timeline], watches, ...report } = analyse(recording);
+    const report = analyse(recording);
+    const { runs: [timeline], watches } = report;
     if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
     if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
     // The winner's own log knows sooner than the supervisor does.
@@ -73,6 +78,7 @@ export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Plat
       acknowledged: report.acknowledgedWrites,
       lost: report.lostAcknowledgedWrites,
       watchErrors: watches.gaps + watches.duplicates + watches.disorders,
+      report: reportText(report),
     };
   }
 

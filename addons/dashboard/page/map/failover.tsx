@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { PlaneView, Trial, TrialMark } from "../../types.ts";
-import { Badge, Button, Card, Choice, Problem, useSize } from "../ui/parts.tsx";
+import { Badge, Button, Card, Choice, Dialog, Problem, useSize } from "../ui/parts.tsx";
 import { count, t } from "../ui/words.ts";
 
 const scenarioWords: Readonly<Record<string, string>> = {
@@ -21,7 +21,7 @@ const markWords = {
 } as const satisfies Record<TrialMark["what"], string>;
 
 const conclusions = {
-  green: ["good", t("Passed: linearizable")],
+  green: ["good", t("Linearizable")],
   red: ["bad", t("Failed")],
   undecided: ["warn", t("Undecided")],
 } as const;
@@ -70,6 +70,7 @@ export function Failover({ view: { scenarios, trial }, mayRun, onRun }: Failover
 }
 
 function Outcome({ outcome }: Pick<Trial, "outcome">) {
+  const [isOpen, setOpen] = useState(false);
   if (outcome === null) return <Badge tone="plain">{t("Running…")}</Badge>;
   if ("error" in outcome) return <Problem text={outcome.error} />;
   const { conclusion, gapMs, lost, acknowledged, watchErrors } = outcome;
@@ -77,9 +78,15 @@ function Outcome({ outcome }: Pick<Trial, "outcome">) {
   return (
     <>
       <Badge tone={tone}>{words}</Badge>
-      <small>
+      <small class="grows">
         {t("back in {0} ms · {1} of {2} writes lost · {3} watch errors", gapMs ?? "–", lost, acknowledged, watchErrors)}
       </small>
+      <Button look="link" onClick={() => setOpen(true)}>{t("Report")}</Button>
+      {isOpen && (
+        <Dialog title={t("Report")} onClose={() => setOpen(false)}>
+          <pre tabIndex={0}>{outcome.report}</pre>
+        </Dialog>
+      )}
     </>
   );
 }

@@ -7,7 +7,7 @@ export type Measure = keyof Amounts;
 export const shades = 8;
 /** A cell of this width has room for words. */
 const labelledPx = 96;
-const cellPxMax = 200;
+const cellPxMax = 170;
 
 /** Draws nodes as a grid on a canvas, each again only when it looks different. */
 export class HeatPainter {
@@ -21,7 +21,7 @@ export class HeatPainter {
 
   constructor(canvas: HTMLCanvasElement, { width, height }: { width: number; height: number }, cells: number) {
     let side = cellPxMax;
-    const heightOf = (side: number) => side >= labelledPx ? Math.min(side, 96) : side;
+    const heightOf = (side: number) => side >= labelledPx ? Math.min(side, 125) : side;
     while (side > 1 && Math.floor(width / side) * Math.floor(height / heightOf(side)) < cells) side--;
     this.columns = Math.max(1, Math.floor(width / side));
     // Small cells lie on whole pixels, or the gaps between them would flicker.
@@ -55,7 +55,7 @@ export class HeatPainter {
     const shade = Math.min(shades - 1, Math.ceil(heat * (shades - 1)));
     const trouble = cell.state === "notReady" ? "bad" : cell.state === "cordoned" ? "warn" : null;
     const words = this.#height >= labelledPx ? wordsOf(cell, measure) : "";
-    const look = words || trouble ? `${trouble}${shade}${words}` : shade;
+    const look = words || trouble ? `${trouble}${shade}${words} ${cell.requested.pods} ${cell.unready}` : shade;
     const context = this.#context;
     if (context === null || this.#drawn[index] === look) return;
     this.#drawn[index] = look;
@@ -79,11 +79,35 @@ export class HeatPainter {
       );
       context.font = `600 20px ${this.#font}`;
       context.fillText(words, left + 12, top + height - 14, width - 24);
+      paintPods(context, cell, { left: left + 12, top: top + 34, width: width - 24, height: height - 70 });
     } else if (trouble !== null) {
       // Not by colour alone.
       const [across, down] = trouble === "bad" ? [2, height / 2] : [width / 2, 2];
       context.fillRect(left + (width - across) / 2, top + (height - down) / 2, across, down);
     }
+  }
+}
+
+/** A dot for each pod that there is room for; first, and hollow, those that are not ready. */
+function paintPods(
+  context: CanvasRenderingContext2D,
+  { requested, unready }: Cell,
+  room: ReturnType<HeatPainter["box"]>,
+): void {
+  const pitch = 12;
+  const columns = Math.floor(room.width / pitch);
+  context.strokeStyle = context.fillStyle;
+  for (let i = 0; i < Math.min(requested.pods, columns * Math.floor(room.height / pitch)); i++) {
+    context.beginPath();
+    context.arc(
+      room.left + i % columns * pitch + 4,
+      room.top + Math.floor(i / columns) * pitch + 6,
+      3.5,
+      0,
+      2 * Math.PI,
+    );
+    if (i < unready) context.stroke();
+    else context.fill();
   }
 }
 

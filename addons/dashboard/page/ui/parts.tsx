@@ -54,7 +54,7 @@ export function Table({ heads, rows }: { heads: readonly string[]; rows: readonl
 }
 
 interface ButtonProps {
-  readonly look?: "primary" | "danger" | "quiet";
+  readonly look?: "primary" | "danger" | "quiet" | "link";
   readonly icon?: keyof typeof icons;
   /** Where it shows no words. */
   readonly label?: string;
