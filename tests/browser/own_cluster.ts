@@ -31,6 +31,15 @@ export const ownCluster: Stories = {
     await admin.sees(/exit code.* 7/);
   },
 
+  async "the scheduler says why a pod is on its node, and why another is on none"(admin) {
+    kubectl('run picky --image=sauropod.dev/pause:1 --overrides={"spec":{"nodeSelector":{"disk":"none"}}}');
+    await admin.click("Why here?", "link");
+    await admin.sees(/It (went to|is on) worker-1/);
+    kubectl("wait --for=condition=PodScheduled=false pod/picky --timeout=90s");
+    await admin.go("pods?namespace=default&name=picky&tab=why");
+    await admin.find("row", /worker-1.*NodeAffinity/).waitFor();
+  },
+
   async "the add-on's pod serves the same page, to those with a token"(admin) {
     kubectl("-n kube-system rollout status deployment/dashboard --timeout=120s");
     const address = kubectl("-n kube-system get pods -l k8s-app=dashboard -o jsonpath={.items[0].status.podIP}");
@@ -48,7 +57,7 @@ export const ownCluster: Stories = {
     kubectl("cordon worker-1");
     await admin.sees("1 cordoned");
     await admin.page.getByRole("application").press("Home");
-    await admin.sees(/worker-1 · .* \d pods/);
+    await admin.sees(/worker-1 · .* \d+ pods/);
     await admin.page.keyboard.press("Enter");
     await admin.find("link", "talker").waitFor();
     await admin.click("Uncordon");

@@ -22,7 +22,8 @@ export function Logs({ object: pod }: Shown) {
   const pane = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
   const containers = containersOf(pod);
-  const instance = dig(containers.find(({ name }) => name === query.container)?.status, "containerID");
+  const status = containers.find(({ name }) => name === query.container)?.status;
+  const instance = `${dig(status, "containerID")} ${dig(status, "state", "running", "startedAt")}`;
 
   useTask(async (signal) => {
     const decoder = new TextDecoder();

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { encodeYaml } from "../../../../api/codec/yaml.ts";
-import { equalJson, type Json } from "../../../../api/json_value.ts";
+import { dig, equalJson, type Json } from "../../../../api/json_value.ts";
 import { editable, rebase, replacement } from "../../core/edit.ts";
 import { api, codeOf, pause, withQuery } from "../data/api.ts";
 import { useAction, useAnswer, useScope } from "../data/hooks.ts";
@@ -30,6 +30,8 @@ export function Yaml(shown: Shown) {
   const mayUpdate = useMayDo(shown, "update");
   const now = useAnswer(async (signal) => at === null ? null : await api(path, { signal }), [at]).value;
   const base = editable(shown.object);
+  const compared = (object: unknown) =>
+    encodeYaml({ apiVersion: base.apiVersion, kind: base.kind, ...editable(object), status: dig(object, "status") });
   if (isEditing && at === null) {
     return (
       <Editing
@@ -49,8 +51,8 @@ export function Yaml(shown: Shown) {
       {now
         ? (
           <Editor
-            original={encodeYaml(base)}
-            text={encodeYaml({ apiVersion: base.apiVersion, kind: base.kind, ...editable(now) })}
+            original={compared(shown.object)}
+            text={compared(now)}
           />
         )
         : <Editor text={encodeYaml(shown.object)} />}

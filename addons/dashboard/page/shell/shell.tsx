@@ -1,8 +1,8 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Identity } from "../../types.ts";
 import { messageOf, pause } from "../data/api.ts";
-import { ScopeContext, useAnswer, useLive, useScope, useTask } from "../data/hooks.ts";
-import { discover, type Kind, pathOf } from "../data/kinds.ts";
+import { ScopeContext, useAnswer, useLive, useScope, useTask, useTick } from "../data/hooks.ts";
+import { corePath, discover, type Kind, pathOf } from "../data/kinds.ts";
 import { CensusFeed } from "../map/census_feed.ts";
 import { Overview } from "../map/overview.tsx";
 import { Detail } from "../objects/detail.tsx";
@@ -15,6 +15,8 @@ import { Sidebar } from "./sidebar.tsx";
 import { TimeSlider } from "./time_slider.tsx";
 
 const toastMs = 5_000;
+/** For extension apiservers, and for users who may not watch definitions. */
+const rediscoverMs = 60_000;
 
 export function Shell({ identity }: { identity: Identity }) {
   const [hash, setHash] = useState(location.hash);
@@ -77,7 +79,8 @@ export function Shell({ identity }: { identity: Identity }) {
   }
 
   const scope = useMemo(() => ({ identity, kinds, namespace, at, say }), [kinds, namespace, at]);
-  const shownPath = kind === undefined ? "/api/v1/nodes" : pathOf(kind, { namespace: place.namespace ?? namespace });
+  const onMap = namespace === "" ? corePath("nodes") : corePath("pods", { namespace });
+  const shownPath = kind === undefined ? onMap : pathOf(kind, { namespace: place.namespace ?? namespace });
   return (
     <ScopeContext.Provider value={scope}>
       <Sidebar current={id} isOpen={overlay === "menu"} />
@@ -118,6 +121,7 @@ export function Shell({ identity }: { identity: Identity }) {
 
 /** Asked again when a definition changes, and until the API answers. */
 function useKinds() {
+  const tick = useTick(rediscoverMs);
   const [state, set] = useState<{ kinds: readonly Kind[]; error?: string }>({ kinds: [] });
   const { items } = useLive({
     path: "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
@@ -136,7 +140,7 @@ function useKinds() {
         await pause(2_000);
       }
     }
-  }, [items.map(({ object }) => object?.metadata?.resourceVersion).join()]);
+  }, [items.map(({ object }) => object?.metadata?.resourceVersion).join(), tick]);
   return state;
 }
 
