@@ -49,6 +49,7 @@ export class Link {
   #reader = new MessageReader();
   #news: LeaderNews | null = null;
   #nextId = 1;
+  #sweepAtMs = 0;
   #heardMs = 0;
   #sweep: Timer | null = null;
   #redial: Timer | null = null;
@@ -84,6 +85,8 @@ export class Link {
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
       this.#pending.set(id, { resolve, reject, deadlineMs });
+      const latestMs = Math.max(deadlineMs, this.#deps.clock.monotonic()) + storeLimits.clientSweepMs;
+      if (latestMs < this.#sweepAtMs) this.#scheduleSweep();
       sendMessage(connection, pack([kind, id, ...args]));
     });
   }
@@ -175,8 +178,14 @@ export class Link {
     for (const each of pending) each.reject(new LostError(message));
   }
 
+  /** For when something may be overdue, so that an idle link wakes nobody ten times a second. */
   #scheduleSweep(): void {
-    this.#sweep = this.#deps.timers.schedule(storeLimits.clientSweepMs, () => {
+    let dueMs = this.#heardMs + storeLimits.clientSilenceMs;
+    for (const { deadlineMs } of this.#pending.values()) dueMs = Math.min(dueMs, deadlineMs);
+    const nowMs = this.#deps.clock.monotonic();
+    this.#sweepAtMs = Math.max(dueMs, nowMs + storeLimits.clientSweepMs);
+    this.#sweep?.cancel();
+    this.#sweep = this.#deps.timers.schedule(this.#sweepAtMs - nowMs, () => {
       const now = this.#deps.clock.monotonic();
       if (now - this.#heardMs > storeLimits.clientSilenceMs) return this.#drop("it has been silent too long");
       for (const [id, each] of this.#pending) {
