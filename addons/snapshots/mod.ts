@@ -1,9 +1,8 @@
 /** The snapshot API and a class for the cluster's own volumes. The controller manager does the work: there is no pod. */
-import { customResourceDefinitions, type ResourceInfo } from "../../api/resources.ts";
 import * as api from "../../api/snapshots.ts";
 import { localProvisioner } from "../../api/volume_binding.ts";
 import { type Manifest, manifest, partOfRole, rule } from "../common/manifests.ts";
-import { about, type Check, object, oneOf, type Schema, string, text } from "../ingress/definitions/schema.ts";
+import { about, type Check, definer, object, oneOf, type Schema, string, text } from "../common/definitions.ts";
 
 export function snapshotObjects(): Manifest[] {
   const state = { ReadyToUse: ".status.readyToUse" };
@@ -126,27 +125,4 @@ const content = about(
   }),
 );
 
-/** Definitions in a group of k8s.io must name its review. */
-const annotations = { "api-approved.kubernetes.io": "https://github.com/kubernetes-csi/external-snapshotter/pull/814" };
-
-function definition(info: ResourceInfo, openAPIV3Schema: Schema, columns: Readonly<Record<string, string>>): Manifest {
-  const { group, version, kind, resource: plural, singular, shortNames } = info;
-  const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
-    .map(([name, jsonPath]) => ({ name, jsonPath, type: jsonPath.includes("creationTime") ? "date" : "string" }));
-  const subresources = info.subresources.includes("status") ? { status: {} } : {};
-  return manifest(customResourceDefinitions, { name: `${plural}.${group}`, annotations }, {
-    spec: {
-      group,
-      scope: info.namespaced ? "Namespaced" : "Cluster",
-      names: { kind, plural, singular, shortNames },
-      versions: [{
-        name: version,
-        served: true,
-        storage: true,
-        schema: { openAPIV3Schema },
-        subresources,
-        additionalPrinterColumns,
-      }],
-    },
-  });
-}
+const definition = definer("https://github.com/kubernetes-csi/external-snapshotter/pull/814");
