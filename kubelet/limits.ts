@@ -14,6 +14,8 @@ export const logPollBusyMs = 100;
 export const logPollQuietMs = 1000;
 /** How often a client that follows a log is served. */
 export const logFollowMs = 100;
+/** How long the removal of a container waits for those who follow its log to reach the end. */
+export const logHoldMs = 5_000;
 /** And one who types at a terminal, and waits for the echo. */
 export const terminalFollowMs = 15;
 

@@ -197,6 +197,8 @@ export interface ContainerRuntime {
   resizeTerminal?(id: string, size: TerminalSize): Promise<void>;
   /** Brings what the container has written so far into its log. */
   flushLog(id: string): Promise<void>;
+  /** Removing the container waits for `read`, up to `limits.logHoldMs`. Absent: its last lines may go unread. */
+  holdLog?(id: string, read: Promise<void>): void;
   /** `cursor` null: from the start of the newest file. */
   readLog(id: string, cursor: LogCursor | null): Promise<LogChunk>;
 

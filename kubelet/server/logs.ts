@@ -110,11 +110,14 @@ export function logBody(
 ): ReadableStream<Uint8Array> {
   const abort = new AbortController();
   const chunks = chosen(runtime, id, options, abort.signal, deps.timers);
+  const read = Promise.withResolvers<void>();
+  if (options.follow) runtime.holdLog?.(id, read.promise);
   let ended = false;
   function end(): void {
     if (ended) return;
     ended = true;
     abort.abort(new Error("the log was read"));
+    read.resolve();
     deps.onEnd();
   }
   return new ReadableStream({

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { PeerIdentity, WebSocketChannel } from "../../platform/mod.ts";
+import { settle } from "../../platform/testing.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { containerConfig, sandboxConfig } from "../runtime/contract.ts";
 import type { LocalRuntime } from "../runtime/local/runtime.ts";
@@ -184,6 +185,22 @@ Deno.test("containerLogs dates a long line once, though the log has it in parts"
     const text = await (await ask("/containerLogs/default/web/main?follow=true&timestamps=true")).text();
     assert.ok(/^\S+Z 0{40000}\n\S+Z next\n$/.test(text));
   }));
+
+Deno.test("containerLogs?follow has the last words of a container that is removed as soon as it ends", () =>
+  withPod(
+    ["sh", "-c", "trap 'echo goodbye; exit' TERM; echo hello; sleep 600 & wait"],
+    async ({ ask, runtime, id }) => {
+      let [text, removing] = ["", Promise.resolve()];
+      for await (const bytes of (await ask("/containerLogs/default/web/main?follow=true")).body ?? []) {
+        if ((text += fromUtf8(bytes)) !== "hello\n") continue;
+        await runtime.stopContainer(id, 60_000);
+        removing = runtime.removeContainer(id);
+        await settle();
+      }
+      await removing;
+      assert.equal(text, "hello\ngoodbye\n");
+    },
+  ));
 
 Deno.test("containerLogs?follow shows lines as they come and stops when the reader goes", () =>
   withPod([

@@ -1,4 +1,4 @@
-import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Clock, Disk, DiskFile, Log, Timer, Timers } from "../../../platform/mod.ts";
 import { formatLog, type LogStream } from "../../core/cri_log.ts";
 import * as limits from "../../limits.ts";
@@ -91,6 +91,10 @@ export class LogPump {
 
   async read(cursor: LogCursor | null): Promise<LogChunk> {
     const { disk } = this.#deps;
+    // Who follows a quiet log asks ten times a second.
+    if (cursor?.generation === this.#generation && cursor.offset === this.#logBytes) {
+      return { bytes: emptyBytes, cursor };
+    }
     let { generation, offset } = cursor ?? { generation: this.#generation, offset: 0 };
     for (;;) {
       const current = generation >= this.#generation;

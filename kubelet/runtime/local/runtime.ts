@@ -59,6 +59,8 @@ interface Live {
   readonly ended: PromiseWithResolvers<void>;
   /** Execs under way: they end with the container. */
   readonly sessions: Set<ExecSession>;
+  /** Of those who follow its log: each resolves when one has done. */
+  readonly readers: Set<Promise<void>>;
   /** The last write of container.json. */
   saving: Promise<void>;
 }
@@ -289,6 +291,7 @@ export class LocalRuntime implements ContainerRuntime {
     }
     live.poll?.cancel();
     await live.pump.stop();
+    if (live.readers.size > 0) await this.#readersDone(live);
     this.#containers.delete(id);
     await this.#driver.removeContainer(live.place);
     await this.#deps.disk.remove(live.place.directory, { recursive: true });
@@ -325,6 +328,19 @@ export class LocalRuntime implements ContainerRuntime {
 
   async flushLog(id: string): Promise<void> {
     await this.#find(id).pump.flush();
+  }
+
+  holdLog(id: string, read: Promise<void>): void {
+    const readers = this.#containers.get(id)?.readers;
+    readers?.add(read);
+    void read.then(() => readers?.delete(read));
+  }
+
+  async #readersDone({ readers }: Live): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const timer = this.#deps.timers.schedule(limits.logHoldMs, late.resolve);
+    await Promise.race([Promise.all(readers), late.promise]);
+    timer.cancel();
   }
 
   readLog(id: string, cursor: LogCursor | null): Promise<LogChunk> {
@@ -426,6 +442,7 @@ export class LocalRuntime implements ContainerRuntime {
       isAwaited: false,
       ended: Promise.withResolvers(),
       sessions: new Set(),
+      readers: new Set(),
       saving: Promise.resolve(),
     };
     this.#containers.set(container.id, live);
