@@ -2,13 +2,8 @@
 
 /** metav1.Time: `2006-01-02T15:04:05Z`. Fractions of a second are cut off. */
 export function formatTime(unixMs: number): string {
-  const second = Math.floor(unixMs / 1000);
-  if (second !== last.second) last = { second, text: `${new Date(second * 1000).toISOString().slice(0, 19)}Z` };
-  return last.text;
+  return `${new Date(Math.floor(unixMs / 1000) * 1000).toISOString().slice(0, 19)}Z`;
 }
-
-/** Each write asks for the present second several times. */
-let last = { second: NaN, text: "" };
 
 /** RFC 3339 as a clock of that time zone shows it, with the zone's offset. @param timeZone IANA name */
 export function formatZonedTime(unixMs: number, timeZone: string): string {
