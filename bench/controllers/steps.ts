@@ -11,8 +11,8 @@ import { controllerSteps } from "./names.ts";
 
 const writers = 32;
 const patienceMs = 300_000;
-/** For the Events of what went before to be written. */
-const settleMs = 10_000;
+/** For the Events of what went before to be written, and for the one full collection that V8 makes when work ends. */
+const settleMs = 30_000;
 const idleMs = 10_000;
 
 export interface Ground {

@@ -9,8 +9,9 @@ export function hollowNodes(entry: Entry): Component {
   const { spec, timers, platform } = entry;
   const tls = readIdentity("hollow-nodes");
   const transport = apiTransport(entry, { tls });
-  // Thousands of nodes: heartbeats and pod statuses leave together.
-  const client = createRestClient(createBatchingTransport(transport), {
+  // Thousands of nodes: their writes leave together. Heartbeats apart, or a burst of pods would make nodes seem lost.
+  const [heartbeats, others] = [createBatchingTransport(transport), createBatchingTransport(transport)];
+  const client = createRestClient((path, init) => (path.includes("/leases") ? heartbeats : others)(path, init), {
     encoding: "msgpack",
     userAgent: "sauropod-hollow-nodes",
   });
