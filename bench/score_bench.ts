@@ -76,7 +76,10 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
   const pods = candidates();
   const hash = hashOf(evaluator, snapshot, pods);
   const touched = podInfo(pod("touch", { requests: { cpu: "1m" } }));
-  const podsPerRound = Math.max(8, Math.floor((quick ? 2e4 : way === "plugins" ? 2e5 : 2e6) / count));
+  const podsPerRound = Math.max(
+    8,
+    Math.floor((quick ? 2e4 : way === "plugins" ? 2e5 : way === "alike" ? 2e7 : 2e6) / count),
+  );
   const rounds: number[] = [];
   for (let round = 0; round < (quick ? 3 : 15); round++) {
     const start = performance.now();
