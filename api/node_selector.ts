@@ -107,7 +107,7 @@ export function matchesRequired(affinity: CompiledAffinity, node: Readonly<Node>
 }
 
 /** Whether one of the selector's terms holds for the node. */
-export function matchesNodeSelector({ nodeSelectorTerms }: Readonly<NodeSelector>, node: Readonly<Node>): boolean {
+export function matchesNodeSelector({ nodeSelectorTerms = [] }: Readonly<NodeSelector>, node: Readonly<Node>): boolean {
   return nodeSelectorTerms.some((each) => {
     const term = compileTerm(each);
     return term !== null && matchesTerm(term, node);

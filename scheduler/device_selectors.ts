@@ -45,7 +45,7 @@ export async function loadSelectors(): Promise<Selects> {
         device: new Map<Key, Value>([
           ["driver", driver],
           ["attributes", byDomain(driver, device.attributes, attribute)],
-          ["capacity", byDomain(driver, device.capacity, ({ value }) => new QuantityValue(parseQuantity(value)))],
+          ["capacity", byDomain(driver, device.capacity, ({ value = "0" }) => new QuantityValue(parseQuantity(value)))],
           ["allowMultipleAllocations", device.allowMultipleAllocations ?? false],
         ]),
       });

@@ -101,3 +101,20 @@ Deno.test("a claim with a wrong selector, or whose search would not end, is told
   assert.match(`${it.eventsOf("hard")[0]?.message}`, /timed out trying to allocate devices/);
   assert.equal(await it.where("easy"), "n1");
 });
+
+Deno.test("slices that the API took and that lack fields do not keep a claim from other devices", async () => {
+  await using it = await withDevices({ n1: [{ name: "good", capacity: { m: { value: "9" } } }] });
+  const devices = [{ name: "x", capacity: { m: {} } }, {
+    name: "y",
+    capacity: { m: { value: "1", requestPolicy: { validRange: {} } } },
+  }];
+  for (const [name, reach] of Object.entries({ a: { nodeSelector: {} }, b: { allNodes: true } })) {
+    await it.api.client.create(resourceSlices, {
+      metadata: { name },
+      spec: { driver, pool: { name, resourceSliceCount: 1 }, devices, ...reach },
+    });
+  }
+  await it.ask("a", asking({ capacity: { requests: { m: "2" } } }));
+  await it.settle();
+  assert.equal(await it.devicesOf("a"), "good");
+});

@@ -73,3 +73,13 @@ Deno.test("a volume is made where its driver has room", async () => {
   await offer("a", "1Gi");
   assert.equal(await it.verdict("second"), "a");
 });
+
+Deno.test("topologies that the API took and that make no sense match no node", async () => {
+  await using lacking = await withClass({ allowedTopologies: [{ matchLabelExpressions: [{ key: host }] }] });
+  assert.match(await lacking.verdict("p"), /didn't find available/);
+  await using odd = await withClass({});
+  await odd.create(resources.csiDrivers, "csi", { spec: { storageCapacity: true } });
+  const nodeTopology = { matchExpressions: [{ key: host, operator: "Like" }] };
+  await odd.create(resources.csiStorageCapacities, "c", { storageClassName: "disk", capacity: "1Ti", nodeTopology });
+  assert.match(await odd.verdict("p"), /did not have enough free storage/);
+});

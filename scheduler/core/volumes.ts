@@ -9,7 +9,7 @@ import type {
   Volume,
   VolumeAttachment,
 } from "../../api/gen/types.ts";
-import { matchesLabelSelector } from "../../api/labels.ts";
+import { matchesLabelSelector, validateLabelSelector } from "../../api/labels.ts";
 import { parseQuantity } from "../../api/quantity.ts";
 import {
   bestVolume,
@@ -140,7 +140,11 @@ function unboundClaim(
     storageClass,
     selected: promised.get(key)?.node ?? marked,
     free: volumes.byIndex("free", name).filter(({ metadata }) => !taken.has(metadata?.name)),
-    room: tells ? capacities.byIndex("class", name).filter(holdsIt) : null,
+    room: tells
+      ? capacities.byIndex("class", name).filter((each) =>
+        holdsIt(each) && validateLabelSelector(each.nodeTopology, "").length === 0
+      )
+      : null,
   };
 }
 
@@ -155,7 +159,7 @@ function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>
   }
   return allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions: all = [] }) =>
-      all.length > 0 && all.every(({ key, values }) => values.some((value) => value === labelOf(node, key)))
+      all.length > 0 && all.every(({ key, values = [] }) => values.some((value) => value === labelOf(node, key)))
     );
 }
 

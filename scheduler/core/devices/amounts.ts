@@ -30,12 +30,12 @@ export function consumption(offer: Offer, requests: Amounts = {}): Amounts | nul
 
 function roundedUp(
   asked: string | undefined,
-  { value, requestPolicy: policy = {} }: DeviceCapacity,
+  { value = "0", requestPolicy: policy = {} }: DeviceCapacity,
 ): string | undefined {
   if (asked === undefined) return policy.default ?? value;
   if (policy.validValues?.length) return policy.validValues.find((each) => nanos(each) >= nanos(asked));
   if (policy.validRange === undefined) return asked;
-  const { min, max = value, step = "0" } = policy.validRange;
+  const { min = "0", max = value, step = "0" } = policy.validRange;
   if (nanos(asked) <= nanos(min)) return min;
   const [least = 0n, size = 0n, wanted = 0n] = [min, step, asked].map((each) => bigValue(parseQuantity(each)));
   const amount = size <= 0n ? asked : formatQuantity(
