@@ -80,13 +80,16 @@ function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, q
     8,
     Math.floor((quick ? 2e4 : way === "plugins" ? 2e5 : way === "alike" ? 2e7 : 2e6) / count),
   );
+  let moves = 0;
   const rounds: number[] = [];
   for (let round = 0; round < (quick ? 3 : 15); round++) {
     const start = performance.now();
     for (let i = 0; i < podsPerRound; i++) {
       // One node changed since the last pod, as a bind changes it.
       const name = `node-${i % count}`;
-      snapshot.setPod(touched, name);
+      // Under one key again and again, V8's Map gets slower with each time.
+      snapshot.removePod(`${moves}`);
+      snapshot.setPod({ ...touched, uid: `${++moves}` }, name);
       const evaluation = evaluator.evaluate(snapshot, pods[way === "alike" ? 0 : i % pods.length] ?? touched);
       if (evaluation.feasible > 0) evaluation.pick(0);
     }

@@ -44,6 +44,12 @@ export function decide(
   const { evaluator, random } = deps;
   snapshot.sort();
   snapshot.census.trim();
+  // Where room was made for it, it goes, though another node may be better by now.
+  const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
+  if (nominated !== undefined && new Judge(evaluator.profile, snapshot, pod).code(nominated) === 0) {
+    const nodes = [{ node: nominated.name, total: 0, scores: {} }];
+    return { ok: true, node: nominated.name, score: 0, tie: 0, ties: 1, evaluated: 1, feasible: 1, nodes };
+  }
   const evaluation = evaluator.evaluate(snapshot, pod);
   const { feasible } = evaluation;
   if (feasible === 0) {
@@ -54,14 +60,9 @@ export function decide(
     const more = remedy === undefined || remedy.kind === "preempt" ? "" : ` ${remedy.message}`;
     return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy };
   }
-  // Where room was made for it, it goes, though another node may be better by now.
-  const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
-  const isExpected = nominated !== undefined && evaluation.reason(nominated.index) === 0;
-  const ties = isExpected ? 1 : evaluation.ties;
+  const { ties } = evaluation;
   const tie = ties > 1 ? random.int(ties) : 0;
-  const { name, index } = isExpected
-    ? nominated
-    : must(snapshot.nodes[evaluation.pick(tie)], "the best score belongs to a node");
+  const { name, index } = must(snapshot.nodes[evaluation.pick(tie)], "the best score belongs to a node");
   const nodes = bestNodes(snapshot, evaluation, index, options.explain);
   return { ok: true, node: name, score: evaluation.score(index), tie, ties, evaluated, feasible, nodes };
 }

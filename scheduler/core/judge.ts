@@ -85,9 +85,7 @@ export class Judge {
   /** Null: there are none that come before this pod. */
   #amongNominated<T>(node: NodeInfo, ask: () => T): T | null {
     const { snapshot, pod } = this;
-    const before = snapshot.nominations.on(node.name).filter(({ uid, priority }) =>
-      uid !== pod.uid && priority >= pod.priority
-    );
+    const before = snapshot.nominations.before(pod, node.name);
     if (before.length === 0) return null;
     for (const other of before) snapshot.suppose(node, other, 1);
     const answer = ask();

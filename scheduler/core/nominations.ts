@@ -27,6 +27,11 @@ export class Nominations {
     return this.#byNode.get(node) ?? nobody;
   }
 
+  /** Those whose room on the node is not for this pod to take. */
+  before(pod: PodInfo, node: string): readonly PodInfo[] {
+    return this.#byNode.get(node)?.filter(({ uid, priority }) => uid !== pod.uid && priority >= pod.priority) ?? nobody;
+  }
+
   set(nomination: Nomination): void {
     const { pod, node } = nomination;
     this.delete(pod.uid);

@@ -3,6 +3,7 @@ import { Judge } from "../core/judge.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
+import { bitsAmong, reasonBits } from "../plugins/shortages.ts";
 
 /** A node's weighted score by one plugin. */
 export type Share = (node: NodeInfo) => number;
@@ -16,11 +17,13 @@ const nothing: ReadonlyMap<string, Share> = new Map();
 export class OneByOne {
   readonly #profile: Profile;
   readonly #filters: readonly ListedFilter[];
+  readonly #fitCode: number;
   readonly #scores: readonly ListedScore[];
 
   constructor(profile: Profile) {
     this.#profile = profile;
     this.#filters = profile.filters.filter(({ compiles }) => compiles === null);
+    this.#fitCode = profile.filterOf(reasonBits.pods)?.code ?? 0;
     this.#scores = profile.scores.filter(({ compiles }) => compiles === null);
   }
 
@@ -29,9 +32,11 @@ export class OneByOne {
     const { nodes, nominations } = snapshot;
     const { reasons } = engine;
     let wasAsked = this.#preselect(snapshot, pod, reasons);
+    let isFitFirst = true;
     for (const { prepare, code } of this.#filters) {
       const check = prepare(pod, snapshot);
       if (check === null) continue;
+      if (code < this.#fitCode) isFitFirst = false;
       wasAsked = true;
       for (const node of nodes) {
         const before = reasons[node.index] ?? 0;
@@ -44,7 +49,10 @@ export class OneByOne {
       wasAsked = true;
       const judge = new Judge(this.#profile, snapshot, pod);
       for (const node of nodes) {
-        if (reasons[node.index] === 0 && nominations.on(node.name).length > 0) reasons[node.index] = judge.code(node);
+        if (reasons[node.index] !== 0) continue;
+        const before = nominations.before(pod, node.name);
+        // In a wave of preemptions most nodes are spoken for, and adding up tells so for a tenth of the judge's price.
+        if (before.length > 0) reasons[node.index] = (isFitFirst && bitsAmong(before, pod, node)) || judge.code(node);
       }
     }
     if (wasAsked) sumUp(nodes.length, engine, slot);

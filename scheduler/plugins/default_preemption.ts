@@ -62,6 +62,8 @@ function search({ judge, evaluation, random }: FailedAttempt, args: DefaultPreem
     let wanted = Math.max(Math.floor(hopeful.length * minCandidateNodesPercentage / 100), minCandidateNodesAbsolute);
     const first = random.int(hopeful.length);
     for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
+      // Why the others will not do only matters while none does.
+      if (best !== null && isTooSmall(judge, node)) continue;
       const found = makeRoom(judge, node);
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
@@ -73,6 +75,17 @@ function search({ judge, evaluation, random }: FailedAttempt, args: DefaultPreem
   }
   if (best !== null) return { kind: "preempt", node: best.node.name, victims: best.victims };
   return { kind: "none", message: `preemption: ${noneAvailable(snapshot.nodes.length, reasons)}` };
+}
+
+/** Whether those who stay, and those for whom room is kept, leave too little: known without asking the filters. */
+function isTooSmall({ pod, snapshot }: Judge, node: NodeInfo): boolean {
+  let { cpu, memory } = node.allocatable;
+  for (const { priority, request } of [...node.pods.values(), ...snapshot.nominations.before(pod, node.name)]) {
+    if (priority < pod.priority) continue;
+    cpu -= request.cpu;
+    memory -= request.memory;
+  }
+  return pod.request.cpu > Math.max(cpu, 0) || pod.request.memory > Math.max(memory, 0);
 }
 
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */

@@ -41,14 +41,26 @@ function extendedBit(index: number): number {
 }
 
 export function fitBits(pod: PodInfo, node: NodeInfo): number {
-  const short = shortages(pod, node.allocatable, node.used, node.pods.size);
-  if (short.length === 0) return 0;
-  let bits = 0;
-  if (short.includes(tooManyPods)) bits |= reasonBits.pods;
-  if (short.includes(insufficient("cpu"))) bits |= reasonBits.cpu;
-  if (short.includes(insufficient("memory"))) bits |= reasonBits.memory;
-  if (short.includes(insufficient("ephemeral-storage"))) bits |= reasonBits.ephemeral;
-  return bits | extendedBits(pod, node);
+  return plainBits([], pod, node) | extendedBits(pod, node);
+}
+
+/** The same if `others` were on the node too; 0 also for a pod with extended resources, which are not added up. */
+export function bitsAmong(others: readonly PodInfo[], pod: PodInfo, node: NodeInfo): number {
+  return pod.request.extended.length === 0 ? plainBits(others, pod, node) : 0;
+}
+
+function plainBits(others: readonly PodInfo[], { request }: PodInfo, { allocatable, used, pods }: NodeInfo): number {
+  let { cpu, memory, ephemeral } = used;
+  for (const other of others) {
+    cpu += other.request.cpu;
+    memory += other.request.memory;
+    ephemeral += other.request.ephemeral;
+  }
+  let bits = pods.size + others.length + 1 > allocatable.pods ? reasonBits.pods : 0;
+  if (request.cpu > 0 && request.cpu > allocatable.cpu - cpu) bits |= reasonBits.cpu;
+  if (request.memory > 0 && request.memory > allocatable.memory - memory) bits |= reasonBits.memory;
+  if (request.ephemeral > 0 && request.ephemeral > allocatable.ephemeral - ephemeral) bits |= reasonBits.ephemeral;
+  return bits;
 }
 
 /** Which extended resources are short: few pods ask for any, so the kernel is told. */
