@@ -110,6 +110,8 @@ export function createMachine(
  * chores (lease expiry, compaction by retention). Shared by the in-memory store and the replicated member.
  */
 export class StoreFront implements Store {
+  /** It has refused a write for the quota since it started. */
+  hasMetQuota = false;
   readonly membership: Membership;
   readonly #machine: StoreMachine;
   readonly #mvcc: Mvcc;
@@ -180,6 +182,7 @@ export class StoreFront implements Store {
       return txnOf(this.#mvcc.readTxn(request));
     }
     if (this.#mvcc.bytes > this.#quotaBytes && hasPut(request)) {
+      this.hasMetQuota = true;
       this.raiseAlarm("NoSpace");
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }

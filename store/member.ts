@@ -134,6 +134,7 @@ export async function startMember(
     raised: () => machine.mvcc.alarms.list().some(({ memberId, kind }) => memberId === config.id && kind === "NoSpace"),
     raise: (member) => front.raiseAlarm("NoSpace", member),
     end: (member) => front.endAlarm("NoSpace", member),
+    hasMetQuota: () => front.hasMetQuota,
     hasRoom: async () =>
       machine.mvcc.bytes <= (config.quotaBytes ?? storeLimits.databaseBytesMax) && await replica.hasRoom(),
     tell: (member, note) => replica.tell(member, note),

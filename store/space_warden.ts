@@ -14,6 +14,7 @@ export interface SpaceWardenParts {
   readonly end: (member: string) => void;
   /** Whether this member could write on: its disk has room, and the store is not over its quota. */
   readonly hasRoom: () => Promise<boolean>;
+  readonly hasMetQuota: () => boolean;
   readonly tell: (member: string, note: Uint8Array) => void;
   readonly timers: Timers;
 }
@@ -31,6 +32,7 @@ export class SpaceWarden {
   #timer: Timer | null = null;
   #check: Timer | null = null;
   #started = false;
+  #wasFull = false;
   #closed = false;
 
   constructor(parts: SpaceWardenParts) {
@@ -38,6 +40,7 @@ export class SpaceWarden {
   }
 
   full(): void {
+    this.#wasFull = true;
     this.#timer?.cancel();
     this.#say(storeLimits.noSpaceTries);
     this.#checkLater();
@@ -61,9 +64,9 @@ export class SpaceWarden {
   }
 
   async #look(): Promise<void> {
-    const { id, leaderId, raised, end, hasRoom, tell } = this.#parts;
+    const { id, leaderId, raised, end, hasRoom, hasMetQuota, tell } = this.#parts;
     this.#check = null;
-    if (!raised()) return;
+    if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
     if (await hasRoom()) {
       const leader = leaderId();
       if (leader === id) end(id);
