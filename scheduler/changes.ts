@@ -1,5 +1,6 @@
 import { equalJson } from "../api/json_value.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { keyOf } from "../client/mod.ts";
 import type { SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
 import type { Lookups, Source } from "./lookups.ts";
@@ -11,8 +12,7 @@ export function followChanges(
   apply: (change: (now: number) => void) => void,
 ): void {
   function onAny(source: Source<KubeObject>, change: (now: number, key: string) => void): void {
-    const changed = ({ metadata }: KubeObject) =>
-      apply((now) => change(now, `${metadata?.namespace}/${metadata?.name}`));
+    const changed = (object: KubeObject) => apply((now) => change(now, keyOf(object)));
     source.subscribe({ added: changed, updated: changed, deleted: changed });
   }
   nodes.subscribe({

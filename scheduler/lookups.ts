@@ -22,7 +22,7 @@ import { matchesSelector, type Selector, selectorFromLabels, selectorFromObject 
 import type { KubeObject } from "../api/meta.ts";
 import * as resources from "../api/resources.ts";
 import { classOf } from "../api/volume_binding.ts";
-import type { InformerHandlers, InformerOptions } from "../client/mod.ts";
+import { type InformerHandlers, type InformerOptions, keyOf } from "../client/mod.ts";
 import { type Claim, Inventory } from "./core/devices/inventory.ts";
 import type { Selects } from "./core/devices/wishes.ts";
 import type { Shelf } from "./core/shelf.ts";
@@ -163,13 +163,12 @@ function openDevices(inform: Open) {
 function keepBook<T extends KubeObject>(source: Source<T>, record: (object: Readonly<T>, sign: 1 | -1) => void): void {
   // A deletion may come with another version than the one that was recorded.
   const recorded = new Map<string, Readonly<T>>();
-  const keyOf = ({ metadata }: Readonly<T>) => `${metadata?.namespace}/${metadata?.name}`;
-  const deleted = (object: Readonly<T>) => {
+  const deleted = (object: T) => {
     const before = recorded.get(keyOf(object));
     if (before !== undefined) record(before, -1);
     recorded.delete(keyOf(object));
   };
-  const added = (object: Readonly<T>) => {
+  const added = (object: T) => {
     deleted(object);
     recorded.set(keyOf(object), object);
     record(object, 1);

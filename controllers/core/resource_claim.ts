@@ -8,6 +8,7 @@ import type {
 } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/pods.ts";
+import { allocatedFinalizer, reservationsMax } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { type Action, announcer, decide, type Decision, setFinalizer } from "./action.ts";
@@ -15,9 +16,6 @@ import { controllerReference } from "./claim.ts";
 import { disrupt } from "./disruption_target.ts";
 
 const entryAnnotation = "resource.kubernetes.io/pod-claim-name";
-/** Of claims that a scheduler has allocated. */
-const allocatedFinalizer = "resource.kubernetes.io/delete-protection";
-const reservationsMax = 256;
 
 export interface PodClaimsView {
   readonly pod: Readonly<Pod>;

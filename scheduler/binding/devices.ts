@@ -1,14 +1,13 @@
 import type { AllocationResult, Pod } from "../../api/gen/types.ts";
+import { allocatedFinalizer, deviceId } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { isConflict, type RestClient } from "../../client/mod.ts";
+import { isConflict, keyOf, type RestClient } from "../../client/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Claim } from "../core/devices/inventory.ts";
 import { claimsOf, type DeviceSources } from "../core/devices/wishes.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
-
-const finalizer = "resource.kubernetes.io/delete-protection";
 
 export interface DeviceBinderDeps {
   readonly client: RestClient;
@@ -23,8 +22,8 @@ export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
   async function bind(binding: Binding): Promise<void> {
     const claims = claimsOf(binding.pod.pod, deps.devices);
     if (typeof claims === "string") throw new Error(claims);
-    const isSeenReady = ({ metadata }: Claim) => {
-      const seen = deps.devices.claims.get(`${metadata?.namespace}/${metadata?.name}`);
+    const isSeenReady = (claim: Claim) => {
+      const seen = deps.devices.claims.get(keyOf(claim));
       return seen !== undefined && isReserved(seen, binding) && isReady(seen);
     };
     try {
@@ -53,9 +52,9 @@ function reserve(known: Claim, binding: Binding, { client, clock, devices }: Dev
       throw new Error(`claim ${name} got allocated elsewhere in the meantime`);
     }
     if (isReserved(claim, binding)) return;
-    const guarded = finalizers.includes(finalizer) ? claim : await client.update(resourceClaims, {
+    const guarded = finalizers.includes(allocatedFinalizer) ? claim : await client.update(resourceClaims, {
       ...claim,
-      metadata: { ...claim.metadata, finalizers: [...finalizers, finalizer] },
+      metadata: { ...claim.metadata, finalizers: [...finalizers, allocatedFinalizer] },
     });
     const pod = { resource: "pods", name: binding.pod.name, uid: binding.pod.uid };
     await client.update(resourceClaims, {
@@ -90,12 +89,8 @@ async function change(known: Claim, client: RestClient, write: (claim: Claim) =>
   }
 }
 
-function idOf({ driver, pool, device }: { driver: string; pool: string; device: string }): string {
-  return `${driver}/${pool}/${device}`;
-}
-
 function devicesOf({ devices }: AllocationResult): string {
-  return devices?.results?.map(idOf).join() ?? "";
+  return devices?.results?.map(deviceId).join() ?? "";
 }
 
 function isReserved({ status }: Claim, { pod }: Binding): boolean {
@@ -105,7 +100,7 @@ function isReserved({ status }: Claim, { pod }: Binding): boolean {
 /** @throws when a device says that it never will be @see KEP-5007 */
 function isReady({ metadata, status }: Claim): boolean {
   return (status?.allocation?.devices?.results ?? []).map((result) => {
-    const said = status?.devices?.find((each) => idOf(each) === idOf(result))?.conditions ?? [];
+    const said = status?.devices?.find((each) => deviceId(each) === deviceId(result))?.conditions ?? [];
     const holds = (type: string) => said.some((each) => each.type === type && each.status === "True");
     const failure = result.bindingFailureConditions?.find(holds);
     if (failure !== undefined) throw new Error(`claim ${metadata?.name} binding failed: ${failure}`);

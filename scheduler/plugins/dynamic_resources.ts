@@ -1,5 +1,6 @@
 import type { Node } from "../../api/gen/types.ts";
 import { matchesNodeSelector } from "../../api/node_selector.ts";
+import { reservationsMax } from "../../api/resource_claims.ts";
 import { allocationOf } from "../core/devices/allocation.ts";
 import type { Claim } from "../core/devices/inventory.ts";
 import { type Choice, DeviceSearch } from "../core/devices/search.ts";
@@ -7,8 +8,7 @@ import { claimsOf, type DeviceSources, type Way, wishesOf } from "../core/device
 import type { PodInfo } from "../core/node_info.ts";
 import { extremes, normalized, passes, type Plugin } from "../core/plugin.ts";
 
-/** The API's bounds. */
-const reservationsMax = 256;
+/** The API's bound for `firstAvailable`. */
 const waysMax = 8;
 
 interface Needs {

@@ -8,6 +8,7 @@ import type {
   ResourceV1ResourceClaim,
 } from "../../../api/gen/types.ts";
 import { matchesNodeSelector } from "../../../api/node_selector.ts";
+import { deviceId } from "../../../api/resource_claims.ts";
 
 export type Claim = Readonly<ResourceV1ResourceClaim>;
 
@@ -110,7 +111,7 @@ export class Inventory {
   #change(claim: Claim, change: (uid: string) => unknown): void {
     const count = (sign: 1 | -1) => {
       for (const use of this.allocationOf(claim)?.devices?.results ?? []) {
-        if (!use.adminAccess) this.#uses.record(`${use.driver}/${use.pool}/${use.device}`, use, sign);
+        if (!use.adminAccess) this.#uses.record(deviceId(use), use, sign);
       }
     };
     count(-1);
