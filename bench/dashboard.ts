@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
-import type { Node, Pod } from "../api/gen/types.ts";
 import { nodes as nodeResource, pods as podResource } from "../api/resources.ts";
 import { prng } from "../base/prng.ts";
 import { createBatchingTransport, createRestClient } from "../client/mod.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { residentBytes } from "../cluster/processes.ts";
 import { chromium, inBrowser, noChromium, serveDashboard } from "../tests/long/browser.ts";
+import { bareNode, smallPod } from "./cluster/objects.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine } from "./machine.ts";
 import { inParallel } from "./workers.ts";
@@ -32,9 +32,9 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
   const transport = createBatchingTransport(cluster.transports[0] ?? cluster.balanced);
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
   const random = prng(1);
-  const makePod = async (i: number) => void await client.create(podResource, podOf(i, random.int(input.nodes)));
+  const makePod = async (i: number) => void await client.create(podResource, smallPod(i, random.int(input.nodes)));
   log(`making ${input.nodes} nodes and ${input.pods} pods`);
-  await inParallel(input.nodes, writers, async (i) => void await client.create(nodeResource, nodeOf(i)));
+  await inParallel(input.nodes, writers, async (i) => void await client.create(nodeResource, bareNode(i)));
   await inParallel(input.pods, writers, makePod);
 
   let isOver = false;
@@ -74,17 +74,4 @@ export async function benchDashboard(input: DashboardBenchOptions, log: (line: s
   if (failure !== null) throw new CliError(exitCode.failed, `The run failed: ${failure}`);
   const figures: Record<string, number[]> = { ...JSON.parse(ran.stdout), serverBeforeMb, serverAfterMb: serverMb() };
   return { benchmark: "dashboard", input, machine, figures };
-}
-
-function nodeOf(index: number): Node {
-  const capacity = { cpu: "4", memory: "32Gi", pods: "110" };
-  return { metadata: { name: `node-${index}` }, status: { capacity, conditions: [{ type: "Ready", status: "True" }] } };
-}
-
-function podOf(index: number, node: number): Pod {
-  const resources = { requests: { cpu: "100m", memory: "500Mi" } };
-  return {
-    metadata: { name: `pod-${index}`, namespace: "default" },
-    spec: { nodeName: `node-${node}`, containers: [{ name: "pause", image: "sauropod.dev/pause:1", resources }] },
-  };
 }

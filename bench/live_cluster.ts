@@ -104,9 +104,11 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     );
     const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(name)}/${layout.pki}/${file}`);
     const tls = { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
-    const transports = apiServerUrls(spec).map((url) => createTransport({ endpoints: [url], tls }, platform));
+    const transports = apiServerUrls(spec).map((url) =>
+      createTransport({ endpoints: [url], tls, http2: "only" }, platform)
+    );
     const balanced = createTransport({ endpoints: [`https://127.0.0.1:${spec.port}`], tls }, platform);
-    const anywhere = createTransport({ endpoints: apiServerUrls(spec), tls }, platform);
+    const anywhere = createTransport({ endpoints: apiServerUrls(spec), tls, http2: "only" }, platform);
     const pids = async () => {
       const status = await askStatus(name, platform);
       const found = new Map<string, number>();

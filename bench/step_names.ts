@@ -10,3 +10,6 @@ export type ApiStep = typeof apiSteps[number];
 
 export const containerSteps = ["start", "unpack", "pods", "containerd"] as const;
 export type ContainerStep = typeof containerSteps[number];
+
+export const clusterSteps = ["up", "idle", "create", "fanout", "hollow"] as const;
+export type ClusterStep = typeof clusterSteps[number];

@@ -1,5 +1,5 @@
 import { configMaps, pathOf, pods } from "../../api/resources.ts";
-import { utf8 } from "../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/mod.ts";
 import { inParallel } from "../workers.ts";
 
@@ -7,6 +7,8 @@ import { inParallel } from "../workers.ts";
 export interface ApiTarget {
   /** One an apiserver. */
   readonly transports: readonly Transport[];
+  /** Default: `default`. */
+  readonly namespace?: string;
   /** CPU seconds so far of all apiservers and of the first alone. */
   cpu(): Promise<{ readonly all: number; readonly first: number }>;
 }
@@ -17,7 +19,7 @@ export interface StepResult {
 }
 
 const headers = { "content-type": "application/json", accept: "application/json", "user-agent": "sauropod-bench" };
-const namespace = "default";
+const namespaceOf = (target: ApiTarget) => target.namespace ?? "default";
 /** Of the annotation that brings each object to about 2,000 bytes as it is served. */
 const podPadding = "x".repeat(300);
 const configMapPadding = "x".repeat(1_750);
@@ -27,7 +29,7 @@ function podBody(name: string): Uint8Array {
   return utf8(JSON.stringify({
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name, namespace, annotations: { "sauropod.dev/padding": podPadding } },
+    metadata: { name, annotations: { "sauropod.dev/padding": podPadding } },
     spec: {
       schedulerName: "nobody",
       containers: [{
@@ -63,7 +65,7 @@ export async function createPods(
   target: ApiTarget,
   { count, clients, prefix }: { readonly count: number; readonly clients: number; readonly prefix: string },
 ): Promise<StepResult> {
-  const path = pathOf(pods, namespace);
+  const path = pathOf(pods, namespaceOf(target));
   const samplesMs: number[] = [];
   const before = await target.cpu();
   const startedAt = performance.now();
@@ -90,7 +92,7 @@ export async function listPods(target: ApiTarget, times: number): Promise<StepRe
   const startedAt = performance.now();
   for (let i = 0; i < times; i++) {
     const sentAt = performance.now();
-    const response = await transport(pathOf(pods, namespace), { method: "GET", headers, stream: true });
+    const response = await transport(pathOf(pods, namespaceOf(target)), { method: "GET", headers, stream: true });
     let first = true;
     for await (const chunk of response.body ?? []) {
       if (first) samplesMs.push(performance.now() - sentAt);
@@ -126,7 +128,7 @@ export interface Fanout {
 export async function fanOut(target: ApiTarget, { watchers, events, clients, opened }: Fanout): Promise<StepResult> {
   const transport = target.transports[0];
   if (transport === undefined) throw new Error("No apiserver");
-  const path = pathOf(configMaps, namespace);
+  const path = pathOf(configMaps, namespaceOf(target));
   const stop = new AbortController();
   const listed = await transport(`${path}?limit=1`, { method: "GET", headers });
   const { metadata } = await listed.json() as { metadata: { resourceVersion: string } };
@@ -144,7 +146,7 @@ export async function fanOut(target: ApiTarget, { watchers, events, clients, ope
   const data = { padding: configMapPadding };
   const mark = crypto.randomUUID().slice(0, 8);
   await inParallel(events, clients, async (i) => {
-    const meta = { name: `fan-${mark}-${i}`, namespace };
+    const meta = { name: `fan-${mark}-${i}` };
     const body = utf8(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: meta, data }));
     await send(transport, "POST", path, body);
   });
@@ -171,7 +173,9 @@ async function countLines(body: ReadableStream<Uint8Array>, count: number): Prom
     const { done, value } = await reader.read();
     if (done) throw new Error(`A watch ended after ${seen} of ${count} events`);
     chunks++;
-    for (let at = value.indexOf(10); at >= 0; at = value.indexOf(10, at + 1)) seen++;
+    // Text is searched many bytes at a time, a typed array one by one: that took more CPU than the server.
+    const text = fromUtf8(value);
+    for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) seen++;
   }
   reader.cancel().catch(() => {});
   return chunks;

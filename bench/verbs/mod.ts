@@ -1,5 +1,6 @@
 import type { Verb } from "../../cluster/cli/verb.ts";
 import { apiserver } from "./apiserver.ts";
+import { cluster, endurance, scale } from "./cluster.ts";
 import { containers } from "./containers.ts";
 import { controllers } from "./controllers.ts";
 import { dashboard } from "./dashboard.ts";
@@ -16,6 +17,9 @@ export const benchmarks: readonly Verb[] = [
   failover,
   store,
   apiserver,
+  cluster,
+  scale,
+  endurance,
   controllers,
   containers,
   network,

@@ -2,6 +2,7 @@
 export interface RealEtcd {
   /** `tcp:127.0.0.1:port`, one a member. */
   readonly endpoints: readonly string[];
+  readonly pids: readonly number[];
   stop(): Promise<void>;
 }
 
@@ -66,6 +67,7 @@ export async function startEtcd(count: number): Promise<RealEtcd> {
   const processes = members.map((member) => member.spawn());
   return {
     endpoints: members.map(({ url }) => url.replace("http://", "tcp:")),
+    pids: processes.map(({ pid }) => pid),
     async stop() {
       for (const process of processes) process.kill("SIGKILL");
       await Promise.all(processes.map((process) => process.status));

@@ -9,6 +9,8 @@ export interface Upstream extends AsyncDisposable {
   /** Path of an administrator's. */
   readonly kubeconfig: string;
   readonly client: RestClient;
+  /** Of all that was started so far. */
+  readonly pids: readonly number[];
   /** @param fields of its configuration */
   startScheduler(fields?: object): Promise<void>;
 }
@@ -63,6 +65,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
     }
   }
   const running = stack.move();
+  const pids = [...etcd.pids, apiServer.pid];
   async function startScheduler(fields = {}): Promise<void> {
     const configuration = {
       apiVersion: "kubescheduler.config.k8s.io/v1",
@@ -73,10 +76,10 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
       ...fields,
     };
     await Deno.writeTextFile(`${directory}/scheduler.json`, JSON.stringify(configuration));
-    running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"]));
+    pids.push(running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"])).pid);
   }
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-test" });
-  return { kubeconfig, client, startScheduler, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return { kubeconfig, client, pids, startScheduler, [Symbol.asyncDispose]: () => running.disposeAsync() };
 }
 
 class Program implements AsyncDisposable {
@@ -88,6 +91,10 @@ class Program implements AsyncDisposable {
   constructor(program: string, args: string[], cwd: string) {
     this.#process = new Deno.Command(program, { args, cwd, stdin: "null", stdout: "null", stderr: "piped" }).spawn();
     this.#ended = this.#listen();
+  }
+
+  get pid(): number {
+    return this.#process.pid;
   }
 
   async #listen(): Promise<void> {

@@ -1,0 +1,43 @@
+import { percentile } from "../store/compare.ts";
+import type { Mishaps } from "./vitals.ts";
+
+/** One stretch of a long run. Its mishaps count from the run's beginning. */
+export interface Stretch extends Mishaps {
+  readonly podsPerSecond: number;
+  /** From a pod's creation until it is seen Running. */
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly failures: number;
+  readonly memoryMb: Readonly<Record<string, number>>;
+}
+
+/** Collectors let a heap swing by about so much, and a shared machine its speed. */
+const memoryGrowthMax = 1.25;
+const latencyGrowthMax = 1.5;
+
+/** What went wrong in a long run. In its first third histories fill; the last third is held against the second. */
+export function violationsOf(stretches: readonly Stretch[]): string[] {
+  const last = stretches.at(-1);
+  if (last === undefined) return ["nothing was measured"];
+  const counts = {
+    "elections in the store": last.term,
+    "leaders lost their Lease": last.handovers,
+    "processes ended": last.restarts,
+    "pods failed": stretches.reduce((sum, { failures }) => sum + failures, 0),
+    "stretches without a pod": stretches.filter(({ podsPerSecond }) => podsPerSecond === 0).length,
+  };
+  const third = Math.floor(stretches.length / 3);
+  const grew = (what: string, factorMax: number, of: (stretch: Stretch) => number) => {
+    const [before = 0, after = 0] = [stretches.slice(-2 * third, -third), stretches.slice(-third)]
+      .map((part) => percentile(part.map(of), 0.5) ?? 0);
+    return after > before * factorMax ? [`${what} grew from ${before} to ${after}`] : [];
+  };
+  return [
+    ...Object.entries(counts).flatMap(([what, count]) => count > 0 ? [`${count} ${what}`] : []),
+    ...grew("p50 in ms", latencyGrowthMax, ({ p50Ms }) => p50Ms),
+    ...grew("p99 in ms", latencyGrowthMax, ({ p99Ms }) => p99Ms),
+    ...Object.keys(last.memoryMb).flatMap((kind) =>
+      grew(`memory of ${kind} in MB`, memoryGrowthMax, ({ memoryMb }) => memoryMb[kind] ?? 0)
+    ),
+  ];
+}

@@ -1,0 +1,77 @@
+import { pods } from "../../api/resources.ts";
+import { Latency } from "../histograms.ts";
+import { startLiveCluster } from "../live_cluster.ts";
+import { describeMachine } from "../machine.ts";
+import { profileCluster } from "../profile.ts";
+import { Arrivals } from "./arrivals.ts";
+import { type Stretch, violationsOf } from "./drift.ts";
+import { smallPod } from "./objects.ts";
+import { memoryByKind, mishapsOf } from "./vitals.ts";
+
+export interface EnduranceOptions {
+  readonly seconds: number;
+  readonly nodes: number;
+  readonly concurrency: number;
+  readonly controlPlanes: number;
+  readonly profile: string | undefined;
+}
+
+const stretchesMax = 60;
+const stretchSecondsMin = 10;
+
+/** Pods are created, scheduled, run and deleted as fast as the cluster can, for long. */
+export async function benchEndurance(input: EnduranceOptions, log: (line: string) => void) {
+  const { seconds, nodes: hollowNodes, concurrency, controlPlanes, profile } = input;
+  const machine = await describeMachine();
+  await using cluster = await startLiveCluster({
+    controlPlanes,
+    hollowNodes,
+    log,
+    ...profile === undefined ? {} : { profile },
+  });
+  const { direct, platform: { timers } } = cluster;
+  using running = await Arrivals.of(direct, "status.phase=Running");
+  const stopProfiles = profile === undefined ? null : await profileCluster(cluster, profile);
+  const first = await mishapsOf(cluster);
+  const begin = () => ({ startedAt: performance.now(), latency: new Latency(), failures: 0 });
+  let current = begin();
+  let made = 0;
+  const endAt = performance.now() + seconds * 1_000;
+
+  async function churn(): Promise<void> {
+    while (performance.now() < endAt) {
+      const [pod, startedAt] = [smallPod(made++), performance.now()];
+      try {
+        await running.create(pod);
+        current.latency.record(performance.now() - startedAt);
+        await direct.delete(pods, pod.metadata?.name ?? "", "default");
+      } catch (error) {
+        if (current.failures++ === 0) log(String(error));
+        await timers.sleep(1_000);
+      }
+    }
+  }
+  const load = Promise.all(Array.from({ length: concurrency }, churn));
+
+  const count = Math.max(3, Math.min(stretchesMax, Math.floor(seconds / stretchSecondsMin)));
+  const stretches: Stretch[] = [];
+  for (let left = count; left > 0; left--) {
+    await (left === 1 ? load : timers.sleep((endAt - performance.now()) / left));
+    const { startedAt, latency, failures } = current;
+    current = begin();
+    const [{ p50, p99 }, now] = [latency.summary("ms"), await mishapsOf(cluster)];
+    stretches.push({
+      podsPerSecond: Math.round(latency.count / (current.startedAt - startedAt) * 1_000),
+      p50Ms: Math.round(p50),
+      p99Ms: Math.round(p99),
+      failures,
+      term: now.term - first.term,
+      handovers: now.handovers - first.handovers,
+      restarts: now.restarts - first.restarts,
+      memoryMb: await memoryByKind(cluster),
+    });
+    log(`${stretches.length} of ${count}: ${JSON.stringify(stretches.at(-1)).replaceAll('"', "")}`);
+  }
+  await stopProfiles?.();
+  return { benchmark: "endurance", input, machine, pods: made, stretches, violations: violationsOf(stretches) };
+}

@@ -1,0 +1,19 @@
+import type { Node, Pod } from "../../api/gen/types.ts";
+
+/** Ready, without a kubelet. */
+export function bareNode(index: number): Node {
+  const capacity = { cpu: "4", memory: "32Gi", pods: "110" };
+  return { metadata: { name: `node-${index}` }, status: { capacity, conditions: [{ type: "Ready", status: "True" }] } };
+}
+
+/** @param node the index of the {@linkcode bareNode} that it is bound to; absent: it is to be scheduled */
+export function smallPod(index: number, node?: number): Pod {
+  const resources = { requests: { cpu: "100m", memory: "500Mi" } };
+  return {
+    metadata: { name: `pod-${index}`, namespace: "default", labels: { app: `app-${Math.floor(index / 10)}` } },
+    spec: {
+      ...node === undefined ? {} : { nodeName: `node-${node}` },
+      containers: [{ name: "pause", image: "sauropod.dev/pause:1", resources }],
+    },
+  };
+}

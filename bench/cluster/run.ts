@@ -1,0 +1,90 @@
+import { basename } from "node:path";
+import { table } from "../../cluster/cli/output.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { ownProgram } from "../../cluster/program.ts";
+import { upstreamMissing } from "../../tests/long/upstream.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import { type ClusterStep, clusterSteps } from "../step_names.ts";
+import { steps } from "./steps.ts";
+import { anyCluster, checkout, kubernetes, type Subject } from "./subject.ts";
+
+export interface ClusterOptions {
+  readonly only: readonly ClusterStep[] | undefined;
+  /** `kubernetes`, and directories of other checkouts. */
+  readonly against: readonly string[] | undefined;
+  readonly kubeconfig: string | undefined;
+  readonly runs: number;
+  readonly percent: number;
+  readonly controlPlanes: number;
+}
+
+export interface ClusterResult {
+  readonly benchmark: "cluster";
+  readonly input: ClusterOptions;
+  readonly machine: Machine;
+  readonly subjects: readonly string[];
+  /** By row: for each subject, the values of its runs. */
+  readonly figures: Readonly<Record<string, number[][]>>;
+}
+
+/** Each step on a new cluster of each subject, there and back: A B B A. */
+export async function benchCluster(input: ClusterOptions, log: (line: string) => void): Promise<ClusterResult> {
+  const { only = clusterSteps, against = [], kubeconfig, runs, percent, controlPlanes } = input;
+  const subjects = [
+    checkout("Sauropod", ownProgram.file(""), controlPlanes),
+    ...await Promise.all(against.map((peer) => peerOf(peer, controlPlanes))),
+    ...kubeconfig === undefined ? [] : [anyCluster(kubeconfig)],
+  ];
+  const machine = await describeMachine();
+  const figures: Record<string, number[][]> = {};
+  for (const step of new Set(only)) {
+    const { needsSauropod, measure } = steps[step];
+    const able = subjects.filter(({ isSauropod }) => isSauropod || !needsSauropod);
+    // The first start of a checkout fetches and compiles.
+    if (step === "up") { for (const subject of able) await measure(subject, () => 0); }
+    for (let run = 0; run < runs; run++) {
+      for (const subject of run % 2 === 0 ? able : able.toReversed()) {
+        const found = Object.entries(await measure(subject, (usual) => Math.ceil(usual * percent / 100)))
+          .filter(([, value]) => !Number.isNaN(value));
+        for (const [row, value] of found) {
+          (figures[row] ??= subjects.map(() => []))[subjects.indexOf(subject)]?.push(value);
+        }
+        log(`${subject.name}: ${found.map(([row, value]) => `${row} ${threeDigits(value)}`).join("; ")}`);
+      }
+    }
+  }
+  return { benchmark: "cluster", input, machine, subjects: subjects.map(({ name }) => name), figures };
+}
+
+async function peerOf(peer: string, controlPlanes: number): Promise<Subject> {
+  if (peer === "kubernetes") {
+    const missing = upstreamMissing();
+    if (missing === null) return kubernetes(controlPlanes);
+    throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
+  }
+  await Deno.stat(`${peer}/cluster/main.ts`).catch((cause) => {
+    throw new CliError(exitCode.usage, `--against ${peer}: neither kubernetes nor a checkout of Sauropod`, { cause });
+  });
+  return checkout(basename(peer), peer, controlPlanes);
+}
+
+/** Means with their range, and ours over each peer's. */
+export function tableOf({ subjects, figures }: Pick<ClusterResult, "subjects" | "figures">): string {
+  const mean = (values: readonly number[]) => values.reduce((sum, each) => sum + each, 0) / values.length;
+  const cell = (values: readonly number[]) =>
+    values.length === 1
+      ? threeDigits(mean(values))
+      : `${threeDigits(mean(values))} (${threeDigits(Math.min(...values))} .. ${threeDigits(Math.max(...values))})`;
+  return table(
+    ["", ...subjects.flatMap((name, i) => i === 0 ? [name] : [name, "ours / it"])],
+    Object.entries(figures).map(([row, [ours = [], ...peers]]) => [
+      row,
+      cell(ours),
+      ...peers.flatMap((its) => its.length === 0 ? ["-", "-"] : [cell(its), `${(mean(ours) / mean(its)).toFixed(2)}x`]),
+    ]),
+  );
+}
+
+export function threeDigits(value: number): string {
+  return String(Number(value.toPrecision(3)));
+}

@@ -1,0 +1,112 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { namespaces, serviceAccounts } from "../../api/resources.ts";
+import { isAlreadyExists } from "../../client/mod.ts";
+import { residentBytes } from "../../cluster/processes.ts";
+import { type ApiTarget, createPods, fanOut } from "../apiserver/steps.ts";
+import { cpuSeconds } from "../machine.ts";
+import type { ClusterStep } from "../step_names.ts";
+import { percentile } from "../store/compare.ts";
+import { inParallel } from "../workers.ts";
+import { Arrivals } from "./arrivals.ts";
+import { smallPod } from "./objects.ts";
+import type { Running, Subject } from "./subject.ts";
+
+/** By the words of their rows. NaN: it cannot be had of this subject. */
+export type Figures = Readonly<Record<string, number>>;
+
+interface Step {
+  readonly needsSauropod: boolean;
+  /** @param sized what becomes of a usual count or time */
+  measure(subject: Subject, sized: (usual: number) => number): Promise<Figures>;
+}
+
+const clients = 32;
+/** Every release takes these. */
+const controlPlaneAlone = ["--workers=0", "--hollow-nodes=1"];
+
+export const steps: Readonly<Record<ClusterStep, Step>> = {
+  up: { needsSauropod: true, measure: up },
+  idle: { needsSauropod: true, measure: idle },
+  create: { needsSauropod: false, measure: create },
+  fanout: { needsSauropod: false, measure: fanout },
+  hollow: { needsSauropod: true, measure: hollow },
+};
+
+async function up(subject: Subject): Promise<Figures> {
+  const figures: Record<string, number> = {};
+  for (const flags of [[], ["--all-in-one"]]) {
+    await using cluster = await subject.start(flags);
+    figures[`${["up", ...flags].join(" ")}, s`] = cluster.upMs / 1_000;
+    await sleep(3_000);
+    figures[`${["memory after up", ...flags].join(" ")}, MB`] = sum(cluster, residentBytes) / 1e6;
+  }
+  return figures;
+}
+
+async function idle(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
+  await using cluster = await subject.start([]);
+  await sleep(sized(20_000));
+  const [before, spanMs] = [sum(cluster, cpuSeconds), sized(15_000)];
+  await sleep(spanMs);
+  return {
+    "idle: % of a core": (sum(cluster, cpuSeconds) - before) * 1e5 / spanMs,
+    "idle: memory, MB": sum(cluster, residentBytes) / 1e6,
+  };
+}
+
+async function create(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
+  await using cluster = await subject.start(controlPlaneAlone);
+  await using target = await ownNamespace(cluster);
+  await createPods(target, { count: sized(3_000), clients, prefix: "warm" });
+  const { figures, samplesMs } = await createPods(target, { count: sized(7_000), clients, prefix: "pod" });
+  return {
+    "create: pods/s": figures["perSecond"] ?? NaN,
+    "create: p99, ms": percentile(samplesMs, 0.99) ?? NaN,
+    "create: CPU a pod, us": figures["cpuUsPerCall"] ?? NaN,
+  };
+}
+
+async function fanout(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
+  await using cluster = await subject.start(controlPlaneAlone);
+  await using target = await ownNamespace(cluster);
+  await fanOut(target, { watchers: sized(50), events: sized(500), clients });
+  const { figures } = await fanOut(target, { watchers: sized(1_000), events: sized(500), clients });
+  return {
+    "watch: deliveries/s": figures["perSecond"] ?? NaN,
+    "watch: CPU a delivery, us": figures["cpuUsPerDelivery"] ?? NaN,
+  };
+}
+
+async function hollow(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
+  const [nodes, count] = [sized(5_000), sized(10_000)];
+  await using cluster = await subject.start(["--workers=0", `--hollow-nodes=${nodes}`]);
+  using running = await Arrivals.of(cluster.client, "status.phase=Running");
+  const [startedAt, before] = [performance.now(), sum(cluster, cpuSeconds)];
+  await inParallel(count, 512, (i) => running.create(smallPod(i)));
+  return {
+    [`hollow: up with ${nodes} nodes, s`]: cluster.upMs / 1_000,
+    "hollow: pods Running/s": count / (performance.now() - startedAt) * 1_000,
+    "hollow: CPU a pod, us": (sum(cluster, cpuSeconds) - before) / count * 1e6,
+  };
+}
+
+function sum({ pids }: Running, of: (pid: number) => number): number {
+  return pids.length === 0 ? NaN : pids.reduce((all, pid) => all + of(pid), 0);
+}
+
+/** Somebody else's cluster is left as it was found. */
+async function ownNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposable> {
+  const { client, transport } = cluster;
+  const namespace = `sauropod-bench-${crypto.randomUUID().slice(0, 8)}`;
+  await client.create(namespaces, { metadata: { name: namespace } });
+  // There may be no controller to make it.
+  await client.create(serviceAccounts, { metadata: { name: "default", namespace } }).catch((error) => {
+    if (!isAlreadyExists(error)) throw error;
+  });
+  return {
+    namespace,
+    transports: [transport],
+    cpu: async () => ({ all: sum(cluster, cpuSeconds), first: sum(cluster, cpuSeconds) }),
+    [Symbol.asyncDispose]: async () => void (cluster.pids.length === 0 && await client.delete(namespaces, namespace)),
+  };
+}

@@ -1,0 +1,107 @@
+import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
+import { readKubeconfig } from "../../client/read_kubeconfig.ts";
+import type { ClusterStatus } from "../../cluster/cli/status.ts";
+import { onInterrupt } from "../../cluster/cli/up.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { readUserFile } from "../../cluster/user_file.ts";
+import { startUpstream } from "../../tests/long/upstream.ts";
+
+/** A cluster that is measured from outside, whoever made it. */
+export interface Running extends AsyncDisposable {
+  /** To one apiserver. */
+  readonly transport: ClosableTransport;
+  readonly client: RestClient;
+  /** None where it is somebody else's. */
+  readonly pids: readonly number[];
+  readonly upMs: number;
+}
+
+export interface Subject {
+  readonly name: string;
+  /** Whether it takes the flags of `cluster up`; the others ignore them. */
+  readonly isSauropod: boolean;
+  start(flags: readonly string[]): Promise<Running>;
+}
+
+/** Sauropod of any commit, by its own command line. */
+export function checkout(name: string, directory: string, controlPlanes: number): Subject {
+  return {
+    name,
+    isSauropod: true,
+    async start(flags) {
+      await using stack = new AsyncDisposableStack();
+      const home = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
+      const cli = (...args: string[]) => runCli(directory, home, args);
+      const remove = () => cli("down").then(() => Deno.remove(home, { recursive: true }));
+      stack.defer(onInterrupt(remove));
+      stack.defer(remove);
+      const startedAt = performance.now();
+      const printed = await cli("up", `--control-planes=${controlPlanes}`, "--wait=120s", "--output=json", ...flags);
+      const upMs = performance.now() - startedAt;
+      const { components, kubeconfig } = JSON.parse(printed) as ClusterStatus; // the same in every release
+      const access = await connect(kubeconfig, stack, components.find(({ kind }) => kind === "apiserver")?.address);
+      const supervisor: { pid: number } = JSON.parse(await Deno.readTextFile(`${home}/default/run/supervisor.pid`));
+      const pids = [...new Set([supervisor.pid, ...components.flatMap(({ pid }) => pid ?? [])])];
+      return { ...access, pids, upMs, ...handedOver(stack) };
+    },
+  };
+}
+
+/** One kube-apiserver and one kube-scheduler from the PATH, with so many members of etcd. */
+export function kubernetes(members: number): Subject {
+  return {
+    name: "Kubernetes",
+    isSauropod: false,
+    async start() {
+      await using stack = new AsyncDisposableStack();
+      const upstream = stack.use(await startUpstream({ members }));
+      await upstream.startScheduler();
+      return { ...await connect(upstream.kubeconfig, stack), pids: upstream.pids, upMs: NaN, ...handedOver(stack) };
+    },
+  };
+}
+
+export function anyCluster(kubeconfig: string): Subject {
+  return {
+    name: "kubeconfig",
+    isSauropod: false,
+    async start() {
+      await using stack = new AsyncDisposableStack();
+      return { ...await connect(kubeconfig, stack), pids: [], upMs: NaN, ...handedOver(stack) };
+    },
+  };
+}
+
+function handedOver(stack: AsyncDisposableStack): AsyncDisposable {
+  const kept = stack.move();
+  return { [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** @param server in the place of the kubeconfig's */
+async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?: string) {
+  const text = await readUserFile(kubeconfig);
+  try {
+    const options = { ...readKubeconfig(text), ...server === undefined ? {} : { endpoints: [server] } };
+    const transport = createTransport({ ...options, http2: "only" }, toolPlatform());
+    stack.defer(transport.close);
+    const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+    await client.raw("/version");
+    return { transport, client };
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CliError(exitCode.usage, `Cannot use ${kubeconfig}: ${reason}`, { cause });
+  }
+}
+
+async function runCli(directory: string, home: string, args: readonly string[]): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+    args: ["task", "--quiet", "cluster", ...args],
+    cwd: directory,
+    env: { SAUROPOD_HOME: home, KUBECONFIG: `${home}/kubeconfig` },
+    stdin: "null",
+  }).output();
+  if (success) return new TextDecoder().decode(stdout);
+  const lastWords = new TextDecoder().decode(stderr).trim().split("\n").slice(-3).join("\n");
+  throw new CliError(exitCode.failed, `cluster ${args[0]} failed in ${directory}:\n${lastWords}`);
+}

@@ -1,0 +1,38 @@
+import type { Lease } from "../../api/gen/types.ts";
+import { leases } from "../../api/resources.ts";
+import { requireRunning } from "../../cluster/lifecycle.ts";
+import { residentBytes } from "../../cluster/processes.ts";
+import type { LiveCluster } from "../live_cluster.ts";
+
+/** Counts that stand still in a cluster to which nothing happens. */
+export interface Mishaps {
+  /** Of the store. */
+  readonly term: number;
+  /** Of the schedulers' and the controller managers' lead. */
+  readonly handovers: number;
+  readonly restarts: number;
+}
+
+export async function mishapsOf({ spec, platform, direct }: LiveCluster): Promise<Mishaps> {
+  const { components } = await requireRunning(spec.name, platform);
+  const { items } = await direct.list<Lease>(leases, { namespace: "kube-system" });
+  const terms = components.flatMap(({ detail }) => /^term (\d+)/.exec(detail)?.[1] ?? []).map(Number);
+  if (terms.length === 0) throw new Error("No member of the store has told its term");
+  return {
+    term: Math.max(...terms),
+    handovers: items.reduce((sum, { spec }) => sum + (spec?.leaseTransitions ?? 0), 0),
+    restarts: components.reduce((sum, { restarts }) => sum + restarts, 0),
+  };
+}
+
+const holders = ["store", "apiserver", "scheduler", "controller-manager", "hollow-nodes"];
+
+/** Megabytes of the largest process of each kind that holds objects, and of `all` processes together. */
+export async function memoryByKind(cluster: LiveCluster): Promise<Record<string, number>> {
+  const sizes = [...await cluster.pids()].map(([name, pid]) => ({ name, mb: Math.round(residentBytes(pid) / 1e6) }));
+  const largest: Record<string, number> = {};
+  for (const kind of holders) {
+    for (const { name, mb } of sizes) if (name.startsWith(kind)) largest[kind] = Math.max(largest[kind] ?? 0, mb);
+  }
+  return { ...largest, all: sizes.reduce((sum, { mb }) => sum + mb, 0) };
+}
