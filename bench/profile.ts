@@ -30,7 +30,8 @@ export async function profileCluster(
   directory: string,
   isWanted: (component: string) => boolean = () => true,
 ): Promise<() => Promise<string[]>> {
-  const pids = [...await cluster.pids()].filter(([name]) => name !== "supervisor" && isWanted(name));
+  // Gateways start last, and a signal would end one that does not listen for it yet.
+  const pids = [...await cluster.pids()].filter(([name]) => !/^(supervisor|etcd-)/.test(name) && isWanted(name));
   const toggle = () => {
     for (const [, pid] of pids) Deno.kill(pid, "SIGUSR2");
   };

@@ -9,6 +9,7 @@ import {
   maxBatchRequests,
 } from "../api/batch.ts";
 import { emptyBytes } from "../base/bytes.ts";
+import { wholeBody, wholeResponse } from "../platform/bytes_response.ts";
 import { TransportError } from "./errors.ts";
 import * as limits from "./limits.ts";
 import type { Transport } from "./types.ts";
@@ -73,7 +74,7 @@ export function createBatchingTransport(inner: Transport, batchesMax: number = l
         supported = false;
         return void await Promise.all(batch.map(direct));
       }
-      const body = new Uint8Array(await response.arrayBuffer());
+      const body = await wholeBody(response);
       // One that may not be in a batch, such as a write to an extension API server: none was carried out.
       if (response.status === 400) return void await Promise.all(batch.map(direct));
       if (!response.ok) return refuseAll(batch, response, body);
@@ -138,10 +139,9 @@ function requestOf(batch: readonly Waiting[]): RequestParts {
 }
 
 function responseOf({ status, contentType, warnings, body }: BatchAnswer): Response {
-  const nullBody = status === 204 || status === 304;
-  const headers = new Headers({ "content-type": contentType });
-  for (const warning of warnings) headers.append("warning", warning);
-  return new Response(nullBody ? null : body, { status, headers });
+  const headers: [string, string][] = [["content-type", contentType]];
+  for (const warning of warnings) headers.push(["warning", warning]);
+  return wholeResponse(body, { status, headers });
 }
 
 function refuseAll(batch: readonly Waiting[], { status, headers }: Response, body: Uint8Array<ArrayBuffer>): void {

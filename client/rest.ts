@@ -1,3 +1,4 @@
+import { wholeBody } from "../platform/bytes_response.ts";
 import { utf8 } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
@@ -40,7 +41,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
   const acceptWatch = options.encoding === "msgpack" ? `${msgpackType};stream=watch, ${jsonType};q=0.9` : jsonType;
 
   async function decode(response: Response): Promise<unknown> {
-    const bytes = new Uint8Array(await response.arrayBuffer());
+    const bytes = await wholeBody(response);
     if (bytes.length === 0) return undefined;
     if (isMsgpack(response)) return (await msgpack()).decode(bytes);
     return parseJson(bytes);

@@ -1,6 +1,7 @@
 import { instanceHeader } from "../api/instance.ts";
 import type { Clock, HttpClient, Log, Metrics, Network, Random, Timers, TlsIdentity } from "../platform/mod.ts";
 import { NetworkError } from "../platform/mod.ts";
+import { BytesResponse, wholeBody, wholeResponse } from "../platform/bytes_response.ts";
 import { must } from "../base/assert.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
@@ -13,7 +14,7 @@ export interface TransportOptions {
   readonly tls?: Partial<TlsIdentity>;
   /** Sent as a bearer token. */
   readonly token?: string;
-  /** Offer HTTP/2 (default true). `only`, where every endpoint speaks it, spares a handshake for each of many first requests. */
+  /** Offer HTTP/2 (default true). `only` is cheaper, where every endpoint speaks it and is reached without a proxy. */
   readonly http2?: boolean | "only";
   /** Milliseconds for a unary request; default `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number;
@@ -199,10 +200,9 @@ class EndpointPool {
         return this.#streamed(endpoint, response, response.body, controller, release);
       }
       // Read whole here, so that the time limit covers the body and a GET broken off half-way can be repeated.
-      const body = response.body === null ? null : await response.arrayBuffer();
+      const whole = response instanceof BytesResponse ? response : wholeResponse(await wholeBody(response), response);
       endpoint.metrics.answered(init.method, response.status, seconds());
-      const nullBody = response.status === 204 || response.status === 304;
-      return new Response(nullBody ? null : body, { status: response.status, headers: response.headers });
+      return whole;
     } catch (error) {
       endpoint.metrics.answered(init.method, null, seconds());
       // A time limit or a failed probe aborts with the NetworkError that says so.

@@ -13,6 +13,15 @@ export class BytesResponse extends Response {
   }
 }
 
+/** No bytes are no body, which some statuses demand. */
+export function wholeResponse(bytes: Uint8Array<ArrayBuffer>, { status = 200, headers = [] }: ResponseInit): Response {
+  return bytes.length === 0 ? new Response(null, { status, headers }) : new BytesResponse(bytes, { status, headers });
+}
+
+export async function wholeBody(response: Response): Promise<Uint8Array<ArrayBuffer>> {
+  return response instanceof BytesResponse ? response.whole : new Uint8Array(await response.arrayBuffer());
+}
+
 /**
  * The same for a body in several parts, which are never put together: a list of everything. Where it is read as any
  * Response, it streams in chunks of about `chunkBytes`.

@@ -70,3 +70,5 @@ export const maxWaitingSpans = 4_096;
 export const maxTraceBatchSpans = 512;
 /** A file of traces that has grown beyond this is put aside, in the place of the one before it. */
 export const maxTraceFileBytes = 32 * 1024 * 1024;
+/** A client hands an answer of up to so many bytes over whole; a longer one as it comes. */
+export const http2GatheredAnswerBytes = 1024 * 1024;

@@ -353,8 +353,8 @@ export interface Http {
    * @param options.tls client certificate and the CA to trust @param options.http2 offer h2 by ALPN (default true)
    * @param options.direct never through a proxy, wherever it leads: for what the cluster itself gave an address. This
    * machine is never asked of one
-   * @param options.http2 `only` for servers that are known to speak it: requests that are made while the first connection is being
-   * opened wait for it. Otherwise each of them dials and shakes hands, in case the server speaks HTTP/1.1
+   * @param options.http2 `only` for servers that are known to speak it, and cheaper: requests share one dial and their writes.
+   * No proxy is asked, no redirect followed, nothing decompressed, and `tls.ca` alone is trusted
    */
   client(options: { tls?: Partial<TlsIdentity>; http2?: boolean | "only"; direct?: boolean }): HttpClient;
 }

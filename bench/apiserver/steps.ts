@@ -57,7 +57,6 @@ export async function send(
     ...(body === undefined ? {} : { body }),
   });
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
-  await response.body?.cancel();
 }
 
 /** `count` pods, by `clients` loops. @param prefix of their names */

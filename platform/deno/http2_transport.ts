@@ -17,7 +17,7 @@ export interface Http2ServeOptions {
 }
 
 /** Joins a connection to its wire. A wire that does not take the last bytes in time is destroyed. */
-function join(
+export function join(
   wire: Wire,
   options:
     & { role: "server" | "client" }

@@ -81,7 +81,7 @@ function watched(
 
 /** A body whose length is known ends soon by itself and keeps Deno's fast paths; others are counted to their end. */
 function isStreamed(response: Response): boolean {
-  return response.body !== null && !response.headers.has("content-length");
+  return !response.headers.has("content-length") && response.body !== null;
 }
 
 /**
@@ -169,7 +169,18 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
   const pool = new Pool(() => createClient(options, http2));
   // A WebSocket handshake is HTTP/1.1, and ALPN must not choose otherwise.
   const plain = new Pool(() => createClient(options, false));
+  /** Loaded when first used: most processes that dial anything else have no use for `node:tls`. */
+  let own: Promise<Pick<HttpClient, "fetch" | "close">> | undefined;
   let closed = false;
+  async function fetchOwn(url: string, init: RequestInit | undefined, link: Link | null): Promise<Response> {
+    const client = await (own ??= import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {})));
+    assertOpen();
+    const response = await client.fetch(url, init);
+    if (link === null) return response;
+    if (link.in.condition !== null) await link.in.pass(init?.signal);
+    if (!isStreamed(response) || response.body === null) return response;
+    return new Response(watched(response.body, link, () => {}, init?.signal), response);
+  }
   function assertOpen(): void {
     if (closed) throw new NetworkError("The HTTP client is closed");
   }
@@ -178,6 +189,7 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
       assertOpen();
       const link = linkTo(url);
       if (link !== null && link.out.condition !== null) await link.out.pass(init?.signal);
+      if (http2 === "only" && url.startsWith("https:")) return await fetchOwn(url, init, link);
       const slot = pool.take();
       let released = false;
       function release(): void {
@@ -219,6 +231,7 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
       closed = true;
       pool.close();
       plain.close();
+      void own?.then((client) => client.close());
     },
   };
 }

@@ -1,0 +1,161 @@
+import { concatBytes } from "../../base/bytes.ts";
+import { wholeResponse } from "../bytes_response.ts";
+import { http2GatheredAnswerBytes, maxConnectionsPerClient, maxStreamsPerConnection } from "../limits.ts";
+import { NetworkError } from "../mod.ts";
+import type { Http2Connection } from "./connection.ts";
+import { errorCode } from "./frames.ts";
+import type { Field } from "./hpack_table.ts";
+import type { Http2Stream } from "./stream.ts";
+
+export interface Call {
+  /** With the pseudo-fields. */
+  readonly fields: readonly Field[];
+  readonly body: Uint8Array | null;
+  readonly signal: AbortSignal | null;
+}
+
+/**
+ * Requests to one server, over as many connections as they need. All that are made in one turn of the event loop leave in
+ * one write, and all that wait for a connection share one dial.
+ */
+export class Http2Fetcher {
+  readonly #dial: (signal: AbortSignal) => Promise<Http2Connection>;
+  readonly #closing = new AbortController();
+  #connections: Http2Connection[] = [];
+  #dialling: Promise<void> | null = null;
+
+  /** @param dial rejects with a NetworkError that is `notSent` */
+  constructor(dial: (signal: AbortSignal) => Promise<Http2Connection>) {
+    this.#dial = dial;
+  }
+
+  /** Rejects with NetworkError, or with the signal's reason. */
+  async fetch(call: Call): Promise<Response> {
+    for (let tries = 0; tries <= maxConnectionsPerClient; tries++) {
+      call.signal?.throwIfAborted();
+      if (this.#closing.signal.aborted) throw new NetworkError("The HTTP client is closed", { notSent: true });
+      const connection = this.#connections.find((each) => each.canOpen && each.streams < maxStreamsPerConnection);
+      if (connection === undefined) {
+        await unlessAborted(this.#dialling ??= this.#connect().finally(() => this.#dialling = null), call.signal);
+        continue;
+      }
+      const answer = await exchange(connection, call);
+      if (answer !== "refused") return answer;
+    }
+    throw new NetworkError("The server takes no request", { notSent: true });
+  }
+
+  /** What is under way fails. */
+  close(): void {
+    this.#closing.abort();
+    for (const connection of this.#connections.splice(0)) connection.close();
+  }
+
+  async #connect(): Promise<void> {
+    this.#connections = this.#connections.filter(({ closed }) => !closed);
+    if (this.#connections.length >= maxConnectionsPerClient) {
+      throw new NetworkError("Too many requests at once", { notSent: true });
+    }
+    this.#connections.push(await this.#dial(this.#closing.signal));
+    if (this.#closing.signal.aborted) this.close();
+  }
+}
+
+function unlessAborted(work: Promise<void>, signal: AbortSignal | null): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal?.reason);
+    signal?.addEventListener("abort", abort);
+    work.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
+  });
+}
+
+/** `refused`: the server has not looked at it, so even a write may be sent again (RFC 9113 8.7). */
+function exchange(connection: Http2Connection, { fields, body, signal }: Call): Promise<Response | "refused"> {
+  return new Promise((resolve, reject) => {
+    const stream = connection.open(fields, body === null);
+    let isWhole = false;
+    let fail: (error: unknown) => void = reject;
+    const abort = () => stream.reset();
+    const finish = () => signal?.removeEventListener("abort", abort);
+    signal?.addEventListener("abort", abort);
+    stream.onReset = (code, reason) => {
+      finish();
+      if (code === errorCode.refusedStream && !stream.headersSeen) resolve("refused");
+      // A server that has answered in full may stop the rest of the request.
+      else if (!isWhole) fail(signal?.aborted ? signal.reason : new NetworkError(`The answer broke off: ${reason}`));
+    };
+    stream.onHeaders = (head, ended) => {
+      const init = { status: Number(head[0]?.[1]), headers: head.slice(1) as [string, string][] };
+      const reader = ended || (stream.expectedBytes ?? Infinity) <= http2GatheredAnswerBytes
+        ? gathering(stream, init, resolve, reject)
+        : streaming(stream, init, resolve);
+      fail = reader.fail;
+      stream.onData = (bytes, last) => {
+        reader.take(bytes, last);
+        isWhole = last;
+        if (last) finish();
+      };
+      stream.onHeaders = () => stream.onData(nothing, true);
+      if (ended) stream.onData(nothing, true);
+    };
+    if (body !== null) stream.sendData(body, true);
+  });
+}
+
+const nothing = new Uint8Array(0);
+
+interface BodyReader {
+  /** @param bytes valid until it returns */
+  take(bytes: Uint8Array, last: boolean): void;
+  fail(error: unknown): void;
+}
+
+function gathering(
+  stream: Http2Stream,
+  init: ResponseInit,
+  resolve: (response: Response) => void,
+  fail: (error: unknown) => void,
+): BodyReader {
+  const whole = new Uint8Array(stream.expectedBytes ?? 0);
+  let length = 0;
+  return {
+    fail,
+    take(bytes, last) {
+      whole.set(bytes, length);
+      length += bytes.length;
+      stream.taken(bytes.length);
+      if (last) resolve(wholeResponse(whole, init));
+    },
+  };
+}
+
+/** The server's window opens as the body is read. What came before a failure is delivered before it. */
+function streaming(stream: Http2Stream, init: ResponseInit, resolve: (response: Response) => void): BodyReader {
+  const queue: Uint8Array<ArrayBuffer>[] = [];
+  let end: "not yet" | "in order" | { readonly error: unknown } = "not yet";
+  let wake = () => {};
+  const body = new ReadableStream<Uint8Array<ArrayBuffer>>({
+    async pull(controller) {
+      while (queue.length === 0 && end === "not yet") await new Promise<void>((resolve) => wake = resolve);
+      const [first] = queue;
+      if (first === undefined) return typeof end === "object" ? controller.error(end.error) : controller.close();
+      const chunk = queue.length === 1 ? first : concatBytes(queue);
+      queue.length = 0;
+      if (!stream.closed) stream.taken(chunk.length);
+      controller.enqueue(chunk);
+    },
+    cancel: () => stream.reset(),
+  }, { highWaterMark: 0 });
+  resolve(new Response(body, init));
+  return {
+    take(bytes, last) {
+      if (bytes.length > 0) queue.push(bytes.slice());
+      if (last) end = "in order";
+      wake();
+    },
+    fail(error) {
+      end = { error };
+      wake();
+    },
+  };
+}
