@@ -2,7 +2,18 @@
 
 /** metav1.Time: `2006-01-02T15:04:05Z`. Fractions of a second are cut off. */
 export function formatTime(unixMs: number): string {
-  return `${new Date(Math.floor(unixMs / 1000) * 1000).toISOString().slice(0, 19)}Z`;
+  const date = new Date(Math.floor(unixMs));
+  const year = date.getUTCFullYear();
+  // toISOString goes through the C library's printf, which showed in the profile of every write.
+  if (!(year >= 1000 && year <= 9999)) return `${date.toISOString().slice(0, 19)}Z`;
+  const day = `${year}-${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
+  return `${day}T${twoDigits(date.getUTCHours())}:${twoDigits(date.getUTCMinutes())}:${
+    twoDigits(date.getUTCSeconds())
+  }Z`;
+}
+
+function twoDigits(value: number): string {
+  return value < 10 ? `0${value}` : `${value}`;
 }
 
 /** RFC 3339 as a clock of that time zone shows it, with the zone's offset. @param timeZone IANA name */

@@ -23,9 +23,7 @@ export function parseAccept(header: string): MediaClause[] {
     }
     if (type.trim() !== "" && !(q <= 0)) clauses.push({ type: type.trim().toLowerCase(), parameters, q });
   }
-  return clauses.map((clause, index) => ({ clause, index }))
-    .sort((a, b) => b.clause.q - a.clause.q || a.index - b.index)
-    .map(({ clause }) => clause);
+  return clauses.sort((a, b) => b.q - a.q);
 }
 
 export type Encoding = "json" | "yaml" | "msgpack" | "protobuf";
@@ -39,6 +37,8 @@ export interface Negotiated {
   readonly metaVersion: string;
   readonly contentType: string;
   readonly pretty: boolean;
+  /** Objects are wanted without their managedFields (KEP-5958). */
+  readonly unmanaged?: boolean;
 }
 
 export const acceptedTypes = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"] as const;
@@ -73,7 +73,8 @@ export function negotiate(
     // Cells of a Table are any JSON value: there is no protobuf message that holds one.
     if (shape.shape === "table" && encoding === "protobuf") continue;
     if (clause.parameters.has("stream") && clause.parameters.get("stream") !== "watch") continue;
-    return { encoding, ...shape, contentType: contentType(encoding, request.watch), pretty: request.pretty };
+    const unmanaged = clause.parameters.get("drop") === "metadata.managedFields";
+    return { encoding, ...shape, contentType: contentType(encoding, request.watch), pretty: request.pretty, unmanaged };
   }
   return null;
 }

@@ -1,34 +1,78 @@
+/** Parts of JSON objects without parsing the rest. Only for what JSON.stringify has written: no spaces, no needless escapes. */
 import { fromUtf8 } from "./bytes.ts";
 
-const [quote, backslash, colon, open, close] = [0x22, 0x5c, 0x3a, 0x7b, 0x7d];
+const quote = 0x22;
+const comma = 0x2c;
+const backslash = 0x5c;
+/** Brackets differ from braces by this bit alone. */
+const braceBit = 0x20;
+const open = 0x7b;
+const close = 0x7d;
 
-/**
- * The text at a path of objects in JSON, without parsing the rest; "" where there is none. Only for what JSON.stringify
- * has written: no spaces, no needless escapes. @param path of plain ASCII names
- */
+/** Offsets of `"name":value`. */
+interface Member {
+  readonly start: number;
+  readonly value: number;
+  readonly end: number;
+}
+
+/** The value at a path of objects; undefined where there is none. @param path of plain ASCII names */
+export function peek(json: Uint8Array, path: readonly string[]): unknown {
+  const member = find(json, path);
+  return member === null ? undefined : JSON.parse(fromUtf8(json.subarray(member.value, member.end)));
+}
+
+/** "" where it is no text. */
 export function peekText(json: Uint8Array, path: readonly string[]): string {
-  let depth = 0;
-  /** How many of the path's objects have been entered. */
-  let entered = 0;
-  for (let at = 0; at < json.length; at++) {
-    const byte = json[at];
-    if (byte === open) depth++;
-    else if (byte === close && --depth === entered) break;
-    if (byte !== quote) continue;
-    const start = at + 1;
-    at = endOfText(json, start);
-    if (depth !== entered + 1 || json[at + 1] !== colon || !spells(json, start, at, path[entered] ?? "")) continue;
-    const isLast = ++entered === path.length;
-    if (json[at + 2] !== (isLast ? quote : open)) break;
-    if (isLast) return JSON.parse(fromUtf8(json.subarray(at + 2, endOfText(json, at + 3) + 1)));
+  const value = peek(json, path);
+  return typeof value === "string" ? value : "";
+}
+
+/** Views that, one after the other, are the same JSON without the member at a path. */
+export function partsWithout<B extends ArrayBufferLike>(json: Uint8Array<B>, path: readonly string[]): Uint8Array<B>[] {
+  const member = find(json, path);
+  if (member === null) return [json];
+  const { start, end } = member;
+  if (json[start - 1] === comma) return [json.subarray(0, start - 1), json.subarray(end)];
+  return [json.subarray(0, start), json.subarray(json[end] === comma ? end + 1 : end)];
+}
+
+function find(json: Uint8Array, path: readonly string[]): Member | null {
+  let start = 0;
+  let value = 0;
+  for (const name of path) {
+    if (json[value] !== open) return null;
+    for (start = value + 1;;) {
+      if (json[start] !== quote) return null;
+      value = endOfText(json, start + 1) + 2;
+      if (spells(json, start + 1, value - 2, name)) break;
+      start = endOfValue(json, value);
+      if (json[start++] !== comma) return null;
+    }
   }
-  return "";
+  return { start, value, end: endOfValue(json, value) };
+}
+
+/** Of the comma or brace after a member's value. */
+function endOfValue(json: Uint8Array, start: number): number {
+  const { length } = json;
+  for (let at = start, depth = 0; at < length; at++) {
+    const byte = json[at] as number;
+    if (byte === quote) at = endOfText(json, at + 1);
+    else if ((byte | braceBit) === open) depth++;
+    else if ((byte | braceBit) === close ? depth-- === 0 : byte === comma && depth === 0) return at;
+  }
+  return length;
 }
 
 function endOfText(json: Uint8Array, start: number): number {
-  let at = start;
-  while (at < json.length && json[at] !== quote) at += json[at] === backslash ? 2 : 1;
-  return at;
+  const { length } = json;
+  for (let at = start; at < length; at++) {
+    const byte = json[at];
+    if (byte === quote) return at;
+    if (byte === backslash) at++;
+  }
+  return length;
 }
 
 function spells(json: Uint8Array, start: number, end: number, name: string): boolean {

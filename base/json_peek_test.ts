@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { utf8 } from "./bytes.ts";
-import { peekText } from "./json_peek.ts";
+import { concatBytes, fromUtf8, utf8 } from "./bytes.ts";
+import { partsWithout, peek, peekText } from "./json_peek.ts";
 
-Deno.test("peekText() finds what parsing finds, whatever else has the same names", () => {
-  const name = fc.constantFrom("a", "b", "a", "b", "ab", '"a":{', "}", "\\", "é");
+Deno.test("peeking finds and leaves out what parsing finds, whatever else has the same names", () => {
+  const name = fc.constantFrom("a", "b", "a", "b", "ab", '"a":{', "}", "]", ",", "\\", "é");
   const value = fc.oneof(name, fc.anything({ key: name, values: [name, fc.nat()], maxDepth: 3 }));
   let found = 0;
   fc.assert(
@@ -13,6 +13,10 @@ Deno.test("peekText() finds what parsing finds, whatever else has the same names
       const wanted: unknown = JSON.parse(text).a?.b;
       if (typeof wanted === "string") found++;
       assert.equal(peekText(utf8(text), ["a", "b"]), typeof wanted === "string" ? wanted : "");
+      assert.deepEqual(peek(utf8(text), ["a", "b"]), wanted);
+      const rest = JSON.parse(text);
+      delete rest.a?.b;
+      assert.equal(fromUtf8(concatBytes(partsWithout(utf8(text), ["a", "b"]))), JSON.stringify(rest));
     }),
     { seed: 1, numRuns: 500 },
   );

@@ -120,7 +120,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       spec,
       platform,
       client: adminClient(spec, platform),
-      direct: createRestClient(anywhere, { encoding: "json", userAgent: "sauropod-bench" }),
+      direct: createRestClient(anywhere, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
       tls,
       transports,
       balanced,

@@ -1,7 +1,7 @@
-import { wholeBody } from "../platform/bytes_response.ts";
 import { utf8 } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
+import { wholeBody } from "../platform/bytes_response.ts";
 import { ApiError, errorFromBody } from "./errors.ts";
 import { loadMsgpack, type MsgpackCodec } from "./msgpack.ts";
 import type {
@@ -19,6 +19,8 @@ import { chunksOf, frameSplitter, jsonType, lineSplitter, msgpackType, parseJson
 export interface RestOptions {
   readonly encoding: "json" | "msgpack";
   readonly userAgent: string;
+  /** Asks for objects without managedFields, which are half of what reading one costs. An update leaves them as they are. */
+  readonly unmanaged?: boolean;
 }
 
 const patchTypes: Readonly<Record<PatchType, string>> = {
@@ -37,8 +39,10 @@ interface Call {
 export function createRestClient(transport: Transport, options: RestOptions): RestClient {
   let codec: Promise<MsgpackCodec> | null = null;
   const msgpack = () => codec ??= loadMsgpack();
-  const accept = options.encoding === "msgpack" ? `${msgpackType}, ${jsonType};q=0.9` : jsonType;
-  const acceptWatch = options.encoding === "msgpack" ? `${msgpackType};stream=watch, ${jsonType};q=0.9` : jsonType;
+  const wanted = (options.encoding === "msgpack" ? msgpackType : jsonType) +
+    (options.unmanaged === true ? ";drop=metadata.managedFields" : "");
+  const accept = options.encoding === "msgpack" ? `${wanted}, ${jsonType};q=0.9` : wanted;
+  const acceptWatch = options.encoding === "msgpack" ? `${wanted};stream=watch, ${jsonType};q=0.9` : wanted;
 
   async function decode(response: Response): Promise<unknown> {
     const bytes = await wholeBody(response);

@@ -123,10 +123,7 @@ async function atRevision(
   selection: Selection,
   cut: Cut,
 ): Promise<Page> {
-  if (isUnchangedSince(deps.feed, cache, cut.revision)) {
-    const from = cut.start === "" ? undefined : cache.resource.prefix + cut.start;
-    return cutPage(cache, cache.list(namespace, from), selection, cut.revision, cut.limit);
-  }
+  if (isUnchangedSince(deps.feed, cache, cut.revision)) return cutPage(cache, namespace, selection, cut);
   return await fromHistory(deps.store, cache, namespace, selection, cut);
 }
 
@@ -143,35 +140,17 @@ function fromCache(
     const objects = one !== undefined && selection.matches(one) ? [one] : [];
     return { revision, objects, continueToken: "", remaining: undefined };
   }
-  return cutPage(cache, cache.list(namespace), selection, revision, options.limit);
+  return cutPage(cache, namespace, selection, { revision, limit: options.limit, start: "" });
 }
 
-function cutPage(
-  cache: ResourceCache,
-  all: readonly CachedObject[],
-  selection: Selection,
-  revision: number,
-  limit: number,
-): Page {
-  if (selection.everything) {
-    const objects = limit > 0 ? all.slice(0, limit) : all;
-    const remaining = all.length - objects.length;
-    return {
-      revision,
-      objects,
-      continueToken: remaining > 0 ? tokenAfter(cache, objects.at(-1), revision) : "",
-      remaining: remaining > 0 ? remaining : undefined,
-    };
-  }
-  const objects: CachedObject[] = [];
-  for (const object of all) {
-    if (!selection.matches(object)) continue;
-    if (limit > 0 && objects.length === limit) {
-      return { revision, objects, continueToken: tokenAfter(cache, objects.at(-1), revision), remaining: undefined };
-    }
-    objects.push(object);
-  }
-  return { revision, objects, continueToken: "", remaining: undefined };
+/** Looks no further than one object beyond the page: all pages together cost what one whole list does. */
+function cutPage(cache: ResourceCache, namespace: string, selection: Selection, { revision, limit, start }: Cut): Page {
+  const from = cache.resource.prefix + start;
+  const objects = cache.list(namespace, from, limit > 0 ? limit + 1 : Infinity, selection.matches);
+  if (limit <= 0 || objects.length <= limit) return { revision, objects, continueToken: "", remaining: undefined };
+  objects.pop();
+  const remaining = selection.everything ? cache.count(namespace, from) - limit : undefined;
+  return { revision, objects, continueToken: tokenAfter(cache, objects.at(-1), revision), remaining };
 }
 
 function tokenAfter(cache: ResourceCache, last: CachedObject | undefined, revision: number): string {

@@ -9,6 +9,7 @@ import {
   trackUpdate,
   type Writer,
 } from "../../api/apply/mod.ts";
+import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
@@ -49,8 +50,11 @@ export function trackCreate(
   const writer = writerOf(registry, context, strategy, "");
   const type = applyTypeFor(strategy);
   const before = decodeManagers(given) ?? [];
-  if (before.length > 0) return setManagers(object, trackUpdate(before, writer, {}, object, type));
-  const managedFields = trackNew(writer, object, type);
+  // A status with a sub-resource of its own is not its creator's.
+  const { status: _status, ...rest } = object as Json;
+  const owned = strategy.info.subresources.includes("status") ? rest : object;
+  if (before.length > 0) return setManagers(object, trackUpdate(before, writer, {}, owned, type));
+  const managedFields = trackNew(writer, owned, type);
   if (managedFields.length > 0) object.metadata = { ...object.metadata, managedFields };
 }
 

@@ -1,6 +1,7 @@
 import { jsonText } from "../../api/codec/json.ts";
 import { invariant } from "../../base/assert.ts";
 import { concatBytes } from "../../base/bytes.ts";
+import { partsWithout } from "../../base/json_peek.ts";
 import { apiVersionOf, listKindOf, type ResourceInfo } from "../../api/resources.ts";
 import type { ApiError } from "../../api/status.ts";
 import type { Clock } from "../../platform/mod.ts";
@@ -13,8 +14,7 @@ import { BackwardWriter } from "../protobuf/writer.ts";
 import { type Bytes, respondBytes, respondParts, textBytes } from "../respond.ts";
 import type { Printer } from "../../api/table/columns.ts";
 import { type IncludeObject, parseBytes, partialMetadata, table, type TableOptions, tableRow } from "../table/table.ts";
-import { type CachedObject, type ChangeType } from "../watchcache/cached.ts";
-import { encodeJsonFrame } from "../watchcache/change.ts";
+import { type CachedObject, type ChangeType, jsonFrame } from "../watchcache/cached.ts";
 import type { Page } from "./list.ts";
 import type { WatchFormat } from "./watch.ts";
 
@@ -34,9 +34,26 @@ function tableOptions(options: OutputOptions): TableOptions {
   };
 }
 
-/** One object's answer. `bytes` go out as they are when JSON was asked for. */
-export function respondObject(code: number, info: ResourceInfo, bytes: Bytes, options: OutputOptions): Response {
+const managedFieldsPath = ["metadata", "managedFields"];
+
+/** What the client wants of an object's JSON. */
+function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
+  return unmanaged === true ? partsWithout(bytes, managedFieldsPath) : [bytes];
+}
+
+function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
+  const parts = wantedParts(bytes, negotiated);
+  return parts.length === 1 ? bytes : concatBytes(parts);
+}
+
+function reader(negotiated: Negotiated): (object: CachedObject) => Json {
+  return ({ bytes }) => parseBytes({ bytes: wanted(bytes, negotiated) });
+}
+
+/** One object's answer. Its bytes go out as they are when JSON was asked for. */
+export function respondObject(code: number, info: ResourceInfo, whole: Bytes, options: OutputOptions): Response {
   const { negotiated } = options;
+  const bytes = wanted(whole, negotiated);
   if (negotiated.shape === "object" && negotiated.encoding === "json" && !negotiated.pretty) {
     return respondBytes(code, negotiated.contentType, bytes);
   }
@@ -97,6 +114,7 @@ function partialMessage(object: Json): Bytes {
 /** A list's answer: the objects' own bytes, one after another. */
 export function respondList(info: ResourceInfo, page: Page, options: OutputOptions): Response {
   const { negotiated } = options;
+  const read = reader(negotiated);
   const meta: Json = {
     resourceVersion: String(page.revision),
     ...(page.continueToken === "" ? {} : { continue: page.continueToken }),
@@ -104,11 +122,11 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
   };
   const metaVersion = `meta.k8s.io/${negotiated.metaVersion}`;
   if (negotiated.shape === "table") {
-    const rows = page.objects.map(parseBytes);
+    const rows = page.objects.map(read);
     return respondValue(200, table(rows, meta, tableOptions(options)), negotiated);
   }
   if (negotiated.shape === "partial") {
-    const objects = page.objects.map((object) => partialMetadata(parseBytes(object), metaVersion));
+    const objects = page.objects.map((object) => partialMetadata(read(object), metaVersion));
     if (negotiated.encoding === "protobuf") {
       const message = listMessage(meta, objects.map(partialMessage));
       return respondBytes(200, negotiated.contentType, envelope(metaVersion, "PartialObjectMetadataList", message));
@@ -118,23 +136,23 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
   }
   const head = { kind: listKindOf(info), apiVersion: apiVersionOf(info), metadata: meta };
   if (negotiated.encoding === "protobuf") {
-    const message = listMessage(meta, page.objects.map((object) => encodeRaw(parseBytes(object), info.type)));
+    const message = listMessage(meta, page.objects.map((object) => encodeRaw(read(object), info.type)));
     return respondBytes(200, negotiated.contentType, envelope(head.apiVersion, head.kind, message));
   }
   if (negotiated.encoding !== "json" || negotiated.pretty) {
-    return respondValue(200, { ...head, items: page.objects.map(parseBytes) }, negotiated);
+    return respondValue(200, { ...head, items: page.objects.map(read) }, negotiated);
   }
-  return respondParts(200, negotiated.contentType, jsonList(head, page.objects));
+  return respondParts(200, negotiated.contentType, jsonList(head, page.objects, negotiated));
 }
 
 const comma = textBytes(",");
 const listEnd = textBytes("]}\n");
 
-function jsonList(head: Json, objects: readonly CachedObject[]): Bytes[] {
+function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated): Bytes[] {
   const parts: Bytes[] = [textBytes(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
   for (const [index, object] of objects.entries()) {
     if (index > 0) parts.push(comma);
-    parts.push(object.bytes);
+    parts.push(...wantedParts(object.bytes, negotiated));
   }
   parts.push(listEnd);
   return parts;
@@ -143,6 +161,7 @@ function jsonList(head: Json, objects: readonly CachedObject[]): Bytes[] {
 /** How a watch's changes are written: shared frames for plain JSON and msgpack, a frame for each client for the rest. */
 export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFormat {
   const { negotiated } = options;
+  const read = reader(negotiated);
   const line = frameOf[negotiated.encoding];
   const bookmarkObject = (revision: number, initialEnd: boolean): Json => ({
     kind: info.kind,
@@ -156,15 +175,17 @@ export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFo
   const error = (failure: ApiError) => line("ERROR", failure.status);
   if (negotiated.shape === "object") {
     return {
-      encode: negotiated.encoding === "json" ? encodeJsonFrame : (type, object) => line(type, parseBytes(object)),
-      sharedAs: negotiated.encoding,
+      encode: negotiated.encoding === "json"
+        ? (type, { bytes }) => jsonFrame(type, ...wantedParts(bytes, negotiated))
+        : (type, object) => line(type, read(object)),
+      sharedAs: negotiated.unmanaged === true ? `${negotiated.encoding} unmanaged` : negotiated.encoding,
       bookmark: (revision, initialEnd) => line("BOOKMARK", bookmarkObject(revision, initialEnd)),
       error,
     };
   }
   const shape = negotiated.shape === "table" ? tableShape(options) : partialShape(negotiated.metaVersion);
   return {
-    encode: (type, object) => line(type, shape(parseBytes(object))),
+    encode: (type, object) => line(type, shape(read(object))),
     sharedAs: undefined,
     bookmark: (revision, initialEnd) => line("BOOKMARK", shape(bookmarkObject(revision, initialEnd), true)),
     error,

@@ -56,6 +56,7 @@ function fieldOf(object: CachedObject, field: string): string {
   if (field === "metadata.name") return object.name;
   if (field === "metadata.namespace") return object.namespace;
   if (field === "spec.nodeName") return object.nodeName;
+  if (field === "status.phase") return object.phase;
   return object.fields[field] ?? "";
 }
 

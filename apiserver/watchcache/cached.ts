@@ -1,5 +1,5 @@
-import { utf8 } from "../../base/bytes.ts";
-import { peekText } from "../../base/json_peek.ts";
+import { concatBytes, utf8 } from "../../base/bytes.ts";
+import { peek, peekText } from "../../base/json_peek.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Conversion } from "./conversion.ts";
@@ -93,6 +93,8 @@ export interface CachedObject {
   readonly fields: Readonly<Record<string, string>>;
   /** `spec.nodeName`, by which every change of a pod finds its kubelet: read without parsing the object. */
   readonly nodeName: string;
+  /** `status.phase`, by which schedulers select: read the same way. */
+  readonly phase: string;
   /**
    * The object itself, read-only, kept once somebody has asked: for the few that every request consults (a Namespace, a
    * ServiceAccount), never for what there are many of. {@linkcode parseCached} gives a copy to change.
@@ -101,15 +103,12 @@ export interface CachedObject {
 }
 
 const nodeNamePath = ["spec", "nodeName"];
+const phasePath = ["status", "phase"];
+const labelsPath = ["metadata", "labels"];
 const noLabels: Readonly<Record<string, string>> = Object.freeze({});
 
-interface Selectable {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly fields: Readonly<Record<string, string>>;
-}
-
 /**
- * Parsed when a selector first asks, and then only labels and fields are kept: most changes of most resources (Events,
+ * Read when a selector first asks, and then only what it asks for is kept: most changes of most resources (Events,
  * Leases) are never selected by anything but their name, and parsing is the dearest part of a change.
  */
 class LazyObject implements CachedObject {
@@ -120,7 +119,9 @@ class LazyObject implements CachedObject {
   readonly foreign: boolean;
   readonly #resource: StoredResource;
   #bytes: Uint8Array<ArrayBuffer> | (() => Uint8Array<ArrayBuffer>);
-  #selectable: Selectable | null = null;
+  #labels: CachedObject["labels"] | null = null;
+  #fields: CachedObject["fields"] | null = null;
+  #phase: string | null = null;
   #nodeName: string | null = null;
   #parsed: Readonly<KubeObject> | null = null;
 
@@ -148,27 +149,27 @@ class LazyObject implements CachedObject {
   }
 
   get labels(): Readonly<Record<string, string>> {
-    return this.#read().labels;
+    return this.#labels ??= peek(this.bytes, labelsPath) as CachedObject["labels"] | undefined ?? noLabels;
   }
 
   get fields(): Readonly<Record<string, string>> {
-    return this.#read().fields;
+    return this.#fields ??= this.#resource.fields(parseCached(this));
   }
 
   get nodeName(): string {
-    return this.#nodeName ??= this.#resource.form === undefined
-      ? peekText(this.bytes, nodeNamePath)
-      : this.fields["spec.nodeName"] ?? "";
+    return this.#nodeName ??= this.#field(nodeNamePath);
+  }
+
+  get phase(): string {
+    return this.#phase ??= this.#field(phasePath);
   }
 
   get parsed(): Readonly<KubeObject> {
     return this.#parsed ??= parseCached(this);
   }
 
-  #read(): Selectable {
-    if (this.#selectable !== null) return this.#selectable;
-    const object = parseCached(this);
-    return this.#selectable = { labels: object.metadata?.labels ?? noLabels, fields: this.#resource.fields(object) };
+  #field(path: readonly string[]): string {
+    return this.#resource.form === undefined ? peekText(this.bytes, path) : this.fields[path.join(".")] ?? "";
   }
 }
 
@@ -190,7 +191,7 @@ export function cachedObject(
   }
   const object = new LazyObject(resource, key, revision, servedBytes(resource, stored, revision));
   // What this server did not write may be anything: it is looked at now, where a failure is expected.
-  if (resource.form === undefined && !isCanonical(resource.head, stored)) void object.labels;
+  if (resource.form === undefined && !isCanonical(resource.head, stored)) void object.fields;
   return object;
 }
 
@@ -232,11 +233,6 @@ const opening: Readonly<Record<ChangeType, Uint8Array>> = {
 const closing = utf8("}\n");
 
 /** One line of a JSON watch. */
-export function jsonFrame(type: ChangeType, bytes: Uint8Array): Uint8Array<ArrayBuffer> {
-  const open = opening[type];
-  const frame = new Uint8Array(open.length + bytes.length + closing.length);
-  frame.set(open, 0);
-  frame.set(bytes, open.length);
-  frame.set(closing, open.length + bytes.length);
-  return frame;
+export function jsonFrame(type: ChangeType, ...object: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  return concatBytes([opening[type], ...object, closing]);
 }

@@ -1,4 +1,4 @@
-import { atRevision, type CachedObject, type ChangeType, jsonFrame, type StoredResource } from "./cached.ts";
+import { atRevision, type CachedObject, type ChangeType, type StoredResource } from "./cached.ts";
 
 /** Turns an object into one frame of a watch body. */
 export type FrameEncoder = (type: ChangeType, object: CachedObject) => Uint8Array<ArrayBuffer>;
@@ -15,7 +15,9 @@ export class Change {
   readonly size: number;
   readonly #resource: StoredResource;
   #last: CachedObject | undefined;
-  #frames: Map<string, Uint8Array<ArrayBuffer>> | null = null;
+  /** A few at most. */
+  #frames: { readonly sharedAs: string; readonly type: ChangeType; readonly frame: Uint8Array<ArrayBuffer> }[] | null =
+    null;
 
   constructor(
     resource: StoredResource,
@@ -52,12 +54,9 @@ export class Change {
     const subject = this.subject(type);
     if (subject === null) return null;
     if (sharedAs === undefined) return encode(type, subject);
-    const name = `${sharedAs} ${type}`;
-    let frame = (this.#frames ??= new Map()).get(name);
-    if (frame === undefined) {
-      frame = encode(type, subject);
-      this.#frames.set(name, frame);
-    }
+    for (const made of this.#frames ??= []) if (made.type === type && made.sharedAs === sharedAs) return made.frame;
+    const frame = encode(type, subject);
+    this.#frames.push({ sharedAs, type, frame });
     return frame;
   }
 
@@ -66,8 +65,4 @@ export class Change {
     this.#frames = null;
     this.#last = undefined;
   }
-}
-
-export function encodeJsonFrame(type: ChangeType, object: CachedObject): Uint8Array<ArrayBuffer> {
-  return jsonFrame(type, object.bytes);
 }

@@ -95,9 +95,16 @@ export class ResourceCache {
   }
 
   /** In key order. @param namespace "" for all @param from first key wanted */
-  list(namespace: string, from?: string): CachedObject[] {
-    const prefix = namespace === "" ? this.resource.prefix : `${this.resource.prefix}${namespace}/`;
-    return this.#objects.collect(prefix, from);
+  list(namespace: string, from?: string, most?: number, isWanted?: (object: CachedObject) => boolean): CachedObject[] {
+    return this.#objects.collect(this.#prefixOf(namespace), from, most, isWanted);
+  }
+
+  count(namespace: string, from?: string): number {
+    return this.#objects.count(this.#prefixOf(namespace), from);
+  }
+
+  #prefixOf(namespace: string): string {
+    return namespace === "" ? this.resource.prefix : `${this.resource.prefix}${namespace}/`;
   }
 
   /** Changes later than `revision`, oldest first; null when the ring does not reach back that far. */

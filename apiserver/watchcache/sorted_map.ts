@@ -58,17 +58,22 @@ export class SortedMap<V> {
     return before;
   }
 
-  /** Values whose key starts with `prefix` and is >= `from`, in key order. */
-  collect(prefix: string, from: string = prefix): V[] {
+  /** How many keys start with `prefix` and are >= `from`. */
+  count(prefix: string, from: string = prefix): number {
+    return Math.max(0, this.#rank(`${prefix}\uffff\uffff`) - this.#rank(from < prefix ? prefix : from));
+  }
+
+  /** The first `most` of their values that are wanted, in key order. */
+  collect(prefix: string, from: string = prefix, most = Infinity, isWanted = (_: V) => true): V[] {
     const found: V[] = [];
     const start = from < prefix ? prefix : from;
     let at = this.#chunkFor(start);
     let place = at < this.#chunks.length ? lowerBound((this.#chunks[at] as Chunk<V>).keys, start) : 0;
-    for (; at < this.#chunks.length; at++, place = 0) {
+    for (let left = this.count(prefix, from); left > 0; at++, place = 0) {
       const chunk = this.#chunks[at] as Chunk<V>;
-      for (; place < chunk.keys.length; place++) {
-        if (!(chunk.keys[place] as string).startsWith(prefix)) return found;
-        found.push(chunk.values[place] as V);
+      for (; place < chunk.keys.length && left > 0; place++, left--) {
+        const value = chunk.values[place] as V;
+        if (isWanted(value) && found.push(value) === most) return found;
       }
     }
     return found;
@@ -77,6 +82,14 @@ export class SortedMap<V> {
   clear(): void {
     this.#chunks = [];
     this.#index.clear();
+  }
+
+  /** How many keys are less. */
+  #rank(key: string): number {
+    const at = this.#chunkFor(key);
+    let rank = lowerBound(this.#chunks[at]?.keys ?? [], key);
+    for (let i = 0; i < at; i++) rank += (this.#chunks[i] as Chunk<V>).keys.length;
+    return rank;
   }
 
   /** The last chunk whose first key is <= `key`, or the first chunk. */

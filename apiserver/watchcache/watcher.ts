@@ -31,9 +31,10 @@ export interface WatcherOptions {
 export class Watcher implements Subscriber {
   readonly trigger: string | null;
   readonly body: ReadableStream<Uint8Array<ArrayBuffer>>;
-  readonly #options: WatcherOptions;
+  readonly #options: Omit<WatcherOptions, "initial">;
   #controller: ReadableStreamDefaultController<Uint8Array<ArrayBuffer>> | undefined;
-  #initialAt = 0;
+  /** Yet to be sent, the next one last: what was sent is let go, for a watch outlives these versions. */
+  readonly #initial: CachedObject[];
   #afterInitialSent: boolean;
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
@@ -43,7 +44,8 @@ export class Watcher implements Subscriber {
   #ended = false;
   #revision: number;
 
-  constructor(options: WatcherOptions) {
+  constructor({ initial, ...options }: WatcherOptions) {
+    this.#initial = initial.toReversed();
     this.#options = options;
     this.trigger = options.trigger;
     this.#revision = options.after;
@@ -125,20 +127,20 @@ export class Watcher implements Subscriber {
   }
 
   #isEmpty(): boolean {
-    return this.#queue.length === 0 && this.#afterInitialSent && this.#initialAt >= this.#options.initial.length;
+    return this.#queue.length === 0 && this.#afterInitialSent && this.#initial.length === 0;
   }
 
   /** The next chunk's frames. */
   #take(): Uint8Array<ArrayBuffer>[] {
-    const { initial, encode, afterInitial } = this.#options;
+    const { encode, afterInitial } = this.#options;
     const parts: Uint8Array<ArrayBuffer>[] = [];
     let length = 0;
-    while (this.#initialAt < initial.length && length < limits.chunkBytes) {
-      const frame = encode("ADDED", initial[this.#initialAt++] as CachedObject);
+    while (this.#initial.length > 0 && length < limits.chunkBytes) {
+      const frame = encode("ADDED", this.#initial.pop() as CachedObject);
       parts.push(frame);
       length += frame.length;
     }
-    if (this.#initialAt < initial.length) return parts;
+    if (this.#initial.length > 0) return parts;
     if (!this.#afterInitialSent && afterInitial !== null) {
       this.#afterInitialSent = true;
       parts.push(afterInitial);

@@ -2,12 +2,13 @@ import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { configMaps } from "../../api/resources.ts";
 import { limits } from "../limits.ts";
-import { type CachedObject, cachedObject, storedResource } from "./cached.ts";
-import { Change, encodeJsonFrame } from "./change.ts";
+import { type CachedObject, cachedObject, jsonFrame, storedResource } from "./cached.ts";
+import { Change, type FrameEncoder } from "./change.ts";
 import { VirtualTime } from "../testing.ts";
 import { FlushPacer } from "./pacer.ts";
 import { Watcher, type WatcherOptions } from "./watcher.ts";
 
+const encodeJsonFrame: FrameEncoder = (type, { bytes }) => jsonFrame(type, bytes);
 const resource = storedResource(configMaps, "/registry/configmaps/", () => ({}));
 
 function object(name: string, revision: number, bytes = 0): CachedObject {

@@ -85,7 +85,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
     const options = { ...readKubeconfig(text), ...server === undefined ? {} : { endpoints: [server] } };
     const transport = createTransport({ ...options, http2: "only" }, toolPlatform());
     stack.defer(transport.close);
-    const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
+    const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
     await client.raw("/version");
     return { transport, client };
   } catch (cause) {

@@ -14,7 +14,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
   const { spec, plan, timers, platform, reportRole } = entry;
   const tls = readIdentity("controller-manager");
   const clientOver = (transport: Transport) =>
-    createRestClient(transport, { encoding: "json", userAgent: "sauropod-controller-manager" });
+    createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-controller-manager" });
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
   const electionClient = clientOver(
     apiTransport(entry, { tls, requestTimeoutMs: timers.leaderElection.renewDeadlineMs / 3 }),

@@ -12,7 +12,9 @@ export function hollowNodes(entry: Entry): Component {
   // Thousands of nodes: their writes leave together. Heartbeats apart, or a burst of pods would make nodes seem lost.
   const [heartbeats, others] = [createBatchingTransport(transport), createBatchingTransport(transport)];
   const client = createRestClient((path, init) => (path.includes("/leases") ? heartbeats : others)(path, init), {
-    encoding: "msgpack",
+    // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
+    encoding: "json",
+    unmanaged: true,
     userAgent: "sauropod-hollow-nodes",
   });
   return startHollowNodes({

@@ -29,7 +29,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
   // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
   const serving = hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls;
   const transport = apiTransport(entry, { tls, http2: true });
-  const client = createRestClient(transport, { encoding: "msgpack", userAgent: "sauropod-kubelet" });
+  const client = createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-kubelet" });
   const kept = await keepWorkerNetwork(entry);
   const component = startKubelet({
     nodeName,

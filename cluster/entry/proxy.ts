@@ -12,7 +12,7 @@ export async function proxy(entry: Entry): Promise<Component> {
   const { spec, plan, index, platform, dataDirectory } = entry;
   const clientOf = (identity: string): RestClient => {
     const transport = apiTransport(entry, { tls: readIdentity(identity) });
-    return createRestClient(transport, { encoding: "msgpack", userAgent: "sauropod-proxy" });
+    return createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-proxy" });
   };
   // Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range.
   const simulated = hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };

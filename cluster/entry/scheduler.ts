@@ -16,7 +16,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
   const { plan, timers, platform } = entry;
   const tls = readIdentity("scheduler");
   const clientOver = (transport: Transport) =>
-    createRestClient(transport, { encoding: "json", userAgent: "sauropod-scheduler" });
+    createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-scheduler" });
   const transport = apiTransport(entry, { tls });
   // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
   const requestTimeoutMs = timers.leaderElection.renewDeadlineMs / 3;

@@ -70,7 +70,7 @@ export function clientOf(
 /** As {@linkcode clientOf}, but what is written at the same time leaves together. */
 function batchingClientOf(plan: SimPlan, tls: TlsIdentity, platform: Platform, userAgent: string): RestClient {
   const transport = createTransport({ endpoints: each(plan.controlPlanes, apiServerUrl), tls }, platform);
-  return createRestClient(createBatchingTransport(transport), { encoding: "json", userAgent });
+  return createRestClient(createBatchingTransport(transport), { encoding: "json", unmanaged: true, userAgent });
 }
 
 /** Starts what belongs on the machine: the live cluster's factory with the live cluster's configuration. */
