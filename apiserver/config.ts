@@ -30,6 +30,8 @@ import type { ServiceAccountKeys } from "./authn/service_account_tokens.ts";
 export interface ServerTimers {
   /** How often idle watches that asked for it get a bookmark. Default 60,000. */
   readonly bookmarkMs?: number;
+  /** How long an Event is kept. Default: an hour. */
+  readonly eventTtlMs?: number | undefined;
   /** Changes within this time of a watch's last write leave together. 0: each turn's by themselves. Default `limits`. */
   readonly watchFlushMs?: number;
   /** Watches without timeoutSeconds end after this long, plus up to as much again. Default 1,800,000. */

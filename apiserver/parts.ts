@@ -70,7 +70,7 @@ export function makeParts(
     random: deps.random,
     log: deps.log,
     cidr: parseCidr(config.serviceCidr),
-    eventLeases: new EventLeases(store, deps.clock),
+    eventLeases: new EventLeases(store, deps.clock, config.timers.eventTtlMs),
     turns: new Turns(deps.timers),
     tokens,
     authenticateToken: firstOf([

@@ -45,6 +45,7 @@ export interface LiveClusterOptions {
   readonly hollowNodes: number;
   /** Real nodes; absent: none. They need a network namespace around this process: see `containers/run.ts`. */
   readonly workers?: WorkerOptions;
+  readonly eventTtlMs?: number;
   /** Processes take CPU profiles into this directory between two SIGUSR2. */
   readonly profile?: string;
   readonly log: (line: string) => void;
@@ -96,6 +97,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
         criSocket: options.workers?.criSocket,
         hollowNodes: options.hollowNodes,
         bareNodes: options.hollowNodes === 0 && options.workers === undefined,
+        ...options.eventTtlMs === undefined ? {} : { apiServer: { eventTtlMs: options.eventTtlMs } },
         timers: "fast",
         port: undefined,
       },

@@ -37,6 +37,7 @@ export interface ApiServerRequest {
   /** Names of admission plug-ins. */
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
+  readonly eventTtlMs?: number;
 }
 
 /** What the spec keeps of it. */
@@ -46,6 +47,7 @@ export interface ApiServerOptions {
   readonly authentication?: true;
   readonly tokens?: true;
   readonly tokenWebhook?: true;
+  readonly eventTtlMs?: number;
   readonly admissionPlugins?: { readonly enable: readonly string[]; readonly disable: readonly string[] };
 }
 
@@ -54,6 +56,8 @@ export interface ReadOptions {
   /** Name in `config/` and text. */
   readonly files: ReadonlyMap<string, string>;
 }
+
+const yearMs = 8_760 * 3_600_000;
 
 const files = {
   encryption: "encryption.yaml",
@@ -78,8 +82,13 @@ export async function readApiServerRequest(request: ApiServerRequest): Promise<R
   }
   await keepAuthentication(request, kept);
   const plugins = admissionPlugins(request);
+  const { eventTtlMs } = request;
+  if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
+    throw new CliError(exitCode.usage, "--event-ttl must be between 1s and 8760h");
+  }
   return {
     options: {
+      ...(eventTtlMs === undefined ? {} : { eventTtlMs }),
       ...(plugins === null ? {} : { admissionPlugins: plugins }),
       ...(kept.has(files.encryption) ? { encryption: true } : {}),
       ...(kept.has(files.audit) ? { audit: true } : {}),

@@ -16,6 +16,8 @@ export interface EnduranceOptions {
   readonly profile: string | undefined;
 }
 
+/** Kept for the usual hour they would be what grows, until the store is at its quota. */
+const eventTtlMs = 60_000;
 const stretchesMax = 60;
 const stretchSecondsMin = 10;
 
@@ -26,6 +28,7 @@ export async function benchEndurance(input: EnduranceOptions, log: (line: string
   await using cluster = await startLiveCluster({
     controlPlanes,
     hollowNodes,
+    eventTtlMs,
     log,
     ...profile === undefined ? {} : { profile },
   });

@@ -22,6 +22,7 @@ interface PatchedNode {
 const apiServerTexts: Readonly<Record<string, string>> = {
   "enable-admission-plugins": "enableAdmissionPlugins",
   "disable-admission-plugins": "disableAdmissionPlugins",
+  "event-ttl": "eventTtl",
   "oidc-issuer-url": "oidcIssuerUrl",
   "oidc-client-id": "oidcClientId",
   "oidc-username-claim": "oidcUsernameClaim",

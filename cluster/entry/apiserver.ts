@@ -46,6 +46,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
       ...(auditPolicy === undefined || auditFile === null ? {} : { audit: { policy: auditPolicy, log: auditFile } }),
       timers: {
         endpointReconcileMs: timers.apiServer.endpointReconcileMs,
+        eventTtlMs: spec.apiServer?.eventTtlMs,
         podTolerationSeconds: timers.node.podEvictionMs / 1000,
       },
     },

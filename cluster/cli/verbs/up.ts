@@ -124,6 +124,7 @@ export const configurable = withVariables({
     parse: names,
   },
   disableAdmissionPlugins: { value: "<names>", help: "by commas", parse: names },
+  eventTtl: { value: "<duration>", help: "how long Events are kept (default: 1h)", parse: waitFlag.parse },
 
   featureGates: { value: "<names>", help: `by commas, of ${featureGates.join(", ")}`, parse: gateNames },
   schedulerConfig: { value: "<file>", help: "a KubeSchedulerConfiguration: profiles, weights, arguments", parse: path },
@@ -218,6 +219,7 @@ function requestOf(given: Flags): UpRequest {
         tokenWebhookFile: given.authenticationTokenWebhookConfigFile,
         enableAdmissionPlugins: given.enableAdmissionPlugins,
         disableAdmissionPlugins: given.disableAdmissionPlugins,
+        eventTtlMs: given.eventTtl,
       }),
       ...(given.oidcIssuerUrl === undefined ? {} : {
         oidc: {
