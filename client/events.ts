@@ -85,27 +85,36 @@ interface Pending {
  * within ten minutes that differ only in their message become one "(combined from similar events)"; per object a burst of
  * 25, then one every five minutes.
  * @param source the component, and the node it runs on when it belongs to one
+ * @param seriesMax to remember fewer than client-go does
  */
 export function createEventRecorder(
   source: { readonly component: string; readonly host?: string },
   deps: EventRecorderDeps,
+  seriesMax = Infinity,
 ): EventRecorder {
-  return new Recorder(source, deps);
+  return new Recorder(source, deps, Math.min(seriesMax, limits.maxEventSeries));
 }
 
 class Recorder implements EventRecorder {
   readonly #source: { readonly component: string; readonly host?: string };
   readonly #deps: EventRecorderDeps;
   readonly #queue = new Deque<Pending>();
-  readonly #series = new Recent<Series>(limits.maxEventSeries);
-  readonly #similar = new Recent<{ readonly messages: Set<string>; since: number }>(limits.maxEventSeries);
-  readonly #tokens = new Recent<{ tokens: number; at: number }>(limits.maxEventSeries);
+  readonly #series: Recent<Series>;
+  readonly #similar: Recent<{ readonly messages: Set<string>; since: number }>;
+  readonly #tokens: Recent<{ tokens: number; at: number }>;
   readonly #stop = new AbortController();
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
 
-  constructor(source: { readonly component: string; readonly host?: string }, deps: EventRecorderDeps) {
+  constructor(
+    source: { readonly component: string; readonly host?: string },
+    deps: EventRecorderDeps,
+    seriesMax: number,
+  ) {
+    this.#series = new Recent(seriesMax);
+    this.#similar = new Recent(seriesMax);
+    this.#tokens = new Recent(seriesMax);
     this.#source = source;
     this.#deps = deps;
   }

@@ -58,3 +58,14 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
 export function timersOf(profile: TimerProfile): ClusterTimers {
   return profiles[profile];
 }
+
+const hollowBeatsPerSecond = 200;
+
+/**
+ * How many times as long as others simulated nodes may be silent. Many of them beat more slowly, down to upstream's pace:
+ * 5,000 heartbeats a second would be all that a cluster does.
+ */
+export function hollowSlowness({ node }: ClusterTimers, hollowNodes: number): number {
+  const periodMs = Math.min(hollowNodes / hollowBeatsPerSecond * 1_000, profiles.upstream.node.heartbeatMs);
+  return Math.max(1, periodMs / node.heartbeatMs);
+}

@@ -55,6 +55,8 @@ export interface ControllerManagerTimers {
   readonly nodeMonitorPeriodMs: number;
   /** A node silent for longer is marked Unknown. */
   readonly nodeMonitorGraceMs: number;
+  /** Simulated nodes may be silent so many times as long; once when left out. */
+  readonly hollowSlowness?: () => number;
   /** Pods without a toleration of a lost node stay on it this long. */
   readonly podEvictionMs: number;
   /** Between two rounds of a HorizontalPodAutoscaler; upstream's 15 s when left out. */
@@ -163,6 +165,7 @@ function controllersBySource(
   const { clusterCaPem, loadBalancerCidr, nodeLifecycle = true, nodeRanges, signing } = config;
   const { nodeMonitorPeriodMs: periodMs, nodeMonitorGraceMs: graceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } =
     config.timers;
+  const { hollowSlowness } = config.timers;
   return {
     "deployment-controller": [deploymentController(informers)],
     "daemonset-controller": [daemonSetController(informers)],
@@ -173,7 +176,8 @@ function controllersBySource(
     "statefulset-controller": [statefulSetController(informers)],
     "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs)],
     "node-controller": [
-      nodeLifecycle && nodeLifecycleController(informers, { periodMs, graceMs, podEvictionMs }, platform),
+      nodeLifecycle &&
+      nodeLifecycleController(informers, { periodMs, graceMs, podEvictionMs, hollowSlowness }, platform),
       nodeRanges && nodeRangeController(informers, nodeRanges),
       podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),
     ],

@@ -1,4 +1,5 @@
 import type { Lease, Node } from "../api/gen/types.ts";
+import { hollowNodeLabel } from "../api/simulated.ts";
 import type { Clock, Metrics } from "../platform/mod.ts";
 import { keyOf } from "../client/mod.ts";
 import { decide, sooner } from "./core/action.ts";
@@ -18,6 +19,8 @@ interface Memory {
   /** The Lease's renewTime and the status's last heartbeat: changes whenever the kubelet said something. */
   sign: string;
   seenAt: number;
+  /** How many times the usual grace it has. */
+  slowness: number;
   /** Lost or tainted: it is looked at in every period. */
   isTroubled: boolean;
   taintedAt: Map<string, number>;
@@ -26,7 +29,7 @@ interface Memory {
 /** @param timers `periodMs`: how often a node that is lost or tainted is looked at besides */
 export function nodeLifecycleController(
   informers: Informers,
-  timers: NodeTimers & { readonly periodMs: number },
+  timers: NodeTimers & { readonly periodMs: number; readonly hollowSlowness?: (() => number) | undefined },
   { clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics },
 ): Controller {
   const { leases, nodes, pods } = informers;
@@ -45,12 +48,13 @@ export function nodeLifecycleController(
     const now = clock.monotonic();
     const sign = signOf(node, leases.get(`${leaseNamespace}/${name}`));
     const memory = memories.get(name) ??
-      { sign: "", seenAt: now, isTroubled: false, taintedAt: new Map<string, number>() };
+      { sign: "", seenAt: now, slowness: 1, isTroubled: false, taintedAt: new Map<string, number>() };
     memories.set(name, memory);
     if (memory.sign !== sign) {
       // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
       if (now - heardAt > timers.graceMs / 2) { for (const each of memories.values()) each.seenAt = now; }
       heardAt = now;
+      memory.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
       memory.sign = sign;
       memory.seenAt = now;
     }
@@ -78,7 +82,7 @@ export function nodeLifecycleController(
     let nextMs = timers.graceMs;
     survey = undefined;
     for (const [name, memory] of memories) {
-      const leftMs = memory.seenAt + timers.graceMs - now;
+      const leftMs = memory.seenAt + timers.graceMs * memory.slowness - now;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else if (!memory.isTroubled) wake(name);
     }
@@ -87,7 +91,7 @@ export function nodeLifecycleController(
 
   function isLost(node: Readonly<Node>, now: number): boolean {
     const memory = memories.get(node.metadata?.name ?? "");
-    return !isReady(node) || (memory !== undefined && now - memory.seenAt >= timers.graceMs);
+    return !isReady(node) || (memory !== undefined && now - memory.seenAt >= timers.graceMs * memory.slowness);
   }
 
   /** Whether the node's zone may not give up another one yet. */
@@ -136,7 +140,7 @@ export function nodeLifecycleController(
       const evictionHeld = lost && isNobodyWell(now);
       const troubled = lost || memory.taintedAt.size > 0;
       memory.isTroubled = troubled;
-      const silentForMs = now - memory.seenAt;
+      const silentForMs = (now - memory.seenAt) / memory.slowness;
       const decision = reconcileNode(
         {
           node,

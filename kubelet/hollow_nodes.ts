@@ -39,6 +39,9 @@ export interface HollowNodesConfig {
   readonly allowedPeers?: readonly string[];
 }
 
+/** What all nodes together remember of their Events, to count those that repeat. */
+const sharedEventSeries = 50_000;
+const registrationsAtOnce = 256;
 const defaultCapacity = { cpu: "32", memory: "256Gi", "ephemeral-storage": "100Gi" };
 
 /**
@@ -107,7 +110,8 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             podCidr,
             info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
           },
-          keeper: keeperTimersOf(config.timers),
+          keeper: { ...keeperTimersOf(config.timers), firstBeatMs: config.timers.heartbeatMs * i / config.count },
+          eventSeries: Math.ceil(sharedEventSeries / config.count),
           timings: timingsOf(config.timers),
           clusterDomain: "cluster.local",
           seccompDirectory: "",
@@ -141,16 +145,15 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
     await Promise.all([nodeInformer.synced, podInformer.synced]);
   }
 
-  /** Spread over one heartbeat period, so that they go on beating apart; at most `batch` registrations at once. */
   async function startAgents(): Promise<void> {
-    const batch = 50;
-    const all = [...agents.values()];
-    const pauseMs = config.timers.heartbeatMs / Math.ceil(all.length / batch);
-    for (let at = 0; at < all.length && !stopped; at += batch) {
-      const some = all.slice(at, at + batch);
-      for (const agent of some) agent.start();
-      await Promise.all([...some.map((agent) => agent.registered), timers.sleep(Math.min(pauseMs, 200))]);
-    }
+    const waiting = agents.values();
+    await Promise.all(Array.from({ length: registrationsAtOnce }, async () => {
+      for (const agent of waiting) {
+        if (stopped) return;
+        agent.start();
+        await agent.registered;
+      }
+    }));
   }
 
   async function stopAgents(): Promise<void> {

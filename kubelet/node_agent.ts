@@ -35,6 +35,8 @@ export type PodObject = Pod & KubeObject;
 export interface NodeAgentConfig {
   readonly node: NodeDescription;
   readonly keeper: NodeKeeperTimers;
+  /** Series of Events that are remembered, where many agents share a process. */
+  readonly eventSeries?: number;
   readonly timings: LifecycleTimings;
   readonly clusterDomain: string;
   /** Where Localhost seccomp profiles lie. */
@@ -95,7 +97,7 @@ export class NodeAgent {
       timers,
       random,
       log,
-    });
+    }, config.eventSeries);
     this.#context = {
       nodeName: node.name,
       hostIP: node.address,

@@ -32,6 +32,8 @@ export interface NodeKeeperTimers {
   readonly heartbeatMs: number;
   /** Stated in the lease; who watches nodes has a timeout of its own. */
   readonly leaseDurationMs: number;
+  /** After the node is registered; at once when left out. */
+  readonly firstBeatMs?: number;
 }
 
 /** Registers the Node, keeps its status true, and renews its Lease (KEP-589). */
@@ -59,7 +61,11 @@ export class NodeKeeper {
   }
 
   start(): void {
-    void this.#register().then(() => this.#beat());
+    void this.#register().then(() => {
+      const { firstBeatMs = 0 } = this.#periods;
+      if (firstBeatMs === 0 || this.#abort.signal.aborted) return void this.#beat();
+      this.#timer = this.#deps.timers.schedule(firstBeatMs, () => void this.#beat());
+    });
   }
 
   stop(): void {
@@ -101,6 +107,7 @@ export class NodeKeeper {
     await this.#retry("register node", async () => {
       try {
         this.#current = await client.create<NodeObject>(nodes, nodeObject(this.#node, clock.now()));
+        this.#reportedAtMs = clock.monotonic();
       } catch (error) {
         if (!isAlreadyExists(error)) throw error;
         this.#current = await client.get<NodeObject>(nodes, this.#node.name);

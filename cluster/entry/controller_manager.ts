@@ -5,6 +5,7 @@ import { createLocalVolumes, startControllerManager } from "../../controllers/mo
 import { dataDirectory, layout } from "../home.ts";
 import { machineAnnotation } from "../machines/spec.ts";
 import { bareNodesCidr, loadBalancerCidr } from "../plan.ts";
+import { hollowSlowness } from "../timers.ts";
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
@@ -29,6 +30,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
       ...timers.leaderElection,
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
+      hollowSlowness: () => hollowSlowness(timers, entry.currentSpec().hollowNodes),
       podEvictionMs: timers.node.podEvictionMs,
       ...(spec.timers === "fast" ? { autoscalerPeriodMs: 5_000 } : {}),
     },

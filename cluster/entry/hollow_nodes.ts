@@ -2,6 +2,7 @@ import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
 import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../plan.ts";
+import { hollowSlowness } from "../timers.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
@@ -17,6 +18,7 @@ export function hollowNodes(entry: Entry): Component {
     unmanaged: true,
     userAgent: "sauropod-hollow-nodes",
   });
+  const slowness = hollowSlowness(timers, spec.hollowNodes);
   return startHollowNodes({
     count: spec.hollowNodes,
     prefix: "hollow",
@@ -24,7 +26,11 @@ export function hollowNodes(entry: Entry): Component {
     port: kubeletPort,
     tls,
     podCidrOf: hollowPodCidr,
-    timers: timers.node,
+    timers: {
+      ...timers.node,
+      heartbeatMs: timers.node.heartbeatMs * slowness,
+      monitorGraceMs: timers.node.monitorGraceMs * slowness,
+    },
   }, { client, ...platform });
 }
 
