@@ -12,8 +12,8 @@ export const stuckDiskElections = 3;
  * whole state, so more often than this costs more than the replay it saves.
  */
 export const defaultSnapshotEntries = 20_000;
-/** Bytes of log after which a snapshot is due whatever its size: a start replays it. */
-export const maxLogBytes = 96 * 1024 * 1024;
+/** The same in bytes, for large entries. */
+export const snapshotLogBytes = 96 * 1024 * 1024;
 /**
  * Data of the newest log entries that stay in memory as they came, for followers that have not answered yet; as much again
  * is in the overflow's buffer. Little: an entry that goes before the second collection of the young generation costs the

@@ -1,6 +1,6 @@
 import { DiskError } from "../../platform/mod.ts";
 import type { SnapshotPoint } from "../raft/messages.ts";
-import { defaultSnapshotEntries, maxLogBytes, retainedShare } from "./limits.ts";
+import { defaultSnapshotEntries, retainedShare, snapshotLogBytes } from "./limits.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine, MachineSnapshot } from "./types.ts";
 
@@ -42,9 +42,8 @@ export class OwnSnapshots<R> {
 
   /** Snapshots cost what the state weighs, so the log must weigh as much before the next one is due. */
   takeIfDue(): void {
-    const entries = this.#entriesSince >= this.#snapshotEntries;
-    const weighty = this.#bytesSince >= Math.min(this.#lastBytes, maxLogBytes);
-    const due = (entries && weighty) || this.#bytesSince >= maxLogBytes;
+    const isLong = this.#entriesSince >= this.#snapshotEntries || this.#bytesSince >= snapshotLogBytes;
+    const due = isLong && this.#bytesSince >= this.#lastBytes;
     if (due && !this.#underWay) this.#taken = this.#take();
   }
 
