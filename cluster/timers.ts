@@ -62,10 +62,10 @@ export function timersOf(profile: TimerProfile): ClusterTimers {
 const hollowBeatsPerSecond = 200;
 
 /**
- * How many times as long as others simulated nodes may be silent. Many of them beat more slowly, down to upstream's pace:
+ * How many times as long as others simulated nodes may be silent. With fast timers many of them beat more slowly:
  * 5,000 heartbeats a second would be all that a cluster does.
  */
-export function hollowSlowness({ node }: ClusterTimers, hollowNodes: number): number {
-  const periodMs = Math.min(hollowNodes / hollowBeatsPerSecond * 1_000, profiles.upstream.node.heartbeatMs);
-  return Math.max(1, periodMs / node.heartbeatMs);
+export function hollowSlowness({ timers, hollowNodes }: { timers: TimerProfile; hollowNodes: number }): number {
+  if (timers === "upstream") return 1;
+  return Math.max(1, hollowNodes / hollowBeatsPerSecond * 1_000 / profiles[timers].node.heartbeatMs);
 }

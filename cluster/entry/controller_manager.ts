@@ -30,7 +30,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
       ...timers.leaderElection,
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
-      hollowSlowness: () => hollowSlowness(timers, entry.currentSpec().hollowNodes),
+      hollowSlowness: () => hollowSlowness(entry.currentSpec()),
       podEvictionMs: timers.node.podEvictionMs,
       ...(spec.timers === "fast" ? { autoscalerPeriodMs: 5_000 } : {}),
     },

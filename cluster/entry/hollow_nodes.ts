@@ -18,7 +18,7 @@ export function hollowNodes(entry: Entry): Component {
     unmanaged: true,
     userAgent: "sauropod-hollow-nodes",
   });
-  const slowness = hollowSlowness(timers, spec.hollowNodes);
+  const slowness = hollowSlowness(spec);
   return startHollowNodes({
     count: spec.hollowNodes,
     prefix: "hollow",
