@@ -1,4 +1,5 @@
 import { isCompiled } from "../platform/program/mod.ts";
+import { makeBundle } from "./bundle.ts";
 import { CliError, exitCode } from "./errors.ts";
 import type { ComponentKind } from "./plan.ts";
 import type { Program } from "./program.ts";
@@ -18,10 +19,11 @@ const kinds: readonly ComponentKind[] = [
 ];
 
 /**
- * Brings every component's npm packages into Deno's cache, once, before twenty processes would each try. Cheap when
+ * Brings every component's npm packages into a bundle or Deno's cache, once, before twenty processes would each try. Cheap when
  * they are there already.
  */
 export async function fetchDependencies(program: Program): Promise<void> {
+  if (await makeBundle(program)) return;
   const { code, stderr } = await new Deno.Command(program.deno, {
     args: [
       "cache",
@@ -29,7 +31,7 @@ export async function fetchDependencies(program: Program): Promise<void> {
       `--config=${program.file("deno.json")}`,
       program.file("cluster/entry/supervisor.ts"),
       // No one imports it: its comments are what kubectl explain shows. The npm package has them.
-      ...isCompiled(import.meta.url) ? [] : ["npm:@kubernetes/client-node@2.0.1"],
+      ...isCompiled() ? [] : ["npm:@kubernetes/client-node@2.0.1"],
       ...kinds.map((kind) => program.file(`cluster/entry/${kind.replaceAll("-", "_")}.ts`)),
     ],
     stdin: "null",

@@ -1,6 +1,7 @@
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import type { ClusterNetwork } from "../containers/mod.ts";
 import type { Platform } from "../platform/mod.ts";
+import { EntryFiles } from "./bundle.ts";
 import { atSocket } from "./component_socket.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
 import { engineFlags } from "./engine_flags.ts";
@@ -175,6 +176,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
   const directory = dataDirectory(name);
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
+  using entries = new EntryFiles(own);
   const command = wrap({
     program: own.deno,
     args: [
@@ -185,7 +187,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
       "--quiet",
       engineFlags,
       `--config=${own.file("deno.json")}`,
-      own.file(`cluster/entry/${what}.ts`),
+      entries.of(what),
       directory,
     ],
   });

@@ -8,10 +8,8 @@ export interface Program {
   file(name: string): string;
 }
 
-const root = "../";
-
 /** This program where it lies: for what ends before its caller does. */
-export const ownProgram: Program = { deno: Deno.execPath(), file: (name) => programFile(root + name, import.meta.url) };
+export const ownProgram: Program = { deno: Deno.execPath(), file: (name) => programFile(name) };
 
 /**
  * This program as the processes of a cluster may use it for as long as they run. A checkout is its owner's to keep. An npm
@@ -19,13 +17,13 @@ export const ownProgram: Program = { deno: Deno.execPath(), file: (name) => prog
  * data, which goes when its processes have ended ({@linkcode removeProgram}).
  */
 export async function keepProgram(name: string): Promise<Program> {
-  if (!isCompiled(import.meta.url)) return ownProgram;
+  if (!isCompiled()) return ownProgram;
   const build = await readTextIfPresent(ownProgram.file(buildFile));
   const directory = `${dataDirectory(name)}/${layout.program}/${build?.trim() ?? "unknown"}`;
   const deno = `${directory}/${Deno.build.os === "windows" ? "deno.exe" : "deno"}`;
   if (!await exists(directory)) {
     const unfinished = `${directory}.${crypto.randomUUID().slice(0, 8)}`;
-    await copyDirectory(programFile(root, import.meta.url), unfinished);
+    await copyDirectory(programFile(""), unfinished);
     await linkOrCopy(Deno.execPath(), `${unfinished}/${deno.slice(directory.length + 1)}`);
     await Deno.rename(unfinished, directory);
   }

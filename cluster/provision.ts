@@ -1,5 +1,5 @@
 import { chooseAddOns } from "./addons.ts";
-import { type ApiServerRequest, readApiServerRequest } from "./api_server_options.ts";
+import type { ApiServerRequest, ReadOptions } from "./api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice } from "./choose_runtime.ts";
 import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "./errors.ts";
@@ -134,6 +134,14 @@ async function checkThresholds(text: string | undefined): Promise<void> {
   }
 }
 
+/** What checks them is the whole apiserver: it is loaded only when something was said. */
+async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
+  if (Object.values(request).every((each) => each === undefined || each === false)) {
+    return { options: {}, files: new Map() };
+  }
+  return await (await import("./api_server_options.ts")).readApiServerRequest(request);
+}
+
 async function checkRuntime(asked: UpRequest["runtime"]): Promise<Pick<RuntimeChoice, "runtime" | "enclosed">> {
   const { runtime, obstacles, enclosed } = await chooseRuntime(asked);
   if (runtime === "cri" && enclosed) {
@@ -227,7 +235,7 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
     throw new CliError(exitCode.usage, "With --store the store is an etcd, which is told its flags itself");
   }
-  const apiServer = await readApiServerRequest(request.apiServer ?? {});
+  const apiServer = await readApiServerOptions(request.apiServer ?? {});
   await checkThresholds(request.evictionHard);
   await ensureHome();
   const directory = dataDirectory(request.name);

@@ -27,8 +27,14 @@ const logCheckMs = 30_000;
 /** A component's log is cut back to nothing beyond this; O_APPEND makes that safe while it writes. */
 const logBytesMax = 16 * 1024 * 1024;
 const connectionsMax = 1_024;
-/** Late components are started by then, whatever the others do. */
-const lateStartMs = 10_000;
+/** A wave of components is started so long after the one before it was due, whatever that one does. */
+const waveMs = 5_000;
+const servers: ReadonlySet<string> = new Set(["store", "apiserver", "balancer"]);
+
+/** Clients that start beside their apiservers spend a third of their start on asking in vain, and then wait out a backoff. */
+function waveOf({ kind, late }: ComponentPlan): number {
+  return late === true ? 2 : servers.has(kind) ? 0 : 1;
+}
 
 export interface SupervisorConfig {
   readonly dataDirectory: string;
@@ -187,14 +193,19 @@ export function startSupervisor(
     }
     if (request.ready && !component.ready) log.info("component is ready", { component: request.name });
     component.ready = request.ready;
-    if ([...components.values()].every((each) => each.ready || each.plan.late === true)) launchLate();
+    launchDue();
     component.role = request.role;
     component.detail = request.detail;
   }
 
-  function launchLate(): void {
+  /** The first wave in which something is not ready. */
+  function launchDue(): void {
+    launchUpTo(Math.min(...components.values().filter(({ ready }) => !ready).map(({ plan }) => waveOf(plan))));
+  }
+
+  function launchUpTo(wave: number): void {
     for (const component of components.values()) {
-      if (component.plan.late === true && component.firstStartedAt === 0 && !component.stopping) launch(component);
+      if (waveOf(component.plan) <= wave && component.firstStartedAt === 0 && !component.stopping) launch(component);
     }
   }
 
@@ -339,10 +350,10 @@ export function startSupervisor(
       const component = add(plan);
       const running = config.inherited?.find(({ status }) => status.name === plan.name);
       if (running !== undefined) inherit(component, running);
-      else if (plan.late !== true) launch(component);
     }
+    launchDue();
     saveState();
-    timers.schedule(lateStartMs, launchLate);
+    for (const wave of [1, 2]) timers.schedule(wave * waveMs, () => launchUpTo(wave));
     timers.schedule(logCheckMs, watchLogs);
   }
 

@@ -1,4 +1,5 @@
 import { kubernetesVersion } from "../api/version.ts";
+import { programFile } from "../platform/program/mod.ts";
 
 /** What a process of this product is, and runs on. */
 export interface Versions {
@@ -7,7 +8,7 @@ export interface Versions {
   readonly deno: string;
 }
 
-const manifest: { version: string } = JSON.parse(Deno.readTextFileSync(new URL("../deno.json", import.meta.url)));
+const manifest: { version: string } = JSON.parse(Deno.readTextFileSync(programFile("deno.json")));
 
 export const ownVersions: Versions = {
   sauropod: manifest.version,

@@ -7,7 +7,7 @@ export const commandVariable = "SAUROPOD_COMMAND";
 const written = /deno task (--quiet )?cluster\b/g;
 
 /** The one word that the CLI is to a shell, and to its own help. */
-export const ownWord = isCompiled(import.meta.url) ? "sauropod" : "cluster";
+export const ownWord = isCompiled() ? "sauropod" : "cluster";
 
 /** How this program's user calls it: `npx sauropod`, `deno task cluster`. */
 export function ownCommand(

@@ -54,7 +54,7 @@ function findStrays(): number[] {
     if (!Number.isSafeInteger(pid)) return false;
     try {
       return Deno.readLinkSync(`/proc/${pid}/cwd`).endsWith(" (deleted)") &&
-        Deno.readTextFileSync(`/proc/${pid}/cmdline`).includes("/cluster/entry/");
+        /\/(cluster\/|\.cache\/\w+\.)entry\//.test(Deno.readTextFileSync(`/proc/${pid}/cmdline`));
     } catch {
       return false; // Gone, or another user's.
     }

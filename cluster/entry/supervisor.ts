@@ -1,9 +1,10 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
+import { EntryFiles } from "../bundle.ts";
 import { keepRelay } from "../enclosed/relay.ts";
 import { apiServerEngineFlags, engineFlags } from "../engine_flags.ts";
 import { takeInheritance } from "../handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { type ComponentPlan, planOf } from "../plan.ts";
+import { planOf } from "../plan.ts";
 import { clusterNetworkOf } from "../network.ts";
 import { identify } from "../processes.ts";
 import { ownProgram } from "../program.ts";
@@ -22,7 +23,7 @@ await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform)
 
 void keepRelay(spec, Deno.cwd(), platform);
 
-const entryOf = ({ kind }: ComponentPlan) => ownProgram.file(`cluster/entry/${kind.replaceAll("-", "_")}.ts`);
+const entries = new EntryFiles(ownProgram);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
   plans: () => planOf(readOwnSpec()),
@@ -52,7 +53,7 @@ const supervisor = startSupervisor({
       "--unstable-net", // SO_REUSEPORT for the service proxies
       `--config=${ownProgram.file("deno.json")}`,
       plan.kind === "apiserver" ? apiServerEngineFlags : engineFlags,
-      entryOf(plan),
+      entries.of(plan.kind.replaceAll("-", "_")),
       plan.name,
     ],
   }),

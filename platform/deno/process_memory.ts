@@ -1,7 +1,7 @@
 import type { Timers } from "../mod.ts";
 
 /** Until then what a start sets off has mostly been done. */
-const settledMs = 1_000;
+const settledMs = 2_500;
 
 /**
  * Gives back what only the start needed: code that ran once, and the room in which it all was read. V8 would keep it for good,

@@ -49,7 +49,7 @@ export function builtInImage(image: string, host: ImageHost): BuiltInImage | nul
   const name = parseImage(image);
   if (name === null) return null;
   const env = { DENO_DIR: host.cacheDirectory, DENO_NO_UPDATE_CHECK: "1", NO_COLOR: "1" };
-  const module = (file: string) => programFile(`../../images/${file}`, import.meta.url);
+  const module = (file: string) => programFile(`kubelet/images/${file}`);
   switch (name.repository) {
     case "sauropod.dev/echo":
       return {

@@ -1,0 +1,120 @@
+/**
+ * A checkout's components, bundled: a process that loads hundreds of modules one by one takes twice as long to start and keeps
+ * their sources in memory (docs/adr/0053). A bundle is named after the state of the sources, so an outdated one is never run;
+ * where there is none, the sources are.
+ */
+import { crc32c } from "../base/crc32c.ts";
+import { utf8 } from "../base/bytes.ts";
+import { isCompiled } from "../platform/program/mod.ts";
+import type { Program } from "./program.ts";
+
+/** Each is bundled by itself: beside `all_in_one`, which imports them, the others would be chunks and start nothing. */
+const groups = [
+  "supervisor store etcd apiserver balancer controller_manager scheduler kubelet proxy hollow_nodes",
+  "all_in_one",
+];
+/** The bundler cannot read `import source`: these are laid beside what it makes. */
+const copied = ["score_module.js", "score.wasm"];
+const rooms =
+  "addons api apiserver asm base client cluster containers controllers kubelet platform proxy scheduler store";
+const cache = ".cache";
+/** A bundle that no supervisor holds goes when another is made, but not before its own supervisor had time to start. */
+const keptMs = 600_000;
+/** Components that start together share one look at the sources. */
+const freshMs = 5_000;
+
+/** Makes the bundle of today's sources unless it is there. False: there is none, for whatever reason. */
+export async function makeBundle(program: Program): Promise<boolean> {
+  const target = bundleOf(program);
+  if (target === null) return false;
+  if (exists(target)) return true;
+  // Under sudo: root's files would be in the way of the checkout's owner.
+  if (Deno.statSync(program.file("")).uid !== Deno.uid()) return false;
+  const unfinished = program.file(`${cache}/${crypto.randomUUID()}.entry`);
+  try {
+    await Deno.mkdir(unfinished, { recursive: true });
+    removeUnused(program.file(cache));
+    const made = await Promise.all(groups.map((group) => bundle(program, group.split(" "), unfinished)));
+    for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${unfinished}/${name}`);
+    if (made.every(Boolean) && bundleOf(program) === target) await Deno.rename(unfinished, target);
+  } catch {
+    // A checkout that cannot be written to, or another `up` was faster.
+  }
+  await Deno.remove(unfinished, { recursive: true }).catch(() => {});
+  return exists(target);
+}
+
+async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
+  const flags = ["--quiet", "--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`];
+  const args = ["bundle", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
+  return (await new Deno.Command(program.deno, { args, cwd: program.file(""), stdin: "null" }).output()).success;
+}
+
+/** Says which file starts `cluster/entry/NAME.ts`. Bundles that it has named are not removed until it is disposed of. */
+export class EntryFiles implements Disposable {
+  readonly #program: Program;
+  readonly #held = new Map<string, Deno.FsFile>();
+  #bundle: string | null = null;
+  #lookedAt = -Infinity;
+
+  constructor(program: Program) {
+    this.#program = program;
+  }
+
+  of(name: string): string {
+    if (performance.now() - this.#lookedAt > freshMs) {
+      this.#bundle = bundleOf(this.#program);
+      this.#lookedAt = performance.now();
+    }
+    const bundle = this.#bundle;
+    if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(`cluster/entry/${name}.ts`);
+    if (!this.#held.has(bundle)) {
+      const directory = Deno.openSync(bundle);
+      this.#held.set(bundle, directory);
+      directory.lockSync(false);
+    }
+    return `${bundle}/${name}.js`;
+  }
+
+  [Symbol.dispose](): void {
+    for (const directory of this.#held.values()) directory.close();
+  }
+}
+
+/** Where the bundle of today's sources is or would be; null where none is wanted. */
+function bundleOf(program: Program): string | null {
+  // Profiles name functions by their files.
+  if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
+  const root = program.file("");
+  const lines = [Deno.version.deno];
+  function note(path: string): void {
+    const { isDirectory, size, mtime } = Deno.statSync(root + path);
+    if (!isDirectory) return void lines.push(`${path} ${size} ${mtime?.getTime()}`);
+    for (const { name } of Deno.readDirSync(root + path)) {
+      if (!/^\.|_test\.ts$|^(tests|testdata|node_modules)$/.test(name)) note(`${path}/${name}`);
+    }
+  }
+  try {
+    for (const path of ["deno.json", "deno.lock", ...rooms.split(" ")]) note(path);
+  } catch {
+    return null; // Files come and go just now.
+  }
+  return `${root}${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}.entry`;
+}
+
+function removeUnused(parent: string): void {
+  for (const { name } of Deno.readDirSync(parent)) {
+    if (!name.endsWith(".entry")) continue;
+    using directory = Deno.openSync(`${parent}/${name}`);
+    const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
+    if (ageMs > keptMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });
+  }
+}
+
+function exists(path: string): boolean {
+  try {
+    return Boolean(Deno.statSync(path));
+  } catch {
+    return false;
+  }
+}
