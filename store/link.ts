@@ -165,10 +165,16 @@ export class Link {
     this.#sweep?.cancel();
     connection.close();
     this.#failPending(`${this.#endpoint}: ${why}`);
-    const watches = [...this.#watches.values()];
-    this.#watches.clear();
     this.#retry();
     this.#changed();
+    this.endWatches(why);
+  }
+
+  /** Their owners go on elsewhere. */
+  endWatches(why: string): void {
+    const watches = [...this.#watches.values()];
+    for (const id of this.#watches.keys()) this.#connection?.send(pack([watchCode.cancel, id]));
+    this.#watches.clear();
     for (const sink of watches) sink.onClose(new StoreError("Unavailable", `Watch on ${this.#endpoint} ended: ${why}`));
   }
 

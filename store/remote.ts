@@ -325,7 +325,12 @@ class RemoteStore implements Store {
     const timer = this.#deps.timers.schedule(storeLimits.clientLeaderGraceMs, () => {
       this.#graces.delete(timer);
       if (this.#leader?.leaderId !== leaderId) return;
-      for (const link of this.#links) if (link.news?.memberId !== leaderId) link.abandon();
+      const { term } = this.#leader;
+      for (const link of this.#links) {
+        if (link.news?.memberId !== leaderId) link.abandon();
+        const isBehind = link.news !== null && link.news.term < term;
+        if (isBehind && this.#watchRoute !== "any" && this.#knowsLeader()) link.endWatches("it has missed an election");
+      }
     });
     this.#graces.add(timer);
   }

@@ -354,3 +354,20 @@ Deno.test("connectStore() watches at whoever leads, at any other member while no
     assert.equal(watches().reduce((sum, size) => sum + size), 1);
   });
 });
+
+Deno.test("a watch at a leader that hangs ends soon after another leads; at one that handed over it goes on", async () => {
+  for (const hangs of [true, false]) {
+    await scene(12, async ({ cluster, store, pass }) => {
+      const sink = recorder();
+      store.watch(all, sink);
+      await pass(100);
+      // The others alone hear of the election.
+      const [deposed] = hangs ? cluster.servers.splice(0, 1) : [];
+      if (hangs) cluster.hosts[0]?.stall(60_000);
+      cluster.elect(1);
+      await pass(500);
+      assert.deepEqual(sink.calls, hangs ? ["created 1", "closed Unavailable"] : ["created 1"]);
+      deposed?.close();
+    });
+  }
+});
