@@ -60,6 +60,8 @@ export interface Member extends Component {
   /** This member's own door. Writes only while it leads: others reject with NotLeader. */
   readonly store: Store;
   status(): StoreStatus;
+  /** @returns what unsubscribes */
+  onLeaderChange(listener: () => void): () => void;
   /** Equal on members that have applied the same entries. Costs a whole snapshot. */
   stateHash(): string;
   /** Settles, with the reason, when the member stopped itself: its disk failed or a bug showed. Restart the process. */
@@ -208,6 +210,7 @@ export async function startMember(
     ready: Promise.resolve(),
     store: front,
     status: () => front.statusNow(),
+    onLeaderChange: (listener) => replica.onLeaderChange(listener),
     stateHash: () => machine.machine.stateHash(),
     failed,
     stop: () => stopping ??= stop(),

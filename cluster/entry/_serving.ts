@@ -1,5 +1,5 @@
 import { must } from "../../base/assert.ts";
-import { createDelegatedAuth, type RestClient } from "../../client/mod.ts";
+import type { RestClient } from "../../client/mod.ts";
 import type { Component, TlsIdentity } from "../../platform/mod.ts";
 import { serveComponent } from "../component_server.ts";
 import { metricsUrl } from "../plan.ts";
@@ -22,7 +22,11 @@ export async function withMetrics(
   const auth = secure === undefined ? {} : {
     secure: {
       tls: secure.tls,
-      auth: createDelegatedAuth({ anonymous: true }, { ...platform, client: secure.client }),
+      // Loaded here: members, gateways and the balancer know nothing of the API.
+      auth: (await import("../../client/mod.ts")).createDelegatedAuth({ anonymous: true }, {
+        ...platform,
+        client: secure.client,
+      }),
     },
   };
   const url = must(metricsUrl(spec, plan), "one component has one address");

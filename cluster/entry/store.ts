@@ -9,9 +9,10 @@ import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { openTracer } from "./_tracing.ts";
 
-const rolePollMs = 100;
+/** Telling of a new leader waits until the first writes through it are answered. */
+const roleDelayMs = 50;
 /** The commit index moves all the time: telling it once a second is enough for people. */
-const detailEveryPolls = 10;
+const detailMs = 1_000;
 
 export async function store(entry: Entry): Promise<Component> {
   const { spec, plan, index, timers, platform: real, reportRole } = entry;
@@ -42,15 +43,17 @@ export async function store(entry: Entry): Promise<Component> {
     if (wasRemoved(error)) await endRemoved(spec, plan.name);
     throw error;
   });
-  let polls = 0;
-  let detail = "";
-  const watchRole = () => {
+  const tell = () => {
     const { leaderId, term, commitIndex, revision } = member.status();
-    if (polls++ % detailEveryPolls === 0) detail = `term ${term}, commit ${commitIndex}, revision ${revision}`;
-    reportRole(leaderId === plan.name ? "leader" : leaderId === "" ? "no leader" : "follower", detail);
-    platform.timers.schedule(rolePollMs, watchRole);
+    const role = leaderId === plan.name ? "leader" : leaderId === "" ? "no leader" : "follower";
+    reportRole(role, `term ${term}, commit ${commitIndex}, revision ${revision}`);
   };
-  watchRole();
+  const keepTelling = () => {
+    tell();
+    platform.timers.schedule(detailMs, keepTelling);
+  };
+  keepTelling();
+  member.onLeaderChange(() => platform.timers.schedule(roleDelayMs, tell));
   // A member whose disk failed has stopped itself: a new process reads what is durable and begins again.
   member.failed.then(async (error) => {
     platform.log.error("the member has stopped itself", { error: error.message });

@@ -2,7 +2,7 @@
 export const segmentBytes = 16 * 1024 * 1024;
 /** Of a new log's first segment: a cluster's first start waits for three of them on one disk. */
 export const firstSegmentBytes = 512 * 1024;
-/** Segments kept to be written again once no snapshot needs them: the log between two snapshots, at the most. */
+/** Segments kept to be written again once no snapshot needs them; more where the log between two snapshots was longer. */
 export const recycledMax = 6;
 /** The next segment is laid out once so much of the current one is written. */
 export const spareAtShare = 0.25;

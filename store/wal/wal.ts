@@ -98,7 +98,7 @@ export class Wal {
     }
     const { disk, directory, segmentBytes } = this.#options;
     for (const segment of old) {
-      const recycled = segment.bytes === segmentBytes && this.#recycled.length < recycledMax
+      const recycled = segment.bytes === segmentBytes && this.#recycled.length < Math.max(recycledMax, old.length)
         ? recycledPath(directory, segment.number)
         : null;
       await (recycled === null ? disk.remove(segment.path) : disk.rename(segment.path, recycled));
