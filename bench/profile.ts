@@ -1,4 +1,5 @@
 import type { LiveCluster } from "./live_cluster.ts";
+import { stageOf } from "./stages.ts";
 
 /** One frame of V8's `.cpuprofile`, as far as it is read here. */
 interface ProfileNode {
@@ -89,12 +90,39 @@ function nameOf({ callFrame }: ProfileNode): string {
   return `${functionName === "" ? "(anonymous)" : functionName} ${file}${url === "" ? "" : `:${lineNumber + 1}`}`;
 }
 
-if (import.meta.main) {
-  const [file = "", count = "40"] = Deno.args;
+/** Of all processes together, by samples: the time between two grows while a process waits for a core. */
+function printStages(directory: string): void {
+  const counts = new Map<string, number>();
+  for (const { name } of Deno.readDirSync(directory)) {
+    if (!name.endsWith(".cpuprofile")) continue;
+    const { nodes, samples } = JSON.parse(Deno.readTextFileSync(`${directory}/${name}`)) as CpuProfile;
+    const parents = new Map(nodes.flatMap((node) => (node.children ?? []).map((child) => [child, node])));
+    const stackOf = (node?: ProfileNode): string[] =>
+      node === undefined ? [] : [nameOf(node), ...stackOf(parents.get(node.id))];
+    const hits = Map.groupBy(samples, (id) => id);
+    for (const node of nodes) {
+      if (node.callFrame.functionName === "(idle)") continue;
+      const stage = stageOf(stackOf(node));
+      counts.set(stage, (counts.get(stage) ?? 0) + (hits.get(node.id)?.length ?? 0));
+    }
+  }
+  const all = counts.values().reduce((sum, each) => sum + each, 0);
+  for (const [stage, count] of [...counts].sort((a, b) => b[1] - a[1])) {
+    console.log(`${(count / all * 100).toFixed(1).padStart(5)} %  ${stage}`);
+  }
+}
+
+function printFrames(file: string, count: string): void {
   const profile = JSON.parse(Deno.readTextFileSync(file)) as CpuProfile;
   const { busyMs, frames } = hotFrames(profile, Number(count));
   console.log(`${busyMs.toFixed(0)} ms busy`);
   for (const { name, selfMs, totalMs } of frames) {
     console.log(`${selfMs.toFixed(0).padStart(7)} self ${totalMs.toFixed(0).padStart(7)} total  ${name}`);
   }
+}
+
+if (import.meta.main) {
+  const [path = "", count = "40"] = Deno.args;
+  if (Deno.statSync(path).isDirectory) printStages(path);
+  else printFrames(path, count);
 }
