@@ -517,3 +517,16 @@ Deno.test("Events live under a store lease, shared by many", async () => {
   assert.notEqual(kvs[0]?.lease, 0n);
   assert.equal(kvs[0]?.lease, kvs[1]?.lease);
 });
+
+Deno.test("an Event goes soon after the time that it was given, and not before", async () => {
+  await using server = await start({ config: { timers: { eventTtlMs: 20_000 } } });
+  const events = "/api/v1/namespaces/default/events";
+  await server.post(events, {
+    metadata: { name: "a" },
+    involvedObject: { kind: "Pod", name: "p", namespace: "default" },
+  });
+  await server.time.advance(20_000);
+  assert.equal((await server.get(`${events}/a`)).code, 200);
+  await server.time.advance(3_000);
+  assert.equal((await server.get(`${events}/a`)).code, 404);
+});

@@ -22,7 +22,11 @@ Deno.test("SortedMap agrees with a sorted array of a plain Map over 20,000 rando
       const expected = sorted.filter(([it]) => it.startsWith(prefix));
       assert.deepEqual(map.collect(prefix), expected.map(([, value]) => value));
       const from = `${prefix}1000`;
-      assert.deepEqual(map.collect(prefix, from), expected.filter(([it]) => it >= from).map(([, value]) => value));
+      const rest = expected.filter(([it]) => it >= from).map(([, value]) => value);
+      const isOdd = (value: number) => value % 2 === 1;
+      assert.equal(map.count(prefix, from), rest.length);
+      assert.deepEqual(map.collect(prefix, from, 7, isOdd), rest.filter(isOdd).slice(0, 7));
+      assert.deepEqual(map.collect(prefix, from), rest);
     }
   }
 });

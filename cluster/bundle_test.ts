@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { EntryFiles, makeBundle } from "./bundle.ts";
+import { ownProgram, type Program } from "./program.ts";
+
+/** A checkout with this one's rooms and entry files, each of which prints a word of `base/word.ts`. */
+function smallCheckout(): Program & Disposable & { say(source: string): void } {
+  const root = Deno.makeTempDirSync({ prefix: "sauropod bundle-" });
+  const file = (name: string) => `${root}/${name}`;
+  for (const { name, isDirectory } of Deno.readDirSync(ownProgram.file(""))) {
+    if (isDirectory) Deno.mkdirSync(file(name));
+  }
+  Deno.mkdirSync(file("cluster/entry"));
+  for (const { name } of Deno.readDirSync(ownProgram.file("cluster/entry"))) {
+    Deno.writeTextFileSync(file(`cluster/entry/${name}`), 'import word from "../../base/word.ts"; console.log(word);');
+  }
+  for (const name of ["deno.lock", "asm/score.wasm", "asm/score_module.js"]) Deno.writeTextFileSync(file(name), "");
+  Deno.writeTextFileSync(file("deno.json"), '{ "lock": false }');
+  return {
+    deno: Deno.execPath(),
+    file,
+    say: (source) => Deno.writeTextFileSync(file("base/word.ts"), `export default ${source};`),
+    [Symbol.dispose]: () => Deno.removeSync(root, { recursive: true }),
+  };
+}
+
+function started(program: Program): string {
+  using entries = new EntryFiles(program);
+  const file = entries.of("store");
+  const { stdout } = new Deno.Command(program.deno, { args: ["run", "--no-config", file] }).outputSync();
+  return `${new TextDecoder().decode(stdout).trim()} from ${file.endsWith(".js") ? "a bundle" : "the sources"}`;
+}
+
+Deno.test("a bundle is run while its sources are unchanged, and kept while somebody holds it", async () => {
+  using program = smallCheckout();
+  const bundles = () => [...Deno.readDirSync(program.file(".cache"))].map(({ name }) => program.file(`.cache/${name}`));
+  program.say('"one"');
+  assert.equal(await makeBundle(program), true);
+  assert.equal(started(program), "one from a bundle");
+  using supervisor = new EntryFiles(program);
+  const held = supervisor.of("store");
+
+  program.say('"two"');
+  assert.equal(started(program), "two from the sources");
+  await makeBundle(program);
+  assert.equal(started(program), "two from a bundle");
+
+  for (const each of bundles()) Deno.utimeSync(each, 0, 0);
+  program.say("no TypeScript");
+  assert.equal(await makeBundle(program), false);
+  assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
+});

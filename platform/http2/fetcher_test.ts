@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { utf8 } from "../../base/bytes.ts";
+import { maxStreamsPerConnection } from "../limits.ts";
+import type { Http2Connection } from "./connection.ts";
+import { Http2Fetcher } from "./fetcher.ts";
+import { errorCode } from "./frames.ts";
+import { http2Limits } from "./limits.ts";
+import type { Http2Stream } from "./stream.ts";
+import { connectedPair, settle } from "./testing.ts";
+
+const fields = [[":method", "POST"], [":scheme", "https"], [":authority", "a"], [":path", "/"]] as const;
+
+function served(onStream: (stream: Http2Stream) => void) {
+  const servers: Http2Connection[] = [];
+  const streams: Http2Stream[] = [];
+  const fetcher = new Http2Fetcher(async () => {
+    const { server, client } = connectedPair({ onStream: (stream) => streams.push(stream) && onStream(stream) });
+    servers.push(server);
+    return client;
+  });
+  const post = (signal: AbortSignal | null = null) => fetcher.fetch({ fields, body: utf8("x"), signal });
+  return { servers, streams, fetcher, post };
+}
+
+function answer(stream: Http2Stream, text = "ok"): void {
+  stream.sendHeaders([[":status", "201"], ["content-length", "2"]]);
+  stream.sendData(utf8(text), text.length === 2);
+}
+
+const endless = (stream: Http2Stream) => stream.sendHeaders([[":status", "200"]]);
+
+Deno.test("a write is sent again when the server has not looked at it, and only then", async () => {
+  const { servers, streams, post } = served(answer);
+  assert.equal(await (await post()).text(), "ok");
+  servers[0]?.announceEnd();
+  assert.equal((await post()).status, 201);
+  assert.deepEqual([servers.length, streams.length], [2, 2]);
+
+  const broken = served((stream) => stream.reset(errorCode.internalError));
+  await assert.rejects(broken.post(), { name: "NetworkError", notSent: false });
+  assert.equal(broken.streams.length, 1);
+  await assert.rejects(served((stream) => stream.reset(errorCode.refusedStream)).post(), { notSent: true });
+});
+
+Deno.test("half an answer is a failure, whether its length was announced or not", async () => {
+  for (const half of [(stream: Http2Stream) => answer(stream, "o"), endless]) {
+    const { servers, post } = served(half);
+    const failed = assert.rejects(post().then((it) => it.text()), { name: "NetworkError" });
+    await settle();
+    servers[0]?.close();
+    await failed;
+  }
+});
+
+Deno.test("an abort ends a request while it dials, waits or is read, and the server hears of it", async () => {
+  const abort = new AbortController();
+  const [silent, streaming] = [served(() => {}), served(endless)];
+  const calls = [
+    new Http2Fetcher(() => new Promise(() => {})).fetch({ fields, body: null, signal: abort.signal }),
+    silent.post(abort.signal),
+    streaming.post(abort.signal).then((it) => it.text()),
+  ].map((call) => assert.rejects(call, /enough/));
+  await settle();
+  abort.abort(new Error("enough"));
+  await Promise.all([...calls, settle()]);
+  assert.deepEqual([...silent.streams, ...streaming.streams].map(({ closed }) => closed), [true, true]);
+});
+
+Deno.test("a body that is not read holds its server back", async () => {
+  const { streams, post } = served(endless);
+  const response = await post();
+  await settle();
+  streams[0]?.sendData(new Uint8Array(2 * http2Limits.streamWindowBytes), true);
+  await settle(5_000);
+  assert.equal(streams[0]?.bufferedBytes, http2Limits.streamWindowBytes);
+  assert.equal((await response.bytes()).length, 2 * http2Limits.streamWindowBytes);
+});
+
+Deno.test("requests beyond what one connection carries get more, and close() ends all", async () => {
+  const { servers, fetcher, post } = served(endless);
+  await Promise.all(Array.from({ length: 2 * maxStreamsPerConnection + 1 }, () => post()));
+  fetcher.close();
+  await settle();
+  assert.deepEqual(servers.map(({ closed }) => closed), [true, true, true]);
+  await assert.rejects(post(), { notSent: true });
+});
