@@ -100,9 +100,12 @@ export const storeLimits = {
 
   /** Between two comparisons of the members' data. */
   hashCheckIntervalMs: 10_000,
-  /** Keys and values that one question covers, and questions in one comparison: 16 MiB each time, 1 MiB at once. */
-  hashCheckBytes: 1024 ** 2,
-  hashCheckQuestions: 16,
+  /**
+   * Keys and values that one question covers, and questions in one comparison: 16 MiB each time. Little at once: old values
+   * may have to come from the disk, one by one.
+   */
+  hashCheckBytes: 64 * 1024,
+  hashCheckQuestions: 256,
   /** How long a member that is behind has to catch up with a question. */
   hashCheckAnswerMs: 20,
   hashCheckAnswerTries: 50,

@@ -1,5 +1,5 @@
 import { invariant } from "../../base/assert.ts";
-import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
+import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Alarm, KeyValue, LeaseId, Revision } from "../types.ts";
 import { keptVersions, type KeyRecord } from "./key_index.ts";
 import type { Mvcc } from "./mvcc.ts";
@@ -20,6 +20,8 @@ const endOfList = 0xffffffff;
 
 /** A part is at least this long; the last one may be shorter. */
 const partBytes = 256 * 1024;
+/** Old values may have to come from the disk, one by one: after so many an empty part lets the reader pause. */
+const valuesPerPause = 8;
 /** Keys looked at for one part: those without an old version cost time and give no bytes. */
 const keysPerPart = 4_096;
 
@@ -72,8 +74,8 @@ export class SnapshotOfMvcc {
       const kv = history.at(i)?.kv;
       if (kv === undefined || kv.modRevision > this.#revision) break;
       writer.pair(kv);
-      if (writer.length < partBytes) continue;
-      yield writer.take();
+      if (writer.length >= partBytes) yield writer.take();
+      else if (i % valuesPerPause === valuesPerPause - 1) yield emptyBytes;
       this.#checkOpen();
     }
     writer.u32(endOfList);

@@ -37,6 +37,8 @@ export const earlyCampaigns = 3;
 
 /** A silence counts as one that will not end when it is this many times the longest that did. */
 export const patienceGaps = 3;
+/** Where a save takes so long, a silence this many times as long is nothing unusual: others wait for several in a row. */
+export const silencePerSave = 3;
 /** Patience grows to this many of the shortest election timeouts at most. */
 export const patienceCeiling = 8;
 /** A leader's patience with its followers, in shortest election timeouts. */

@@ -49,8 +49,13 @@ export class Patience {
     this.#longest = 0;
   }
 
+  /** As if a silence of so many ticks had ended. */
+  expect(ticks: number): void {
+    if (ticks > this.#longest) this.#longest = ticks;
+  }
+
   heard(): void {
-    if (this.#unheardTicks > this.#longest) this.#longest = this.#unheardTicks;
+    this.expect(this.#unheardTicks);
     this.#silentTicks = 0;
     this.#unheardTicks = 0;
   }

@@ -51,6 +51,7 @@ function nextSave(state: RaftState): Save | null {
 export function advance(state: RaftState, save: Save): void {
   invariant(save === state.saving, "one save at a time");
   state.saving = null;
+  state.savingTicks = 0;
   if (save.hardState !== null) state.saved = save.hardState;
   if (save.snapshot !== null) {
     state.log.markSnapshotStable(save.snapshot.point);

@@ -84,6 +84,8 @@ export class RaftState {
   readStates: ReadState[] = [];
   saved: HardState;
   saving: Save | null = null;
+  /** For how long. */
+  savingTicks = 0;
 
   constructor(config: RaftConfig) {
     invariant(config.heartbeatTicks >= 1 && config.electionTicks > 2 * config.heartbeatTicks, "timers are ordered");

@@ -1,6 +1,7 @@
 import { campaign } from "./campaign.ts";
 import { isVoter } from "./configuration.ts";
 import { sendTimeoutNow, tickHandover } from "./handover.ts";
+import { silencePerSave } from "./limits.ts";
 import type { MemberId } from "./messages.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
@@ -9,10 +10,18 @@ import { reconsiderPreVote } from "./voting.ts";
 
 /** One unit of time passed. */
 export function tick(state: RaftState): void {
+  if (state.saving !== null) learnFromDisk(state);
   if (state.role === "leader") return tickLeader(state);
   state.patience.tick();
   if (state.earlyPreVote !== null && state.patience.missing) reconsiderPreVote(state);
   if (state.patience.silentTicks >= campaignTicks(state)) campaign(state);
+}
+
+/** A disk that keeps this member waiting warns of the others' silences before the first of them. One tick may be chance. */
+function learnFromDisk(state: RaftState): void {
+  const ticks = silencePerSave * state.savingTicks++;
+  state.patience.expect(ticks);
+  for (const { patience } of state.progress.values()) patience.expect(ticks);
 }
 
 function campaignTicks({ soonTicks, patience, jitterTicks }: RaftState): number {

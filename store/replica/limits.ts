@@ -22,3 +22,5 @@ export const snapshotLogBytes = 96 * 1024 * 1024;
 export const defaultLogResidentBytes = 256 * 1024;
 /** Share of `snapshotEntries` kept in memory behind a snapshot, so that a follower a little behind needs no snapshot. */
 export const retainedShare = 0.5;
+/** Making a snapshot holds the event loop for about so long at a time. */
+export const snapshotTurnMs = 5;

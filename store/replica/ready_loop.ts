@@ -123,7 +123,10 @@ export class ReadyLoop<R> {
       failpoint("afterPersist");
       this.#savingSince = null;
       if (this.#state.phase === "stopped") return;
-      this.#persistSeconds.observe((deps.clock.monotonic() - began) / 1000);
+      const tookMs = deps.clock.monotonic() - began;
+      const { tickMs, electionTicks } = this.#state.config.timers;
+      this.#persistSeconds.observe(tookMs / 1000);
+      if (tookMs > tickMs * electionTicks) deps.log.warn("the disk was slow", { tookMs: Math.round(tookMs) });
       if (save.snapshot !== null) this.#applier.install(save.snapshot); // its mark went with the save
       raft.advance(save);
       this.#snapshots.logMoved();

@@ -146,8 +146,12 @@ class RunningReplica<R> implements Replica<R> {
 
   #schedule(): void {
     const { config, deps } = this.#state;
-    this.#timer = deps.timers.schedule(config.timers.tickMs, () => {
+    const { tickMs, electionTicks } = config.timers;
+    const dueAt = deps.clock.monotonic() + tickMs;
+    this.#timer = deps.timers.schedule(tickMs, () => {
       if (this.#state.phase === "stopped") return;
+      const lateMs = Math.round(deps.clock.monotonic() - dueAt);
+      if (lateMs > tickMs * electionTicks / 2) deps.log.warn("this member stood still", { lateMs });
       this.#schedule();
       input(this.#state, () => this.#onTick());
     });

@@ -185,3 +185,29 @@ Deno.test("a group of one commits with its own sync alone", async () => {
   await world.complete(replica.readIndex());
   await world.complete(replica.stop());
 });
+
+Deno.test("members that wait for their disks sit out a leader's stall; those with quick disks replace it", async () => {
+  for (const [syncMs, elections] of [[0, 1], [50, 0]] as const) {
+    const world = createWorld({ seed: 3 });
+    const members = new Map<string, Running>();
+    let delayMs = 0;
+    for (const name of names) {
+      const { platform } = world.host(name);
+      const open: typeof platform.disk.open = async (...args) => {
+        const file = await platform.disk.open(...args);
+        const sync = file.sync.bind(file);
+        return Object.assign(file, { sync: () => platform.timers.sleep(delayMs).then(sync) });
+      };
+      const [machine, deps] = [new ListMachine(), { ...platform, disk: { ...platform.disk, open } }];
+      members.set(name, { machine, replica: await world.complete(startReplica(configFor(name), machine, deps)) });
+    }
+    await elected(world, members);
+    const [leader, { replica }] = leaderOf(members);
+    const { term } = replica.status();
+    delayMs = syncMs;
+    await world.complete(replica.propose(utf8("a")));
+    world.host(leader).stall(250);
+    await world.run(world.nowMs + 1_000);
+    equal(replica.status().term - term, elections, `syncs of ${syncMs} ms`);
+  }
+});

@@ -1,6 +1,6 @@
 import { DiskError } from "../../platform/mod.ts";
 import type { SnapshotPoint } from "../raft/messages.ts";
-import { defaultSnapshotEntries, retainedShare, snapshotLogBytes } from "./limits.ts";
+import { defaultSnapshotEntries, retainedShare, snapshotLogBytes, snapshotTurnMs } from "./limits.ts";
 import type { ReplicaState } from "./state.ts";
 import type { Machine, MachineSnapshot } from "./types.ts";
 
@@ -118,14 +118,23 @@ export class OwnSnapshots<R> {
     return term === null ? { index: appliedIndex, term: appliedTerm } : { index: behind, term };
   }
 
+  /** Heartbeats go out in between, however slowly the parts come. */
+  async *#paced(members: Uint8Array, snapshot: MachineSnapshot): AsyncGenerator<Uint8Array> {
+    const { clock, timers } = this.#state.deps;
+    yield members;
+    let since = clock.monotonic();
+    for (const part of snapshot.parts()) {
+      if (clock.monotonic() - since > snapshotTurnMs) await timers.sleep(0);
+      else if (part.length === 0) continue;
+      yield part;
+      since = clock.monotonic();
+    }
+  }
+
   /** False: the disk is full. The log has what the snapshot would have; the next one is tried as usual. */
   async #wrote(point: SnapshotPoint, members: Uint8Array, snapshot: MachineSnapshot): Promise<boolean> {
     try {
-      const parts = function* () {
-        yield members;
-        yield* snapshot.parts();
-      };
-      this.#lastBytes = await this.#state.storage.snapshots.write(point, parts());
+      this.#lastBytes = await this.#state.storage.snapshots.write(point, this.#paced(members, snapshot));
       return true;
     } catch (error) {
       if (this.#taking !== snapshot) { // overtaken
