@@ -34,7 +34,7 @@ export const scale = verb({
   name: "scale",
   summary: "latency and memory of a large cluster, beside those of a tenth of it",
   flags: {
-    nodes: { value: "<n>", help: "without kubelets", parse: count(100, 20_000), default: 10_000 },
+    nodes: { value: "<n>", help: "without kubelets", parse: count(200, 20_000), default: 10_000 },
     pods: { value: "<n>", help: "bound to them, 20 a node at most", parse: count(100, 200_000), default: 100_000 },
     controlPlanes: controlPlanesFlag,
     ...outputFlags,

@@ -80,11 +80,11 @@ Deno.test("first requests by HTTP/2 only share one connection, and where it is r
 
 Deno.test("by HTTP/2 only, nothing is sent to a server of another authority or another name", async () => {
   const [ours, other] = [await createTestAuthority("ours"), await createTestAuthority("other")];
-  const misnamed = await ours.issue("server", { names: ["127.0.0.2"] });
-  for (const tls of [misnamed, await other.issue("server", { names: ["127.0.0.1"] })]) {
-    await using server = Deno.serve({ ...tls, hostname: "127.0.0.1", port: 0, onListen() {} }, () => new Response());
+  const misnamed = await ours.issue("server");
+  for (const [hostname, tls] of [["127.0.0.2", misnamed], ["127.0.0.1", await other.issue("server")]] as const) {
+    await using server = Deno.serve({ ...tls, hostname, port: 0, onListen() {} }, () => new Response());
     const client = createHttpClient({ tls: { ca: misnamed.ca }, http2: "only" });
-    await assert.rejects(client.fetch(`https://127.0.0.1:${server.addr.port}`).finally(client.close), {
+    await assert.rejects(client.fetch(`https://${hostname}:${server.addr.port}`).finally(client.close), {
       notSent: true,
     });
   }

@@ -483,3 +483,22 @@ Deno.test("a Deployment whose ReplicaSet is refused says so, in its condition an
     ),
   );
 });
+
+Deno.test("a simulated node that beats slowly has a longer grace than the real one beside it", async () => {
+  await using world = await World.begin();
+  for (const name of ["hollow", "real", "well"]) await world.addNode(name);
+  await world.client.patch(nodes, { name: "hollow" }, "merge", {
+    metadata: { labels: { "sauropod.dev/hollow": "true" } },
+  });
+  await world.pass(2_000);
+  world.living.delete("hollow");
+  world.living.delete("real");
+  const states = async () =>
+    (await world.list<Node>(nodes)).map(({ status }) =>
+      status?.conditions?.find(({ type }) => type === "Ready")?.status
+    );
+  await world.pass(10_000);
+  assert.deepEqual(await states(), ["True", "Unknown", "True"]);
+  await world.pass(3_000);
+  assert.deepEqual(await states(), ["Unknown", "Unknown", "True"]);
+});

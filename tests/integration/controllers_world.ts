@@ -19,6 +19,7 @@ const timers = {
   retryPeriodMs: 250,
   nodeMonitorPeriodMs: 250,
   nodeMonitorGraceMs: 4_000,
+  hollowSlowness: () => 3,
   podEvictionMs: 2_000,
   autoscalerPeriodMs: 500,
 };

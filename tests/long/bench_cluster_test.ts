@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import type { Stretch } from "../../bench/cluster/drift.ts";
+import type { ClusterResult } from "../../bench/cluster/run.ts";
+import { namespaces } from "../../api/resources.ts";
+import { run } from "../e2e/harness.ts";
+import { startUpstream, upstreamMissing } from "./upstream.ts";
+
+/** The benchmarks of whole clusters, tiny: that they run and count what they did. Not how fast. */
+
+async function bench<T>(line: string): Promise<T> {
+  const args = `task --quiet bench ${line} --control-planes=1 --output=json`.split(" ");
+  const { stdout, stderr } = await run(Deno.execPath(), args);
+  assert.notEqual(stdout, "", stderr);
+  return JSON.parse(stdout);
+}
+
+Deno.test("bench cluster measures somebody's cluster beside ours, and deletes what it made there", async () => {
+  const missing = upstreamMissing();
+  if (missing !== null) return console.log(`skipped: ${missing}`);
+  await using upstream = await startUpstream();
+  const { figures } = await bench<ClusterResult>(
+    `cluster --only=create,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,
+  );
+  const measured = (row: string) => figures[row]?.map((runs) => runs.filter((value) => value > 0).length);
+  assert.deepEqual(["create: pods/s", "create: CPU a pod, us", "hollow: pods Running/s"].map(measured), [
+    [1, 1],
+    [1, 0],
+    [1, 0],
+  ]);
+  const made = (await upstream.client.list(namespaces)).items.filter((each) =>
+    each.metadata?.name?.startsWith("sauropod")
+  );
+  assert.deepEqual(made.map(({ metadata }) => typeof metadata?.deletionTimestamp), ["string"]);
+});
+
+Deno.test("bench scale has every figure at both sizes", async () => {
+  const { sizes } = await bench<{ sizes: Record<string, number>[] }>("scale --nodes=200 --pods=200");
+  assert.deepEqual(sizes.map((size) => size["pods"]), [20, 200]);
+  for (const size of sizes) assert.deepEqual(Object.keys(size).filter((row) => !size[row]), ["elections so far"]);
+});
+
+Deno.test("bench endurance runs more pods than its node holds at once", async () => {
+  const { pods, stretches } = await bench<{ pods: number; stretches: Stretch[] }>(
+    "endurance --seconds=9 --nodes=1 --concurrency=32",
+  );
+  assert.ok(pods > 64, `${pods}`);
+  assert.deepEqual(stretches.map(({ failures }) => failures), [0, 0, 0]);
+});
