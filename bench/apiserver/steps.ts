@@ -9,9 +9,14 @@ export interface ApiTarget {
   readonly transports: readonly Transport[];
   /** Default: `default`. */
   readonly namespace?: string;
+  /** Default: through the first transport. */
+  readonly openWatch?: OpenWatch;
   /** CPU seconds so far of all apiservers and of the first alone. */
   cpu(): Promise<{ readonly all: number; readonly first: number }>;
 }
+
+/** Resolves when the watch is open; `chunks` when so many lines have come, with the number of pieces that they came in. */
+export type OpenWatch = (path: string, lines: number) => Promise<{ readonly chunks: Promise<number> }>;
 
 export interface StepResult {
   readonly figures: Readonly<Record<string, number>>;
@@ -132,13 +137,13 @@ export async function fanOut(target: ApiTarget, { watchers, events, clients, ope
   const listed = await transport(`${path}?limit=1`, { method: "GET", headers });
   const { metadata } = await listed.json() as { metadata: { resourceVersion: string } };
   const query = `?watch=true&resourceVersion=${metadata.resourceVersion}`;
-  const bodies = await Promise.all(Array.from({ length: watchers }, async () => {
+  const open: OpenWatch = target.openWatch ?? (async (watched, lines) => {
     const init = { method: "GET", headers, stream: true, signal: stop.signal };
-    const { body, status } = await transport(path + query, init);
+    const { body, status } = await transport(watched, init);
     if (body === null || status !== 200) throw new Error(`A watch was answered ${status}`);
-    return body;
-  }));
-  const all = bodies.map((body) => countLines(body, events));
+    return { chunks: countLines(body, lines) };
+  });
+  const all = await Promise.all(Array.from({ length: watchers }, () => open(path + query, events)));
   await opened?.();
   const before = await target.cpu();
   const startedAt = performance.now();
@@ -149,7 +154,7 @@ export async function fanOut(target: ApiTarget, { watchers, events, clients, ope
     const body = utf8(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: meta, data }));
     await send(transport, "POST", path, body);
   });
-  const chunks = (await Promise.all(all)).reduce((sum, each) => sum + each, 0);
+  const chunks = (await Promise.all(all.map((each) => each.chunks))).reduce((sum, each) => sum + each, 0);
   const elapsedMs = performance.now() - startedAt;
   const after = await target.cpu();
   stop.abort();
@@ -172,10 +177,16 @@ async function countLines(body: ReadableStream<Uint8Array>, count: number): Prom
     const { done, value } = await reader.read();
     if (done) throw new Error(`A watch ended after ${seen} of ${count} events`);
     chunks++;
-    // Text is searched many bytes at a time, a typed array one by one: that took more CPU than the server.
-    const text = fromUtf8(value);
-    for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) seen++;
+    seen += linesIn(value);
   }
   reader.cancel().catch(() => {});
   return chunks;
+}
+
+/** Text is searched many bytes at a time, a typed array one by one. */
+export function linesIn(bytes: Uint8Array): number {
+  const text = fromUtf8(bytes);
+  let count = 0;
+  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;
+  return count;
 }

@@ -96,7 +96,7 @@ function sum({ pids }: Running, of: (pid: number) => number): number {
 
 /** Somebody else's cluster is left as it was found. */
 async function ownNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposable> {
-  const { client, transport } = cluster;
+  const { client, transport, openWatch } = cluster;
   const namespace = `sauropod-bench-${crypto.randomUUID().slice(0, 8)}`;
   await client.create(namespaces, { metadata: { name: namespace } });
   // There may be no controller to make it.
@@ -105,6 +105,7 @@ async function ownNamespace(cluster: Running): Promise<ApiTarget & AsyncDisposab
   });
   return {
     namespace,
+    openWatch,
     transports: [transport],
     cpu: async () => ({ all: sum(cluster, cpuSeconds), first: sum(cluster, cpuSeconds) }),
     [Symbol.asyncDispose]: async () => void (cluster.pids.length === 0 && await client.delete(namespaces, namespace)),

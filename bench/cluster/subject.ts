@@ -6,12 +6,15 @@ import { CliError, exitCode } from "../../cluster/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
 import { startUpstream } from "../../tests/long/upstream.ts";
+import type { OpenWatch } from "../apiserver/steps.ts";
+import { bareWatches } from "./bare_watches.ts";
 
 /** A cluster that is measured from outside, whoever made it. */
 export interface Running extends AsyncDisposable {
   /** To one apiserver. */
   readonly transport: ClosableTransport;
   readonly client: RestClient;
+  readonly openWatch: OpenWatch;
   /** None where it is somebody else's. */
   readonly pids: readonly number[];
   readonly upMs: number;
@@ -87,7 +90,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
     stack.defer(transport.close);
     const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
     await client.raw("/version");
-    return { transport, client };
+    return { transport, client, openWatch: bareWatches(options, stack) };
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CliError(exitCode.usage, `Cannot use ${kubeconfig}: ${reason}`, { cause });

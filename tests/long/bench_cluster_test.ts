@@ -19,7 +19,7 @@ Deno.test("bench cluster measures somebody's cluster beside ours, and deletes wh
   if (missing !== null) return console.log(`skipped: ${missing}`);
   await using upstream = await startUpstream();
   const { figures } = await bench<ClusterResult>(
-    `cluster --only=create,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,
+    `cluster --only=create,fanout,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,
   );
   const measured = (row: string) => figures[row]?.map((runs) => runs.filter((value) => value > 0).length);
   assert.deepEqual(["create: pods/s", "create: CPU a pod, us", "hollow: pods Running/s"].map(measured), [
@@ -27,6 +27,7 @@ Deno.test("bench cluster measures somebody's cluster beside ours, and deletes wh
     [1, 0],
     [1, 0],
   ]);
+  assert.deepEqual(measured("watch: deliveries/s"), [1, 1]);
   const made = (await upstream.client.list(namespaces)).items.filter((each) =>
     each.metadata?.name?.startsWith("sauropod")
   );
@@ -39,7 +40,7 @@ Deno.test("bench scale has every figure at both sizes", async () => {
   for (const size of sizes) assert.deepEqual(Object.keys(size).filter((row) => !size[row]), ["elections so far"]);
 });
 
-Deno.test("bench endurance runs more pods than its node holds at once", async () => {
+Deno.test("bench endurance takes pods through their lives, round after round", async () => {
   const { pods, stretches } = await bench<{ pods: number; stretches: Stretch[] }>(
     "endurance --seconds=9 --nodes=1 --concurrency=32",
   );
