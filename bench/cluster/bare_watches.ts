@@ -8,7 +8,8 @@ import { linesIn, type OpenWatch } from "../apiserver/steps.ts";
 export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, stack: AsyncDisposableStack): OpenWatch {
   const { host, hostname, port, pathname } = new URL(endpoints[0] ?? "");
   const connections: Promise<Http2Connection>[] = [];
-  const dial = async () => stack.adopt(await http2.dial(`tcp:${hostname}:${port || 443}`, { tls }), (it) => it.close());
+  const dial = () => http2.dial(`tcp:${hostname}:${port || 443}`, { tls });
+  stack.defer(async () => void await Promise.allSettled(connections.map(async (each) => (await each).close())));
   let opened = 0;
   return async (path, lines) => {
     const connection = await (connections[Math.floor(opened++ / maxStreamsPerConnection)] ??= dial());
