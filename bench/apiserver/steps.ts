@@ -177,15 +177,14 @@ async function countLines(body: ReadableStream<Uint8Array>, count: number): Prom
     const { done, value } = await reader.read();
     if (done) throw new Error(`A watch ended after ${seen} of ${count} events`);
     chunks++;
-    seen += linesIn(value);
+    seen += linesIn(fromUtf8(value));
   }
   reader.cancel().catch(() => {});
   return chunks;
 }
 
 /** Text is searched many bytes at a time, a typed array one by one. */
-export function linesIn(bytes: Uint8Array): number {
-  const text = fromUtf8(bytes);
+export function linesIn(text: string): number {
   let count = 0;
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count++;
   return count;

@@ -1,41 +1,57 @@
+import { fromUtf8 } from "../../base/bytes.ts";
 import type { TransportOptions } from "../../client/mod.ts";
 import { http2 } from "../../platform/deno/mod.ts";
-import type { Field, Http2Connection } from "../../platform/http2/mod.ts";
-import { maxStreamsPerConnection } from "../../platform/limits.ts";
+import type { Field, Http2Connection, Http2Stream } from "../../platform/http2/mod.ts";
 import { linesIn, type OpenWatch } from "../apiserver/steps.ts";
+
+/** kube-apiserver takes 100, and may still count one that has just ended. */
+const watchesPerConnection = 50;
+/** More than one event. */
+const tailLength = 4_096;
 
 /** Counts in the frames themselves: through a whole client, one process reads a thousand watches more slowly than they come. */
 export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, stack: AsyncDisposableStack): OpenWatch {
   const { host, hostname, port, pathname } = new URL(endpoints[0] ?? "");
+  const fields: Field[] = [[":method", "GET"], [":scheme", "https"], [":authority", host]];
+  if (token !== undefined) fields.push(["authorization", `Bearer ${token}`]);
   const connections: Promise<Http2Connection>[] = [];
   const dial = () => http2.dial(`tcp:${hostname}:${port || 443}`, { tls });
   stack.defer(async () => void await Promise.allSettled(connections.map(async (each) => (await each).close())));
   let opened = 0;
   return async (path, lines) => {
-    const connection = await (connections[Math.floor(opened++ / maxStreamsPerConnection)] ??= dial());
-    const fields: Field[] = [[":method", "GET"], [":scheme", "https"], [":authority", host]];
-    fields.push([":path", pathname.replace(/\/$/, "") + path]);
-    if (token !== undefined) fields.push(["authorization", `Bearer ${token}`]);
-    const stream = connection.open(fields, true);
-    const [answered, counted] = [Promise.withResolvers<string>(), Promise.withResolvers<number>()];
-    counted.promise.catch(() => {}); // It is awaited only once all events are made.
-    let [seen, chunks] = [0, 0];
-    const end = () => {
-      answered.resolve("with a reset");
-      if (seen >= lines) counted.resolve(chunks);
-      else counted.reject(new Error(`A watch ended after ${seen} of ${lines} events`));
-    };
-    stream.onReset = end;
-    stream.onHeaders = ([status]) => answered.resolve(status?.[1] ?? "");
-    stream.onData = (bytes, ended) => {
-      chunks++;
-      seen += linesIn(bytes);
-      stream.taken(bytes.length);
-      if (ended) end();
-      else if (seen >= lines) stream.reset();
-    };
-    const status = await answered.promise;
-    if (status !== "200") throw new Error(`A watch was answered ${status}`);
-    return { chunks: counted.promise };
+    const connection = await (connections[Math.floor(opened++ / watchesPerConnection)] ??= dial());
+    const answered = Promise.withResolvers<void>();
+    /** kube-apiserver ends watchers that fall behind: they go on where they were, as an informer would. */
+    async function follow(from: string, left: number): Promise<number> {
+      const stream = connection.open([[":path", pathname.replace(/\/$/, "") + from], ...fields], true);
+      const { seen, chunks, tail } = await count(stream, left, answered.resolve);
+      if (seen >= left) return chunks;
+      const version = [...tail.matchAll(/"resourceVersion":"(\d+)"/g)].at(-1)?.[1];
+      if (version === undefined || tail.includes('"ERROR"')) throw new Error(`A watch ended: ${tail.slice(-300)}`);
+      return chunks + await follow(from.replace(/resourceVersion=\d+/, `resourceVersion=${version}`), left - seen);
+    }
+    const chunks = follow(path, lines);
+    await Promise.race([answered.promise, chunks]);
+    return { chunks };
   };
+}
+
+/** Until so many lines have come, or the server ends the watch in order. */
+function count(stream: Http2Stream, lines: number, onOpen: () => void) {
+  const read = { seen: 0, chunks: 0, tail: "" };
+  return new Promise<typeof read>((resolve, reject) => {
+    stream.onReset = (_, reason) => reject(new Error(`A watch broke off: ${reason}`));
+    stream.onHeaders = ([status]) =>
+      status?.[1] === "200" ? onOpen() : reject(new Error(`A watch was answered ${status?.[1]}`));
+    stream.onData = (bytes, ended) => {
+      const text = fromUtf8(bytes);
+      read.chunks++;
+      read.seen += linesIn(text);
+      read.tail = text.length >= tailLength ? text : read.tail.slice(-tailLength) + text;
+      stream.taken(bytes.length);
+      if (!ended && read.seen < lines) return;
+      resolve(read);
+      if (!ended) stream.reset();
+    };
+  });
 }
