@@ -95,8 +95,8 @@ Deno.test("kind: what would make another cluster is refused, by its line", () =>
     ["nodes: [{rolle: worker}]", /did you mean role\?/],
     ["nodes: [{role: master}]", /"master" is neither/],
     [
-      "kubeadmConfigPatches:\n- |\n  kind: ClusterConfiguration\n  apiServer:\n    extraArgs: {event-ttl: 24h}",
-      /line 7: .*kube-apiserver's flag event-ttl has no counterpart/,
+      "kubeadmConfigPatches:\n- |\n  kind: ClusterConfiguration\n  apiServer:\n    extraArgs: {min-request-timeout: 24h}",
+      /line 7: .*kube-apiserver's flag min-request-timeout has no counterpart/,
     ],
   ];
   for (const [text, says] of cases) throws(() => read(kind(text)), says, text);
