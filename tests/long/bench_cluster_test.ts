@@ -31,7 +31,7 @@ Deno.test("bench cluster measures somebody's cluster beside ours, and deletes wh
   const made = (await upstream.client.list(namespaces)).items.filter((each) =>
     each.metadata?.name?.startsWith("sauropod")
   );
-  assert.deepEqual(made.map(({ metadata }) => typeof metadata?.deletionTimestamp), ["string"]);
+  assert.deepEqual(made.map(({ metadata }) => typeof metadata?.deletionTimestamp), ["string", "string"]);
 });
 
 Deno.test("bench scale has every figure at both sizes", async () => {

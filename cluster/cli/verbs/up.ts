@@ -1,5 +1,6 @@
 import { featureGates } from "../../../api/feature_gates.ts";
 import {
+  duration,
   fileFlag,
   nameFlag,
   names,
@@ -124,7 +125,7 @@ export const configurable = withVariables({
     parse: names,
   },
   disableAdmissionPlugins: { value: "<names>", help: "by commas", parse: names },
-  eventTtl: { value: "<duration>", help: "how long Events are kept (default: 1h)", parse: waitFlag.parse },
+  eventTtl: { value: "<duration>", help: "how long Events are kept (default: 1h)", parse: duration },
 
   featureGates: { value: "<names>", help: `by commas, of ${featureGates.join(", ")}`, parse: gateNames },
   schedulerConfig: { value: "<file>", help: "a KubeSchedulerConfiguration: profiles, weights, arguments", parse: path },
