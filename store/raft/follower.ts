@@ -18,6 +18,7 @@ export function stepFromLeader(
 ): void {
   if (state.role === "leader") return invariant(false, `two leaders in term ${state.term} (paper §5.2)`);
   state.earlyCampaigns = 0;
+  state.soonTicks = null;
   if (state.role !== "follower" || state.leader !== message.from) becomeFollower(state, state.term, message.from);
   state.patience.heard();
   state.earlyPreVote = null;
