@@ -25,6 +25,8 @@ const patientSyncs = 64;
  * written to a scratch file under load is needed for a shorter time, and so never sent.
  */
 const scratchRestMs = 8_000;
+/** The last close of a file without a name frees its blocks, in up to 40 ms. A larger one is emptied on another thread first. */
+const directFreeBytes = 1024 * 1024;
 export const fileMode = 0o600;
 const programMode = 0o700;
 export const directoryMode = 0o700;
@@ -251,7 +253,8 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
     close() {
       closed = true;
       if (rest !== null) clearTimeout(rest);
-      file.close();
+      if (size <= directFreeBytes) file.close();
+      else writeBack(() => file.truncate(0).finally(() => file.close()));
     },
   };
 }

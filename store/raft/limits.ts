@@ -39,6 +39,8 @@ export const earlyCampaigns = 3;
 export const patienceGaps = 3;
 /** Where a save takes so long, a silence this many times as long is nothing unusual: others wait for several in a row. */
 export const silencePerSave = 3;
+/** Ticks for which a save as long as an election timeout is remembered: what caused it comes again with the next snapshot. */
+export const stalledDiskTicks = 4_800;
 /** Patience grows to this many of the shortest election timeouts at most. */
 export const patienceCeiling = 8;
 /** A leader's patience with its followers, in shortest election timeouts. */

@@ -86,6 +86,8 @@ export class RaftState {
   saving: Save | null = null;
   /** For how long. */
   savingTicks = 0;
+  /** Left of the utmost patience that a stalled disk has taught. */
+  waryTicks = 0;
 
   constructor(config: RaftConfig) {
     invariant(config.heartbeatTicks >= 1 && config.electionTicks > 2 * config.heartbeatTicks, "timers are ordered");

@@ -1,7 +1,7 @@
 import { campaign } from "./campaign.ts";
 import { isVoter } from "./configuration.ts";
 import { sendTimeoutNow, tickHandover } from "./handover.ts";
-import { silencePerSave } from "./limits.ts";
+import { silencePerSave, stalledDiskTicks } from "./limits.ts";
 import type { MemberId } from "./messages.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
@@ -10,7 +10,7 @@ import { reconsiderPreVote } from "./voting.ts";
 
 /** One unit of time passed. */
 export function tick(state: RaftState): void {
-  if (state.saving !== null) learnFromDisk(state);
+  learnFromDisk(state);
   if (state.role === "leader") return tickLeader(state);
   state.patience.tick();
   if (state.earlyPreVote !== null && state.patience.missing) reconsiderPreVote(state);
@@ -19,7 +19,10 @@ export function tick(state: RaftState): void {
 
 /** A disk that keeps this member waiting warns of the others' silences before the first of them. One tick may be chance. */
 function learnFromDisk(state: RaftState): void {
-  const ticks = silencePerSave * state.savingTicks++;
+  if (state.saving !== null) state.savingTicks++;
+  const hasStalled = state.savingTicks >= state.config.electionTicks;
+  state.waryTicks = hasStalled ? stalledDiskTicks : Math.max(0, state.waryTicks - 1);
+  const ticks = state.waryTicks > 0 ? Infinity : silencePerSave * (state.savingTicks - 1);
   state.patience.expect(ticks);
   for (const { patience } of state.progress.values()) patience.expect(ticks);
 }

@@ -187,7 +187,13 @@ Deno.test("a group of one commits with its own sync alone", async () => {
 });
 
 Deno.test("members that wait for their disks sit out a leader's stall; those with quick disks replace it", async () => {
-  for (const [syncMs, elections] of [[0, 1], [50, 0]] as const) {
+  for (
+    const [syncMs, laterMs, elections] of [[0, 0, 1], [50, 0, 0], [50, 20_000, 1], [120, 20_000, 0], [
+      120,
+      60_000,
+      1,
+    ]] as const
+  ) {
     const world = createWorld({ seed: 3 });
     const members = new Map<string, Running>();
     let delayMs = 0;
@@ -206,8 +212,11 @@ Deno.test("members that wait for their disks sit out a leader's stall; those wit
     const { term } = replica.status();
     delayMs = syncMs;
     await world.complete(replica.propose(utf8("a")));
+    await world.run(world.nowMs + 300); // until all three have saved it
+    delayMs = 0;
+    await world.run(world.nowMs + laterMs);
     world.host(leader).stall(250);
     await world.run(world.nowMs + 1_000);
-    equal(replica.status().term - term, elections, `syncs of ${syncMs} ms`);
+    equal(replica.status().term - term, elections, `syncs of ${syncMs} ms, ${laterMs} ms ago`);
   }
 });
