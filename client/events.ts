@@ -85,7 +85,7 @@ interface Pending {
  * within ten minutes that differ only in their message become one "(combined from similar events)"; per object a burst of
  * 25, then one every five minutes.
  * @param source the component, and the node it runs on when it belongs to one
- * @param seriesMax to remember fewer than client-go does
+ * @param seriesMax to remember and queue fewer than usual
  */
 export function createEventRecorder(
   source: { readonly component: string; readonly host?: string },
@@ -103,6 +103,7 @@ class Recorder implements EventRecorder {
   readonly #similar: Recent<{ readonly messages: Set<string>; since: number }>;
   readonly #tokens: Recent<{ tokens: number; at: number }>;
   readonly #stop = new AbortController();
+  readonly #queuedMax: number;
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
@@ -112,6 +113,7 @@ class Recorder implements EventRecorder {
     deps: EventRecorderDeps,
     seriesMax: number,
   ) {
+    this.#queuedMax = Math.min(seriesMax, limits.maxQueuedEvents);
     this.#series = new Recent(seriesMax);
     this.#similar = new Recent(seriesMax);
     this.#tokens = new Recent(seriesMax);
@@ -125,7 +127,7 @@ class Recorder implements EventRecorder {
 
   event(object: ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void {
     if (this.#stop.signal.aborted) return;
-    if (this.#queue.size >= limits.maxQueuedEvents || !this.#admit(object)) {
+    if (this.#queue.size >= this.#queuedMax || !this.#admit(object)) {
       this.#dropped++;
       return;
     }

@@ -39,8 +39,10 @@ export interface HollowNodesConfig {
   readonly allowedPeers?: readonly string[];
 }
 
-/** What all nodes together remember of their Events, to count those that repeat. */
-const sharedEventSeries = 50_000;
+/** What all nodes together remember of their Events, and as many may wait to be written. */
+const sharedEventSeries = 30_000;
+/** Enough for ten pods that start on one node at once. */
+const eventSeriesMin = 32;
 const registrationsAtOnce = 256;
 const defaultCapacity = { cpu: "32", memory: "256Gi", "ephemeral-storage": "100Gi" };
 
@@ -111,7 +113,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
           },
           keeper: { ...keeperTimersOf(config.timers), firstBeatMs: config.timers.heartbeatMs * i / config.count },
-          eventSeries: Math.ceil(sharedEventSeries / config.count),
+          eventSeries: Math.max(eventSeriesMin, Math.ceil(sharedEventSeries / config.count)),
           timings: timingsOf(config.timers),
           clusterDomain: "cluster.local",
           seccompDirectory: "",

@@ -35,7 +35,7 @@ export type PodObject = Pod & KubeObject;
 export interface NodeAgentConfig {
   readonly node: NodeDescription;
   readonly keeper: NodeKeeperTimers;
-  /** Series of Events that are remembered, where many agents share a process. */
+  /** Series of Events that are remembered, and Events that may wait, where many agents share a process. */
   readonly eventSeries?: number;
   readonly timings: LifecycleTimings;
   readonly clusterDomain: string;
