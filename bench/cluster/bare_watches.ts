@@ -6,6 +6,8 @@ import { linesIn, type OpenWatch } from "../apiserver/steps.ts";
 
 /** kube-apiserver takes 100, and may still count one that has just ended. */
 const watchesPerConnection = 50;
+/** So many in a row may end before their first event. */
+const emptyWatchesMax = 100;
 /** More than one event. */
 const tailLength = 4_096;
 
@@ -22,10 +24,11 @@ export function bareWatches({ endpoints, tls = {}, token }: TransportOptions, st
     const connection = await (connections[Math.floor(opened++ / watchesPerConnection)] ??= dial());
     const answered = Promise.withResolvers<void>();
     /** kube-apiserver ends watchers that fall behind: they go on where they were, as an informer would. */
-    async function follow(from: string, left: number): Promise<number> {
+    async function follow(from: string, left: number, idle = 0): Promise<number> {
       const stream = connection.open([[":path", pathname.replace(/\/$/, "") + from], ...fields], true);
       const { seen, chunks, tail } = await count(stream, left, answered.resolve);
       if (seen >= left) return chunks;
+      if (tail === "" && idle < emptyWatchesMax) return await follow(from, left, idle + 1);
       const version = [...tail.matchAll(/"resourceVersion":"(\d+)"/g)].at(-1)?.[1];
       if (version === undefined || tail.includes('"ERROR"')) throw new Error(`A watch ended: ${tail.slice(-300)}`);
       return chunks + await follow(from.replace(/resourceVersion=\d+/, `resourceVersion=${version}`), left - seen);
