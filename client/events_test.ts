@@ -4,12 +4,13 @@ import { createEventRecorder, type EventObject, referenceTo } from "./events.ts"
 import * as limits from "./limits.ts";
 import { createFakeApi, silentLog, testRandom, VirtualTime } from "./testing.ts";
 
-function setUp() {
+function setUp(seriesMax?: number) {
   const time = new VirtualTime();
   const api = createFakeApi({ clock: time.clock });
   const recorder = createEventRecorder(
     { component: "kubelet", host: "w1" },
     { client: api.client, clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog },
+    seriesMax,
   );
   const reference = referenceTo(pods, { metadata: { name: "p", namespace: "n", uid: "u" } });
   return { time, api, recorder, reference, written: () => api.objects<EventObject>(events) };
@@ -74,4 +75,13 @@ Deno.test("createEventRecorder() begins a new Event when the old one has expired
   await time.advance(limits.eventRetryMs * 2);
   assert.deepEqual(written().map((event) => event.count), [1]);
   recorder.stop();
+});
+
+Deno.test("createEventRecorder() with a small bound lets no more than that wait", async () => {
+  const { time, recorder, written } = setUp(5);
+  for (let i = 0; i < 20; i++) recorder.event({ kind: "Pod", namespace: "n", name: `p${i}` }, "Normal", "Pulled", "");
+  await time.advance(0);
+  await recorder.flush();
+  // The first was being written, not waiting.
+  assert.deepEqual([written().length, recorder.dropped], [6, 14]);
 });
