@@ -27,6 +27,9 @@ export interface Subject {
   start(flags: readonly string[]): Promise<Running>;
 }
 
+/** A peer that is slow under load is to be measured, not given up. */
+const requestTimeoutMs = 120_000;
+
 /** Sauropod of any commit, by its own command line. */
 export function checkout(name: string, directory: string, controlPlanes: number): Subject {
   return {
@@ -59,6 +62,7 @@ export function kubernetes(members: number): Subject {
     async start() {
       await using stack = new AsyncDisposableStack();
       const upstream = stack.use(await startUpstream({ members }));
+      stack.defer(onInterrupt(async () => await upstream[Symbol.asyncDispose]()));
       await upstream.startScheduler();
       return { ...await connect(upstream.kubeconfig, stack), pids: upstream.pids, upMs: NaN, ...handedOver(stack) };
     },
@@ -86,7 +90,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
   const text = await readUserFile(kubeconfig);
   try {
     const options = { ...readKubeconfig(text), ...server === undefined ? {} : { endpoints: [server] } };
-    const transport = createTransport({ ...options, http2: "only" }, toolPlatform());
+    const transport = createTransport({ ...options, http2: "only", requestTimeoutMs }, toolPlatform());
     stack.defer(transport.close);
     const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
     await client.raw("/version");
