@@ -35,14 +35,17 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       });
       for (const { info, informer } of all) {
         if (!info.namespaced) continue;
+        const quotasOf = ({ metadata }: Readonly<KubeObject>) =>
+          resourceQuotas.byIndex(index.namespace, metadata?.namespace ?? "");
         const recount = (object: Readonly<KubeObject>) => {
-          for (const quota of resourceQuotas.byIndex(index.namespace, object.metadata?.namespace ?? "")) {
+          for (const quota of quotasOf(object)) {
             if (limitsKind(quota.spec?.hard, info)) enqueue(keyOf(quota), limits.gatherMs);
           }
         };
         informer.subscribe({
           deleted: recount,
-          updated: (old, object) => variable.has(info) && usesOther(info, old, object) && recount(object),
+          updated: (old, object) =>
+            variable.has(info) && quotasOf(object).length > 0 && usesOther(info, old, object) && recount(object),
         });
       }
     },
