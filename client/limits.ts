@@ -70,3 +70,5 @@ export const maxBatchQueue = 4_096;
 export const maxAccessReviews = 32;
 export const maxAccessAnswers = 256;
 export const accessAnswerMs = 10_000;
+/** Requests that yield, under way at once: while urgent ones are under way too, and while none is. */
+export const maxYielding = { beside: 16, alone: 64 };

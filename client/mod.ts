@@ -2,6 +2,7 @@ import type { readKubeconfig } from "./read_kubeconfig.ts";
 
 export type * from "./types.ts";
 export { createBatchingTransport } from "./batching.ts";
+export { createYieldingLanes } from "./yielding.ts";
 export { type AccessAttributes, createDelegatedAuth, type DelegatedAuth } from "./delegated_auth.ts";
 export { keyOf, splitKey } from "./cache.ts";
 export { ApiError, isAlreadyExists, isConflict, isExpired, isNotFound, TransportError, wasNotSent } from "./errors.ts";

@@ -47,7 +47,7 @@ const registrationsAtOnce = 256;
 const defaultCapacity = { cpu: "32", memory: "256Gi", "ephemeral-storage": "100Gi" };
 
 /**
- * Thousands of simulated nodes in one process: each an agent with records for pods. They share one watch of all pods,
+ * Thousands of simulated nodes in one process: each an agent with records for pods. They share one watch of all bound pods,
  * one of all nodes, and one server; their heartbeats are spread over the period.
  */
 export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): Component {
@@ -58,6 +58,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
 
   async function start(): Promise<void> {
     const podInformer = createInformer<PodObject>(client, pods, {
+      fieldSelector: "spec.nodeName!=",
       indexers: { name: (pod) => [`${pod.metadata?.namespace}/${pod.metadata?.name}`] },
     }, deps);
     const server = await network.http.serve({

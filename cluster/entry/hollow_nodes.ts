@@ -1,18 +1,24 @@
 import type { Component } from "../../platform/mod.ts";
-import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
+import { createBatchingTransport, createRestClient, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
 import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../plan.ts";
 import { hollowSlowness } from "../timers.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
+const eventsPath = /^\/api\/v1\/namespaces\/[^/]+\/events\b/;
+
 export function hollowNodes(entry: Entry): Component {
   const { spec, timers, platform } = entry;
   const tls = readIdentity("hollow-nodes");
   const transport = apiTransport(entry, { tls });
   // Thousands of nodes: their writes leave together. Heartbeats apart, or a burst of pods would make nodes seem lost.
-  const [heartbeats, others] = [createBatchingTransport(transport), createBatchingTransport(transport)];
-  const client = createRestClient((path, init) => (path.includes("/leases") ? heartbeats : others)(path, init), {
+  const heartbeats = createBatchingTransport(transport);
+  // Three of a starting pod's four writes are Events, which nothing waits for.
+  const { urgent, yielding } = createYieldingLanes(createBatchingTransport(transport));
+  const laneOf = (path: string) =>
+    path.startsWith("/apis/coordination.k8s.io/") ? heartbeats : eventsPath.test(path) ? yielding : urgent;
+  const client = createRestClient((path, init) => laneOf(path)(path, init), {
     // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
     encoding: "json",
     unmanaged: true,

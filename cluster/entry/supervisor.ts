@@ -1,7 +1,7 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { keepRelay } from "../enclosed/relay.ts";
-import { apiServerEngineFlags, engineFlags } from "../engine_flags.ts";
+import { engineFlags, roomyEngineFlags } from "../engine_flags.ts";
 import { takeInheritance } from "../handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { planOf } from "../plan.ts";
@@ -52,7 +52,7 @@ const supervisor = startSupervisor({
       "--quiet",
       "--unstable-net", // SO_REUSEPORT for the service proxies
       `--config=${ownProgram.file("deno.json")}`,
-      plan.kind === "apiserver" ? apiServerEngineFlags : engineFlags,
+      plan.kind === "apiserver" || plan.kind === "hollow-nodes" ? roomyEngineFlags : engineFlags,
       entries.of(plan.kind.replaceAll("-", "_")),
       plan.name,
     ],

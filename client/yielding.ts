@@ -1,0 +1,36 @@
+import { Deque } from "../base/deque.ts";
+import { maxYielding } from "./limits.ts";
+import type { Transport } from "./types.ts";
+
+/**
+ * Two ways into one transport. Urgent requests never wait. The others leave in their order, few at a time while urgent ones are
+ * under way: the slower the server answers, the less they take of it, and they never stand still. Callers bound how many wait.
+ */
+export function createYieldingLanes(inner: Transport): { readonly urgent: Transport; readonly yielding: Transport } {
+  const waiting = new Deque<() => void>();
+  const underWay = { urgent: 0, yielding: 0 };
+
+  async function send(lane: keyof typeof underWay, ...request: Parameters<Transport>): Promise<Response> {
+    underWay[lane]++;
+    try {
+      return await inner(...request);
+    } finally {
+      underWay[lane]--;
+      admit();
+    }
+  }
+
+  function admit(): void {
+    const max = underWay.urgent > 0 ? maxYielding.beside : maxYielding.alone;
+    while (underWay.yielding < max && waiting.size > 0) waiting.shift()?.();
+  }
+
+  return {
+    urgent: (...request) => send("urgent", ...request),
+    yielding: (...request) =>
+      new Promise((resolve) => {
+        waiting.push(() => resolve(send("yielding", ...request)));
+        admit();
+      }),
+  };
+}
