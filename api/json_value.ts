@@ -51,7 +51,7 @@ export function clone<T>(value: T): T {
   // A list or object of T's own shape is built item by item, so the copy has T's type.
   if (Array.isArray(value)) return value.map(clone) as T;
   const copy: Json = {};
-  for (const [key, item] of Object.entries(value)) setOwn(copy, key, clone(item));
+  for (const key of Object.keys(value)) setOwn(copy, key, clone((value as Json)[key]));
   return copy as T;
 }
 

@@ -46,6 +46,8 @@ export const limits = {
   listJoinBytes: 2 * 1024 * 1024,
   /** Newest changes of a resource whose encoded frames are kept for watchers yet to come. */
   ringFrames: 64,
+  /** Accept headers whose reading is remembered. */
+  knownAcceptHeaders: 32,
   /** Watches served from the store's history at the same time (older than the ring). */
   historicWatches: 256,
   /** Keys per page when a cache loads, or a list is read at an old revision. */

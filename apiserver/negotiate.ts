@@ -1,3 +1,5 @@
+import { limits } from "./limits.ts";
+
 /** One clause of an Accept header. */
 export interface MediaClause {
   /** Lower case, e.g. `application/json`. */
@@ -61,10 +63,7 @@ export function negotiate(
   accept: string | null,
   request: { watch: boolean; shapes: boolean; pretty: boolean; protobuf?: boolean },
 ): Negotiated | null {
-  const clauses = accept === null || accept === defaultClause.type || accept.trim() === ""
-    ? [defaultClause]
-    : parseAccept(accept);
-  for (const clause of clauses) {
+  for (const clause of clausesOf(accept ?? "")) {
     const encoding = encodings[clause.type];
     if (encoding === undefined || (request.watch && encoding === "yaml")) continue;
     if (encoding === "protobuf" && request.protobuf === false) continue;
@@ -79,7 +78,17 @@ export function negotiate(
   return null;
 }
 
-const defaultClause: MediaClause = { type: "application/json", parameters: new Map(), q: 1 };
+/** A cluster's clients have a handful of headers between them. */
+const knownClauses = new Map<string, readonly MediaClause[]>();
+
+function clausesOf(accept: string): readonly MediaClause[] {
+  let clauses = knownClauses.get(accept);
+  if (clauses !== undefined) return clauses;
+  clauses = parseAccept(accept.trim() === "" ? "application/json" : accept);
+  if (knownClauses.size >= limits.knownAcceptHeaders) knownClauses.clear();
+  knownClauses.set(accept, clauses);
+  return clauses;
+}
 
 function shapeOf(clause: MediaClause): Pick<Negotiated, "shape" | "metaVersion"> | null {
   const as = clause.parameters.get("as");

@@ -34,9 +34,10 @@ export function oldAnnotations(
   replaced: Readonly<Record<string, string>>,
   path = "metadata.annotations",
 ): string[] {
-  return Object.entries(replaced).flatMap(([name, said]) =>
-    metadata?.annotations?.[name] === undefined ? [] : [`${path}[${name}]: ${said}`]
-  );
+  const annotations = metadata?.annotations;
+  if (annotations === undefined) return [];
+  return Object.keys(replaced).filter((name) => annotations[name] !== undefined)
+    .map((name) => `${path}[${name}]: ${replaced[name]}`);
 }
 
 /** What changed nothing that is wanted is not warned of again. */

@@ -111,8 +111,9 @@ function repeated<T>(
   keyOf: (item: T) => string | undefined,
   text: (index: number, key: string) => string,
 ): string[] {
+  if (list === undefined) return [];
   const seen = new Set<string>();
-  return (list ?? []).flatMap((item, i) => {
+  return list.flatMap((item, i) => {
     const key = keyOf(item) ?? "";
     if (seen.has(key)) return [text(i, key)];
     seen.add(key);
@@ -122,8 +123,9 @@ function repeated<T>(
 
 /** A second definition is fine where it builds on the first: `PATH=$(PATH):/more`. */
 function hiddenVariables({ env }: Placed["container"], path: string): string[] {
+  if (env === undefined) return [];
   const seen = new Set<string>();
-  return (env ?? []).flatMap(({ name, value = "", valueFrom }, i) => {
+  return env.flatMap(({ name, value = "", valueFrom }, i) => {
     const earlier = `$(${name})`;
     const isHidden = seen.has(name) && (valueFrom !== undefined || value === earlier || !value.includes(earlier));
     seen.add(name);
@@ -178,8 +180,9 @@ function goText({ name = "", hostPort = 0, containerPort, protocol = "TCP", host
 }
 
 function nodeAffinity(affinity: Affinity | undefined, path: string): string[] {
+  if (affinity === undefined) return [];
   const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution } =
-    affinity?.nodeAffinity ?? {};
+    affinity.nodeAffinity ?? {};
   return [
     ...nodeSelectorWarnings(required, `${path}.requiredDuringSchedulingIgnoredDuringExecution`),
     ...(preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap(({ preference }, i) =>
@@ -189,9 +192,10 @@ function nodeAffinity(affinity: Affinity | undefined, path: string): string[] {
 }
 
 function podAffinity(affinity: Affinity | undefined, path: string): string[] {
+  if (affinity === undefined) return [];
   return (["podAffinity", "podAntiAffinity"] as const).flatMap((kind) => {
-    const required = affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-    const preferred = affinity?.[kind]?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+    const required = affinity[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+    const preferred = affinity[kind]?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
     const at = (when: string, i: number) => `${path}.${kind}.${when}DuringSchedulingIgnoredDuringExecution[${i}]`;
     return [
       ...required.flatMap(({ labelSelector }, i) =>

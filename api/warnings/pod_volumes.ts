@@ -14,15 +14,15 @@ export const oldVolumeKinds = {
   cephfs: "deprecated in v1.28, non-functional in v1.31+",
   rbd: "deprecated in v1.28, non-functional in v1.31+",
 } as const;
+const oldKinds = Object.entries(oldVolumeKinds);
 
 /** Upstream's paths have Go's names in them. */
 const pathNames: Readonly<Record<string, string>> = { storageos: "storageOS" };
 
 /** @param source a volume, or what describes one @param path of the source */
 export function oldVolumeWarnings(source: object, path: string): string[] {
-  return Object.entries(oldVolumeKinds).flatMap(([kind, said]) =>
-    Object.hasOwn(source, kind) ? [`${path}.${pathNames[kind] ?? kind}: ${said}`] : []
-  );
+  return oldKinds.filter(([kind]) => Object.hasOwn(source, kind))
+    .map(([kind, said]) => `${path}.${pathNames[kind] ?? kind}: ${said}`);
 }
 
 export function volumeWarnings(volumes: readonly Volume[], path: string): string[] {
@@ -48,50 +48,65 @@ export function claimSpecWarnings(spec: PersistentVolumeClaimSpec | undefined, p
 interface Placed {
   readonly path: string;
   /** What it comes from, where a volume has several sources. */
-  readonly source: string;
+  readonly source?: Source;
 }
+
+/** Put into words only where something is wrong: every pod has a projected volume. */
+type Source = readonly [kind: string, name?: string];
 
 /** Files of one volume that hide each other, or that want to be a file and a directory. */
 function overlappingPaths({ name, configMap, secret, downwardAPI, projected }: Volume): string[] {
-  const from = (items: readonly { path: string }[] | undefined, source = "") =>
-    (items ?? []).map(({ path }) => ({ path, source }));
-  const warn = (of: string, placed: readonly Placed[]) =>
-    overlaps(placed).map((text) => `volume ${quote(name)} (${of}): overlapping paths: ${text}`);
-  return [
-    ...warn(`ConfigMap ${quote(configMap?.name ?? "")}`, from(configMap?.items)),
-    ...warn(`Secret ${quote(secret?.secretName ?? "")}`, from(secret?.items)),
-    ...warn("DownwardAPI", from(downwardAPI?.items)),
-    ...(projected?.sources ?? []).flatMap((source) =>
-      Object.keys(source).length === 0 ? [`volume ${quote(name)} (Projected) has no sources provided`] : []
-    ),
-    ...warn("Projected", (projected?.sources ?? []).flatMap(projectedFiles)),
-  ];
-
-  function projectedFiles(it: VolumeProjection): Placed[] {
-    const { serviceAccountToken, clusterTrustBundle } = it;
-    const bundle = clusterTrustBundle?.name ?? clusterTrustBundle?.signerName ?? "";
-    return [
-      ...from(it.configMap?.items, `ConfigMap ${quote(it.configMap?.name ?? "")}`),
-      ...from(it.secret?.items, `Secret ${quote(it.secret?.name ?? "")}`),
-      ...from(it.downwardAPI?.items, "DownwardAPI"),
-      ...from(serviceAccountToken === undefined ? [] : [serviceAccountToken], "ServiceAccountToken"),
-      ...from(clusterTrustBundle === undefined ? [] : [clusterTrustBundle], `ClusterTrustBundle ${quote(bundle)}`),
-    ];
+  const warnings: string[] = [];
+  function check(of: Source, placed: readonly Placed[] = []): void {
+    for (const text of overlaps(placed)) {
+      warnings.push(`volume ${quote(name)} (${sourceText(of)}): overlapping paths: ${text}`);
+    }
   }
+  if (configMap !== undefined) check(["ConfigMap", configMap.name ?? ""], configMap.items);
+  if (secret !== undefined) check(["Secret", secret.secretName ?? ""], secret.items);
+  if (downwardAPI !== undefined) check(["DownwardAPI"], downwardAPI.items);
+  const files: Placed[] = [];
+  for (const source of projected?.sources ?? []) {
+    if (Object.keys(source).length === 0) warnings.push(`volume ${quote(name)} (Projected) has no sources provided`);
+    addFiles(files, source);
+  }
+  check(["Projected"], files);
+  return warnings;
+}
+
+function addFiles(files: Placed[], projection: VolumeProjection): void {
+  const { configMap, secret, downwardAPI, serviceAccountToken: token, clusterTrustBundle: bundle } = projection;
+  for (const { path } of configMap?.items ?? []) files.push({ path, source: ["ConfigMap", configMap?.name ?? ""] });
+  for (const { path } of secret?.items ?? []) files.push({ path, source: ["Secret", secret?.name ?? ""] });
+  for (const { path } of downwardAPI?.items ?? []) files.push({ path, source: ["DownwardAPI"] });
+  if (token !== undefined) files.push({ path: token.path, source: ["ServiceAccountToken"] });
+  if (bundle === undefined) return;
+  files.push({ path: bundle.path, source: ["ClusterTrustBundle", bundle.name ?? bundle.signerName ?? ""] });
 }
 
 function overlaps(placed: readonly Placed[]): string[] {
+  const texts: string[] = [];
   const seen: Placed[] = [];
-  return placed.flatMap(({ path: given, source }) => {
-    const one = { path: given.replace(/\/+$/, ""), source };
-    const clashing = seen.filter(({ path }) =>
-      path !== "" && one.path !== "" && (`${path}/`.startsWith(`${one.path}/`) || `${one.path}/`.startsWith(`${path}/`))
-    );
+  for (const given of placed) {
+    const one = given.path.endsWith("/") ? { ...given, path: given.path.replace(/\/+$/, "") } : given;
+    if (one.path === "") continue;
+    for (const other of seen) {
+      const clash = isWithin(one.path, other.path) || isWithin(other.path, one.path);
+      if (clash) texts.push(`${textOf(one)} with ${textOf(other)}`);
+    }
     seen.push(one);
-    return clashing.map((other) => `${textOf(one)} with ${textOf(other)}`);
-  });
+  }
+  return texts;
+}
+
+function isWithin(path: string, other: string): boolean {
+  return path.startsWith(other) && (path.length === other.length || path[other.length] === "/");
 }
 
 function textOf({ path, source }: Placed): string {
-  return source === "" ? quote(path) : `${quote(path)} (${source})`;
+  return source === undefined ? quote(path) : `${quote(path)} (${sourceText(source)})`;
+}
+
+function sourceText([kind, name]: Source): string {
+  return name === undefined ? kind : `${kind} ${quote(name)}`;
 }

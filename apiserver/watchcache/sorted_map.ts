@@ -66,6 +66,8 @@ export class SortedMap<V> {
   /** The first `most` of their values that are wanted, in key order. */
   collect(prefix: string, from: string = prefix, most = Infinity, isWanted = (_: V) => true): V[] {
     const found: V[] = [];
+    // Admission asks every write's way through kinds of which there mostly is none.
+    if (this.#chunks.length === 0) return found;
     const start = from < prefix ? prefix : from;
     let at = this.#chunkFor(start);
     let place = at < this.#chunks.length ? lowerBound((this.#chunks[at] as Chunk<V>).keys, start) : 0;
