@@ -1,4 +1,5 @@
-import { concatBytes, fromUtf8, utf8 } from "../base/bytes.ts";
+import { brief } from "../base/byte_pool.ts";
+import { concatBytes, fromUtf8 } from "../base/bytes.ts";
 
 /**
  * The body of `POST /apis/sauropod.dev/v1/batch` and of its answer: for each request, resp. answer, one line of JSON that
@@ -66,7 +67,7 @@ export function decodeBatchAnswers(bytes: Uint8Array): BatchAnswer[] {
       contentType: textOf(head["contentType"]),
       retryAfter: textOf(head["retryAfter"]),
       warnings: Array.isArray(warnings) ? warnings.filter((each) => typeof each === "string") : [],
-      body: new Uint8Array(body),
+      body: brief.copy(body),
     };
   });
 }
@@ -79,7 +80,7 @@ interface Part {
 
 function encode(parts: readonly Part[]): Uint8Array<ArrayBuffer> {
   return concatBytes(
-    parts.flatMap(({ head, body }) => [utf8(`${JSON.stringify({ ...head, length: body.length })}\n`), body]),
+    parts.flatMap(({ head, body }) => [brief.utf8(`${JSON.stringify({ ...head, length: body.length })}\n`), body]),
   );
 }
 

@@ -1,3 +1,4 @@
+import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
 /** What bytes overflow to. Fits the platform's `Scratch`; cores import none. Methods throw when the disk does not. */
@@ -51,7 +52,7 @@ export class Place {
     invariant(part !== null, "a place is read before it is released");
     const { file, written, buffer } = part;
     if (this.#offset < written) return file.read(this.#offset, this.length);
-    return buffer.slice(this.#offset - written, this.#offset - written + this.length);
+    return brief.copy(buffer.subarray(this.#offset - written, this.#offset - written + this.length));
   }
 
   /** Nobody will read it again. */

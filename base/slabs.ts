@@ -1,3 +1,4 @@
+import { brief } from "./byte_pool.ts";
 import { invariant } from "./assert.ts";
 
 /** The first slab of a length, and the largest: each is as large as all before it, so that few values take little. */
@@ -49,7 +50,7 @@ export class SlabPlace {
 
   /** A copy: the cell may soon be another's. */
   read(): Uint8Array {
-    return this.view().slice();
+    return brief.copy(this.view());
   }
 
   /** The bytes themselves, until the place is released. */

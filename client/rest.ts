@@ -1,4 +1,4 @@
-import { utf8 } from "../base/bytes.ts";
+import { brief } from "../base/byte_pool.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
 import { wholeBody } from "../platform/bytes_response.ts";
@@ -57,7 +57,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
     if (init.body !== undefined) {
       const contentType = init.contentType ?? (options.encoding === "msgpack" ? msgpackType : jsonType);
       headers["content-type"] = contentType;
-      body = contentType === msgpackType ? (await msgpack()).encode(init.body) : utf8(JSON.stringify(init.body));
+      body = contentType === msgpackType ? (await msgpack()).encode(init.body) : brief.utf8(JSON.stringify(init.body));
     }
     const response = await transport(path, {
       method,

@@ -1,3 +1,4 @@
+import { BytePool } from "../base/byte_pool.ts";
 import { fromLatin1 } from "../base/bytes.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Clock, Random, Timer, Timers } from "../platform/mod.ts";
@@ -120,6 +121,8 @@ export class StoreFront implements Store {
   readonly #deps: FrontDeps;
   readonly #config: FrontConfig;
   readonly #quotaBytes: number;
+  /** The log keeps a command for longer than the message that brought it should live. */
+  readonly #proposed = new BytePool();
   readonly #compaction: AutoCompaction;
   #leading = false;
   #syncTimer: Timer | null = null;
@@ -187,10 +190,11 @@ export class StoreFront implements Store {
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }
     const command: Command = { kind: "txn", request };
-    if (encoded !== undefined) this.#machine.expect(encoded, command);
+    const kept = encoded && this.#proposed.copy(encoded);
+    if (kept !== undefined) this.#machine.expect(kept, command);
     const { tracer } = this.#deps;
-    if (trace !== undefined && tracer !== undefined) return await this.#traced(tracer, trace, command, encoded);
-    return txnOf(await this.#consensus.propose(command, encoded));
+    if (trace !== undefined && tracer !== undefined) return await this.#traced(tracer, trace, command, kept);
+    return txnOf(await this.#consensus.propose(command, kept));
   }
 
   /** The span ends when the entry is applied, in the turn that has learnt of its commit. */

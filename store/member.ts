@@ -96,7 +96,6 @@ export async function startMember(
     overflow,
     residentBytes,
     valueBytesMin: Math.min(storeLimits.overflowValueBytesMin, residentBytes),
-    sharesCommands: true,
   });
   const replica = await startReplica<CommandResult>({ logOverflow, ...config }, machine.machine, platform, testing)
     .catch((error) => {
@@ -219,7 +218,7 @@ export async function startMember(
 
 function consensusOf(id: string, replica: Replica<CommandResult>, random: Random): Consensus {
   return {
-    propose: (command, encoded, onPlaced) => replica.propose(encoded ?? encodeCommand(command), onPlaced),
+    propose: (command, encoded, onPlaced) => replica.propose(encoded ?? encodeCommand(command).slice(), onPlaced),
     readIndex: () => replica.readIndex(),
     watched: () => replica.watched(),
     snapshot: () => replica.snapshot(),

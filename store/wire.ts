@@ -1,3 +1,4 @@
+import { brief } from "../base/byte_pool.ts";
 import { Decoder, Encoder } from "@msgpack/msgpack";
 import type { Command } from "./mvcc/command.ts";
 import type {
@@ -31,7 +32,7 @@ const encoder = new Encoder({ maxDepth: 1_000 });
 const decoder = new Decoder();
 
 export function pack(value: unknown): Uint8Array {
-  return encoder.encode(value);
+  return brief.copy(encoder.encodeSharedRef(value));
 }
 
 /** Throws WireError unless `bytes` is one msgpack array. */
@@ -107,17 +108,16 @@ export function rangeFields(request: RangeRequest): unknown[] {
 export function asRange(value: unknown): RangeRequest {
   const [key, end, limit, revision, flagBits, sort, bounds] = asArray(value);
   const flags = asInteger(flagBits);
-  return {
-    key: asBytes(key),
-    ...endOf(end),
-    ...(limit === 0 ? {} : { limit: asInteger(limit) }),
-    ...(revision === 0 ? {} : { revision: asInteger(revision) }),
-    ...((flags & 1) === 0 ? {} : { serializable: true }),
-    ...((flags & 2) === 0 ? {} : { keysOnly: true }),
-    ...((flags & 4) === 0 ? {} : { countOnly: true }),
-    ...(sort === 0 ? {} : { sort: asSort(asInteger(sort) - 1) }),
-    ...(bounds === undefined ? {} : asBounds(asArray(bounds).map(asInteger))),
-  };
+  // Field by field: every conditional write brings ranges, and spreading made them a tenth of a member's garbage.
+  const request: { -readonly [Field in keyof RangeRequest]: RangeRequest[Field] } = { key: asBytes(key) };
+  if (end !== null) request.rangeEnd = asBytes(end);
+  if (limit !== 0) request.limit = asInteger(limit);
+  if (revision !== 0) request.revision = asInteger(revision);
+  if ((flags & 1) !== 0) request.serializable = true;
+  if ((flags & 2) !== 0) request.keysOnly = true;
+  if ((flags & 4) !== 0) request.countOnly = true;
+  if (sort !== 0) request.sort = asSort(asInteger(sort) - 1);
+  return bounds === undefined ? request : { ...request, ...asBounds(asArray(bounds).map(asInteger)) };
 }
 
 function asBounds([minMod = 0, maxMod = 0, minCreate = 0, maxCreate = 0]: readonly number[]): Partial<RangeRequest> {
@@ -171,11 +171,15 @@ function compareFields(compare: Compare): unknown[] {
 
 function asCompare(value: unknown): Compare {
   const [key, end, op, code, operand] = asArray(value);
-  const base = { key: asBytes(key), ...endOf(end), op: oneOf(compareOps, asInteger(op)) };
-  const target = oneOf(compareTargets, asInteger(code));
-  if (target === "value") return { ...base, target, value: asBytes(operand) };
-  if (target === "lease") return { ...base, target, value: asLease(operand) };
-  return { ...base, target, value: asInteger(operand) };
+  const compare = compareOf(asBytes(key), oneOf(compareOps, asInteger(op)), asInteger(code), operand);
+  return end === null ? compare : { ...compare, rangeEnd: asBytes(end) };
+}
+
+function compareOf(key: Uint8Array, op: Compare["op"], code: number, operand: unknown): Compare {
+  const target = oneOf(compareTargets, code);
+  if (target === "value") return { key, op, target, value: asBytes(operand) };
+  if (target === "lease") return { key, op, target, value: asLease(operand) };
+  return { key, op, target, value: asInteger(operand) };
 }
 
 function operationFields(operation: Operation): unknown[] {

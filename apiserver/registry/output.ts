@@ -1,5 +1,6 @@
 import { jsonText } from "../../api/codec/json.ts";
 import { invariant } from "../../base/assert.ts";
+import { brief } from "../../base/byte_pool.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import { partsWithout } from "../../base/json_peek.ts";
 import { apiVersionOf, listKindOf, type ResourceInfo } from "../../api/resources.ts";
@@ -43,7 +44,7 @@ function wantedParts(bytes: Bytes, { unmanaged }: Negotiated): Bytes[] {
 
 function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
   const parts = wantedParts(bytes, negotiated);
-  return parts.length === 1 ? bytes : concatBytes(parts);
+  return parts.length === 1 ? bytes : brief.concat(parts);
 }
 
 function reader(negotiated: Negotiated): (object: CachedObject) => Json {

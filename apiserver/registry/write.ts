@@ -1,4 +1,4 @@
-import { utf8 } from "../../base/bytes.ts";
+import { brief } from "../../base/byte_pool.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../../api/resources.ts";
 import { conflict, notFound, serverTimeout } from "../../api/status.ts";
@@ -42,11 +42,11 @@ export interface Modification {
 }
 
 export function keyOf(strategy: Strategy, namespace: string, name: string): Uint8Array {
-  return utf8(strategy.cache.keyOf(namespace, name));
+  return brief.utf8(strategy.cache.keyOf(namespace, name));
 }
 
 export function namespaceKey(name: string): Uint8Array {
-  return utf8(`/registry/${namespaces.resource}/${name}`);
+  return brief.utf8(`/registry/${namespaces.resource}/${name}`);
 }
 
 /** The object as the store has it. Linearizable. @param resource needed where what is stored is not what is served */

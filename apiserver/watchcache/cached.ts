@@ -1,3 +1,4 @@
+import { brief, type BytePool } from "../../base/byte_pool.ts";
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { peek, peekText } from "../../base/json_peek.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -58,20 +59,21 @@ export function servedBytes(
   resource: Omit<StoredResource, "fields" | "prefix">,
   stored: Uint8Array,
   revision: number,
+  pool?: BytePool,
 ): Uint8Array<ArrayBuffer> {
   const { info, head, form } = resource;
   const bytes = form === undefined ? stored : encodeAtRest(info, readStored(resource, stored));
-  return spliceRevision(info, head, bytes, revision);
+  return spliceRevision(info, head, bytes, revision, pool);
 }
 
-/** The same, also where it takes a conversion. */
+/** The same for one answer, also where it takes a conversion. */
 export function convertedBytes(
   resource: StoredResource,
   stored: Uint8Array,
   revision: number,
 ): Uint8Array<ArrayBuffer> | Promise<Uint8Array<ArrayBuffer>> {
   const conversion = resource.form?.conversion;
-  if (conversion === undefined) return servedBytes(resource, stored, revision);
+  if (conversion === undefined) return servedBytes(resource, stored, revision, brief);
   return conversion.value(readStored(resource, stored)).then((object) =>
     spliceRevision(resource.info, resource.head, encodeAtRest(resource.info, object), revision)
   );

@@ -1,5 +1,6 @@
 import { jsonText, parseExact } from "../../api/codec/json.ts";
 import { dig } from "../../api/json_value.ts";
+import { brief, type BytePool } from "../../base/byte_pool.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
@@ -12,34 +13,39 @@ export function headOf(info: ResourceInfo): Uint8Array {
   return utf8(`{"kind":${JSON.stringify(info.kind)},"apiVersion":${JSON.stringify(apiVersionOf(info))},"metadata":{`);
 }
 
-/** The bytes at rest of `object`: canonical key order at the front, resourceVersion left out. */
+/** The bytes at rest of `object`: canonical key order at the front, resourceVersion left out. Not to be kept. */
 export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array {
   const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = object as Record<string, unknown>;
   const { resourceVersion: _resourceVersion, selfLink: _selfLink, ...meta } = (metadata ?? {}) as Record<
     string,
     unknown
   >;
-  return utf8(jsonText({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
+  return brief.utf8(jsonText({ kind: info.kind, apiVersion: apiVersionOf(info), metadata: meta, ...rest }));
 }
 
-/** `stored` with `"resourceVersion":"N"` as metadata's first field. Bytes in another form are decoded and encoded anew. */
+/**
+ * `stored` with `"resourceVersion":"N"` as metadata's first field. Bytes in another form are decoded and encoded anew.
+ * @param pool absent for what is kept
+ */
 export function spliceRevision(
   info: ResourceInfo,
   head: Uint8Array,
   stored: Uint8Array,
   revision: number,
+  pool?: BytePool,
 ): Uint8Array<ArrayBuffer> {
   if (isCanonical(head, stored)) {
     const empty = stored[head.length] === closingBrace;
     const field = `"resourceVersion":"${revision}"${empty ? "" : ","}`;
-    const all = new Uint8Array(stored.length + field.length);
+    const length = stored.length + field.length;
+    const all = pool?.take(length) ?? new Uint8Array(length);
     all.set(head, 0);
     for (let i = 0; i < field.length; i++) all[head.length + i] = field.charCodeAt(i);
     all.set(stored.subarray(head.length), head.length + field.length);
     return all;
   }
   const object: unknown = parseObject(stored);
-  return spliceRevision(info, head, encodeAtRest(info, object as KubeObject), revision);
+  return spliceRevision(info, head, encodeAtRest(info, object as KubeObject), revision, pool);
 }
 
 /** Replaces the resourceVersion that {@linkcode spliceRevision} put in. */

@@ -1,3 +1,4 @@
+import { brief } from "../../base/byte_pool.ts";
 import {
   type Disk,
   DiskError,
@@ -241,7 +242,7 @@ function openScratch(directory: string, writeBack: WriteBack): Scratch {
     read(offset, length) {
       return mappedNow("read a scratch file", () => {
         file.seekSync(offset, Deno.SeekMode.Start);
-        const bytes = new Uint8Array(length);
+        const bytes = brief.take(length);
         for (let filled = 0; filled < length;) {
           const count = file.readSync(filled === 0 ? bytes : bytes.subarray(filled));
           if (count === null) throw new DiskError("io", `Cannot read a scratch file: it ends at ${offset + filled}`);

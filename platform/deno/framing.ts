@@ -1,3 +1,4 @@
+import { brief } from "../../base/byte_pool.ts";
 import { NetworkError } from "../mod.ts";
 
 const headerBytes = 4;
@@ -7,7 +8,7 @@ const maxKeptBufferBytes = 512 * 1024;
 
 /**
  * Cuts a byte stream into frames. Each byte is copied once: a frame larger than a chunk is filled in place, so a big
- * frame costs the same per byte as a small one. Frames handed out are the receiver's own.
+ * frame costs the same per byte as a small one. Frames handed out never change; small ones share a block with others.
  */
 export class FrameReader {
   readonly #maxBytes: number;
@@ -32,8 +33,7 @@ export class FrameReader {
       if (this.idle) {
         const end = this.#wholeFrame(chunk, at);
         if (end > 0) {
-          // One copy and one allocation: a buffer made empty and filled afterwards costs three times as much.
-          onFrame(chunk.slice(at + headerBytes, end));
+          onFrame(brief.copy(chunk.subarray(at + headerBytes, end)));
           at = end;
           continue;
         }
@@ -65,7 +65,7 @@ export class FrameReader {
   }
 
   #newBody(): Uint8Array {
-    return new Uint8Array(this.#allowed(lengthAt(this.#header, 0)));
+    return brief.take(this.#allowed(lengthAt(this.#header, 0)));
   }
 
   #allowed(length: number): number {

@@ -1,4 +1,6 @@
+import { brief } from "../../base/byte_pool.ts";
 import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
+import { headerLines } from "../header_lines.ts";
 import { errorCode, type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import {
   closeFlushMs,
@@ -71,7 +73,7 @@ function receive(
 
 /** A short body whole: a Request of bytes is a good deal cheaper than one of a stream. */
 function gather(stream: Http2Stream, expected: number, then: (body: Uint8Array<ArrayBuffer>) => void): void {
-  const body = new Uint8Array(expected);
+  const body = brief.take(expected);
   let length = 0;
   // The connection holds the peer to what it announced.
   stream.onData = (bytes, ended) => {
@@ -238,6 +240,10 @@ const connectionFields: ReadonlySet<string> = new Set([
 
 function headOf({ status, headers }: Response): Field[] {
   const fields: Field[] = [[":status", String(status)]];
-  for (const [name, value] of headers) if (!connectionFields.has(name)) fields.push([name, value]);
+  // As they were set: the web's iterator would first sort and join them.
+  for (const [given, value] of headerLines(headers) ?? headers) {
+    const name = given.toLowerCase();
+    if (!connectionFields.has(name)) fields.push([name, value]);
+  }
   return fields;
 }

@@ -1,4 +1,4 @@
-import { concatBytes } from "../../base/bytes.ts";
+import { brief } from "../../base/byte_pool.ts";
 import { wholeResponse } from "../bytes_response.ts";
 import { http2GatheredAnswerBytes, maxConnectionsPerClient, maxStreamsPerConnection } from "../limits.ts";
 import { NetworkError } from "../mod.ts";
@@ -116,7 +116,7 @@ function gathering(
   resolve: (response: Response) => void,
   fail: (error: unknown) => void,
 ): BodyReader {
-  const whole = new Uint8Array(stream.expectedBytes ?? 0);
+  const whole = brief.take(stream.expectedBytes ?? 0);
   let length = 0;
   return {
     fail,
@@ -139,7 +139,7 @@ function streaming(stream: Http2Stream, init: ResponseInit, resolve: (response: 
       while (queue.length === 0 && end === "not yet") await new Promise<void>((resolve) => wake = resolve);
       const [first] = queue;
       if (first === undefined) return typeof end === "object" ? controller.error(end.error) : controller.close();
-      const chunk = queue.length === 1 ? first : concatBytes(queue);
+      const chunk = queue.length === 1 ? first : brief.concat(queue);
       queue.length = 0;
       if (!stream.closed) stream.taken(chunk.length);
       controller.enqueue(chunk);
@@ -149,7 +149,7 @@ function streaming(stream: Http2Stream, init: ResponseInit, resolve: (response: 
   resolve(new Response(body, init));
   return {
     take(bytes, last) {
-      if (bytes.length > 0) queue.push(bytes.slice());
+      if (bytes.length > 0) queue.push(brief.copy(bytes));
       if (last) end = "in order";
       wake();
     },

@@ -1,3 +1,4 @@
+import { brief } from "../../base/byte_pool.ts";
 import { http2Limits } from "./limits.ts";
 
 /** Frame types (RFC 9113 6). Unknown ones are ignored. */
@@ -77,7 +78,7 @@ export interface Frame {
 const headerBytes = 9;
 
 export function encodeFrame(type: number, flags: number, streamId: number, payload: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(headerBytes + payload.length);
+  const frame = brief.take(headerBytes + payload.length);
   writeHead(frame, type, flags, streamId, payload.length);
   frame.set(payload, headerBytes);
   return frame;
@@ -85,7 +86,7 @@ export function encodeFrame(type: number, flags: number, streamId: number, paylo
 
 /** What goes before a payload that is not copied. */
 export function encodeHead(type: number, flags: number, streamId: number, length: number): Uint8Array {
-  const head = new Uint8Array(headerBytes);
+  const head = brief.take(headerBytes);
   writeHead(head, type, flags, streamId, length);
   return head;
 }

@@ -1,3 +1,4 @@
+import { brief } from "../../base/byte_pool.ts";
 import { fromLatin1, toLatin1 } from "../../base/bytes.ts";
 import { DynamicTable, type Field, fieldSize, staticTable } from "./hpack_table.ts";
 import { decodeHuffman, encodeHuffman, huffmanLength } from "./huffman.ts";
@@ -138,7 +139,9 @@ export class HpackEncoder {
       this.#smallest = null;
     }
     for (const field of fields) this.#field(field);
-    return Uint8Array.from(this.#out);
+    const block = brief.take(this.#out.length);
+    block.set(this.#out);
+    return block;
   }
 
   #field(field: Field): void {
@@ -152,24 +155,25 @@ export class HpackEncoder {
     const index = staticNames.get(name) ?? 0;
     if (remember) this.#integer(index, 6, 0x40);
     else this.#integer(index, 4, secret.has(name) ? 0x10 : 0x00);
-    if (index === 0) this.#text(name);
-    this.#text(value);
+    if (index === 0) this.#text(name, remember);
+    this.#text(value, remember);
     if (!remember) return;
     this.#known.set(key, this.#table.serial);
     this.#table.add(field);
     if (this.#table.get(0) !== field) this.#known.delete(key); // it was over the table's bound
   }
 
-  #text(text: string): void {
-    const raw = fromLatin1(text);
-    const short = huffmanLength(raw);
-    if (short >= raw.length) {
-      this.#integer(raw.length, 7, 0x00);
-      for (const byte of raw) this.#out.push(byte);
+  /** @param shorten by the Huffman code: not what is sent with every request, where the few bytes are not worth both ends' time */
+  #text(text: string, shorten: boolean): void {
+    const raw = shorten ? fromLatin1(text) : null;
+    if (raw !== null && huffmanLength(raw) < raw.length) {
+      const short = encodeHuffman(raw);
+      this.#integer(short.length, 7, 0x80);
+      for (const byte of short) this.#out.push(byte);
       return;
     }
-    this.#integer(short, 7, 0x80);
-    for (const byte of encodeHuffman(raw)) this.#out.push(byte);
+    this.#integer(text.length, 7, 0x00);
+    for (let i = 0; i < text.length; i++) this.#out.push(text.charCodeAt(i));
   }
 
   #integer(value: number, prefixBits: number, flags: number): void {

@@ -1,3 +1,5 @@
+import { brief } from "../../base/byte_pool.ts";
+
 /**
  * The static Huffman code of HPACK (RFC 7541 Appendix B). The code is canonical: codes of one length follow the symbols'
  * order, shorter ones come first. So the lengths are the whole table.
@@ -61,7 +63,7 @@ export function huffmanLength(text: Uint8Array): number {
 }
 
 export function encodeHuffman(text: Uint8Array): Uint8Array {
-  const out = new Uint8Array(huffmanLength(text));
+  const out = brief.take(huffmanLength(text));
   let position = 0;
   let pending = 0; // at most 7 + 30 bits: beyond 32, so no shifts
   let bits = 0;
@@ -83,7 +85,7 @@ export function encodeHuffman(text: Uint8Array): Uint8Array {
 
 /** Null when the bytes are no such code: a whole end-of-string symbol, or a padding over 7 bits or not all ones. */
 export function decodeHuffman(bytes: Uint8Array): Uint8Array | null {
-  const out = new Uint8Array(Math.floor((bytes.length * 8) / 5) + 1);
+  const out = brief.take(Math.floor((bytes.length * 8) / 5) + 1);
   let size = 0;
   let word = 0;
   let length = 0;

@@ -1,4 +1,4 @@
-import { concatBytes } from "../../base/bytes.ts";
+import { brief } from "../../base/byte_pool.ts";
 import { http2Limits } from "./limits.ts";
 
 /**
@@ -73,7 +73,7 @@ export class Outbox {
   /** Valid until the next write. Large writes share a buffer: a fresh one each would be paid for in page faults. */
   #joined(parts: readonly Uint8Array[], length: number): Uint8Array {
     if (length <= http2Limits.transportSmallWriteBytes || length > http2Limits.transportWriteBytes) {
-      return concatBytes(parts);
+      return brief.concat(parts);
     }
     this.#buffer ??= new Uint8Array(http2Limits.transportWriteBytes);
     let at = 0;

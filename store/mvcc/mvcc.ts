@@ -1,4 +1,4 @@
-import { compareBytes, emptyBytes, ownBytes } from "../../base/bytes.ts";
+import { compareBytes, emptyBytes } from "../../base/bytes.ts";
 import { LeaseTable } from "../lease/lease_table.ts";
 import { storeLimits } from "../limits.ts";
 import type {
@@ -368,9 +368,7 @@ export class Mvcc {
 
   /** A long value is copied to its place; a short one must not be a view into a message that would stay alive with it. */
   #own(value: Uint8Array): Uint8Array {
-    if (this.#memory === null) return value.slice();
-    if (value.length >= this.#memory.valueBytesMin) return value;
-    return this.#memory.sharesCommands === true ? ownBytes(value) : value.slice();
+    return this.#memory !== null && value.length >= this.#memory.valueBytesMin ? value : value.slice();
   }
 
   #placed(kv: KeyValue): KeyValue {

@@ -11,8 +11,6 @@ export interface MemoryOptions {
   readonly residentBytes: number;
   /** Shorter values are not worth a place of their own. */
   readonly valueBytesMin: number;
-  /** Commands come out of log entries that stay as they are: a short value that is most of its entry shares its bytes. */
-  readonly sharesCommands?: boolean;
 }
 
 /** A version whose value lies in a slab while it is recent or lives, and in the overflow afterwards. */

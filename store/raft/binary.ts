@@ -1,3 +1,4 @@
+import { brief } from "../../base/byte_pool.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Entry } from "./messages.ts";
 
@@ -11,8 +12,8 @@ export class ByteWriter {
   #length = 0;
 
   constructor(capacity = 256) {
-    this.#bytes = new Uint8Array(capacity);
-    this.#view = new DataView(this.#bytes.buffer);
+    this.#bytes = brief.take(capacity);
+    this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, capacity);
   }
 
   get length(): number {

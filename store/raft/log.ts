@@ -1,5 +1,5 @@
 import { invariant } from "../../base/assert.ts";
-import { ownBytes } from "../../base/bytes.ts";
+import { BytePool } from "../../base/byte_pool.ts";
 import type { Overflow, Place } from "../../base/overflow.ts";
 import type { Entry, LogIndex, SnapshotContent, SnapshotPoint, Term } from "./messages.ts";
 
@@ -44,12 +44,6 @@ class OverflownEntry implements Entry {
   }
 }
 
-/** Its bytes come out of a frame with many others, and outlive it. */
-function owning(entry: Entry): Entry {
-  const data = ownBytes(entry.data);
-  return data === entry.data ? entry : { ...entry, data };
-}
-
 const noEntries: readonly Entry[] = [];
 
 type PendingSnapshot = SnapshotContent & { readonly point: SnapshotPoint };
@@ -72,6 +66,8 @@ export class RaftLog {
   #pendingSnapshot: PendingSnapshot | null = null;
 
   readonly #memory: LogMemory | null;
+  /** Entries leave memory in the order in which they came. */
+  readonly #pool = new BytePool();
   /** Entries up to here are in the overflow, or would be if the disk had taken them. */
   #settled: LogIndex;
   /** Data of the entries behind. */
@@ -152,14 +148,19 @@ export class RaftLog {
     return taken.map((entry) => entry instanceof OverflownEntry ? entry.readBack() : entry);
   }
 
-  /** Leader only (Leader Append-Only, paper figure 3). */
+  /** Leader only (Leader Append-Only, paper figure 3). The bytes are kept as they are. */
   append(entry: Entry): void {
     invariant(entry.index === this.lastIndex + 1, "a leader appends at the end");
     this.#push(entry);
   }
 
+  /** Its bytes come out of a frame with many others, and outlive it. */
+  #pushCopy({ index, term, kind, data }: Entry): void {
+    this.#push({ index, term, kind, data: this.#pool.copy(data) });
+  }
+
   #push(entry: Entry): void {
-    this.#entries.push(owning(entry));
+    this.#entries.push(entry);
     this.#recentBytes += entry.data.length;
   }
 
@@ -189,7 +190,7 @@ export class RaftLog {
       invariant(entry.index === prev.index + 1 + i, "an append is contiguous");
       if (this.termAt(entry.index) === entry.term) continue;
       if (entry.index <= this.lastIndex) this.#truncateFrom(entry.index);
-      for (let k = i; k < entries.length; k++) this.#push(entries[k] as Entry);
+      for (let k = i; k < entries.length; k++) this.#pushCopy(entries[k] as Entry);
       break;
     }
     return prev.index + entries.length;
