@@ -45,7 +45,8 @@ async function up(subject: Subject): Promise<Figures> {
 
 async function idle(subject: Subject, sized: (usual: number) => number): Promise<Figures> {
   await using cluster = await subject.start([]);
-  await sleep(sized(20_000));
+  // Half a minute after its start every engine collects its whole heap, once.
+  await sleep(sized(45_000));
   const [before, spanMs] = [sum(cluster, cpuSeconds), sized(15_000)];
   await sleep(spanMs);
   return {
