@@ -90,7 +90,13 @@ async function latencies(cluster: LiveCluster, size: { nodes: number; pods: numb
     () => direct.list(pods, { fieldSelector: `spec.nodeName=node-${random.int(size.nodes)}` }),
   );
   await time("list by a label", 20, (i) => direct.list(pods, { labelSelector: `app=app-${i}` }));
-  await time("list all pods", 3, async () => (await direct.raw(pathOf(pods))).arrayBuffer());
+  // Read and let go: to put so much together in one buffer takes this process longer than the apiserver takes to send it.
+  await time("list all pods", 3, async () => {
+    const transport = must(cluster.transports[0], "an apiserver");
+    const { status, body } = await transport(pathOf(pods), { method: "GET", headers: {}, stream: true });
+    if (status !== 200 || body === null) throw new Error(`A list of all pods was answered ${status}`);
+    await body.pipeTo(new WritableStream());
+  });
   return figures;
 }
 
