@@ -135,10 +135,13 @@ class TlsFront {
    * Tells HTTP/2 clients to go elsewhere, and waits a moment until they have; what they have asked for is still answered.
    * Closing at once would reset a connection on which a request is just coming, and its client would never hear that
    * nobody has looked at it.
+   * @param greeting clients that are still in their handshake: they too may have sent a request already
    */
-  async drain(): Promise<void> {
+  async drain(greeting: readonly Socket[]): Promise<void> {
     this.#draining = true;
-    const gone = [...this.#http2.keys()].map((socket) => new Promise((resolve) => socket.once("close", resolve)));
+    const gone = [...this.#http2.keys(), ...greeting].map((socket) =>
+      new Promise((resolve) => socket.once("close", resolve))
+    );
     for (const served of this.#http2.values()) served.announceEnd();
     const late = Promise.withResolvers<void>();
     const timer = setTimeout(late.resolve, drainMs);
@@ -234,7 +237,7 @@ export async function openFront(options: FrontOptions): Promise<Front> {
     behind: (host, port) => front.behind(host, port),
     stopAccepting: () => {
       server.close();
-      return front.drain();
+      return front.drain(server.greeting());
     },
     destroy: () => front.destroy(),
   };

@@ -2,13 +2,15 @@ import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { concatBytes, equalBytes } from "../../base/bytes.ts";
 import { BytesResponse, PartsResponse } from "../bytes_response.ts";
 import type { HttpClient, HttpHandler, HttpListener } from "../mod.ts";
+import { join } from "./http2_transport.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
+import { denoWire } from "./wire.ts";
 
 /** An HTTP/2 client of a TLS server that answers with `handler`; both closed afterwards. */
 async function withClient(
   handler: HttpHandler,
-  use: (client: HttpClient, listener: HttpListener) => Promise<void>,
+  use: (client: HttpClient, listener: HttpListener, ca: string) => Promise<void>,
 ): Promise<void> {
   const platform = createDenoPlatform({ component: "test", logSink: () => {} });
   const authority = await createTestAuthority("ca");
@@ -16,7 +18,7 @@ async function withClient(
   const listener = await platform.network.http.serve({ address: "tcp:127.0.0.1:0", tls, handler });
   const client = platform.network.http.client({ tls: { ca: authority.ca } });
   try {
-    await use(client, listener);
+    await use(client, listener, authority.ca);
   } finally {
     client.close();
     await listener.close();
@@ -111,5 +113,20 @@ Deno.test("an HTTP/2 server that closes lets the answer under way go out, and en
     await closed;
     equal(cancelled, true);
     await stream.body?.cancel().catch(() => {});
+  });
+});
+
+Deno.test("an HTTP/2 server that closes finishes a handshake under way, and says that it has looked at no request", async () => {
+  await withClient(() => new Response(null), async (client, listener, ca) => {
+    const connected = await Deno.connect({ hostname: "127.0.0.1", port: Number(new URL(listener.url).port) });
+    await (await client.fetch(listener.url)).arrayBuffer(); // connections are accepted in their order
+    client.close();
+    const closed = listener.close();
+    const secured = await Deno.startTls(connected, { caCerts: [ca], alpnProtocols: ["h2"] });
+    const ended = Promise.withResolvers<void>();
+    let wasTold = false;
+    join(denoWire(secured), { role: "client", onGoAway: () => wasTold = true, onClose: () => ended.resolve() });
+    await Promise.all([ended.promise, closed]);
+    ok(wasTold);
   });
 });

@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import { createServer, type TLSSocket } from "node:tls";
 import { handshakeTimeoutMs } from "../limits.ts";
 import { NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
@@ -18,6 +19,8 @@ export interface TlsServer {
   readonly port: number;
   /** Stops accepting. */
   close(): void;
+  /** Connections that were accepted and whose handshake is under way. Each says `close` when it has gone, then or later. */
+  greeting(): readonly Socket[];
 }
 
 function texts(value: unknown): string[] {
@@ -81,6 +84,7 @@ export function takeFlowControl(socket: TLSSocket): FlowControl {
 }
 
 export function listenTls(options: TlsServerOptions): Promise<TlsServer> {
+  const greeting = new Set<Socket>();
   const server = createServer({
     key: options.tls.key,
     cert: options.tls.cert,
@@ -91,10 +95,15 @@ export function listenTls(options: TlsServerOptions): Promise<TlsServer> {
     allowHalfOpen: true,
     handshakeTimeout: handshakeTimeoutMs,
   }, (socket: TLSSocket) => {
+    greeting.delete(Reflect.get(socket, "_parent"));
     socket.on("error", () => socket.destroy());
     if (options.clientCertificates === "require" && socket.authorized !== true) return void socket.destroy();
     socket.setNoDelay(true);
     options.onConnection(socket);
+  });
+  server.on("connection", (socket: Socket) => {
+    greeting.add(socket);
+    socket.once("close", () => greeting.delete(socket));
   });
   server.on("tlsClientError", (_error: Error, socket: TLSSocket) => socket.destroy());
   return new Promise((resolve, reject) => {
@@ -107,7 +116,7 @@ export function listenTls(options: TlsServerOptions): Promise<TlsServer> {
       server.on("error", () => {});
       const address = server.address();
       const port = typeof address === "object" && address !== null ? address.port : options.port;
-      resolve({ host: options.host, port, close: () => void server.close() });
+      resolve({ host: options.host, port, close: () => void server.close(), greeting: () => [...greeting] });
     });
   });
 }
