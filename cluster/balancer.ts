@@ -10,6 +10,7 @@ import {
   type Timer,
   type Timers,
 } from "../platform/mod.ts";
+import { FirstToAnswer } from "./first_to_answer.ts";
 
 export interface BalancerConfig {
   /** `tcp:127.0.0.1:6443`, `unix:run/api.sock`: clients come by any of them. */
@@ -92,24 +93,37 @@ export function startBalancer(
   async function accept(client: ByteConnection): Promise<void> {
     const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
     if (open >= sessionsMax) return client.close();
-    for (const backend of candidates()) {
-      let server: ByteConnection;
-      try {
-        server = await bounded((signal) => network.streams.dial(backend.address, { signal }));
-      } catch {
-        setHealth(backend, false);
-        continue;
+    const untried = candidates();
+    const first = await dialFirst(untried);
+    if (first === null) return client.close();
+    let { backend } = first;
+    const session: Session = { client, server: new FirstToAnswer(first.server, dialNext) };
+    async function dialNext(): Promise<ByteConnection | null> {
+      const next = await dialFirst(untried);
+      // No longer there: it has ended meanwhile.
+      if (next !== null && backend.sessions.delete(session)) {
+        backend = next.backend;
+        backend.sessions.add(session);
       }
-      return join(backend, { client, server });
+      return next?.server ?? null;
     }
-    client.close();
-  }
-
-  async function join(backend: Backend, session: Session): Promise<void> {
     backend.sessions.add(session);
     const onHeard = () => void (backend.heardAt = clock.monotonic());
     await splice(session.client, session.server, { bufferBytes, until: "both", onHeard });
     backend.sessions.delete(session);
+  }
+
+  /** Takes backends from the list until one takes a connection. */
+  async function dialFirst(untried: Backend[]): Promise<{ backend: Backend; server: ByteConnection } | null> {
+    for (let backend = untried.shift(); backend !== undefined; backend = untried.shift()) {
+      const { address } = backend;
+      try {
+        return { backend, server: await bounded((signal) => network.streams.dial(address, { signal })) };
+      } catch {
+        setHealth(backend, false);
+      }
+    }
+    return null;
   }
 
   function setHealth(backend: Backend, healthy: boolean): void {

@@ -136,3 +136,47 @@ Deno.test("startBalancer() passes TLS through, spreads connections, and survives
   await assert.rejects(ask(), "nobody is left");
   await balancer.stop();
 });
+
+Deno.test("startBalancer() takes a client to the next backend when the first hangs up without a word", async () => {
+  const platform = createDenoPlatform({ component: "test", logSink: () => {} });
+  const authority = await createAuthority("test-ca");
+  const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
+  const serving = await watchedBackend(platform, { ...server, ca: authority.cert });
+  let hungUp = 0;
+  /** What a client meets that was in the accept queue of a server as it stopped; its last probe was still answered. */
+  const leaving = async (listens: boolean) => {
+    const listener = await platform.network.streams.listen("tcp:127.0.0.1:0", {}, async (connection) => {
+      if (listens) await connection.read(new Uint8Array(16));
+      hungUp++;
+      connection.close();
+    });
+    return { listener, address: listener.address, url: serving.listener.url };
+  };
+  const gone = [await leaving(false), await leaving(true)];
+  const port = await freePort();
+  const balancer = startBalancer({
+    listen: [`tcp:127.0.0.1:${port}`],
+    backends: [...gone, { address: serving.address, url: serving.listener.url }],
+    ca: authority.cert,
+    timers: { healthPeriodMs: 60_000, healthTimeoutMs: 10_000 },
+  }, platform);
+  await balancer.ready;
+  const ask = async () => {
+    const http = platform.network.http.client({ tls: { ca: authority.cert }, http2: false });
+    try {
+      return await (await http.fetch(`https://127.0.0.1:${port}/readyz`)).text();
+    } finally {
+      http.close();
+    }
+  };
+  try {
+    assert.equal(await ask(), "ok");
+    assert.equal(hungUp, 2);
+    await serving.listener.close();
+    await assert.rejects(ask(), "nobody is left");
+    assert.equal(hungUp, 4, "each is tried once");
+  } finally {
+    await balancer.stop();
+    for (const { listener } of [serving, ...gone]) await listener.close();
+  }
+});
