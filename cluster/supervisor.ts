@@ -264,7 +264,7 @@ export function startSupervisor(
       const plans = config.plans();
       const gone = [...components.values()].filter(({ plan }) => !plans.some(({ name }) => name === plan.name));
       for (const plan of plans) if (!components.has(plan.name)) launch(add(plan));
-      await end(gone);
+      await end(gone, "inTurn");
       const planned = plans.flatMap(({ name }) => components.get(name) ?? []);
       components.clear();
       for (const component of planned) components.set(component.plan.name, component);
@@ -294,11 +294,15 @@ export function startSupervisor(
     });
   }
 
-  /** Clients before servers: kubelets and controllers say goodbye while an apiserver still listens. */
-  async function end(ending: readonly Supervised[]): Promise<void> {
+  /**
+   * Clients before servers: kubelets and controllers say goodbye while an apiserver still listens.
+   * @param apiservers `inTurn`: a client that one of them sends away does not meet the next as it leaves too
+   */
+  async function end(ending: readonly Supervised[], apiservers: "inTurn" | "together" = "together"): Promise<void> {
     for (const component of ending) component.stopping = true;
     const clients = ending.filter(({ plan }) => plan.kind !== "store" && plan.kind !== "apiserver");
-    for (const some of [clients, ending]) {
+    const singly = apiservers === "inTurn" ? ending.filter(({ plan }) => plan.kind === "apiserver") : [];
+    for (const some of [clients, ...singly.map((each) => [each]), ending]) {
       await endProcesses(some.flatMap(({ process }) => process ?? []).reverse(), stopGraceMs);
     }
   }
