@@ -138,6 +138,11 @@ function normal(text: string): string {
     .replace(/^(URL|127\.0\.0\.1:\d+), \d+$/g, "$1, HASH");
 }
 
+/** What the pattern's group matches. */
+function found(pattern: RegExp, text: string): string {
+  return pattern.exec(text)?.[1] ?? assert.fail(`No ${pattern} in:\n${text}`);
+}
+
 async function play(s: Session): Promise<void> {
   // A gateway tells the term once there is a leader.
   await s.settle("get a -w json", /^(?!.*"raft_term")/s);
@@ -194,7 +199,7 @@ async function play(s: Session): Promise<void> {
     await s.run("put w2 then");
   });
   // leases
-  const lease = /lease ([0-9a-f]+)/.exec(await s.run("lease grant 300"))?.[1] ?? "";
+  const lease = found(/lease ([0-9a-f]+)/, await s.run("lease grant 300"));
   await s.run(`put leased v --lease=${lease}`);
   await s.run("get leased -w json");
   await s.run("put leased w --ignore-lease");
@@ -216,17 +221,17 @@ async function play(s: Session): Promise<void> {
   await s.run("watch a --rev 2");
   // members; etcd allows no change before its members have been connected for five seconds
   await s.settle("member add probe --learner --peer-urls=http://127.0.0.1:9", /unhealthy cluster/);
-  const probe = /^([0-9a-f]+), unstarted/m.exec(await s.run("member list", { unordered: true }))?.[1] ?? "";
+  const probe = found(/^([0-9a-f]+), unstarted/m, await s.run("member list", { unordered: true }));
   await s.run(`member remove ${probe}`);
   await s.run("member list", { unordered: true });
   const added = await s.run("member add m3 --learner --peer-urls=http://127.0.0.1:1");
-  const learner = /Member ([0-9a-f]+) added/.exec(added)?.[1] ?? "";
+  const learner = found(/Member +([0-9a-f]+) added/, added); // padded with blanks to 16 digits
   await s.run("member list", { unordered: true });
   await s.run(`member promote ${learner}`);
   await s.run(`member update ${learner} --peer-urls=http://127.0.0.1:2`);
   await s.run(`member remove ${learner}`);
   await s.run("member remove 1234");
-  const voter = /^([0-9a-f]+), started/.exec(await s.run("member list", { unordered: true }))?.[1] ?? "";
+  const voter = found(/^([0-9a-f]+), started/m, await s.run("member list", { unordered: true }));
   await s.run(`member promote ${voter}`);
   // endpoints
   await s.run("endpoint health", { all: true, unordered: true });
@@ -240,7 +245,7 @@ async function play(s: Session): Promise<void> {
   await Deno.remove(file);
   // leadership
   const status = await s.run("endpoint status", { all: true, unordered: true });
-  const follower = /, ([0-9a-f]+), [^,]+, [^,]+, false, false/.exec(status)?.[1] ?? "";
+  const follower = found(/, ([0-9a-f]+), [^,]+, [^,]+, false, false/, status);
   await s.run(`move-leader ${follower}`, { all: true });
   await s.run("move-leader 1234", { all: true });
   await s.run("endpoint status", { all: true, unordered: true });
