@@ -103,7 +103,11 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
   const names = async (kind: string) =>
     (await test.status()).components.filter((each) => each.kind === kind).map(({ name }) => name);
 
-  await t.step(
+  /** Each builds on the one before: after a failure the others would only bury it under theirs. */
+  const step = async (name: string, body: () => Promise<void>) =>
+    assert.ok(await t.step(name, body), `Failed: ${name}`);
+
+  await step(
     `upgrade from ${
       hasHistory ? released : `itself (skipped: ${released} is not in this clone)`
     }, and again: no write is lost, no pod restarts`,
@@ -121,12 +125,12 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     },
   );
 
-  await t.step("a process that the new supervisor has inherited comes back too", async () => {
+  await step("a process that the new supervisor has inherited comes back too", async () => {
     await test.clusterOk("chaos", "kill", "balancer");
     await test.until("the API answers", async () => (await test.kubectl(["get", "nodes"])).code === 0);
   });
 
-  await t.step("control planes go and come without a failed write", async () => {
+  await step("control planes go and come without a failed write", async () => {
     assert.match((await test.cluster(["scale", "control-planes", "2"])).stderr, /use 1 or 3/);
     await withoutFailedWrite(test, "fewer", () => test.clusterOk("scale", "control-planes", "1"));
     assert.deepEqual([await names("store"), await names("apiserver")], [["store-0"], ["apiserver-0"]]);
@@ -135,7 +139,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     assert.deepEqual(await names("store"), ["store-0", "store-3", "store-4"]);
   });
 
-  await t.step("the new control planes carry the cluster without the first", async () => {
+  await step("the new control planes carry the cluster without the first", async () => {
     for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "pause", name);
     const pod = ["run", "single", "--image=sauropod.dev/pause:1", '--overrides={"spec":{"nodeName":"worker-2"}}'];
     await test.until("a pod runs on the new worker", async () => {
@@ -145,7 +149,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     for (const name of ["store-0", "apiserver-0"]) await test.clusterOk("chaos", "resume", name);
   });
 
-  await t.step("a worker goes only when its pods may, and they move", async () => {
+  await step("a worker goes only when its pods may, and they move", async () => {
     assert.match((await test.cluster(["node", "remove", "worker-7"])).stderr, /it has worker-1, worker-2/);
     assert.match((await test.cluster(["node", "remove", "worker-2"])).stderr, /No controller .* default\/single/);
     await test.ok("create", "poddisruptionbudget", "web", "--selector=app=web", "--min-available=2");
@@ -160,7 +164,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     assert.equal(await test.ok("get", "nodes", "-o", "name"), "node/hollow-1\nnode/worker-2\n");
   });
 
-  await t.step("disks that were full take writes again", async () => {
+  await step("disks that were full take writes again", async () => {
     for (const name of await names("store")) await test.clusterOk("chaos", "disk-full", name);
     await Deno.writeTextFile(`${test.home}/large`, "x".repeat(1_000_000));
     const large = [`--from-file=${test.home}/large`, "--request-timeout=5s"];
@@ -170,7 +174,7 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     await test.until("a write", write);
   });
 
-  await t.step(
+  await step(
     `it starts ${faketime === "" ? "again (skipped: a year later, for there is no libfaketime)" : "400 days later"}`,
     async () => {
       await test.clusterOk("stop");
