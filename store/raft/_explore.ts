@@ -141,11 +141,7 @@ export function explore(
   const random = prng(seed);
   const size = initial + joiners;
   const ids = Array.from({ length: size }, (_, i) => `${i + 1}`);
-  const limits = {
-    maxInflightAppends: 1 + random.int(4),
-    maxAppendBytes: random.int(12),
-    gatheredEntries: 1 + seed % 3,
-  };
+  const limits = { maxInflightAppends: 1 + random.int(4), maxAppendBytes: random.int(12) };
   const [members, joining] = [ids.slice(0, initial), ids.slice(initial)];
   const checker = new SafetyChecker();
   const matching = new LogMatching();

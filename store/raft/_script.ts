@@ -41,7 +41,6 @@ function runCommand(state: ScriptState, line: string): string[] {
       electionTicks: number("election", 10),
       heartbeatTicks: number("heartbeat", 2),
       limits: {
-        gatheredEntries: number("gather", 1),
         ...(named.has("inflight") ? { maxInflightAppends: number("inflight", 0) } : {}),
         ...(named.has("bytes") ? { maxAppendBytes: number("bytes", 0) } : {}),
       },

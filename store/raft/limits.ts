@@ -2,8 +2,6 @@
 export interface RaftLimits {
   /** Appends sent to one member and not yet answered. 64 x 256 KiB keep a link of 0.1 s and 1 Gbit/s busy. */
   readonly maxInflightAppends: number;
-  /** While an append is unanswered, fewer entries than this wait for its answer and leave together. 1: none waits. */
-  readonly gatheredEntries: number;
   /** Command bytes in one append; one entry always fits, whatever its size. */
   readonly maxAppendBytes: number;
   /** Command bytes proposed and not yet committed; beyond it proposals are refused. */
@@ -18,7 +16,6 @@ export interface RaftLimits {
 
 export const raftLimits: RaftLimits = {
   maxInflightAppends: 64,
-  gatheredEntries: 64,
   maxAppendBytes: 256 * 1024,
   maxUncommittedBytes: 64 * 1024 * 1024,
   maxUncommittedEntries: 16_384,

@@ -64,11 +64,6 @@ export class Progress {
     return this.wantsCommits || this.owedCommit > this.sentCommit;
   }
 
-  /** An answer is on its way, and no heartbeat's has overtaken it: what comes meanwhile may as well wait for it. */
-  get awaitsAnswer(): boolean {
-    return this.#inflight.size > 0 && !this.nudge;
-  }
-
   get paused(): boolean {
     if (this.#state === "snapshot") return true;
     return this.#state === "probe" ? this.#probeSent : this.#inflight.size >= this.#maxInflight;

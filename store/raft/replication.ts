@@ -43,10 +43,7 @@ export function sendAppends(state: RaftState, peer: MemberId): void {
     const prevIndex = progress.next - 1;
     const prevTerm = log.termAt(prevIndex);
     if (prevTerm === null) return sendSnapshot(state, peer, progress);
-    const { gatheredEntries, maxAppendBytes } = state.config.limits;
-    // Each append costs its follower a wake-up and a sync, whatever it holds (docs/adr/0054).
-    const waits = progress.awaitsAnswer && log.lastIndex - prevIndex < gatheredEntries;
-    const entries = waits ? [] : log.slice(progress.next, maxAppendBytes);
+    const entries = log.slice(progress.next, state.config.limits.maxAppendBytes);
     const commit = log.committed;
     if (progress.state === "replicate" && entries.length === 0 && !progress.nudge) {
       if (progress.commitIsUrgent) sendCommit(state, peer, progress);
