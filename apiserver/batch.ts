@@ -8,6 +8,7 @@ import {
   maxBatchBytes,
 } from "../api/batch.ts";
 import { badRequest, methodNotAllowed, requestEntityTooLarge } from "../api/status.ts";
+import { unshared } from "../base/bytes.ts";
 import { BytesResponse } from "../platform/bytes_response.ts";
 import { headerLines } from "../platform/header_lines.ts";
 import type { Exchange, Handler } from "./exchange.ts";
@@ -38,7 +39,7 @@ export function handleBatch(
     const exchanges = requests.map((each) => {
       const own: [string, string][] = [["content-type", each.contentType], ["accept", each.accept]];
       const headers = [...inherited, ...own];
-      return exchangeOf(new Request(base + each.path, { method: each.method, headers }), ownBytes(each.body));
+      return exchangeOf(new Request(base + each.path, { method: each.method, headers }), unshared(each.body));
     });
     for (const { info } of exchanges) {
       if (isReadOnly(info.method) || isLongRunning(info) || info.kind !== "resource") {
@@ -71,12 +72,6 @@ function inheritedHeaders(headers: Headers): [string, string][] {
     if (kept) inherited.push([name, value]);
   }
   return inherited;
-}
-
-function ownBytes(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
-  return bytes.buffer instanceof ArrayBuffer
-    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    : new Uint8Array(bytes);
 }
 
 async function answerOf(response: Response): Promise<BatchAnswer> {

@@ -1,4 +1,4 @@
-import { utf8 } from "./bytes.ts";
+import { concatBytes, utf8 } from "./bytes.ts";
 
 const blockBytes = 64 * 1024;
 /** Longer ones get a buffer of their own, so that little of a block is left over. */
@@ -32,13 +32,7 @@ export class BytePool {
   }
 
   concat(parts: readonly Uint8Array[]): Bytes {
-    const all = this.take(parts.reduce((sum, { length }) => sum + length, 0));
-    let at = 0;
-    for (const part of parts) {
-      all.set(part, at);
-      at += part.length;
-    }
-    return all;
+    return concatBytes(parts, (length) => this.take(length));
   }
 
   utf8(text: string): Bytes {

@@ -3,6 +3,7 @@ import type { Clock, HttpClient, Log, Metrics, Network, Random, Timers, TlsIdent
 import { NetworkError } from "../platform/mod.ts";
 import { BytesResponse, wholeBody, wholeResponse } from "../platform/bytes_response.ts";
 import { must } from "../base/assert.ts";
+import { unshared } from "../base/bytes.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { type HostMetrics, hostMetrics } from "./request_metrics.ts";
@@ -218,8 +219,7 @@ class EndpointPool {
     const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
     if (this.#options.token !== undefined) headers["authorization"] = `Bearer ${this.#options.token}`;
     const base: RequestInit = { method: init.method, headers, signal };
-    // A copy only when the bytes sit in shared memory, which fetch refuses.
-    return init.body === undefined ? base : { ...base, body: ownBytes(init.body) };
+    return init.body === undefined ? base : { ...base, body: unshared(init.body) };
   }
 
   /** The body of a watch, passed through chunk by chunk; notes life signs, and gives the stream's place back at its end. */
@@ -384,10 +384,4 @@ function retryAfterMs(response: Response): number | null {
   const seconds = Number(response.headers.get("retry-after") ?? "");
   if (!Number.isFinite(seconds) || seconds <= 0) return null;
   return Math.min(seconds, limits.maxRetryAfterSeconds) * 1000;
-}
-
-function ownBytes(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
-  return bytes.buffer instanceof ArrayBuffer
-    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    : new Uint8Array(bytes);
 }
