@@ -19,6 +19,8 @@ export const requestHeadMs = 32_000;
 export const idleConnectionMs = 90_000;
 /** How long an idle HTTP/2 connection stays open after it has been told to go: requests that crossed that word are not lost. */
 export const goAwayMs = 1000;
+/** How often a request is sent again that servers on their way out have not looked at. */
+export const maxSentAway = 4;
 /** How long a short body that is gathered before its handler sees the request may take; kube-apiserver's --request-timeout. */
 export const gatheredBodyMs = 60_000;
 /** Bytes of an upgraded connection that wait for their reader. */

@@ -1,5 +1,5 @@
 import { tcpAddress } from "../address.ts";
-import { maxConnectionsPerClient, maxKnownOrigins, maxStreamsPerConnection } from "../limits.ts";
+import { maxConnectionsPerClient, maxKnownOrigins, maxSentAway, maxStreamsPerConnection } from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
 import { roundTrip } from "../faults/network.ts";
 import { type HttpClient, NetworkError, type TlsIdentity, type WebSocketChannel } from "../mod.ts";
@@ -18,13 +18,33 @@ interface Slot {
   active: number;
 }
 
-/** Deno says in words alone, and in the cause's, that it never got as far as a connection. */
-function noResponse(url: string, error: unknown): NetworkError {
+/** Deno says in words alone, and in the cause's, how far a request got. */
+function wordsOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  const why = cause instanceof Error ? cause.message : String(cause);
+  return cause instanceof Error ? cause.message : String(cause);
+}
+
+/** The server's GOAWAY, or its refusal of the stream, says that it has not looked at the request (RFC 9113 8.7). */
+function wasSentAway(error: unknown): boolean {
+  return /error received: (not a result of an error|refused stream)/.test(wordsOf(error));
+}
+
+/** Deno tries once more by itself, but may take the very connection that has just sent it away. */
+async function fetchUntilSeen(url: string, init: RequestInit & { client: Deno.HttpClient }): Promise<Response> {
+  for (let sentAway = 0;; sentAway++) {
+    try {
+      return await fetch(url, init);
+    } catch (error) {
+      if (!wasSentAway(error) || sentAway >= maxSentAway || init.body instanceof ReadableStream) throw error;
+    }
+  }
+}
+
+function noResponse(url: string, error: unknown): NetworkError {
+  const why = wordsOf(error);
   return new NetworkError(`No response from ${url}: ${why}`, {
     cause: error,
-    notSent: why.includes("client error (Connect)"),
+    notSent: why.includes("client error (Connect)") || wasSentAway(error),
   });
 }
 
@@ -197,8 +217,7 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
         released = true;
       }
       try {
-        const withClient: RequestInit & { client: Deno.HttpClient } = { ...init, client: slot.client };
-        const response = await fetch(url, withClient);
+        const response = await fetchUntilSeen(url, { ...init, client: slot.client });
         if (link !== null && link.in.condition !== null) await link.in.pass(init?.signal);
         if (!http2 || !isStreamed(response) || response.body === null) {
           release();
