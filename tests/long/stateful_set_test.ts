@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 /** A StatefulSet as its users see it, with real kubectl: order, scale, partition, history, names that stay, deletion. */
 

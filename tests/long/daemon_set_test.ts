@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 /** A DaemonSet as its users see it, with real kubectl: nodes that come and go, rollouts, history, drain, deletion. */
 

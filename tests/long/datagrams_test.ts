@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 /** Answers each datagram with the pod's address and the text. Run by the Deno that runs this test. */
 const udpEcho = `import { createSocket } from "node:dgram";

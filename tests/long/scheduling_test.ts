@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 function deployment(name: string, replicas: number, more: string): string {
   return `
