@@ -35,10 +35,14 @@ export interface Link {
   readonly hardwareAddress: Uint8Array;
 }
 
+/**
+ * Fails with EEXIST when the bridge exists. Without `exclusive` the kernel would take the message for a rename, which Linux
+ * before 6.2 refuses with EBUSY for a link that is up.
+ */
 export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.newLink,
-    flags: flags.request | flags.acknowledge | flags.create,
+    flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
     head: linkHead(bridge.index),
     attributes: [...naming(bridge), [linkAttribute.info, [[infoAttribute.kind, "bridge"]]]],
   });

@@ -102,7 +102,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       const facts = await createClusterNetwork({ ...config, podsElsewhere: config.plugins !== undefined }, deps)
         .setUp();
       await launcher.changeNetwork([
-        routeCall(`make ${bridge.name}`, bridgeMessage(bridge)),
+        { ...routeCall(`make ${bridge.name}`, bridgeMessage(bridge)), unless: ["EEXIST"] },
         routeCall(
           `give ${bridge.name} ${nodeAddress}`,
           addressMessage(bridge.index, { address: gateway, bits: range.bits }),

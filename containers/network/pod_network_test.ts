@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { LaunchError, type NetworkCall } from "../launch/types.ts";
 import type { NetworkDeps } from "./cluster_network.ts";
+import { flags } from "./netlink.ts";
 import { createPodNetwork } from "./pod_network.ts";
 
 const config = { clusterCidr: "10.64.0.0/16", podCidr: "10.64.1.0/24", serviceCidr: "10.64.240.0/20" };
@@ -82,4 +83,19 @@ Deno.test("what is not an address is refused before the kernel sees it", () => {
   for (const text of ["", "10.64.1", "10.64.1.256", "10.64.1.07", "::1"]) {
     assert.throws(() => network.callsFor(text), RangeError, text);
   }
+});
+
+Deno.test("setUp() can be repeated on Linux before 6.2, which refuses to change a bridge that is up", async () => {
+  let attempts = 0;
+  const launcher = {
+    changeNetwork(calls: readonly NetworkCall[]): Promise<void> {
+      const call = calls.find(({ label }) => label === "make sp-64-1");
+      if (call?.kind !== "netlink") return Promise.resolve();
+      const isExclusive = (new DataView(call.message.buffer).getUint16(6, true) & flags.exclusive) !== 0;
+      attempts++;
+      return recorder(() => isExclusive ? "EEXIST" : "EBUSY").changeNetwork([call]);
+    },
+  };
+  await createPodNetwork(config, { launcher, disk }).setUp();
+  assert.equal(attempts, 1);
 });
