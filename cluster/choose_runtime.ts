@@ -1,22 +1,25 @@
-import { findNamespaceObstacle } from "./enclosed/namespaces.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { homeDirectory, readTextIfPresent } from "./home.ts";
+import { type HostTrial, tryHost } from "./host/trial.ts";
 import type { UpRequest } from "./provision.ts";
 import { type WorkerRuntime, workerRuntimes } from "./spec.ts";
 
-/** What runs containers here, and how this machine stands to the runtime that isolates them. */
+/** What runs containers here, and whether this machine can isolate them. */
 export interface RuntimeChoice extends Isolation {
   readonly runtime: WorkerRuntime;
+  /** Nobody asked for this runtime: `auto` chose it because of the obstacles. */
+  readonly isFallback: boolean;
 }
 
-/** All in sentences, each with the way out. */
 export interface Isolation {
-  /** Why containers cannot be isolated; empty when they can. */
+  /** Why containers cannot be isolated, each a sentence with its cure; empty when they can. */
   readonly obstacles: readonly string[];
   /** What isolated containers would lack. */
   readonly shortcomings: readonly string[];
-  /** Only in namespaces of an ordinary user's own: the whole cluster lives there. */
+  /** Rootless: the whole cluster lives in an ordinary user's namespaces. */
   readonly enclosed: boolean;
+  /** The kernel can route connections to Services. */
+  readonly hasNftables: boolean;
 }
 
 /** What `auto` means to this user; absent or empty: whatever is best here. */
@@ -24,19 +27,19 @@ const preferenceVariable = "SAUROPOD_RUNTIME";
 
 /** The one place that decides what `up --runtime` comes to: isolated containers wherever nothing stands in their way. */
 export async function chooseRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
+  const wanted = wantedRuntime(asked);
   const isolation = await readIsolation({
     os: Deno.build.os,
-    home: homeDirectory(),
     read: readTextIfPresent,
-    exists: (path) => Deno.lstat(path).then(() => true, () => false),
-    findNamespaceObstacle: () => findNamespaceObstacle(readTextIfPresent),
+    tryHost: (isRootless) => tryHost(homeDirectory(), { isRootless }),
   });
-  const best = isolation.obstacles.length === 0 ? "container" : "process";
-  return { runtime: asked === "auto" ? preferredRuntime() ?? best : asked, ...isolation };
+  const isFallback = wanted === null && isolation.obstacles.length > 0;
+  return { runtime: wanted ?? (isFallback ? "process" : "container"), isFallback, ...isolation };
 }
 
-function preferredRuntime(): WorkerRuntime | null {
-  const text = Deno.env.get(preferenceVariable) ?? "";
+/** By the flag or the environment; null: whatever is best here. */
+export function wantedRuntime(asked: UpRequest["runtime"]): WorkerRuntime | null {
+  const text = asked === "auto" ? Deno.env.get(preferenceVariable) ?? "" : asked;
   if (text === "" || text === "auto") return null;
   const known = workerRuntimes.find((each) => each === text);
   if (known !== undefined) return known;
@@ -48,62 +51,25 @@ function preferredRuntime(): WorkerRuntime | null {
 
 export interface Machine {
   readonly os: string;
-  /** Where clusters keep their files; absolute. */
-  readonly home: string;
   /** Null: there is no such file. */
   read(path: string): Promise<string | null>;
-  exists(path: string): Promise<boolean>;
-  /** Why an ordinary user can have no namespaces, in a sentence; null: they work. */
-  findNamespaceObstacle(): Promise<string | null>;
+  tryHost(isRootless: boolean): Promise<HostTrial>;
 }
 
-/** Bits of the capabilities that networks, and mounts with all namespaces, ask for: capability(7). */
-const neededCapabilities = { CAP_NET_ADMIN: 12n, CAP_SYS_ADMIN: 21n } as const;
-const neededNamespaces = ["net", "mnt", "pid", "ipc", "uts"];
+/** CAP_NET_ADMIN and CAP_SYS_ADMIN, which networks, mounts and namespaces need: capabilities(7). */
+const neededCapabilities = 1n << 12n | 1n << 21n;
 
-export async function readIsolation(machine: Machine): Promise<Isolation> {
-  const { os, home, read, exists } = machine;
+export async function readIsolation({ os, read, tryHost }: Machine): Promise<Isolation> {
   if (os !== "linux") {
     const obstacle = `Linux isolates containers, and this machine runs ${os}: use a virtual machine with Linux`;
-    return { obstacles: [obstacle], shortcomings: [], enclosed: false };
+    return { obstacles: [obstacle], shortcomings: [], enclosed: false, hasNftables: false };
   }
-  const [status, fileSystems, mounts] = await Promise.all(
-    ["/proc/self/status", "/proc/filesystems", "/proc/self/mountinfo"].map(async (path) => await read(path) ?? ""),
-  );
-  const obstacles: string[] = [];
+  const [status, mounts] = await Promise.all(["/proc/self/status", "/proc/self/mountinfo"].map(read));
   const held = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
-  const lacking = Object.entries(neededCapabilities).flatMap(([name, bit]) => (held >> bit & 1n) === 0n ? [name] : []);
-  const enclosed = lacking.length > 0;
-  if (enclosed) {
-    const obstacle = await machine.findNamespaceObstacle();
-    if (obstacle !== null) obstacles.push(`${obstacle}; or use sudo, for this user lacks ${lacking.join(" and ")}`);
-  }
-  for (const name of neededNamespaces) {
-    if (await exists(`/proc/self/ns/${name}`)) continue;
-    obstacles.push(`This kernel has no namespaces of the kind "${name}": use one that was built with them`);
-  }
-  if (!/\boverlay$/m.test(fileSystems ?? "")) {
-    obstacles.push("This kernel shows no overlay file system: modprobe overlay loads it, where it has one");
-  }
-  if (fileSystemOf(home, mounts ?? "") === "overlay") {
-    obstacles.push(
-      `${home} lies on an overlay, as in a container, and an overlay cannot lie on another: set SAUROPOD_HOME to a volume`,
-    );
-  }
+  const enclosed = (held & neededCapabilities) !== neededCapabilities;
+  const { obstacle, hasNftables } = await tryHost(enclosed);
   const shortcomings = / - cgroup2? /.test(mounts ?? "")
     ? []
     : ["Containers will have no limits, because no cgroups are mounted: mount -t cgroup2 none /sys/fs/cgroup"];
-  return { obstacles, shortcomings, enclosed };
-}
-
-/** Of the mount that a path lies on, by the lines of /proc/PID/mountinfo; the last of several at one place is seen. */
-function fileSystemOf(path: string, mounts: string): string {
-  let found = { at: "", type: "" };
-  for (const line of mounts.split("\n")) {
-    const [before = "", after = ""] = line.split(" - ");
-    const at = before.split(" ")[4] ?? "";
-    if (at === "" || !`${path}/`.startsWith(at === "/" ? at : `${at}/`)) continue;
-    if (at.length >= found.at.length) found = { at, type: after.split(" ")[0] ?? "" };
-  }
-  return found.type;
+  return { obstacles: obstacle === null ? [] : [obstacle], shortcomings, enclosed, hasNftables };
 }

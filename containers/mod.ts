@@ -7,3 +7,4 @@ export { maskedPaths, readOnlyPaths } from "./launch/system_files.ts";
 export * from "./launch/types.ts";
 export * from "./network/mod.ts";
 export * from "./registry/mod.ts";
+export * from "./trial.ts";

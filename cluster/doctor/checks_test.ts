@@ -7,7 +7,7 @@ import { openFilesIn } from "./read_machine.ts";
 
 const day = 86_400_000;
 const now = Date.UTC(2026, 11, 1);
-const free = { obstacles: [], shortcomings: [], enclosed: false };
+const free = { obstacles: [], shortcomings: [], enclosed: false, hasNftables: true, isFallback: false };
 
 /** Lacks nothing. */
 const machine: MachineFacts = {

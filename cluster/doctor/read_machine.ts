@@ -2,6 +2,7 @@ import { chooseRuntime } from "../choose_runtime.ts";
 import { findOwnIds } from "../enclosed/ids.ts";
 import { CliError } from "../errors.ts";
 import { homeDirectory, readTextIfPresent } from "../home.ts";
+import { nearestDirectory } from "../host/trial.ts";
 import { ownPorts } from "../plan.ts";
 import { findOnPath } from "../programs.ts";
 import { findCriAddress, type UpRequest } from "../provision.ts";
@@ -59,14 +60,6 @@ function findStrays(): number[] {
       return false; // Gone, or another user's.
     }
   });
-}
-
-/** Of a path that may not have been made yet, what is there. */
-async function nearestDirectory(path: string): Promise<string> {
-  for (let each = path; each.includes("/", 1); each = each.slice(0, each.lastIndexOf("/"))) {
-    if (await Deno.stat(each).then((info) => info.isDirectory, () => false)) return each;
-  }
-  return "/";
 }
 
 /** @param text of /proc/PID/limits; the program raises itself to the hard limit */

@@ -76,7 +76,7 @@ export function dropTable(table: string): Change[] {
  * All or nothing. Only the last change asks for an acknowledgement, and what went wrong is told in the order of the
  * changes: so the first answer is that of the whole.
  */
-function transaction(changes: readonly Change[]): Uint8Array<ArrayBuffer> {
+export function transaction(changes: readonly Change[]): Uint8Array<ArrayBuffer> {
   return batchOf(changes.map((change, i) => encodeChange(change, i === changes.length - 1 ? flags.acknowledge : 0)));
 }
 

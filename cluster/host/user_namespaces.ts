@@ -1,0 +1,58 @@
+/** A sysctl by which a distribution or an administrator denies user namespaces to ordinary users. */
+export interface NamespaceSysctl {
+  readonly name: string;
+  readonly denies: string;
+  readonly allows: string;
+  readonly cause: string;
+}
+
+const sysctls: readonly NamespaceSysctl[] = [
+  {
+    name: "kernel.apparmor_restrict_unprivileged_userns",
+    denies: "1",
+    allows: "0",
+    cause: "AppArmor denies user namespaces to ordinary users",
+  },
+  {
+    name: "kernel.unprivileged_userns_clone",
+    denies: "0",
+    allows: "1",
+    cause: "This kernel denies user namespaces to ordinary users",
+  },
+  { name: "user.max_user_namespaces", denies: "0", allows: "15000", cause: "User namespaces are turned off" },
+];
+
+type Read = (path: string) => Promise<string | null>;
+
+export function sysctlPath({ name }: NamespaceSysctl): string {
+  return `/proc/sys/${name.replace(".", "/")}`;
+}
+
+export async function findDenyingSysctls(read: Read): Promise<NamespaceSysctl[]> {
+  const values = await Promise.all(sysctls.map((each) => read(sysctlPath(each)).catch(() => null)));
+  return sysctls.filter(({ denies }, i) => values[i]?.trim() === denies);
+}
+
+/** Cause and cure of a failure to enter a user namespace. @param detail what failed, in the system's words */
+export async function explainNamespaceFailure(detail: string, read: Read): Promise<string> {
+  const [sysctl] = await findDenyingSysctls(read);
+  if (sysctl === undefined) {
+    return `This user may not create user namespaces (${detail}): run sauropod with sudo, ` +
+      "or, inside a container, make that container privileged";
+  }
+  return `${sysctl.cause} (${sysctl.name}=${sysctl.denies}): sudo sauropod doctor --fix allows them, also after a reboot`;
+}
+
+export const noUnshare = "The program unshare is missing, which rootless clusters need: install util-linux";
+
+/** Tries to enter a user namespace. @return why it failed, with the cure; null: it works */
+export async function findNamespaceObstacle(): Promise<string | null> {
+  try {
+    const args = ["--user", "--map-root-user", "--mount", "true"];
+    const { success, stderr } = await new Deno.Command("unshare", { args, stdin: "null" }).output();
+    return success ? null : await explainNamespaceFailure(new TextDecoder().decode(stderr).trim(), Deno.readTextFile);
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return noUnshare;
+    throw error;
+  }
+}

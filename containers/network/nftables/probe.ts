@@ -1,0 +1,19 @@
+import { masquerade, transaction, wasRedirected } from "../rules.ts";
+import { type Chain, changeLayout, emptyLayout, emptyTable } from "./changes.ts";
+import { lot, port, protocol, receiver, redirectBy } from "./fields.ts";
+
+/** A table with every kernel module that Services in nftables need. For a throwaway network namespace. */
+export function serviceRulesProbe(): Uint8Array {
+  const key = [receiver, protocol, port, lot(2)];
+  const layout = {
+    sets: new Map([["endpoints", { key, value: [receiver, port] }]]),
+    chains: new Map<string, Chain>([
+      ["prerouting", { at: { hook: "prerouting", type: "nat", priority: 0 }, rules: [redirectBy(key, "endpoints")] }],
+      ["postrouting", {
+        at: { hook: "postrouting", type: "nat", priority: 0 },
+        rules: [[...wasRedirected(), ...masquerade()]],
+      }],
+    ]),
+  };
+  return transaction([...emptyTable("probe"), ...changeLayout("probe", emptyLayout, layout, [])]);
+}
