@@ -38,6 +38,8 @@ export const watchTimeoutSecondsMin = 300;
 /** Per-key delay of a work queue's rate limiter (client-go: 5 ms doubling to 1000 s; shorter at the top here). */
 export const requeueBaseMs = 5;
 export const requeueMaxMs = 60_000;
+/** Keys that a work queue hands out before it yields to the event loop. Even. */
+export const keysPerTurn = 512;
 
 /** Events waiting to be written; more are dropped and counted. */
 export const maxQueuedEvents = 4_096;

@@ -7,6 +7,7 @@ import type { WorkQueueMetrics } from "./workqueue_metrics.ts";
 /**
  * Keys to be worked on. Invariants, as in client-go: a key is never worked on by two workers at once; a key added any
  * number of times before it is taken is taken once; a key added while it is worked on is taken again after `done`.
+ * It hands out a bounded number of keys in one turn of the event loop, so work that never waits cannot starve I/O.
  * Bounded by the number of distinct keys, which are objects that exist or existed a moment ago.
  */
 export interface WorkQueue<K> {
@@ -58,6 +59,9 @@ class Queue<K> implements WorkQueue<K> {
   readonly #delayed = new Map<K, { at: number; timer: Timer }>();
   readonly #failures = new Map<K, number>();
   #down = false;
+  /** Keys handed out since `#nextTurn` last fired. */
+  #served = 0;
+  #nextTurn: Timer | null = null;
 
   constructor(deps: { readonly timers: Timers; readonly clock: Clock }, options: WorkQueueOptions) {
     this.#timers = deps.timers;
@@ -138,11 +142,12 @@ class Queue<K> implements WorkQueue<K> {
     this.#down = true;
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
+    this.#nextTurn?.cancel();
     this.#serve();
   }
 
   #serve(): void {
-    while (this.#waiters.size > 0) {
+    while (this.#waiters.size > 0 && (this.#down || this.#served < limits.keysPerTurn)) {
       const key = this.#queue.shift();
       if (key === undefined) {
         if (this.#down) this.#waiters.shift()?.(undefined);
@@ -154,7 +159,17 @@ class Queue<K> implements WorkQueue<K> {
       this.#dirty.delete(key);
       this.#processing.set(key, now);
       this.#waiters.shift()?.(key);
+      this.#countServed();
     }
+  }
+
+  /** The timer starts half-way to the limit: workers that wait for I/O see it fire in time and are never held up. */
+  #countServed(): void {
+    if (++this.#served !== limits.keysPerTurn / 2 || this.#down) return;
+    this.#nextTurn = this.#timers.schedule(0, () => {
+      this.#served = 0;
+      this.#serve();
+    });
   }
 }
 

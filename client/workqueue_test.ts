@@ -118,3 +118,24 @@ Deno.test("createWorkQueueMetrics() shows depth, waits, work and retries by clie
   of = await samples();
   assert.deepEqual([of("adds_total"), of("depth")], [5, 3]);
 });
+
+Deno.test("runWorkers() lets timers run while keys keep adding themselves or each other", async () => {
+  for (const next of [(key: string) => key, (key: string) => key === "a" ? "b" : "a"]) {
+    const time = new VirtualTime();
+    const queue = createWorkQueue<string>(time);
+    let steps = 0;
+    const finished = runWorkers(queue, 2, async (key) => {
+      if (++steps < 100_000) queue.addAfter(next(key), 0);
+    }, silentLog);
+    queue.add("a");
+    await new Promise((resolve) => setTimeout(resolve, 0));
+    const before = steps;
+    assert.ok(before < 1_000, `${before} steps in one turn of the event loop`);
+    time.skip(0);
+    await settle();
+    assert.ok(steps > before, "the work goes on in the next turn");
+    queue.shutdown();
+    await finished;
+    assert.equal(time.pending, 0);
+  }
+});

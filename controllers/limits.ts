@@ -92,3 +92,5 @@ export const loadBalancerRetryMs = 300_000;
 export const addressRepairMs = 1_000;
 /** Life of the token in a Secret: the longest that the API gives. It ends with the Secret. */
 export const secretTokenSeconds = 2 ** 32;
+/** A key whose decision names a deadline that has passed is reconciled again after this long, not at once. */
+export const overdueRecheckMs = 1_000;

@@ -100,8 +100,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           now: deps.clock.now(),
           async carryOut(decision) {
             const { wakeAfterMs } = decision;
-            // Whole ms: what rounding leaves of a wait would not move a virtual clock, and the key would spin.
-            if (wakeAfterMs !== undefined) own.addAfter(key, Math.min(Math.ceil(wakeAfterMs), limits.requestLookMs));
+            if (wakeAfterMs !== undefined) own.addAfter(key, wakeDelay(wakeAfterMs));
             try {
               await execute(writer, decision.actions, writes, executeDeps, leadership);
             } catch (error) {
@@ -114,4 +113,12 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
       }, log);
     },
   };
+}
+
+/**
+ * Whole milliseconds: a smaller remainder would not move a virtual clock. A deadline that has passed (or is NaN) was
+ * known to the decision that names it, so reconciling again at once would only repeat that decision.
+ */
+function wakeDelay(wakeAfterMs: number): number {
+  return wakeAfterMs > 0 ? Math.min(Math.ceil(wakeAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;
 }

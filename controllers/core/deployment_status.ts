@@ -147,7 +147,7 @@ export function rolloutStatus(
       // Reported already.
     } else if (progressing !== undefined && progressing.reason !== "NewReplicaSetAvailable" && leftMs < 0) {
       next = progress("False", "ProgressDeadlineExceeded", "has timed out progressing.");
-    } else if (progressing !== undefined) {
+    } else if (progressing !== undefined && leftMs >= 0) {
       wakeAfterMs = leftMs + 1000;
     }
   }

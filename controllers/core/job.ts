@@ -67,7 +67,8 @@ export function reconcileJob(view: JobView, now: number): JobDecision {
   const update: Action[] = changed ? [{ kind: "updateStatus", info: jobs, object: { ...job, status } as Job }] : [];
   // A pod is let go only once the status that lists it is stored: the first failure ends the step.
   const actions = [...claims, ...update, ...events, ...account.releases, ...plan.actions];
-  const wait = sooner(plan.waitMs, isJobFinished({ status }) ? undefined : deadlineLeft({ ...job, status }, now));
+  // Once the outcome is decided the deadline changes nothing: the end of the last pod wakes the Job.
+  const wait = sooner(plan.waitMs, plan.target === undefined ? deadlineLeft({ ...job, status }, now) : undefined);
   return { ...decide(actions, wait), backoff: record };
 }
 

@@ -89,6 +89,7 @@ Deno.test("reconcileJob() removes all pods when the Job has been active for too 
   world.now += 30_000;
   world.turn();
   assert.deepEqual(world.conditions(), ["FailureTarget=True DeadlineExceeded"]);
+  assert.equal(world.decide().wakeAfterMs, undefined, "no wake-up for a deadline that has passed");
   world.rest();
   assert.deepEqual(world.conditions().at(-1), "Failed=True DeadlineExceeded");
   assert.equal(world.job.status?.failed, 3);
