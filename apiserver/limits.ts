@@ -15,6 +15,9 @@ export const limits = {
   requestSeries: 4096,
   /** Users whose FlowSchemas are remembered; beyond that all are looked up anew. */
   flowUsers: 4096,
+  /** Queues of a priority level, and of a flow's hand; a configuration that asks for more gets this many. */
+  flowQueues: 4096,
+  flowHandSize: 60,
   /** Watches, followed logs, exec and attach sessions at once. */
   longRunning: 20_000,
   retryAfterSeconds: 1,

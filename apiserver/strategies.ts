@@ -1,8 +1,10 @@
 import type { Kind } from "../api/kinds/kind.ts";
 import {
   customResourceDefinitions,
+  flowSchemas,
   mutatingAdmissionPolicies,
   mutatingWebhookConfigurations,
+  priorityLevelConfigurations,
   type ResourceInfo,
   validatingAdmissionPolicies,
   validatingWebhookConfigurations,
@@ -11,14 +13,17 @@ import type { Clock } from "../platform/mod.ts";
 import { expressionStrategy } from "./admission/expressions.ts";
 import type { ServerConfig } from "./config.ts";
 import { definitionStrategy } from "./crd/definition_strategy.ts";
+import { mandatoryFlowStrategy } from "./flowcontrol/mandatory.ts";
 import { kindStrategy } from "./registry/kind_strategy.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { storedResource } from "./watchcache/cached.ts";
 import { ResourceCache } from "./watchcache/resource_cache.ts";
 
-/** What the rules of a few kinds need a server for: they hold CEL. */
-const withExpressions: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
+/** What the rules of a few kinds need a server for: CEL, and the fixed objects of flow control. */
+const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clock) => Strategy> = new Map([
   [customResourceDefinitions, definitionStrategy],
+  [flowSchemas, mandatoryFlowStrategy],
+  [priorityLevelConfigurations, mandatoryFlowStrategy],
   [mutatingAdmissionPolicies, expressionStrategy],
   [mutatingWebhookConfigurations, expressionStrategy],
   [validatingAdmissionPolicies, expressionStrategy],
@@ -37,6 +42,6 @@ export function strategiesOf(
     const cache = new ResourceCache(storedResource(info, prefix, fields, form));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
     const strategy = kindStrategy(kind, { cache, versions, context });
-    return withExpressions.get(info)?.(strategy, clock) ?? strategy;
+    return withServerRules.get(info)?.(strategy, clock) ?? strategy;
   });
 }

@@ -1,3 +1,4 @@
+import { utf8 } from "../base/bytes.ts";
 import type {
   CallHttps,
   Certificates,
@@ -12,7 +13,7 @@ import type {
 } from "../platform/mod.ts";
 import { settle, testRandom, VirtualTime } from "../platform/testing.ts";
 import type { Tracer } from "../platform/tracing/mod.ts";
-import { createLocalStore, type LocalStore } from "../store/mod.ts";
+import { createLocalStore, type LocalStore, type Store } from "../store/mod.ts";
 import type { DialHttps } from "./authn/jwt.ts";
 import { type ApiServer, createApiServer } from "./server.ts";
 import type { ServerConfig } from "./config.ts";
@@ -264,4 +265,11 @@ async function makeKeys() {
     privateKeyPem: pem("PRIVATE KEY", await crypto.subtle.exportKey("pkcs8", pair.privateKey)),
     publicKeyPem: pem("PUBLIC KEY", await crypto.subtle.exportKey("spki", pair.publicKey)),
   };
+}
+
+/** Puts an object into the store without defaults, admission or validation, as a laxer release may have done. */
+export async function storeUnchecked(store: Store, key: string, object: object): Promise<void> {
+  const value = utf8(JSON.stringify(object));
+  await store.txn({ compare: [], success: [{ kind: "put", key: utf8(key), value }], failure: [] });
+  await settle();
 }

@@ -2,6 +2,7 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dig, items, record, text, whole } from "../json_value.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../resources.ts";
+import { validateFlowSchema, validatePriorityLevel } from "../rules/flow_control.ts";
 import { specOf } from "../rules/generic.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
@@ -11,8 +12,9 @@ export const flowSchema = defineKind<FlowSchema>(flowSchemas, {
   example: { spec: { priorityLevelConfiguration: { name: "p" } } },
   rules: {
     generationOf: ["spec"],
-    needs: ["spec.priorityLevelConfiguration.name"],
-    setDefaults: (object) => void (specOf(object).matchingPrecedence ??= 1000),
+    checksMissing: true,
+    check: validateFlowSchema,
+    setDefaults: (object) => void (specOf(object).matchingPrecedence ||= 1000),
   },
   printer: {
     columns: columns("Name", "PriorityLevel", "MatchingPrecedence#", "DistinguisherMethod", "Age", "MissingPL"),
@@ -34,7 +36,8 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
   example: { spec: { type: "Limited", limited: { limitResponse: { type: "Reject" } } } },
   rules: {
     generationOf: ["spec"],
-    needs: ["spec.type"],
+    checksMissing: true,
+    check: validatePriorityLevel,
     setDefaults(object) {
       const spec = specOf(object);
       const { limited, exempt } = spec;
@@ -48,9 +51,9 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
       const response = limited.limitResponse;
       if (response?.type !== "Queue") return;
       const queuing = response.queuing ??= {};
-      queuing.queues ??= 64;
-      queuing.handSize ??= 8;
-      queuing.queueLengthLimit ??= 50;
+      queuing.queues ||= 64;
+      queuing.handSize ||= 8;
+      queuing.queueLengthLimit ||= 50;
     },
   },
   printer: {

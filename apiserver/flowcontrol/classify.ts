@@ -2,7 +2,7 @@ import type { FlowcontrolV1Subject, FlowSchemaSpec } from "../../api/gen/types.t
 import type { User } from "../authn/user.ts";
 import type { RequestInfo } from "../request_info.ts";
 
-/** A FlowSchema as requests are held against it. */
+/** A FlowSchema as requests are held against it. Earlier releases stored some without their required lists. */
 export interface Flow {
   readonly name: string;
   /** "" for one that is not stored yet. */
@@ -20,7 +20,7 @@ type Rules = NonNullable<FlowSchemaSpec["rules"]>[number];
 
 /** The rules of a schema that are about this user; none: the schema is not. */
 export function rulesAbout({ spec }: Flow, user: User): Rules[] {
-  return (spec.rules ?? []).filter(({ subjects }) => subjects.some((subject) => fitsSubject(subject, user)));
+  return (spec.rules ?? []).filter(({ subjects = [] }) => subjects.some((subject) => fitsSubject(subject, user)));
 }
 
 /** @param rules those about the user */
@@ -30,7 +30,7 @@ export function fits(rules: readonly Rules[], info: RequestInfo): boolean {
       for (const rule of resourceRules ?? []) if (fitsResource(rule, info)) return true;
     } else {
       const verb = info.method.toLowerCase();
-      for (const { verbs, nonResourceURLs } of nonResourceRules ?? []) {
+      for (const { verbs, nonResourceURLs = [] } of nonResourceRules ?? []) {
         if (has(verbs, verb) && nonResourceURLs.some((pattern) => fitsPath(pattern, info.path))) return true;
       }
     }
@@ -58,8 +58,8 @@ function fitsSubject({ kind, user: named, group, serviceAccount }: FlowcontrolV1
   }
 }
 
-function has(list: readonly string[], value: string): boolean {
-  return list.includes(value) || list.includes("*");
+function has(list: readonly string[] | undefined, value: string): boolean {
+  return list !== undefined && (list.includes(value) || list.includes("*"));
 }
 
 type ResourceRule = NonNullable<Rules["resourceRules"]>[number];
@@ -69,7 +69,7 @@ function fitsResource(rule: ResourceRule, info: Extract<RequestInfo, { kind: "re
   const name = info.subresource === "" ? info.info.resource : `${info.info.resource}/${info.subresource}`;
   if (!has(rule.resources, name)) return false;
   const namespace = info.info.namespaced ? info.namespace : "";
-  return namespace === "" ? rule.clusterScope === true : has(rule.namespaces ?? [], namespace);
+  return namespace === "" ? rule.clusterScope === true : has(rule.namespaces, namespace);
 }
 
 /** `*`, `/healthz`, `/healthz/*`. */
@@ -88,4 +88,10 @@ export function distinguisher({ spec }: Flow, user: User, info: RequestInfo): st
     default:
       return "";
   }
+}
+
+const healthPath = /^\/(healthz|livez|readyz)(\/|$)/;
+
+export function isHealthCheck(info: RequestInfo): boolean {
+  return info.kind !== "resource" && info.method === "GET" && healthPath.test(info.path);
 }

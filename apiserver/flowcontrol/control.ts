@@ -1,12 +1,13 @@
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { must } from "../../base/assert.ts";
 import type { Timers } from "../../platform/mod.ts";
 import type { User } from "../authn/user.ts";
 import { limits } from "../limits.ts";
 import type { RequestInfo } from "../request_info.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
-import { distinguisher, fits, type Flow, inOrder, rulesAbout } from "./classify.ts";
+import { distinguisher, fits, type Flow, inOrder, isHealthCheck, rulesAbout } from "./classify.ts";
 import { defaultLevels, defaultSchemas } from "./defaults.ts";
 import { FairQueue, flowHash, type QueueShape } from "./fair_queue.ts";
 
@@ -59,6 +60,7 @@ export class FlowControl {
   readonly #total: number;
   #seen = { schemas: -2, levels: -2, sizes: -1 };
   #flows: readonly Assignment[] = [];
+  #flowsByName: ReadonlyMap<string, Assignment> = new Map();
   readonly #users = new Map<
     string,
     { readonly groups: readonly string[]; readonly candidates: readonly Candidate[] }
@@ -88,12 +90,20 @@ export class FlowControl {
     return this.#byName.values();
   }
 
-  /** Where a request belongs. */
+  /** Where a request belongs. Administrators and health checks are exempt whatever is stored: repairs need them. */
   assign(user: User, info: RequestInfo): Assignment {
     this.#refresh();
+    if (user.groups.includes("system:masters")) return this.#mandatory("exempt");
+    if (isHealthCheck(info)) {
+      const exempt = this.#mandatory("exempt");
+      return { ...exempt, flow: (this.#flowsByName.get("probes") ?? exempt).flow };
+    }
     for (const each of this.#about(user)) if (fits(each.rules, info)) return each.assignment;
-    // The mandatory schemas are always there, and the last of them fits everyone.
-    return this.#flows[this.#flows.length - 1] as Assignment;
+    return this.#mandatory("catch-all");
+  }
+
+  #mandatory(name: "exempt" | "catch-all"): Assignment {
+    return must(this.#flowsByName.get(name), "mandatory FlowSchemas are always there");
   }
 
   /** Takes a seat at once. False: there is none, or others wait for one. */
@@ -178,16 +188,17 @@ export class FlowControl {
     this.#seen = { schemas: schemas.changedAt, levels: levels.changedAt, sizes };
     this.#users.clear();
     this.#setLevels(merged(defaultLevels, levels));
-    const fallback = this.#byName.get("catch-all") as Level;
-    const flows = merged(defaultSchemas, schemas);
     // A schema whose level is missing counts for nothing (upstream's Dangling).
-    this.#flows = inOrder(flows.filter(({ spec }) => this.#byName.has(spec.priorityLevelConfiguration.name)))
-      .map((flow) => ({ flow, level: this.#byName.get(flow.spec.priorityLevelConfiguration.name) ?? fallback }));
+    this.#flows = inOrder(merged(defaultSchemas, schemas)).flatMap((flow) => {
+      const level = this.#byName.get(flow.spec.priorityLevelConfiguration?.name ?? "");
+      return level === undefined ? [] : [{ flow, level }];
+    });
+    this.#flowsByName = new Map(this.#flows.map((assignment) => [assignment.flow.name, assignment]));
   }
 
   #setLevels(all: readonly Configured<PriorityLevelConfigurationSpec>[]): void {
     const sharesOf = ({ spec }: Configured<PriorityLevelConfigurationSpec>) =>
-      spec.limited?.nominalConcurrencyShares ?? spec.exempt?.nominalConcurrencyShares ?? 0;
+      Math.max(0, spec.limited?.nominalConcurrencyShares ?? spec.exempt?.nominalConcurrencyShares ?? 0);
     const sum = all.reduce((total, level) => total + sharesOf(level), 0);
     const names = new Set(all.map(({ name }) => name));
     for (const [name, level] of this.#byName) if (!names.has(name) && level.executing === 0) this.#byName.delete(name);
@@ -198,7 +209,7 @@ export class FlowControl {
       level.uid = uid;
       const seats = Math.ceil(this.#total * sharesOf(configured) / Math.max(1, sum));
       level.seats = spec.type === "Exempt" ? null : seats;
-      const lent = spec.limited?.lendablePercent ?? 0;
+      const lent = clamp(spec.limited?.lendablePercent ?? 0, 0, 100);
       level.kept = level.seats === null ? 0 : seats - Math.round(seats * lent / 100);
       setQueue(level, spec);
     }
@@ -224,8 +235,8 @@ function newLevel(name: string): Level {
 function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): void {
   const queuing = limited?.limitResponse?.type === "Queue" ? limited.limitResponse.queuing : undefined;
   const shape: QueueShape | null = queuing === undefined ? null : {
-    queues: queuing.queues ?? 64,
-    handSize: queuing.handSize ?? 8,
+    queues: clamp(queuing.queues ?? 64, 1, limits.flowQueues),
+    handSize: clamp(queuing.handSize ?? 8, 1, limits.flowHandSize),
     lengthLimit: queuing.queueLengthLimit ?? 50,
   };
   const text = JSON.stringify(shape);
@@ -234,6 +245,10 @@ function setQueue(level: Level, { limited }: PriorityLevelConfigurationSpec): vo
   while (level.queue?.next() === true);
   level.shape = text;
   level.queue = shape === null ? null : new FairQueue(shape);
+}
+
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(Math.max(value, min), max);
 }
 
 function reject(level: Level, why: Rejection): Rejection {
@@ -253,9 +268,12 @@ function merged<Spec extends FlowSchemaSpec | PriorityLevelConfigurationSpec>(
   cache: ResourceCache,
 ): Configured<Spec>[] {
   const stored = cache.list("").map((cached): Configured<Spec> => {
-    // The schema has been checked when it was written.
     const object = parseCached(cached) as KubeObject & { spec?: Spec };
-    return { name: cached.name, uid: object.metadata?.uid ?? "", spec: object.spec ?? {} as Spec };
+    // Earlier releases let the mandatory ones be changed. Only the exempt level's shares may be.
+    const fixed = defaults.find(({ name, mandatory }) => mandatory && name === cached.name)?.spec;
+    const spec = object.spec ?? {} as Spec;
+    const shares = "exempt" in spec ? { exempt: spec.exempt } : {};
+    return { name: cached.name, uid: object.metadata?.uid ?? "", spec: fixed ? { ...fixed, ...shares } : spec };
   });
   const names = new Set(stored.map(({ name }) => name));
   const missing = defaults.filter(({ name, mandatory }) => !names.has(name) && (mandatory || stored.length === 0));

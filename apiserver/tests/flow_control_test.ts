@@ -1,9 +1,84 @@
 import assert from "node:assert/strict";
 import { FairQueue, flowHash, hand } from "../flowcontrol/fair_queue.ts";
-import { settle, start } from "../testing.ts";
+import { settle, start, storeUnchecked, type TestServer } from "../testing.ts";
 
 const flows = "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas";
 const levels = "/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations";
+
+function storeFlow({ store }: TestServer, kind: string, name: string, spec: object): Promise<void> {
+  const object = { apiVersion: "flowcontrol.apiserver.k8s.io/v1", kind, metadata: { name, uid: name }, spec };
+  return storeUnchecked(store, `/registry/${kind.toLowerCase()}s/${name}`, object);
+}
+
+const anyPath = [{ verbs: ["*"], nonResourceURLs: ["*"] }];
+const anyone = [{ kind: "Group", group: { name: "*" } }];
+const withoutSubjects = {
+  priorityLevelConfiguration: { name: "global-default" },
+  rules: [{ nonResourceRules: anyPath }],
+};
+
+Deno.test("invalid FlowSchemas and priority levels are refused with the field that is wrong", async () => {
+  await using server = await start();
+  const refused = async (path: string, spec: object) => {
+    const { code, body } = await server.post(path, { metadata: { name: "bad" }, spec });
+    assert.equal(code, 422);
+    return body.details.causes.map((cause: { field: string }) => cause.field).join();
+  };
+  assert.equal(await refused(flows, withoutSubjects), "spec.rules[0].subjects");
+  assert.equal(await refused(flows, { ...withoutSubjects, rules: [{ subjects: anyone }] }), "spec.rules[0]");
+  assert.equal(
+    await refused(flows, { ...withoutSubjects, rules: [], matchingPrecedence: 1 }),
+    "spec.matchingPrecedence",
+  );
+  assert.equal(await refused(levels, { type: "Limited" }), "spec.limited");
+  assert.equal(
+    await refused(levels, { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: -1 } } } }),
+    "spec.limited.limitResponse.queuing.queues,spec.limited.limitResponse.queuing.handSize",
+  );
+  assert.equal((await server.patch(`${levels}/exempt`, { spec: { exempt: { lendablePercent: 5 } } })).code, 200);
+});
+
+Deno.test("invalid flow control that is already stored harms no request, and can be repaired and deleted", async () => {
+  await using first = await start();
+  await storeFlow(first, "FlowSchema", "no-subjects", withoutSubjects);
+  await storeFlow(first, "FlowSchema", "no-spec", {});
+  await storeFlow(first, "FlowSchema", "no-lists", {
+    priorityLevelConfiguration: { name: "global-default" },
+    rules: [{ subjects: anyone, resourceRules: [{}], nonResourceRules: [{}, { verbs: ["*"] }] }],
+  });
+  for (const queues of [-1, 0, 2 ** 31 - 1]) {
+    await storeFlow(first, "PriorityLevelConfiguration", `queues${queues}`, {
+      type: "Limited",
+      limited: { nominalConcurrencyShares: -500, limitResponse: { type: "Queue", queuing: { queues } } },
+    });
+  }
+  await using restarted = await start({ store: first.store, time: first.time });
+  const jane = { as: { commonName: "jane", organizations: [] } };
+  for (const server of [first, restarted]) {
+    assert.equal((await server.get("/readyz", { as: null })).code, 200);
+    assert.equal((await server.get("/version", jane)).code, 200);
+    assert.equal((await server.get("/api/v1/pods", jane)).code, 403);
+  }
+  const repair = { spec: { rules: [{ subjects: anyone, nonResourceRules: anyPath }] } };
+  assert.equal((await restarted.patch(`${flows}/no-subjects`, repair)).code, 200);
+  assert.equal((await restarted.patch(`${flows}/no-lists`, { metadata: { labels: { a: "b" } } })).code, 200);
+  assert.equal((await restarted.delete(`${flows}/no-spec`)).code, 200);
+});
+
+Deno.test("system:masters and health checks are exempt whatever flow control is stored", async () => {
+  await using server = await start();
+  const exempt = (await server.get(`${levels}/exempt`)).body.metadata.uid;
+  await server.delete(`${flows}/probes`);
+  await storeFlow(server, "FlowSchema", "exempt", {});
+  await storeFlow(server, "FlowSchema", "a-first", {
+    priorityLevelConfiguration: { name: "catch-all" },
+    matchingPrecedence: 1,
+    rules: [{ subjects: anyone, nonResourceRules: anyPath }],
+  });
+  for (const [path, call] of [["/version", {}], ["/readyz", { as: null }], ["/livez/ping", { as: null }]] as const) {
+    assert.equal((await server.get(path, call)).headers.get("x-kubernetes-pf-prioritylevel-uid"), exempt, path);
+  }
+});
 
 Deno.test("upstream's FlowSchemas and priority levels are there, and every answer names those that it went through", async () => {
   await using server = await start();
@@ -126,7 +201,9 @@ Deno.test("a mandatory object comes back as it was at the next start; a suggeste
   try {
     {
       await using server = await start({ store, time });
-      await server.patch(`${flows}/catch-all`, { spec: { matchingPrecedence: 9999 } });
+      assert.equal((await server.patch(`${flows}/catch-all`, { spec: { matchingPrecedence: 9999 } })).code, 422);
+      const { spec } = (await server.get(`${flows}/catch-all`)).body;
+      await storeFlow(server, "FlowSchema", "catch-all", { ...spec, matchingPrecedence: 9999 });
       await server.patch(`${levels}/workload-low`, {
         metadata: { annotations: { "apf.kubernetes.io/autoupdate-spec": "false" } },
         spec: { limited: { nominalConcurrencyShares: 7 } },
