@@ -1,4 +1,5 @@
 import { brief } from "../../base/byte_pool.ts";
+import { mountsBelow } from "../../base/mountinfo.ts";
 import {
   type Disk,
   DiskError,
@@ -270,22 +271,25 @@ async function syncDirectory(path: string): Promise<void> {
 }
 
 async function writeFileAtomic(path: string, bytes: Uint8Array, mode: number): Promise<void> {
-  const temporary = `${path}.tmp`;
-  // A crashed process may have left the name behind, with whatever mode it liked.
-  await Deno.remove(temporary).catch(ignoreMissing);
-  const file = await Deno.open(temporary, { write: true, createNew: true, mode });
+  // A name of its own: another process may be writing the same path.
+  const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
-    await writeAll(file, bytes);
-    await file.syncData();
-  } finally {
-    file.close();
+    {
+      using file = await Deno.open(temporary, { write: true, createNew: true, mode });
+      await writeAll(file, bytes);
+      await file.syncData();
+    }
+    await Deno.rename(temporary, path);
+  } catch (error) {
+    await Deno.remove(temporary).catch(() => {});
+    throw error;
   }
-  await Deno.rename(temporary, path);
   await syncDirectory(directoryOf(path));
 }
 
 /** Also what its owner has closed to itself, as images do with their directories: root would not notice. */
 async function removeTree(path: string): Promise<void> {
+  await requireNoMounts(path);
   try {
     await Deno.remove(path, { recursive: true });
   } catch (error) {
@@ -293,6 +297,15 @@ async function removeTree(path: string): Promise<void> {
     if ((await Deno.lstat(path)).isDirectory) await openDirectories(path);
     await Deno.remove(path, { recursive: true });
   }
+}
+
+/** A recursive removal would descend into a mounted volume and delete data that belongs to somebody else. */
+async function requireNoMounts(path: string): Promise<void> {
+  if (Deno.build.os !== "linux" || !Deno.lstatSync(path).isDirectory) return;
+  // Unreadable where /proc is not mounted, and in add-ons, which may read their own files only.
+  const mountinfo = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
+  const [mounted] = mountinfo === "" ? [] : mountsBelow(mountinfo, Deno.realPathSync(path));
+  if (mounted !== undefined) throw new Error(`a file system is mounted at ${mounted}; unmount it first`);
 }
 
 async function openDirectories(path: string): Promise<void> {
@@ -371,7 +384,7 @@ function watch(directory: string, changed: () => void): DiskWatch {
   return { close: () => watcher.close() };
 }
 
-/** The machine's disk. `writeFileAtomic` goes through `PATH.tmp`; calls for one path queue behind each other. */
+/** The machine's disk. `writeFileAtomic` goes through `PATH.RANDOM.tmp`; calls for one path queue behind each other. */
 export function createDisk(): Disk {
   const atomicTails = new Map<string, Promise<void>>();
   const writeBack = createWriteBack();
