@@ -40,7 +40,10 @@ Deno.test("bench scheduling binds every pod once, reports each latency of each p
     assertOrdered(result.decisionUs, 50);
     assertOrdered(result.bindMs, 50);
     assert.equal(result.queueMs.count, 50);
-    assert.ok(Math.abs(result.podsPerSecond - 50 / (result.elapsedMs / 1_000)) < 0.2);
+    // Both figures are rounded, which weighs the more the faster the machine is.
+    const rate = (elapsedMs: number) => 50 / (elapsedMs / 1_000);
+    assert.ok(result.podsPerSecond >= rate(result.elapsedMs + 1) - 0.1);
+    assert.ok(result.podsPerSecond <= rate(result.elapsedMs - 1) + 0.1);
     assert.ok(result.createToBoundMs.max <= result.elapsedMs * 1.01 + 1);
     assert.equal(result.spread.mean, 60 / 20);
     assert.ok(result.cpu.secondsPerPod > 0);
