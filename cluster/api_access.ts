@@ -1,9 +1,12 @@
 import { createRestClient, createTransport } from "../client/mod.ts";
 import type { RestClient, Transport } from "../client/types.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
+import { stretched } from "./deadlines.ts";
 import { dataDirectory, layout } from "./home.ts";
 import { balancerUrl } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
+
+const responseMs = 10_000;
 
 /** The administrator's client, through the balancer: what kubectl would see. */
 export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
@@ -11,7 +14,11 @@ export function adminClient(spec: ClusterSpec, platform: Platform): RestClient {
 }
 
 export function adminTransport(spec: ClusterSpec, platform: Platform): Transport {
-  return createTransport({ endpoints: [balancerUrl(spec)], tls: adminTls(spec) }, platform);
+  return createTransport({
+    endpoints: [balancerUrl(spec)],
+    tls: adminTls(spec),
+    requestTimeoutMs: stretched(responseMs),
+  }, platform);
 }
 
 export function adminTls(spec: ClusterSpec): TlsIdentity {

@@ -1,42 +1,52 @@
-import type { Node } from "../api/gen/types.ts";
-import { nodes as nodeResource, serviceAccounts } from "../api/resources.ts";
 import type { Platform } from "../platform/mod.ts";
 import { applyAddOns } from "./addons.ts";
 import { adminClient } from "./api_access.ts";
 import { chooseRuntime } from "./choose_runtime.ts";
-import type { ComponentStatus } from "./control.ts";
+import { furnish } from "./config/furnish.ts";
+import { stretchDeadlines } from "./deadlines.ts";
 import { fetchDependencies } from "./dependencies.ts";
+import {
+  type Bootstrap,
+  claimDirectory,
+  directoryState,
+  foreignDirectory,
+  type LifecycleLock,
+  lockLifecycle,
+  readCreation,
+  requireUnusedName,
+  writeCreation,
+} from "./directory.ts";
 import { findIdsProblem } from "./enclosed/ids.ts";
 import { findWayOutProblem } from "./enclosed/way_out.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "./kubeconfig_file.ts";
-import { askStatus, failureDetails, launchGate, launchSupervisor, removeData, stopProcesses } from "./lifecycle.ts";
-import { dataDirectory, layout } from "./home.ts";
+import { applySpec, askStatus, launchGate, launchSupervisor, removeData, stopProcesses } from "./lifecycle.ts";
+import { dataDirectory, ensureHome, layout } from "./home.ts";
 import { balancerUrl, planOf } from "./plan.ts";
 import { lostMappings } from "./port_mappings.ts";
 import { keepProgram } from "./program.ts";
-import { AlreadyThereError, provision, type UpRequest } from "./provision.ts";
+import { type Claims, provision, type UpRequest } from "./provision.ts";
 import { renewCertificates } from "./renewal.ts";
 import type { JoinRequest } from "./machines/join.ts";
+import { reserveSlice } from "./slices.ts";
 import { checkName, type ClusterSpec, readSpec, requireSpec } from "./spec.ts";
 import { withFreePort } from "./taken_addresses.ts";
 import { vouchingFor } from "./vouch.ts";
+import { type BringUpOptions, waitReady } from "./wait_ready.ts";
 
-/** What happens on the way up, for whoever shows it. */
-export type Progress =
-  | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
-  | { readonly kind: "notReady"; readonly name: string; readonly detail: string }
-  /** A line of a failing component's log. */
-  | { readonly kind: "log"; readonly line: string };
+export type { BringUpOptions, Progress } from "./wait_ready.ts";
 
-export interface BringUpOptions {
-  readonly waitMs: number;
-  readonly onProgress: (progress: Progress) => void;
+export interface CreateOptions extends BringUpOptions {
+  readonly retain: boolean;
+  /** Called once the cluster's directory is this call's own. `undo` removes what the call has made, and nothing else. */
+  readonly onClaimed?: (undo: () => Promise<void>) => void;
+  /** Puts data into the new cluster's directory before anything runs. */
+  readonly seed?: (spec: ClusterSpec) => Promise<void>;
+  readonly bootstrap?: Bootstrap;
 }
 
-const pollMs = 25;
-/** A component that died this often before all were ready will not recover by itself. */
-const restartsMax = 6;
+/** `stop` and `down` wait this long for another command, and then go ahead: a command that hangs must not block them. */
+const takeOverMs = 10_000;
 
 /**
  * Makes and starts a cluster; resolves when every node is Ready. What fails half-way is taken away again, unless
@@ -44,65 +54,110 @@ const restartsMax = 6;
  */
 export async function createCluster(
   request: UpRequest,
-  options: BringUpOptions & {
-    readonly retain: boolean;
-    readonly mergeKubeconfig: boolean;
-    /** Puts data into the new cluster's directory before anything runs. */
-    readonly seed?: (spec: ClusterSpec) => Promise<void>;
-  },
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
   platform: Platform,
 ): Promise<ClusterSpec> {
-  const startedAt = performance.now();
   if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null);
-  try {
-    const spec = await provision(request);
-    await options.seed?.(spec);
-    await fetchDependencies(await keepProgram(spec.name));
-    await launchSupervisor(spec, platform);
-    await waitReady(spec, startedAt, options, platform);
-    await tellShortcomings(spec, options, platform);
-    await applyAddOns(spec, adminClient(spec, platform));
-    await writeKubeconfig(spec, { merge: options.mergeKubeconfig });
-    return spec;
-  } catch (error) {
-    // What cannot be taken away now must not hide why; `down` tries again.
-    if (!(error instanceof AlreadyThereError) && !options.retain) {
-      await removeCluster(request.name, platform).catch(() => {});
-    }
-    throw error;
-  }
+  return await create(request.name, (claims) => provision(request, claims), options, platform);
 }
 
 /** Makes this machine a worker of a cluster that lives on another; resolves when its Node is Ready. */
 export async function joinCluster(
   request: JoinRequest,
-  options: BringUpOptions & { readonly retain: boolean },
+  options: CreateOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  // Loaded when needed, as all that only machines of several have use for.
+  const { provisionJoined } = await import("./machines/join.ts");
+  const prepare = (claims: Claims) => provisionJoined(request, claims, platform);
+  return await create(request.name, prepare, { ...options, mergeKubeconfig: false }, platform);
+}
+
+async function create(
+  name: string,
+  prepare: (claims: Claims) => Promise<ClusterSpec>,
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
   platform: Platform,
 ): Promise<ClusterSpec> {
   const startedAt = performance.now();
+  stretchDeadlines(options.waitMs);
+  checkName(name);
+  using held = new DisposableStack();
+  let lock: LifecycleLock | undefined;
+  let undoing: Promise<void> | undefined;
+  const undo = () =>
+    undoing ??= (async () => {
+      if (await lock?.isCurrent()) await removeLocked(name, platform);
+    })();
+  async function directory(): Promise<string> {
+    await requireUnusedName(name);
+    await ensureHome();
+    lock = held.use(await claimDirectory(name, platform));
+    options.onClaimed?.(undo);
+    return dataDirectory(name);
+  }
+  const { nodes = [], objects = [] } = options.bootstrap ?? {};
+  let spec: ClusterSpec;
   try {
-    // Loaded when needed, as all that only machines of several have use for.
-    const { provisionJoined } = await import("./machines/join.ts");
-    const spec = await provisionJoined(request, platform);
-    await fetchDependencies(await keepProgram(spec.name));
+    spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
+    await options.seed?.(spec);
+    await writeCreation(name, { step: "start", nodes, objects });
+    await fetchDependencies(await keepProgram(name));
     await launchSupervisor(spec, platform);
     await waitReady(spec, startedAt, options, platform);
     await tellShortcomings(spec, options, platform);
-    return spec;
+    await publish(spec, { isNew: true, merge: options.mergeKubeconfig }, platform);
   } catch (error) {
-    if (!(error instanceof AlreadyThereError) && !options.retain) {
-      await removeCluster(request.name, platform).catch(() => {});
-    }
+    // What cannot be taken away now must not hide why; `down` tries again.
+    if (!options.retain) await undo().catch(() => {});
     throw error;
   }
+  await finishCreation(spec, { nodes, objects }, platform);
+  return spec;
 }
 
-/** Starts a stopped (or killed) cluster again: same objects, same addresses. A running one is only waited for. */
+/** Installs the add-ons of a new cluster, and writes its kubeconfig. A machine that has joined has neither. */
+async function publish(
+  spec: ClusterSpec,
+  { isNew, merge }: { readonly isNew: boolean; readonly merge: boolean },
+  platform: Platform,
+): Promise<void> {
+  if (spec.joined !== undefined) return;
+  if (isNew) await applyAddOns(spec, adminClient(spec, platform));
+  await writeKubeconfig(spec, { merge });
+}
+
+/** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
+async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform: Platform): Promise<void> {
+  try {
+    await furnish(spec, bootstrap, platform);
+  } catch (error) {
+    if (error instanceof CliError) await writeCreation(spec.name, null);
+    throw error;
+  }
+  await writeCreation(spec.name, null);
+}
+
+/**
+ * Starts a stopped (or killed) cluster again: same objects, same addresses. A running one is only waited for. Either way
+ * it finishes what an interrupted command has left undone.
+ */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
   const startedAt = performance.now();
+  stretchDeadlines(options.waitMs);
+  await requireSpec(name);
+  using held = new DisposableStack();
+  held.use(await lockLifecycle(name));
   let spec = await requireSpec(name);
+  const creation = await readCreation(name);
+  if (creation?.step === "prepare") {
+    throw new CliError(exitCode.notReady, `The creation of cluster "${name}" was interrupted before it could run`, {
+      hint: "repeat the command that was to create it",
+    });
+  }
   if (await askStatus(name, platform) === null) {
     await stopProcesses(name, platform);
+    held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
     // It may have been stopped for years: its authority is at hand, its port perhaps another's.
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
     const { port } = spec;
@@ -115,7 +170,10 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     if (spec.joined === undefined) await requireMergeable(name, spec);
     await fetchDependencies(await keepProgram(spec.name));
     await launchSupervisor(spec, platform);
-  } else if (spec.enclosed === true) await launchGate(name, platform);
+  } else {
+    if (spec.enclosed === true) await launchGate(name, platform);
+    await applySpec(name, options.waitMs, platform);
+  }
   const nodes = planOf(spec).flatMap(({ kind, node }) => kind === "kubelet" ? node ?? [] : []);
   await vouchingFor(
     nodes,
@@ -123,15 +181,29 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     () => waitReady(spec, startedAt, options, platform),
   );
   await tellShortcomings(spec, options, platform);
-  if (spec.joined === undefined) await writeKubeconfig(spec, { merge: true });
+  await publish(spec, { isNew: creation !== null, merge: true }, platform);
+  if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
+}
+
+/** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */
+export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  await stopProcesses(name, platform, containerGraceMs);
 }
 
 /**
  * Ends the processes, removes the kubeconfig's entry and the data, also of a half-made cluster. Idempotent.
  * @returns sentences about what is left in kubeconfigs that cannot be changed, or in a cluster on another machine
+ * @throws CliError for a directory that is not a cluster's
  */
 export async function removeCluster(name: string, platform: Platform): Promise<readonly string[]> {
+  if (await directoryState(checkName(name)) === "foreign") throw foreignDirectory(name);
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  return await removeLocked(name, platform);
+}
+
+async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
   const spec = await readSpec(name).catch(() => null);
   const farewell = spec?.joined === undefined
     ? null
@@ -163,89 +235,4 @@ async function tellShortcomings(
     lines.push(...notes, ...problems.filter((line) => line !== null));
   }
   for (const line of new Set(lines)) onProgress({ kind: "log", line });
-}
-
-/** Tells as each component and then the nodes become ready; throws when that takes too long. */
-async function waitReady(
-  spec: ClusterSpec,
-  startedAt: number,
-  options: BringUpOptions,
-  platform: Platform,
-): Promise<void> {
-  const deadline = startedAt + options.waitMs;
-  await waitForComponents(spec, startedAt, deadline, options, platform);
-  if (spec.storeOnly === true) return;
-  const client = adminClient(spec, platform);
-  const { joined } = spec;
-  const wanted = spec.workers + spec.hollowNodes;
-  const seconds = Math.round(options.waitMs / 1000);
-  for (;;) {
-    const list = await client.list<Node>(nodeResource).catch(() => null);
-    const isAwaited = ({ metadata }: Readonly<Node>) => joined === undefined || metadata?.name === joined.node;
-    const ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
-    // Without it no pod can be created: the first command after `up` may be `kubectl run`.
-    const account = joined !== undefined ||
-      await client.get(serviceAccounts, "default", "default").then(() => true, () => false);
-    if (ready >= wanted && account) break;
-    if (performance.now() > deadline) {
-      const missing = ready < wanted
-        ? `Only ${ready} of ${wanted} nodes were Ready after ${seconds} s`
-        : `The ServiceAccount default/default did not exist after ${seconds} s`;
-      const kubelet = planOf(spec).find(({ kind }) => kind === "kubelet" || kind === "all-in-one")?.name;
-      const component = ready < wanted ? kubelet : "controller-manager-0";
-      throw new CliError(exitCode.notReady, missing, {
-        hint: `see deno task cluster logs ${component}; more time: --wait 120s`,
-      });
-    }
-    await platform.timers.sleep(pollMs);
-  }
-  const elapsedMs = performance.now() - startedAt;
-  options.onProgress({ kind: "ready", name: "nodes", detail: `${wanted} of ${wanted} Ready`, elapsedMs });
-}
-
-async function waitForComponents(
-  spec: ClusterSpec,
-  startedAt: number,
-  deadline: number,
-  options: BringUpOptions,
-  platform: Platform,
-): Promise<void> {
-  const announced = new Set<string>();
-  const wanted = new Set(planOf(spec).filter((plan) => plan.late !== true).map((plan) => plan.name));
-  for (;;) {
-    const components = (await askStatus(spec.name, platform))?.components ?? [];
-    for (const component of components) {
-      if (!component.ready || announced.has(component.name)) continue;
-      announced.add(component.name);
-      const elapsedMs = performance.now() - startedAt;
-      options.onProgress({ kind: "ready", name: component.name, detail: component.address, elapsedMs });
-    }
-    if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
-    const broken = components.find((each) => !each.ready && each.restarts >= restartsMax);
-    if (broken !== undefined || performance.now() > deadline) {
-      throw await notReady(spec, components, broken?.name ?? null, options);
-    }
-    await platform.timers.sleep(pollMs);
-  }
-}
-
-export function isReady(node: Readonly<Node>): boolean {
-  return node.status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") ?? false;
-}
-
-async function notReady(
-  spec: ClusterSpec,
-  components: readonly ComponentStatus[],
-  broken: string | null,
-  options: BringUpOptions,
-): Promise<CliError> {
-  for (const { name, state, ready } of components) {
-    if (!ready) options.onProgress({ kind: "notReady", name, detail: state });
-  }
-  for (const line of await failureDetails(spec, components)) options.onProgress({ kind: "log", line });
-  return broken === null
-    ? new CliError(exitCode.notReady, `Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
-      hint: "more time: --wait 120s; to look at what was left: --retain",
-    })
-    : new CliError(exitCode.failed, `${broken} keeps ending`, { hint: "its last lines are above; --retain keeps all" });
 }

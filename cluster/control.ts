@@ -109,11 +109,15 @@ function parseRecord(frame: Uint8Array): Record<string, unknown> | null {
   }
 }
 
-/** One request, one answer, one connection. Null when nobody listens at `address` or it closes before it answers. */
+/**
+ * One request, one response, one connection. Null when nobody listens at `address` or it closes before it responds.
+ * @param signal ends the wait, with its reason
+ */
 export async function callControl(
   network: Network,
   address: string,
   request: ControlRequest,
+  signal?: AbortSignal,
 ): Promise<ControlResponse | null> {
   let connection: FrameConnection;
   try {
@@ -121,9 +125,10 @@ export async function callControl(
   } catch {
     return null;
   }
-  const { promise, resolve } = Promise.withResolvers<ControlResponse | null>();
+  const { promise, resolve, reject } = Promise.withResolvers<ControlResponse | null>();
   connection.onFrame = (frame) => resolve(decodeResponse(frame));
   connection.onClose = () => resolve(null);
+  signal?.addEventListener("abort", () => reject(signal.reason));
   connection.send(encodeControl(request));
   try {
     return await promise;

@@ -1,3 +1,4 @@
+import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
 import { CliError, exitCode, systemFailure } from "./errors.ts";
 
 /** Where clusters live: `$SAUROPOD_HOME`, else `~/.sauropod`; one directory a cluster, plus the register of slices. */
@@ -27,6 +28,12 @@ export const layout = {
   spec: "cluster.json",
   /** Held by whoever changes the spec. */
   specLock: "cluster.lock",
+  /** Held by whoever creates, starts, stops, restores or removes the cluster. */
+  lifecycleLock: "lifecycle.lock",
+  /** What is left to do of an `up`; absent once the cluster is complete. */
+  creation: "creation.json",
+  /** The spec is renamed to this before the first file is deleted. */
+  removedSpec: "cluster.json.removed",
   kubeconfig: "kubeconfig",
   /** What its context changed in the user's kubeconfig. */
   kubeconfigUndo: "kubeconfig.undo.json",
@@ -46,6 +53,8 @@ export const layout = {
   handover: "run/handover.json",
   /** Held by whoever scales or upgrades the cluster. */
   reshapeLock: "run/reshape.lock",
+  /** The components that must be replaced for a changed spec to take effect; absent once they are. */
+  staleComponents: "run/stale-components.json",
   control: "run/control.sock",
   /** Of whoever changes the network of the whole cluster. */
   network: "run/network",
@@ -99,15 +108,31 @@ export async function requireWritable(directory: string): Promise<void> {
   }
 }
 
-/** Runs `body` while holding an exclusive lock on a file in `directory`. The lock ends with the process. */
-export async function withLock<T>(path: string, body: () => Promise<T>): Promise<T> {
-  using file = await Deno.open(path, { create: true, write: true, mode: 0o600 });
-  await file.lock(true);
+const lockPollMs = 20;
+
+/**
+ * Takes an exclusive lock on a file. It ends when the file is closed, or with the process.
+ * @param holder who else might hold it, for the error @throws DeadlineError
+ */
+export async function lockFile(path: string, holder: string, waitMs = defaultWaitMs): Promise<Deno.FsFile> {
+  const file = await Deno.open(path, { create: true, write: true, mode: 0o600 });
+  const deadline = performance.now() + stretched(waitMs);
   try {
-    return await body();
-  } finally {
-    await file.unlock();
+    while (!await file.tryLock(true)) {
+      if (performance.now() > deadline) throw new DeadlineError(holder, stretched(waitMs));
+      await new Promise((resolve) => setTimeout(resolve, lockPollMs));
+    }
+    return file;
+  } catch (error) {
+    file.close();
+    throw error;
   }
+}
+
+/** Runs `body` while holding an exclusive lock on a file. @throws DeadlineError */
+export async function withLock<T>(path: string, body: () => Promise<T>): Promise<T> {
+  using _lock = await lockFile(path, `another command, which holds the lock ${path}`);
+  return await body();
 }
 
 /** Readers see the old or the new text, never half. */

@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../client/mod.ts";
 import { CliError } from "./errors.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "./home.ts";
-import { addContext, holdsNothing, takeContext, type Undo } from "./kubeconfig/context_text.ts";
+import { addContext, authorityOf, holdsNothing, takeContext, type Undo } from "./kubeconfig/context_text.ts";
 import {
   cannotChange,
   kubeconfigPaths,
@@ -108,7 +108,7 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
   const merged = await readRecord(name);
   for (const path of new Set([...kubeconfigPaths(), ...(merged === null ? [] : [merged.path])])) {
     try {
-      await takeFrom(path, name);
+      if (!await isAnothersContext(path, name)) await takeFrom(path, name);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       // Of a file that cannot be read it is known only from the record whether the context ever was in it.
@@ -118,6 +118,15 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
     }
   }
   return problems;
+}
+
+/** Clusters of different homes may have one name and share a kubeconfig. Their CA certificates tell them apart. */
+async function isAnothersContext(path: string, name: string): Promise<boolean> {
+  const text = await readKubeconfig(path);
+  if (text === null || !text.includes(contextName(name))) return false;
+  const theirs = change(path, () => authorityOf(text, contextName(name)));
+  const ours = await readTextIfPresent(`${dataDirectory(name)}/${layout.pki}/ca.crt`);
+  return theirs !== null && theirs !== btoa(ours ?? "");
 }
 
 async function takeFrom(path: string, name: string): Promise<void> {

@@ -4,12 +4,13 @@ import type { Platform } from "../platform/mod.ts";
 import { EntryFiles } from "./bundle.ts";
 import { atSocket } from "./component_socket.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "./control.ts";
+import { DeadlineError, stretched, withDeadline } from "./deadlines.ts";
+import { markRemoved, removeDirectory } from "./directory.ts";
 import { engineFlags } from "./engine_flags.ts";
 import { CliError, exitCode } from "./errors.ts";
 import type { ToldResult } from "./faults/keeper.ts";
 import type { FaultChange } from "./faults/table.ts";
 import { dataDirectory, layout, readTextIfPresent, requireWritable, writeTextAtomic } from "./home.ts";
-import { removeAsOwnRoot } from "./enclosed/as_own_root.ts";
 import { findOwnIds } from "./enclosed/ids.ts";
 import { kept } from "./enclosed/keeper.ts";
 import { asOwnRoot, besideProcess, type Command, inOwnNetwork } from "./enclosed/namespaces.ts";
@@ -34,19 +35,36 @@ import { type ClusterSpec, readSpec } from "./spec.ts";
 
 const stopGraceMs = 6_000;
 const readyPollMs = 50;
-const supervisorStartMs = 10_000;
+/** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
+const supervisorStartMs = 60_000;
+const responseMs = 10_000;
+/** For requests that end processes, each of which may use up its grace period. */
+const slowResponseMs = 60_000;
+/** For each clean-up step that depends on another program or on the kernel. */
+const cleanUpMs = 30_000;
 
 /** The platform of a short-lived program: it logs nothing below errors. */
 export function toolPlatform(): Platform {
   return createDenoPlatform({ component: "cluster", logLevel: "error" });
 }
 
-/** Asks the cluster's supervisor. */
-function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
-  return atSocket(name, layout.control, (path) => callControl(platform.network, `unix:${path}`, request));
+/** Asks the cluster's supervisor. Null: none runs. @throws DeadlineError when it runs and does not respond */
+async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
+  const ms = stretched(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
+  const expiry = new AbortController();
+  const timer = platform.timers.schedule(ms, () => {
+    const hint = `--wait gives more time; deno task cluster stop --name ${name} ends it, and start resumes the cluster`;
+    expiry.abort(new DeadlineError(`the supervisor of cluster "${name}", which does not answer`, ms, hint));
+  });
+  try {
+    const call = (path: string) => callControl(platform.network, `unix:${path}`, request, expiry.signal);
+    return await atSocket(name, layout.control, call);
+  } finally {
+    timer.cancel();
+  }
 }
 
-/** How every component stands; null when no supervisor answers. */
+/** How every component stands; null when no supervisor runs. @throws DeadlineError when it runs and does not respond */
 export async function askStatus(
   name: string,
   platform: Platform,
@@ -105,6 +123,22 @@ export async function askReplace(name: string, component: string, waitMs: number
   await componentsReady(name, [component], performance.now() + waitMs, platform);
 }
 
+/** Notes which components a change of the spec is about to make stale, so that {@linkcode applySpec} can be repeated. */
+export async function markStale(name: string, components: readonly string[]): Promise<void> {
+  await writeTextAtomic(`${dataDirectory(name)}/${layout.staleComponents}`, JSON.stringify(components) + "\n");
+}
+
+/** Brings the running processes to the spec, if {@linkcode markStale} has announced a change. @throws CliError */
+export async function applySpec(name: string, waitMs: number, platform: Platform): Promise<void> {
+  const path = `${dataDirectory(name)}/${layout.staleComponents}`;
+  const text = await readTextIfPresent(path);
+  if (text === null) return;
+  const stale: string[] = JSON.parse(text);
+  for (const component of stale) await askReplace(name, component, waitMs, platform);
+  await askReload(name, platform);
+  await platform.disk.remove(path);
+}
+
 function refusal(name: string, answer: ControlResponse | null): CliError {
   if (answer?.op === "refused") return new CliError(exitCode.notReady, answer.reason);
   return new CliError(exitCode.notReady, `Cluster "${name}" does not run`, {
@@ -145,7 +179,7 @@ export async function launchSupervisor(
 /** Ends the processes that these files of the cluster name. */
 export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
   const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
-  await endProcesses(found.filter((each) => each !== null), stopGraceMs);
+  await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
 }
 
 /** Starts the process by which an enclosed cluster is reached, where it does not run; it comes back whenever it ends. */
@@ -193,7 +227,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
   });
   const child = spawnDetached(command, log);
   child.unref();
-  const deadline = performance.now() + supervisorStartMs;
+  const deadline = performance.now() + stretched(supervisorStartMs);
   while (!await isThere()) {
     if (performance.now() > deadline || identify(child.pid) === null) {
       throw new CliError(exitCode.failed, `The ${what} did not start`, { hint: `see ${log}` });
@@ -210,34 +244,45 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
 export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
   const directory = dataDirectory(name);
   if (!await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
-  const answered = await ask(name, { op: "shutdown" }, platform);
+  // The status tells sooner than the shutdown whether the supervisor responds at all.
+  const answered = await askStatus(name, platform)
+    .then((status) => status && ask(name, { op: "shutdown" }, platform))
+    .catch(() => null);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (supervisor !== null) {
     // After an answer it ends by itself; SIGKILL only for one that hangs or that never heard the request.
     if (answered !== null) await waitGone(supervisor, platform);
-    await endProcesses([supervisor], stopGraceMs);
+    await endProcesses([supervisor], stretched(stopGraceMs));
   }
-  await endProcesses(await recordedProcesses(directory), stopGraceMs);
+  await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
   await endRecorded(name, [layout.gateKeeperPid, layout.gatePid, layout.wayOutPid]);
   const spec = await readSpec(name).catch(() => null);
   if (spec !== null) {
-    await disconnectPods(spec, directory, platform).catch((error) => {
+    await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
       platform.log.error("CNI plug-ins may have left something of pods", { error: String(error) });
     });
   }
   await sweepContainers(name, { graceMs: containerGraceMs, isPlain: spec?.runtime === "process" });
-  if (spec !== null) await removeTraces(spec, platform);
-  await (await networkOf(name, platform))?.tearDown();
-  const { state, supervisorPid, gateKeeperPid, gatePid, wayOutPid } = layout;
-  for (const entry of [state, supervisorPid, gateKeeperPid, gatePid, wayOutPid]) {
+  if (spec !== null) await cleanUp("cgroups and mounts", removeTraces(spec, platform), platform);
+  await cleanUp("the pod network", (await networkOf(name, platform))?.tearDown(), platform);
+  const { state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid } = layout;
+  for (const entry of [state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid]) {
     await Deno.remove(`${directory}/${entry}`).catch(() => {});
   }
   await removeSockets(`${directory}/${layout.run}`);
   await removeProgram(name);
 }
 
+/** A step that hangs is reported, and does not keep `stop` and `down` from finishing. */
+async function cleanUp(what: string, step: Promise<void> | undefined, { log }: Platform): Promise<void> {
+  await withDeadline(`the removal of ${what}`, cleanUpMs, Promise.resolve(step)).catch((error) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    log.error(error.message);
+  });
+}
+
 async function waitGone(process: ProcessId, platform: Platform): Promise<void> {
-  const deadline = performance.now() + stopGraceMs;
+  const deadline = performance.now() + stretched(stopGraceMs);
   while (isAlive(process) && performance.now() < deadline) await platform.timers.sleep(10);
 }
 
@@ -274,13 +319,10 @@ async function networkOf(name: string, platform: Platform): Promise<ClusterNetwo
 
 /** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
 export async function removeData(name: string, platform: Platform): Promise<void> {
-  await (await networkOf(name, platform))?.removeFence();
-  const directory = dataDirectory(name);
-  await platform.disk.remove(directory, { recursive: true }).catch(async (error) => {
-    // Containers' files may be those of ids that only the user's namespaces have.
-    if (!await removeAsOwnRoot(directory)) throw error;
-  });
+  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeFence(), platform);
+  await markRemoved(name);
   await releaseSlice(name);
+  await removeDirectory(name, platform);
 }
 
 /** The last lines of the logs of components that keep dying, for an error message. */

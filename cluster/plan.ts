@@ -37,11 +37,13 @@ const schedulerPort = 10259;
 const controllerManagerPort = 10257;
 const cloudPort = 10258;
 const proxyMetricsPort = 10249;
-const storeMetricsPort = 2381;
+export const storeMetricsPort = 2381;
 /** Upstream has no such processes. */
 const gatewayMetricsPort = 2382;
-const balancerMetricsPort = 10260;
+export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
+/** A command listens here while it starts a cluster (`reserveSlice`). */
+export const reservationPort = 10262;
 
 /** Where a cluster listens at addresses of its own: nobody else may listen there at all addresses. */
 export const ownPorts: readonly number[] = [
@@ -54,6 +56,7 @@ export const ownPorts: readonly number[] = [
   storeMetricsPort,
   gatewayMetricsPort,
   balancerMetricsPort,
+  reservationPort,
 ];
 
 const firstWorkerHost = 1;

@@ -97,6 +97,7 @@ export async function endProcesses(processes: readonly ProcessId[], graceMs: num
     }
   };
   signalAll("SIGTERM");
+  signalAll("SIGCONT"); // A paused process cannot handle the first.
   if (await allGone(processes, graceMs)) return;
   signalAll("SIGKILL");
   await allGone(processes, graceMs);

@@ -4,7 +4,7 @@ import { chooseRuntime, type RuntimeChoice } from "./choose_runtime.ts";
 import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
-import { dataDirectory, ensureHome, layout } from "./home.ts";
+import { layout } from "./home.ts";
 import { readOtherUses } from "./network.ts";
 import { writeIdentities } from "./identities.ts";
 import { apiServerHost, hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
@@ -16,7 +16,6 @@ import {
   type ClusterSpec,
   type PortMapping,
   type ProxyMode,
-  readSpec,
   type StoreBug,
   type WorkerRuntime,
   writeSpec,
@@ -203,11 +202,16 @@ async function findCni(
   return cni;
 }
 
-/**
- * Makes the data directory of a new cluster: addresses, certificates, spec. The directory is the claim on the name;
- * what fails half-way is taken away again by the caller ({@linkcode removeData}).
- */
-export async function provision(request: UpRequest): Promise<ClusterSpec> {
+/** What a new cluster takes of the machine. Called once, when all checks have passed. */
+export interface Claims {
+  /** Takes the cluster's directory. @throws CliError when the name is taken */
+  directory(): Promise<string>;
+  /** Keeps a reservation until the cluster's processes listen, or have failed to. */
+  hold(reservation: Disposable): void;
+}
+
+/** Checks the request, and only then fills the data directory of a new cluster: addresses, certificates, spec. */
+export async function provision(request: UpRequest, claims: Claims): Promise<ClusterSpec> {
   checkRequest(request);
   const cloud = readCloudRequest(request);
   if (Deno.build.os === "windows") {
@@ -237,11 +241,12 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   }
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
   await checkThresholds(request.evictionHard);
-  await ensureHome();
-  const directory = dataDirectory(request.name);
-  const existing = await readSpec(request.name);
-  if (existing !== null || !await makeDirectory(directory)) throw alreadyThere(request.name);
-  const slice = await claimSlice(request.name, hasPodNetwork({ runtime }) ? await readOtherUses() : undefined);
+  const port = pickPort(request.port);
+  const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
+  const otherUses = hasPodNetwork({ runtime }) ? await readOtherUses() : undefined;
+  const directory = await claims.directory();
+  const claim = await claimSlice(request.name, otherUses);
+  claims.hold(claim);
   const spec: ClusterSpec = {
     version: 1,
     name: request.name,
@@ -271,11 +276,11 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
     ...(request.leaseCheckpoints === true ? { leaseCheckpoints: true } : {}),
     ...(request.traceSampling === undefined ? {} : { traceSamplingPerMillion: request.traceSampling }),
     ...(request.evictionHard === undefined ? {} : { evictionHard: request.evictionHard }),
-    ...(request.registry === undefined ? {} : { registryPort: pickPort(request.registry) }),
+    ...(registryPort === undefined ? {} : { registryPort }),
     ...(request.listen === undefined ? {} : { listen: request.listen }),
     ...(request.ports === undefined || request.ports.length === 0 ? {} : { ports: request.ports }),
-    slice,
-    port: pickPort(request.port),
+    slice: claim.slice,
+    port,
   };
   requireLoopback(apiServerHost(spec, 0));
   await writeIdentities(spec);
@@ -288,25 +293,4 @@ export async function provision(request: UpRequest): Promise<ClusterSpec> {
   }
   await writeSpec(directory, spec);
   return spec;
-}
-
-/** Thrown by {@linkcode provision} when the name is taken: nothing was made, so nothing is to be taken away. */
-export class AlreadyThereError extends CliError {}
-
-export function alreadyThere(name: string): CliError {
-  return new AlreadyThereError(exitCode.failed, `A cluster named "${name}" already exists`, {
-    hint: `deno task cluster status --name ${name} shows it, start resumes it when stopped, down removes it`,
-  });
-}
-
-/** False: it is there already. */
-export async function makeDirectory(directory: string): Promise<boolean> {
-  try {
-    await Deno.mkdir(directory, { mode: 0o700 });
-    return true;
-  } catch (cause) {
-    if (cause instanceof Deno.errors.AlreadyExists) return false;
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CliError(exitCode.failed, `Cannot make the data directory ${directory}: ${reason}`, { cause });
-  }
 }

@@ -1,5 +1,5 @@
 import { CliError, exitCode } from "./errors.ts";
-import { apiServerPort } from "./plan.ts";
+import { apiServerPort, balancerMetricsPort, reservationPort, storeMetricsPort } from "./plan.ts";
 import { readSpec } from "./spec.ts";
 import { isFree } from "./taken_addresses.ts";
 import { homeDirectory, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
@@ -45,24 +45,29 @@ async function registerBySpecs(): Promise<Register> {
 }
 
 /**
- * Claims a free slice for `name`; gives the same one again when `name` already has one.
+ * A slice that is registered in this home. Until it is disposed of, it is also reserved for the whole machine: clusters of
+ * other homes and users share no file with this one, and see a slice as taken only once its processes listen.
+ */
+export interface SliceClaim extends Disposable {
+  readonly slice: number;
+}
+
+/**
+ * Claims a free slice for a new cluster.
  * @param otherUse of the slice's 10.x.0.0/16, for a cluster that needs it: the range of a company's network, a VPN's
  */
-export function claimSlice(name: string, otherUse: (slice: number) => string | null = () => null): Promise<number> {
+export function claimSlice(name: string, otherUse: (slice: number) => string | null = () => null): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
     const register = await readRegister();
-    const owned = register[name];
-    if (owned !== undefined) return owned;
+    delete register[name]; // left by an interrupted command
     const taken = new Set(Object.values(register));
     const inTheWay = new Set<string>();
     for (let slice = firstSlice; slice <= lastSlice; slice++) {
       if (taken.has(slice)) continue;
       const other = otherUse(slice);
       if (other !== null) inTheWay.add(other);
-      if (other !== null || !isUnused(slice)) continue;
-      register[name] = slice;
-      await writeTextAtomic(registerPath(), JSON.stringify(register, null, 2) + "\n");
-      return slice;
+      const claim = other === null ? reserveSlice(slice) : null;
+      if (claim !== null) return await record(register, name, claim);
     }
     if (inTheWay.size > 0) {
       const ranges = [...inTheWay].slice(0, 3).join(", ");
@@ -90,12 +95,13 @@ export function claimGivenSlice(
   name: string,
   slice: number,
   otherUse: (slice: number) => string | null,
-): Promise<void> {
+): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
     const register = await readRegister();
-    const owner = Object.keys(register).find((each) => register[each] === slice);
+    const owner = Object.keys(register).find((each) => each !== name && register[each] === slice);
     const use = owner === undefined ? otherUse(slice) : `its own cluster "${owner}"`;
-    if (use !== null || !isUnused(slice)) {
+    const claim = use === null ? reserveSlice(slice) : null;
+    if (claim === null) {
       throw new CliError(
         exitCode.failed,
         `The cluster's pods have 10.${slice}.0.0/16, which this machine uses already`,
@@ -104,9 +110,18 @@ export function claimGivenSlice(
         },
       );
     }
-    register[name] = slice;
-    await writeTextAtomic(registerPath(), JSON.stringify(register, null, 2) + "\n");
+    return await record(register, name, claim);
   });
+}
+
+async function record(register: Register, name: string, claim: SliceClaim): Promise<SliceClaim> {
+  try {
+    await writeTextAtomic(registerPath(), JSON.stringify({ ...register, [name]: claim.slice }, null, 2) + "\n");
+    return claim;
+  } catch (error) {
+    claim[Symbol.dispose]();
+    throw error;
+  }
 }
 
 /** Idempotent. Removes the register with its last entry. */
@@ -124,9 +139,24 @@ export async function releaseSlice(name: string): Promise<void> {
   });
 }
 
-/** Nothing listens where the first apiserver would: another home directory's cluster may own the slice. */
-function isUnused(slice: number): boolean {
-  return isFree(`127.${slice}.0.10`, apiServerPort);
+/**
+ * Reserves a slice by listening at one of its addresses, which the kernel grants to one process and takes back when that
+ * ends. Null: another command has reserved it, or a cluster of another home runs there.
+ */
+export function reserveSlice(slice: number): SliceClaim | null {
+  let listener: Deno.Listener | null = null;
+  try {
+    listener = Deno.listen({ hostname: `127.${slice}.0.1`, port: reservationPort });
+  } catch (error) {
+    // Other errors mean that the machine lacks the address, which `requireLoopback` explains.
+    if (error instanceof Deno.errors.AddrInUse) return null;
+  }
+  // Several, since one component may be restarting, and a cluster may have no apiserver or no store.
+  const isUnused = isFree(`127.${slice}.0.10`, apiServerPort) && isFree(`127.${slice}.0.1`, balancerMetricsPort) &&
+    isFree(`127.${slice}.0.30`, storeMetricsPort);
+  if (isUnused) return { slice, [Symbol.dispose]: () => listener?.close() };
+  listener?.close();
+  return null;
 }
 
 /** A port on 127.0.0.1 that is free now; or `wanted`, or the reason why not. */

@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { claimSlice, pickPort, releaseSlice } from "./slices.ts";
+import { claimSlice as claimAndReserve, pickPort, releaseSlice } from "./slices.ts";
+
+/** As after `up`: registered in the home, and no longer reserved. */
+async function claimSlice(...args: Parameters<typeof claimAndReserve>): Promise<number> {
+  using claim = await claimAndReserve(...args);
+  return claim.slice;
+}
 
 /** The home is an environment variable: each test sets its own and puts the old one back. */
 async function withHome(body: () => Promise<void>): Promise<void> {
@@ -15,13 +21,12 @@ async function withHome(body: () => Promise<void>): Promise<void> {
   }
 }
 
-Deno.test("claimSlice() gives every cluster its own slice, also when claimed at once, and one cluster the same again", () =>
+Deno.test("claimSlice() gives every cluster its own slice, also when claimed at once", () =>
   withHome(async () => {
     const names = ["a", "b", "c", "d", "e"];
     const claimed = await Promise.all(names.map((name) => claimSlice(name)));
     assert.equal(new Set(claimed).size, names.length);
     assert.ok(claimed.every((slice) => slice >= 64 && slice <= 250));
-    assert.equal(await claimSlice("c"), claimed[2]);
   }));
 
 Deno.test("releaseSlice() frees a slice for the next cluster, and does not mind one that was never claimed", () =>
@@ -59,5 +64,11 @@ Deno.test("claimSlice() reads the clusters themselves where the register is brok
     await Deno.writeTextFile(`${home}/a/cluster.json`, JSON.stringify(spec));
     await Deno.writeTextFile(`${home}/slices.json`, '{"a": 6');
     assert.ok(await claimSlice("b") > 64);
-    assert.equal(await claimSlice("a"), 64);
+    assert.equal(JSON.parse(await Deno.readTextFile(`${home}/slices.json`)).a, 64);
+  }));
+
+Deno.test("claimSlice() passes over a slice that a cluster of another home is about to use", () =>
+  withHome(async () => {
+    using first = await claimAndReserve("default");
+    await withHome(async () => assert.notEqual(await claimSlice("default"), first.slice));
   }));

@@ -124,8 +124,12 @@ export interface ExternalStore {
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
 
+export function isClusterName(name: string): boolean {
+  return namePattern.test(name);
+}
+
 export function checkName(name: string): string {
-  if (!namePattern.test(name)) {
+  if (!isClusterName(name)) {
     const likeIt = labelLike(name, 40);
     throw new CliError(
       exitCode.usage,
@@ -149,12 +153,12 @@ export function readOwnSpec(): ClusterSpec {
   return parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
 }
 
-/** Names of the directories that hold a cluster, sorted. */
+/** Names of the directories that hold a cluster with a readable spec, sorted. */
 export async function clusterNames(): Promise<string[]> {
   const names: string[] = [];
   try {
     for await (const entry of Deno.readDir(homeDirectory())) {
-      if (entry.isDirectory && !entry.name.startsWith(".") && await readSpec(entry.name) !== null) {
+      if (entry.isDirectory && !entry.name.startsWith(".") && await readSpec(entry.name).catch(() => null) !== null) {
         names.push(entry.name);
       }
     }

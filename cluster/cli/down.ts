@@ -1,23 +1,30 @@
-import { removeCluster } from "../bring_up.ts";
+import { removeCluster, stopCluster } from "../bring_up.ts";
+import { DeadlineError } from "../deadlines.ts";
+import { clusterDirectories, directoryState } from "../directory.ts";
 import { homeDirectory } from "../home.ts";
-import { askStatus, stopProcesses, toolPlatform } from "../lifecycle.ts";
+import { askStatus, toolPlatform } from "../lifecycle.ts";
 import { balancerUrl } from "../plan.ts";
 import { checkName, clusterNames, type ClusterSpec, readSpec } from "../spec.ts";
-import { note, ok, print, progress, table } from "./output.ts";
+import { bad, note, ok, print, progress, table } from "./output.ts";
 
-/** Ends a cluster and removes all it made. @param name null: every cluster */
+/** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */
 export async function down(name: string | null): Promise<void> {
   const platform = toolPlatform();
-  for (const each of name === null ? await clusterNames() : [checkName(name)]) {
-    const directory = `${homeDirectory()}/${each}`;
-    const exists = await Deno.stat(directory).then((info) => info.isDirectory, () => false);
-    if (!exists) {
+  const failures: unknown[] = [];
+  for (const each of name === null ? await clusterDirectories() : [checkName(name)]) {
+    if (await directoryState(each) === "absent") {
       progress(`No cluster named "${each}": nothing to remove`);
       continue;
     }
-    for (const problem of await removeCluster(each, platform)) note(problem);
-    ok(`removed ${each}`);
+    try {
+      for (const problem of await removeCluster(each, platform)) note(problem);
+      ok(`removed ${each}`);
+    } catch (error) {
+      if (name === null) bad(`${each} was not removed`);
+      failures.push(error);
+    }
   }
+  if (failures.length > 0) throw failures[0];
 }
 
 /** Between SIGTERM and SIGKILL for what runs in pods: it has data that outlives the stop. */
@@ -25,7 +32,7 @@ const containerGraceMs = 3_000;
 
 /** Ends the processes, keeps the data: `start` resumes. */
 export async function stop(spec: ClusterSpec): Promise<void> {
-  await stopProcesses(spec.name, toolPlatform(), containerGraceMs);
+  await stopCluster(spec.name, containerGraceMs, toolPlatform());
   ok(`stopped ${spec.name}; deno task cluster start --name ${spec.name} resumes it`);
 }
 
@@ -47,8 +54,13 @@ export async function list(output: "text" | "json"): Promise<void> {
   for (const name of await clusterNames()) {
     const spec = await readSpec(name);
     if (spec === null) continue;
-    const status = await askStatus(name, platform);
-    const state = status === null ? "Stopped" : status.components.every((each) => each.ready) ? "Ready" : "NotReady";
+    const state = await askStatus(name, platform).then((status): ListedCluster["state"] => {
+      return status === null ? "Stopped" : status.components.every((each) => each.ready) ? "Ready" : "NotReady";
+    }, (error): "NotReady" => {
+      if (!(error instanceof DeadlineError)) throw error;
+      note(error.message);
+      return "NotReady";
+    });
     rows.push({
       name,
       state,

@@ -1,4 +1,5 @@
 import { dashed, numberBetween, unwrapped } from "../../base/values/mod.ts";
+import { defaultWaitMs } from "../deadlines.ts";
 import type { StoreRequest } from "../store_options.ts";
 import { duration, path } from "../value_types.ts";
 import type { Flag, Flags } from "./verb.ts";
@@ -29,8 +30,13 @@ export const waitFlag = {
   value: "<duration>",
   help: "give up when not all is Ready by then",
   parse: duration,
-  default: 60_000,
+  default: defaultWaitMs,
   defaultWords: "60s",
+} as const satisfies Flag;
+/** `--wait` of verbs that wait for no readiness. */
+export const stretchFlag = {
+  ...waitFlag,
+  help: "for a slow machine: more than 60s lengthens every time-out in proportion",
 } as const satisfies Flag;
 export const forceFlag = {
   help: "also end pods that no controller makes again, or that a disruption budget holds",

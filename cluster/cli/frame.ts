@@ -1,5 +1,7 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { dashed, parted, ValueError, withPlainDashes } from "../../base/values/mod.ts";
+import { DiskError } from "../../platform/mod.ts";
+import { stretchDeadlines } from "../deadlines.ts";
 import { CliError, exitCode, isSystemError, systemFailure } from "../errors.ts";
 import { readValue } from "../value_types.ts";
 import { bad, note, print, progress } from "./output.ts";
@@ -52,6 +54,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
       ...flagged.map((name) => [name, "flag"] as const),
       ...readVariables(verb.flags, flagged, given),
     ]);
+    if (typeof given.wait === "number") stretchDeadlines(given.wait);
     await run(given, sources);
   });
 }
@@ -137,6 +140,10 @@ function explain(error: unknown): number {
     bad(error.message);
     if (error.hint !== undefined) note(error.hint);
     return error.code;
+  }
+  if (error instanceof DiskError && !isSystemError(error)) {
+    bad(error.message);
+    return exitCode.failed;
   }
   if (isSystemError(error)) {
     const { reason, path, way } = systemFailure(error);

@@ -1,12 +1,12 @@
-import { joinCluster, removeCluster } from "../bring_up.ts";
+import { joinCluster } from "../bring_up.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { toolPlatform } from "../lifecycle.ts";
 import { parseToken } from "../machines/token.ts";
-import { checkName, type ClusterSpec, readSpec } from "../spec.ts";
+import type { ClusterSpec } from "../spec.ts";
 import { down } from "./down.ts";
 import { note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
-import { onInterrupt, show } from "./up.ts";
+import { show, undoOnInterrupt } from "./up.ts";
 
 export interface JoinOptions {
   readonly server: string;
@@ -25,13 +25,8 @@ export async function join(options: JoinOptions): Promise<void> {
   const { name, waitMs, retain, nodeName = Deno.hostname().toLowerCase() } = options;
   const request = { ...readTarget(options), name, nodeName };
   const platform = toolPlatform();
-  const isNew = await readSpec(checkName(name)) === null;
-  const disarm = onInterrupt(async () => {
-    if (!isNew || retain) return;
-    progress("Interrupted: leaving the cluster again");
-    await removeCluster(name, platform);
-  });
-  const spec = await joinCluster(request, { waitMs, retain, onProgress: show }, platform).finally(disarm);
+  const { onClaimed, disarm } = undoOnInterrupt(retain, "Interrupted: leaving the cluster again");
+  const spec = await joinCluster(request, { waitMs, retain, onProgress: show, onClaimed }, platform).finally(disarm);
   if (options.output === "json") return print(JSON.stringify(await statusJson(spec, platform), null, 2));
   print((await statusTable(spec, platform)).text);
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);

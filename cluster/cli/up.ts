@@ -1,5 +1,5 @@
-import { type BringUpOptions, createCluster, type Progress, removeCluster, resumeCluster } from "../bring_up.ts";
-import { furnish, readManifests } from "../config/furnish.ts";
+import { type BringUpOptions, createCluster, type CreateOptions, type Progress, resumeCluster } from "../bring_up.ts";
+import { readManifests } from "../config/furnish.ts";
 import { type Furnishing, type ImageSource, noFurnishing } from "../config/types.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { toolPlatform } from "../lifecycle.ts";
@@ -23,23 +23,22 @@ export interface UpOptions extends UpRequest {
 export async function up(options: UpOptions): Promise<void> {
   const startedAt = performance.now();
   const platform = toolPlatform();
-  // Ctrl-C takes away what this run makes, never a cluster that was there before it.
-  const isNew = await readSpec(checkName(options.name)) === null;
   const { nodes, ports, images, manifests } = options.furnishing ?? noFurnishing;
   // What is wrong with files is told before anything is made.
   const objects = await readManifests(manifests);
-  if (isNew) await fetchImages(images);
-  const disarm = onInterrupt(async () => {
-    if (!isNew || options.retain) return;
-    progress("Interrupted: taking the cluster away again");
-    await removeCluster(options.name, platform);
-  });
+  if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
+  const interrupt = undoOnInterrupt(options.retain, "Interrupted: taking the cluster away again");
   const spec = await createCluster(
     { ...options, ports },
-    { ...options, mergeKubeconfig: true, onProgress: show },
+    {
+      ...options,
+      bootstrap: { nodes, objects },
+      mergeKubeconfig: true,
+      onProgress: show,
+      onClaimed: interrupt.onClaimed,
+    },
     platform,
-  ).finally(disarm);
-  await furnish(spec, { nodes, objects }, platform);
+  ).finally(interrupt.disarm);
   await report(spec, options.output, performance.now() - startedAt);
 }
 
@@ -94,6 +93,20 @@ async function report(spec: ClusterSpec, output: "text" | "json", tookMs: number
   if (spec.workers > 0 && hasPodNetwork(spec)) progress(`Runtime ${spec.runtime}: pods run any image`);
   if (hasOtherMachines(spec)) progress("deno task cluster token create lets other machines join");
   progress("Next: kubectl get nodes -o wide   or, without kubectl: deno task cluster kubectl -- get nodes -o wide");
+}
+
+/** On Ctrl-C removes what this command has made, never a cluster that was there before or that another command makes. */
+export function undoOnInterrupt(
+  retain: boolean,
+  message: string,
+): Required<Pick<CreateOptions, "onClaimed">> & { disarm(): void } {
+  let undo: (() => Promise<void>) | undefined;
+  const disarm = onInterrupt(async () => {
+    if (undo === undefined || retain) return;
+    progress(message);
+    await undo();
+  });
+  return { onClaimed: (given) => undo = given, disarm };
 }
 
 /** Runs `body` on Ctrl-C, then exits with 130. Call the result to disarm. */

@@ -82,6 +82,13 @@ export function takeContext(text: string, name: string, undo: Undo | null): stri
   return result;
 }
 
+/** The embedded CA certificate (base64) of the cluster entry of that name; null: there is none. */
+export function authorityOf(text: string, name: string): string | null {
+  const cluster = entries(readTextMap(text).value, "clusters").find((each) => each["name"] === name)?.["cluster"];
+  const data = (cluster as Fields | null | undefined)?.["certificate-authority-data"];
+  return typeof data === "string" ? data : null;
+}
+
 /** Whether the text is a kubeconfig without any cluster, context and user. */
 export function holdsNothing(text: string): boolean {
   const { value } = readTextMap(text);

@@ -7,11 +7,11 @@ import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { dataDirectory, ensureHome, layout } from "../home.ts";
+import { dataDirectory, layout } from "../home.ts";
 import { readOtherUses } from "../network.ts";
-import { alreadyThere, makeDirectory } from "../provision.ts";
+import type { Claims } from "../provision.ts";
 import { claimGivenSlice, pickPort } from "../slices.ts";
-import { checkName, type ClusterSpec, readSpec, writeSpec } from "../spec.ts";
+import { type ClusterSpec, writeSpec } from "../spec.ts";
 import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName } from "./node.ts";
 import { tokenText } from "./token.ts";
@@ -27,15 +27,12 @@ const farewellMs = 5_000;
 
 /**
  * Makes this machine a worker's: certificates by request, a range for its pods, and a directory from which the worker's
- * processes are started like any cluster's. What fails half-way is to be taken away by the caller, unless it is an
- * {@linkcode AlreadyThereError}. @throws {CliError}
+ * processes are started like any cluster's. @throws {CliError}
  */
-export async function provisionJoined(request: JoinRequest, platform: Platform): Promise<ClusterSpec> {
+export async function provisionJoined(request: JoinRequest, claims: Claims, platform: Platform): Promise<ClusterSpec> {
   const { name, nodeName, server, token } = request;
   checkNodeName(nodeName);
   await requireIsolation();
-  await ensureHome();
-  if (await readSpec(checkName(name)) !== null) throw alreadyThere(name);
   const ca = await discoverAuthority(request, { callHttps, timers: platform.timers });
   const dial = (tls: Partial<TlsIdentity>, bearer?: string): RestClient => {
     const proof = bearer === undefined ? {} : { token: bearer };
@@ -46,9 +43,8 @@ export async function provisionJoined(request: JoinRequest, platform: Platform):
   const shared = await readSharedSpec(guest, request);
   await requireFreeName(guest, nodeName);
 
-  const directory = dataDirectory(name);
-  if (!await makeDirectory(directory)) throw alreadyThere(name);
-  await claimGivenSlice(name, shared.slice, await readOtherUses());
+  const directory = await claims.directory();
+  claims.hold(await claimGivenSlice(name, shared.slice, await readOtherUses()));
   const pki = `${directory}/${layout.pki}`;
   await Deno.mkdir(pki, { mode: 0o700 });
   const write = (file: string, text: string) => Deno.writeTextFile(`${pki}/${file}`, text, { mode: 0o600 });

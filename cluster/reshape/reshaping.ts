@@ -4,7 +4,7 @@ import { adminClient } from "../api_access.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory, layout, withLock } from "../home.ts";
 import { completeIdentities } from "../identities.ts";
-import { askReload, askReplace, componentsReady, requireRunning, toolPlatform } from "../lifecycle.ts";
+import { applySpec, componentsReady, markStale, requireRunning, toolPlatform } from "../lifecycle.ts";
 import { planOf } from "../plan.ts";
 import { changeSpec, type ClusterSpec, requireSpec } from "../spec.ts";
 
@@ -31,6 +31,7 @@ export async function reshape<T>(
   const platform = options.platform ?? toolPlatform();
   await requireRunning(name, platform);
   return await withLock(`${dataDirectory(name)}/${layout.reshapeLock}`, async () => {
+    await applySpec(name, options.waitMs, platform); // of a change that was interrupted
     const spec = await requireSpec(name);
     return await change({ ...options, spec, platform, client: options.client ?? adminClient(spec, platform) });
   });
@@ -51,13 +52,12 @@ export async function takeShape(
 ): Promise<void> {
   const before = await requireSpec(name);
   await completeIdentities({ ...before, ...fields });
-  const after = await changeSpec(dataDirectory(name), (spec) => ({ ...spec, ...fields }));
   // Processes that hold several things read the spec when they start.
-  if (after.allInOne === true) await askReplace(name, "all-in-one", waitMs, platform);
-  else if (after.hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, after.hollowNodes) > 0) {
-    await askReplace(name, "hollow-nodes", waitMs, platform);
-  }
-  await askReload(name, platform);
+  const { hollowNodes = before.hollowNodes } = fields;
+  const isResized = hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, hollowNodes) > 0;
+  await markStale(name, before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : []);
+  const after = await changeSpec(dataDirectory(name), (spec) => ({ ...spec, ...fields }));
+  await applySpec(name, waitMs, platform);
   const known = new Set(planOf(before).map((plan) => plan.name));
   const added = planOf(after).map((plan) => plan.name).filter((each) => !known.has(each));
   await componentsReady(name, added, performance.now() + waitMs, platform);

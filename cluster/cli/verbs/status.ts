@@ -1,5 +1,5 @@
 import { exitCode } from "../../errors.ts";
-import { outputFlag } from "../flags.ts";
+import { outputFlag, stretchFlag } from "../flags.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
 
@@ -7,7 +7,7 @@ export const status = clusterVerb({
   name: "status",
   summary: "show what runs",
   onWorkers: true,
-  flags: { output: outputFlag, watch: { short: "-w", help: "redraw until Ctrl-C" } },
+  flags: { output: outputFlag, watch: { short: "-w", help: "redraw until Ctrl-C" }, wait: stretchFlag },
   async run(cluster, { output, watch }) {
     const [{ etcdctlHint, statusJson, statusTable }, { toolPlatform }] = await Promise.all([
       import("../status.ts"),

@@ -1,8 +1,10 @@
+import { stretchFlag } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
 export const stop = clusterVerb({
   name: "stop",
   summary: "end the cluster's processes, keep its data",
   onWorkers: true,
+  flags: { wait: stretchFlag },
   run: async (cluster) => (await import("../down.ts")).stop(cluster),
 });

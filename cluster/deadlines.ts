@@ -1,0 +1,40 @@
+import { CliError, exitCode } from "./errors.ts";
+
+/** The default of `--wait`. Every other deadline of a command is meant for a machine on which this is enough. */
+export const defaultWaitMs = 60_000;
+/** Timers overflow at 2^31 ms, and then fire at once. */
+const maxDeadlineMs = 2 ** 31 - 1;
+
+let stretch = 1;
+
+/** Lengthens every deadline of this process in proportion to `--wait`. It never shortens one. */
+export function stretchDeadlines(waitMs: number): void {
+  stretch = Math.max(stretch, waitMs / defaultWaitMs);
+}
+
+/** A deadline for a usual machine, stretched by `--wait`. */
+export function stretched(ms: number): number {
+  return Math.min(Math.round(ms * stretch), maxDeadlineMs);
+}
+
+/** A wait that reached its deadline. */
+export class DeadlineError extends CliError {
+  /** @param what the object of "waiting for" */
+  constructor(what: string, ms: number, hint = "--wait gives more time") {
+    super(exitCode.notReady, `Timed out after ${Math.round(ms / 1000)} s waiting for ${what}`, { hint });
+  }
+}
+
+/**
+ * Waits for `work`, which is not cancelled when the deadline passes.
+ * @param ms before stretching @throws DeadlineError
+ */
+export async function withDeadline<T>(what: string, ms: number, work: Promise<T>): Promise<T> {
+  const expired = Promise.withResolvers<never>();
+  const timer = setTimeout(() => expired.reject(new DeadlineError(what, stretched(ms))), stretched(ms));
+  try {
+    return await Promise.race([work, expired.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
