@@ -2,6 +2,7 @@
 import { CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
+import { reopenNullInput } from "./devices.ts";
 import { closeFrom, openFile } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { becomeProgram } from "./program.ts";
@@ -15,7 +16,7 @@ import type { Owners } from "./users.ts";
 export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners): Call[] {
   const steps = beginList();
   const cgroups = spec.cgroups.map((path) => openFile(steps, path, O.WRONLY));
-  // Who is not root opens /dev/stdout, too. Without input, what is there is the machine's /dev/null, and stays so.
+  // Who is not root opens /dev/stdout, too. Without input, what is there is the host's /dev/null, whose owner must stay.
   for (const fd of spec.stdin ? [0, 1, 2] : [1, 2]) {
     steps.may("fchown", fd, owners.uid(spec.uid) ?? 0, owners.gid(spec.gid) ?? 0);
   }
@@ -29,6 +30,7 @@ export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners):
       steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       steps.may("setsid");
       for (const cgroup of cgroups) steps.must("join the cgroup", "write", cgroup, "0", 1);
+      if (!spec.stdin) reopenNullInput(steps);
       if (terminal !== null) takeTerminal(steps, terminal);
       closeFrom(steps, stateFd + 1);
       becomeProgram(steps, spec, { machine, beforeExec: () => steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0) });

@@ -28,7 +28,7 @@ export interface MachineFile {
   readonly isFile: boolean;
   /** MOUNT_ATTR */
   readonly attributes: number;
-  /** Whether what is mounted below the source comes along, and gets the attributes, too. */
+  /** Whether what is mounted below the source comes along, and gets the attributes, too. It always gets NODEV. */
   readonly below: "left" | "as it is" | "with attributes";
   readonly propagation: "private" | "slave" | "shared";
   /** Its owners are the container's users, not the machine's. */
@@ -55,6 +55,7 @@ export function take(steps: Steps, file: MachineFile): Call {
     steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH | depth, attr, bytesOfMountAttr);
   change(label, recursive, words(0, 0, propagations[propagation], 0));
   change(label, below === "with attributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
+  if (below === "as it is") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
   if (mapped) change(`map the owners of ${source}`, 0, mapOwners);
   return tree;
 }
@@ -98,29 +99,6 @@ function makeFile(steps: Steps, path: string): void {
   steps.may("close", file);
 }
 
-/** Devices that every program may expect. */
-const usualDevices = ["full", "null", "random", "tty", "urandom", "zero"].map((name) => `/dev/${name}`);
-
-/** Who is not the machine's root could open none of the others, and may not take a directory without what is mounted in it. */
-export function seesAllDevices({ privileged }: ContainerSpec, { isMachineRoot }: MachineFacts): boolean {
-  return privileged && isMachineRoot;
-}
-
-export function devicesOf(spec: ContainerSpec, machine: MachineFacts): MachineFile[] {
-  const device = (path: string): MachineFile => ({
-    source: path,
-    target: path,
-    isFile: true,
-    attributes: MOUNT_ATTR.NOSUID | MOUNT_ATTR.NOEXEC,
-    below: "left",
-    propagation: "private",
-    mapped: false,
-  });
-  // All of them, but not what is mounted below: a container has terminals and shared memory of its own.
-  if (seesAllDevices(spec, machine)) return [{ ...device("/dev"), isFile: false }];
-  return [...usualDevices, ...spec.devices].map(device);
-}
-
 /** Who is not the machine's root mounts /sys for a network of its own alone, and is shown the machine's with that one's. */
 export function systemOf({ keepsNetwork = false }: ContainerSpec, { isMachineRoot }: MachineFacts): MachineFile[] {
   if (!keepsNetwork || isMachineRoot) return [];
@@ -138,7 +116,9 @@ export function systemOf({ keepsNetwork = false }: ContainerSpec, { isMachineRoo
 /** Without devices: making one is among the usual capabilities, and what it opens would be the machine's disk. */
 export function volumeOf(mount: MountSpec, spec: ContainerSpec, { isMachineRoot }: MachineFacts): MachineFile {
   const { source, target, isFile, readOnly, recursiveReadOnly, propagation, withoutLinks = false, layers } = mount;
-  const attributes = (readOnly ? MOUNT_ATTR.RDONLY : 0) | (spec.privileged || mount.isDevice ? 0 : MOUNT_ATTR.NODEV);
+  // A device can be written to through a read-only mount; the host's node cannot be changed.
+  const attributes = (readOnly || mount.isDevice ? MOUNT_ATTR.RDONLY : 0) |
+    (spec.privileged || mount.isDevice ? 0 : MOUNT_ATTR.NODEV);
   const below = isFile ? "left" : recursiveReadOnly ? "with attributes" : "as it is";
   const mapped = spec.hasOwnUsers && isMachineRoot;
   const volume = { source, target, isFile, attributes, below, propagation, mapped, withoutLinks } as const;

@@ -58,13 +58,6 @@ export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () 
   steps.must(`protect ${directory}`, "mount", 0, directory, 0, MS.REMOUNT | MS.RDONLY | closed, "mode=755,size=64k");
 }
 
-/** An empty /dev, for those that a container gets. */
-export function mountEmptyDev(steps: Steps): void {
-  makeDirectories(steps, "/dev");
-  const options = "mode=755,size=65536k";
-  steps.must("mount /dev", "mount", "tmpfs", "/dev", "tmpfs", MS.NOSUID | MS.STRICTATIME, options);
-}
-
 export function fillDev(steps: Steps, { oneGroup }: { oneGroup: boolean }): void {
   for (const name of ["pts", "shm", "mqueue"]) makeDirectories(steps, `/dev/${name}`);
   const ttyGroup = oneGroup ? "" : ",gid=5"; // Debian's, and everybody's

@@ -2,20 +2,12 @@
 import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
+import { hostDevices, mountDev, reopenNullInput, seesAllDevices } from "./devices.ts";
 import { makeDirectories } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
-import {
-  cgroupsOf,
-  devicesOf,
-  hangUp,
-  type MachineFile,
-  seesAllDevices,
-  systemOf,
-  take,
-  volumeOf,
-} from "./machine_files.ts";
+import { cgroupsOf, hangUp, type MachineFile, systemOf, take, volumeOf } from "./machine_files.ts";
 import { deviceFlag, enterRoot, mountLayers } from "./root.ts";
-import { fillCgroupDirectory, fillDev, hideAndProtect, mountEmptyDev, mountProc, mountSys } from "./system_files.ts";
+import { fillCgroupDirectory, fillDev, hideAndProtect, mountProc, mountSys } from "./system_files.ts";
 import type { ContainerSpec } from "./types.ts";
 import { becomeRoot } from "./users.ts";
 
@@ -40,7 +32,7 @@ export function takeForWorld(steps: Steps, spec: ContainerSpec, machine: Machine
   const system = takeAll(systemOf(spec, machine));
   return {
     system,
-    devices: takeAll(devicesOf(spec, machine)),
+    devices: takeAll(hostDevices(steps, spec, machine)),
     cgroups: takeAll(cgroupsOf(spec)),
     volumes: takeAll(volumes),
   };
@@ -71,9 +63,10 @@ export function buildWorld(steps: Steps, spec: ContainerSpec, surroundings: Surr
   hangUpAll(taken.system);
 
   fillCgroupDirectory(steps, spec, () => hangUpAll(taken.cgroups));
-  if (!seesAllDevices(spec, machine)) mountEmptyDev(steps);
+  if (!seesAllDevices(spec, machine)) mountDev(steps, spec, machine);
   hangUpAll(taken.devices);
   fillDev(steps, { oneGroup: machine.hasOneId });
+  if (!spec.stdin) reopenNullInput(steps);
   connectStreams();
   hangUpAll(taken.volumes);
   if (!spec.privileged && !spec.unmasked) hideAndProtect(steps);

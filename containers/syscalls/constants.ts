@@ -21,7 +21,7 @@ export const O = {
 } as const;
 
 /** Kinds of files, for `mknodat`. */
-export const S = { IFIFO: 0o010000 } as const;
+export const S = { IFIFO: 0o010000, IFCHR: 0o020000 } as const;
 
 export const MS = {
   RDONLY: 1,
