@@ -50,6 +50,9 @@ export const configRetryMs = 5_000;
 /** Containers that start at once in one kubelet. */
 export const maxStartsAtOnce = 16;
 
+/** How long bundling a built-in image may take. */
+export const bundleTimeoutMs = 120_000;
+
 /** Of images, by what containers ask for: whom they run as. */
 export const maxKnownUsers = 256;
 /** Seccomp filters, one for each set of capabilities that containers have. */
@@ -114,6 +117,8 @@ export const apiRetryMs = 200;
 export const apiRetryMaxMs = 5_000;
 /** Pod workers that may wait for a lost API write: one per pod, so bounded by the pods. */
 export const maxStatusTries = 1_000_000;
+/** A heartbeat that is later than this, and than its period, is logged. */
+export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
 /** Between two looks for drivers' sockets. */

@@ -160,7 +160,15 @@ export class NodeKeeper {
     }
     if (this.#abort.signal.aborted) return;
     // A tenth of jitter keeps thousands of kubelets from beating as one.
-    this.#timer = timers.schedule(delayMs * (0.95 + random.next() * 0.1), () => void this.#beat());
+    delayMs *= 0.95 + random.next() * 0.1;
+    const dueAtMs = clock.monotonic() + delayMs;
+    this.#timer = timers.schedule(delayMs, () => {
+      const lateMs = Math.round(clock.monotonic() - dueAtMs);
+      if (lateMs > Math.max(limits.minStallMs, this.#periods.heartbeatMs)) {
+        log.warn("this kubelet stalled: its heartbeat is late", { node: this.#node.name, lateMs });
+      }
+      void this.#beat();
+    });
   }
 
   async #renew(): Promise<void> {

@@ -180,11 +180,11 @@ export class Content {
     await this.#parts.locks.exclusive(`layer-${hexOf(diffId).slice(0, 2)}`, async () => {
       const layer = await this.#noteOf(diffId);
       if (layer.implied.length === 0) return;
-      inheritDirectories(this.#parts.archives, {
+      await inheritDirectories(this.#parts.archives, {
         layer: this.layerPath(diffId),
         implied: layer.implied,
         lower: lower.map((each) => this.layerPath(each)),
-      });
+      }, () => this.#parts.disk.stat(this.#directory));
       await this.#note({ ...layer, implied: [] });
     });
   }

@@ -1,19 +1,23 @@
 import type { Archives, FileTree } from "../../platform/archives.ts";
 
+const lookupsPerTurn = 1_000;
+
 /**
  * A layer may write into a directory that it does not describe: `tmp/file` without `tmp/`. Seen through overlayfs the
  * uppermost directory says whose it is and who may write there; so it gets what the layers below say of it, or a `/tmp`
  * for everybody would be root's alone.
  * @param lower the layers below, the uppermost first
+ * @param pause yields to the event loop, which a kubelet's heartbeat shares
  */
-export function inheritDirectories(
+export async function inheritDirectories(
   archives: Archives,
   { layer, implied, lower }: {
     readonly layer: string;
     readonly implied: readonly string[];
     readonly lower: readonly string[];
   },
-): void {
+  pause: () => Promise<unknown>,
+): Promise<void> {
   const trees: FileTree[] = [];
   try {
     const target = archives.openTree(layer);
@@ -24,7 +28,9 @@ export function inheritDirectories(
       return tree;
     });
     // The deepest first: a change within a directory is one of its time.
-    for (const path of [...implied].reverse()) {
+    const perTurn = Math.ceil(lookupsPerTurn / (lower.length + 1));
+    for (const [index, path] of implied.toReversed().entries()) {
+      if (index % perTurn === perTurn - 1) await pause();
       const found = below.find((tree) => isDirectory(tree, path))?.stat(path);
       if (found != null) target.setAttributes(path, "directory", found);
     }

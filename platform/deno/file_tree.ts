@@ -62,7 +62,12 @@ export function openFileTree(directory: string): FileTree {
     throw new DiskError(kind, `Cannot ${doing} ${directory}/${shown}: ${text}`);
   };
   const root = libc.openat(-100, cString(base), readOnly, 0);
-  if (root < 0) fail("open", "");
+  try {
+    if (root < 0) fail("open", "");
+  } catch (error) {
+    library.close();
+    throw error;
+  }
   const relative = (path: string) => cString(path === "" ? "." : path);
   const absolute = (path: string) => cString(`${base}/${path}`);
   const privileged = Deno.uid() === 0;

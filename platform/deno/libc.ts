@@ -25,9 +25,20 @@ const symbols = {
 
 export type Libc = Deno.DynamicLibrary<typeof symbols>["symbols"];
 
-/** Close it when done. */
-export function openLibc(): Deno.DynamicLibrary<typeof symbols> {
-  return Deno.dlopen("libc.so.6", symbols);
+let loaded: { readonly library: Deno.DynamicLibrary<typeof symbols>; users: number } | null = null;
+
+/** Close it when done, once. Loading takes some 10 ms, so all who have it open share one copy. */
+export function openLibc(): { readonly symbols: Libc; close(): void } {
+  const shared = loaded ??= { library: Deno.dlopen("libc.so.6", symbols), users: 0 };
+  shared.users++;
+  return {
+    symbols: shared.library.symbols,
+    close() {
+      if (--shared.users > 0) return;
+      loaded = null;
+      shared.library.close();
+    },
+  };
 }
 
 /** Of the last call that failed; read at once. */

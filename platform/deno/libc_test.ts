@@ -1,0 +1,17 @@
+import { equal, notEqual } from "node:assert/strict";
+import { openLibc } from "./libc.ts";
+
+Deno.test({
+  name: "openLibc() loads the library once for all who have it open",
+  ignore: Deno.build.os !== "linux",
+  fn() {
+    const [first, second] = [openLibc(), openLibc()];
+    equal(first.symbols, second.symbols);
+    first.close();
+    equal(second.symbols.close(-1), -1); // still loaded
+    second.close();
+    const third = openLibc();
+    notEqual(third.symbols, first.symbols);
+    third.close();
+  },
+});
