@@ -81,6 +81,7 @@ async function containersOf({ spec, platform }: Entry, network: PodNetwork): Pro
     archives,
     processor: Deno.build.arch,
     programs: addOnPrograms,
+    denoEnv: Deno.env.toObject(),
     ids: idsOf(spec),
   };
 }

@@ -82,7 +82,7 @@ export function createLauncher(
   };
 
   async function withRoot(spec: ContainerSpec): Promise<ContainerSpec> {
-    if (spec.root.kind === "layers" || (await machine()).isMachineRoot) return spec;
+    if (spec.root.kind === "layers") return spec;
     const { root, mounts } = await (programs ??= gatherPrograms(platform.disk, `${directory}/machine`));
     return { ...spec, root, mounts: [...mounts, ...spec.mounts] };
   }

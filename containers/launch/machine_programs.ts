@@ -1,45 +1,63 @@
-import { type Disk, DiskError } from "../../platform/mod.ts";
-import type { ContainerSpec, MountSpec } from "./types.ts";
-
 /**
- * The machine's own files as a container's root, for whoever is not the machine's root. The kernel lays nothing over a root with
- * mounts that this user cannot take away, so the container gets a root of its own in which the machine's programs are mounted.
+ * A root that holds the host's installed programs and nothing else of it: a skeleton directory, with read-only bind mounts of
+ * the directories that packages install to.
  */
+import { type Disk, DiskError } from "../../platform/mod.ts";
+import type { MountSpec, RootSpec } from "./types.ts";
 
-/** Where programs and their libraries are. On most machines all but the first are links to it. */
-const places = ["usr", "bin", "sbin", "lib", "lib32", "lib64", "libx32", "opt", "nix", "gnu"];
-/** Of /etc: who there is, where names are asked for, which libraries and authorities there are. */
-const directories = ["etc/ssl", "etc/pki", "etc/ca-certificates", "etc/alternatives"];
-const files = ["etc/passwd", "etc/group", "etc/nsswitch.conf", "etc/ld.so.cache", "etc/ld.so.conf", "etc/services"];
+const programDirectories = ["bin", "sbin", "lib", "lib32", "lib64", "libx32", "libexec", "share"];
+/** Not /opt, /usr/local/etc or /etc/ssl/private: people keep private files there, and root in a container could read them. */
+const directories = [
+  ...["", "usr/", "usr/local/"].flatMap((prefix) => programDirectories.map((name) => prefix + name)),
+  "nix/store",
+  "gnu/store",
+  "etc/alternatives",
+  "etc/ca-certificates",
+  "etc/pki/ca-trust",
+  "etc/pki/tls/certs",
+  "etc/ssl/certs",
+].filter((name) => name !== "share" && name !== "libexec");
+/** Copied. */
+const files = ["passwd", "group", "nsswitch.conf", "ld.so.cache", "ld.so.conf", "services", "protocols", "os-release"];
 
-export type MachinePrograms = Pick<ContainerSpec, "root" | "mounts">;
+export interface MachinePrograms {
+  readonly root: RootSpec & { readonly kind: "layers" };
+  readonly mounts: readonly MountSpec[];
+}
 
-/** @param directory for what is not mounted: absolute, its own; may be there already, under running containers */
+/** A read-only bind mount of a host's path. */
+export function readOnlyMount(source: string, target: string, isFile: boolean): MountSpec {
+  return { source, target, isFile, readOnly: true, recursiveReadOnly: true, propagation: "private" };
+}
+
+/** Creates `directory/path` and its parents so that any user may enter them. */
+export async function makeSkeletonDirectory(disk: Disk, directory: string, path: string, mode = 0o755): Promise<void> {
+  await disk.mkdir(`${directory}/${path}`);
+  const parts = path.split("/");
+  for (const index of parts.keys()) {
+    await disk.setMode([directory, ...parts.slice(0, index + 1)].join("/"), index === parts.length - 1 ? mode : 0o755);
+  }
+}
+
+/** @param directory for the skeleton: absolute, its own; may be there already, under running containers */
 export async function gatherPrograms(disk: Disk, directory: string): Promise<MachinePrograms> {
   const mounts: MountSpec[] = [];
-  await disk.mkdir(`${directory}/etc`);
-  for (const name of [...places, ...directories]) {
-    const found = await disk.inspect(`/${name}`);
-    if (found?.kind === "link") {
-      const target = await disk.readLink(`/${name}`);
-      if (await disk.inspect(`${directory}/${name}`) === null) await disk.link(target, `${directory}/${name}`);
-    } else if (found?.kind === "directory") {
-      mounts.push({
-        source: `/${name}`,
-        target: `/${name}`,
-        isFile: false,
-        readOnly: true,
-        recursiveReadOnly: false,
-        propagation: "private",
-      });
-    }
+  await makeSkeletonDirectory(disk, directory, "etc");
+  for (const path of ["tmp", "var/tmp"]) await makeSkeletonDirectory(disk, directory, path, 0o1777);
+  for (const name of directories) {
+    const found = await disk.inspect(`/${name}`).catch(() => null);
+    if (found?.kind === "directory") mounts.push(readOnlyMount(`/${name}`, `/${name}`, false));
+    if (found?.kind !== "link" || await disk.inspect(`${directory}/${name}`) !== null) continue;
+    if (name.includes("/")) await makeSkeletonDirectory(disk, directory, name.slice(0, name.lastIndexOf("/")));
+    await disk.link(await disk.readLink(`/${name}`), `${directory}/${name}`);
   }
-  for (const name of files) {
+  await Promise.all(files.map(async (name) => {
     try {
-      await disk.writeFileAtomic(`${directory}/${name}`, await disk.readFile(`/${name}`));
+      await disk.writeFileAtomic(`${directory}/etc/${name}`, await disk.readFile(`/etc/${name}`));
+      await disk.setMode(`${directory}/etc/${name}`, 0o644);
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error; // Programs do without it, as they do on this machine.
+      if (!(error instanceof DiskError)) throw error; // Programs do without it, as they do on this host.
     }
-  }
+  }));
   return { root: { kind: "layers", lower: [directory] }, mounts };
 }

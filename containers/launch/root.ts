@@ -18,8 +18,8 @@ export function makeRootDirectories(steps: Steps, { directory }: ContainerSpec, 
 }
 
 function rootOf({ root, directory, privileged }: ContainerSpec): Omit<Overlay, "isRoot" | "isMapped"> {
-  const lower = root.kind === "machine" ? ["/"] : root.lower;
-  return { lower, directory, isWritable: true, flags: deviceFlag(privileged), label: layersStep };
+  if (root.kind !== "layers") throw new TypeError("The launcher turns the host's programs into layers first");
+  return { lower: root.lower, directory, isWritable: true, flags: deviceFlag(privileged), label: layersStep };
 }
 
 export function mountLayers(steps: Steps, spec: ContainerSpec, { isMachineRoot }: MachineFacts): void {

@@ -94,7 +94,7 @@ export interface MountSpec {
 export type RootSpec =
   /** An overlay over directories, the uppermost first. What is written goes to `upper/` of the container's directory. */
   | { readonly kind: "layers"; readonly lower: readonly string[] }
-  /** The machine's own programs and files, which the container sees and cannot change. */
+  /** The host's installed programs, read-only, and none of its other files. */
   | { readonly kind: "machine" };
 
 export interface ContainerSpec extends ProgramSpec {

@@ -171,21 +171,16 @@ containerTest("a container is in its cgroup, and reads its limits where programs
   }
 });
 
-containerTest(
-  "a container of the machine's own files sees them, writes beside them, and changes nothing",
-  async (world) => {
-    const file = `${world.directory}/there`;
-    Deno.writeTextFileSync(file, "machine\n");
-    const script = `cat ${file}; echo container > ${file}; cat ${file}; ls ${world.directory}/container-1/upper`;
-    const { stdout, stderr } = await world.run(["/bin/sh", "-c", script], {
-      root: { kind: "machine" },
-      mounts: [mount("/etc", "/made/here")],
-    });
-    equal(stdout, "machine\ncontainer\n");
-    ok(/levels of symbolic links/.test(stderr), stderr); // its own layer is not there once more
-    equal(Deno.readTextFileSync(file), "machine\n");
-  },
-);
+containerTest("a container of the host's programs sees no other file of the host", async (world) => {
+  const file = `${world.directory}/private`;
+  Deno.writeTextFileSync(file, "");
+  const script =
+    `ls -d ${file} /etc/shadow /etc/ssl/private /opt /root /home; echo own >/tmp/x; cat /tmp/x; test -w /usr/bin`;
+  for (const uid of [0, 1000]) {
+    const { stdout, exitCode } = await world.run(["/bin/sh", "-c", script], { root: { kind: "machine" }, uid });
+    deepEqual({ stdout, exitCode }, { stdout: "own\n", exitCode: 1 });
+  }
+});
 
 containerTest("a container whose sandbox has users of its own is root of nothing but itself", async (world) => {
   const ids = [[0, 200_000, 65_536]] as const;

@@ -2,6 +2,7 @@
  * Makes `dist/`, which is all that the npm package holds: this program as JavaScript, line by line as it is written here,
  * with declarations for those who import it. npm runs it (`prepare`) before it packs a checkout or installs a repository.
  */
+import { addOnList } from "../../cluster/addon_list.ts";
 import { manualPage } from "../../cluster/cli/man.ts";
 import { manualWords } from "../../cluster/cli/man_words.ts";
 import { verbs } from "../../cluster/cli/verbs/mod.ts";
@@ -53,10 +54,22 @@ async function build(root: string): Promise<string> {
   await write("deno.json", JSON.stringify(runtimeSettings(settings, from(files)), null, 2));
   await write("deno.lock", read("deno.lock"));
   await settleLock(target, started);
+  await bundleAddOns(root, target);
   await write("sauropod.1", manualPage(verbs, { ...manualWords, version: settings.version }));
   const id = `${settings.version}-${await digestOf(target)}`;
   await write(buildFile, id);
   return `dist: ${files.length} modules, build ${id}`;
+}
+
+/** The built-in images of add-ons: bundled here, so that an installed package needs no bundler and no network. */
+async function bundleAddOns(root: string, target: string): Promise<void> {
+  for (const [name, { program }] of Object.entries(addOnList)) {
+    if (program === undefined) continue;
+    const entry = `cluster/entry/${name}`;
+    const args = ["bundle", "--quiet", `--output=${target}/${entry}.bundle.js`, `${entry}.ts`];
+    const { success, stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
+    if (!success) throw new Error(`Cannot bundle ${entry}.ts:\n${new TextDecoder().decode(stderr)}`);
+  }
 }
 
 /** Leaves in the lock what `dist/deno.json` asks for: where the package is installed nothing may want to write to it. */

@@ -11,7 +11,7 @@ import {
   type ProgramSpec,
 } from "../../../containers/mod.ts";
 import { utf8 } from "../../../base/bytes.ts";
-import type { Archives, Clock, Disk, Log, Random, Timers } from "../../../platform/mod.ts";
+import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
 import type { ContainerEnd, ContainerProcess, Driver, Handle, Place, SandboxRecord } from "../local/driver.ts";
 import { identify, isAlive, type ProcessId } from "../local/proc.ts";
@@ -29,6 +29,7 @@ import {
   type SandboxConfig,
 } from "../types.ts";
 import { QosLevels } from "../qos_levels.ts";
+import { BuiltInRoots } from "./built_in.ts";
 import { createFilterFinder } from "./filters.ts";
 import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
@@ -52,6 +53,8 @@ export interface ContainerRuntimeConfig {
   readonly owner: string;
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
+  /** What Deno needs to find its cache when it bundles a built-in image. */
+  readonly denoEnv?: Readonly<Record<string, string>>;
   readonly processor: "x86_64" | "aarch64";
   /** Images that are part of the program, beside those that every kubelet has. */
   readonly programs?: readonly Program[];
@@ -65,6 +68,7 @@ export interface ContainerRuntimeDeps {
   readonly random: Random;
   readonly disk: Disk;
   readonly log: Log;
+  readonly processes: Processes;
   readonly launcher: Launcher & MachineMounter;
   readonly images: ImageStore;
   readonly archives: Pick<Archives, "openTree">;
@@ -89,6 +93,7 @@ class ContainerDriver implements Driver {
   readonly #config: ContainerRuntimeConfig;
   readonly #deps: ContainerRuntimeDeps;
   readonly #imageHost: ImageHost;
+  readonly #builtIn: BuiltInRoots;
   readonly #programDeps: ProgramDeps;
   readonly #usage: ProcessUsage;
   readonly #levels: QosLevels;
@@ -97,17 +102,16 @@ class ContainerDriver implements Driver {
     this.#config = config;
     this.#deps = deps;
     this.mounts = deps.launcher;
-    const { denoPath, dataDirectory, programs = [] } = config;
+    const { denoPath, dataDirectory, programs = [], denoEnv = {} } = config;
     this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
+    this.#builtIn = new BuiltInRoots({ directory: `${dataDirectory}/built-in`, denoPath, denoEnv }, deps);
     this.#usage = new ProcessUsage(deps.disk);
     this.#levels = new QosLevels(config, deps.cgroups, deps.log);
     const filters = createFilterFinder(deps.disk, config.processor);
     this.#programDeps = { ...deps, users: createUserFinder(deps.archives), filters, node: config.node };
   }
 
-  async start(): Promise<void> {
-    await this.#deps.disk.mkdir(this.#imageHost.cacheDirectory);
-  }
+  async start(): Promise<void> {}
 
   async stop(): Promise<void> {}
 
@@ -206,19 +210,20 @@ class ContainerDriver implements Driver {
     const { isolation } = config;
     if (sandbox.holder === undefined) throw new RuntimeError("failed", "the pod's sandbox has ended");
     const image = await findImage(config.image, images, this.#imageHost);
-    if (!image.builtIn) await images.hold(image.id, directory);
+    if (image.builtIn === null) await images.hold(image.id, directory);
+    const { root, mounts } = image.builtIn === null ? { ...image, mounts: [] } : await this.#builtIn.of(image.builtIn);
     const program = await planProgram(place, image, this.#programDeps);
     const group = await cgroups.create(this.#cgroupOf(sandbox, sandbox.config, place.id), isolation?.resources ?? {});
     try {
       const { pid, shimPid, ended } = await launcher.start({
         ...program.spec,
         directory,
-        root: image.root,
+        root,
         readOnlyRoot: isolation?.readOnlyRoot ?? false,
         // As with containerd, which makes each VOLUME of the image a mount of its own.
         writable: image.config.volumes.filter((path) => !config.mounts.some((each) => each.containerPath === path)),
         mounts: [
-          ...image.mounts,
+          ...mounts,
           ...await mountsOf(place, sandboxDirectory(podDirectoryOf(place), sandbox), this.#deps),
         ],
         sandboxPid: sandbox.holder.pid,

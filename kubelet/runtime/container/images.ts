@@ -1,7 +1,8 @@
-import type { ImageConfig, ImageStore, MountSpec, RootSpec, StoredImage } from "../../../containers/mod.ts";
+import type { ImageConfig, ImageStore, RootSpec, StoredImage } from "../../../containers/mod.ts";
 import { fullRepository, parseImage } from "../../../base/image_name.ts";
-import { builtInImage, type ImageHost } from "../process/images.ts";
+import { type BuiltInImage, builtInImage, type ImageHost } from "../process/images.ts";
 import { type ImageInfo, RuntimeError } from "../types.ts";
+import { inContainer } from "./built_in.ts";
 
 /** What a container is made of, wherever its image comes from. */
 export interface Found {
@@ -10,9 +11,8 @@ export interface Found {
   readonly reference: string;
   readonly root: RootSpec;
   readonly config: ImageConfig;
-  /** Of the machine, which a built-in image needs to run. */
-  readonly mounts: readonly MountSpec[];
-  readonly builtIn: boolean;
+  /** Null for a stored image. The root of a built-in one is prepared when its container starts. */
+  readonly builtIn: BuiltInImage | null;
 }
 
 const nothing = {
@@ -27,38 +27,16 @@ const nothing = {
   labels: {},
 };
 
-/**
- * Images that are part of the program see the machine's own programs, as they do in the process runtime, and Deno with
- * its module where they lie on the machine.
- */
 function foundBuiltIn(image: string, host: ImageHost): Found | null {
   const found = builtInImage(image, host);
   if (found === null) return null;
-  const module = found.entrypoint.at(-1);
-  const mount = (source: string, isFile: boolean, readOnly: boolean): MountSpec => ({
-    source,
-    target: source,
-    isFile,
-    readOnly,
-    recursiveReadOnly: false,
-    propagation: "private",
-  });
+  const { entrypoint, env } = inContainer(found);
   return {
     id: found.id,
     reference: found.id,
     root: { kind: "machine" },
-    config: {
-      ...nothing,
-      entrypoint: found.entrypoint,
-      env: Object.entries(found.env).map(([name, value]) => `${name}=${value}`),
-    },
-    mounts: module === undefined ? [] : [
-      mount(host.denoPath, true, true),
-      mount(module, true, true),
-      ...(found.sources ?? []).map((directory) => mount(directory, false, true)),
-      mount(host.cacheDirectory, false, false),
-    ],
-    builtIn: true,
+    config: { ...nothing, entrypoint, env: Object.entries(env).map(([name, value]) => `${name}=${value}`) },
+    builtIn: found,
   };
 }
 
@@ -73,8 +51,7 @@ function foundStored(image: string, { id, names, config, layers }: StoredImage):
     reference: own ?? first ?? id,
     config,
     root: { kind: "layers", lower: layers.toReversed() },
-    mounts: [],
-    builtIn: false,
+    builtIn: null,
   };
 }
 

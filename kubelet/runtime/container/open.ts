@@ -16,6 +16,8 @@ export interface ContainerParts {
   readonly processor: "x86_64" | "aarch64";
   /** Images that are part of the program, beside those that every kubelet has. */
   readonly programs?: readonly Program[];
+  /** What Deno needs to find its cache when it bundles a built-in image. */
+  readonly denoEnv?: Readonly<Record<string, string>>;
   /** Absent: the machine's. */
   readonly ids?: IdRange;
 }
@@ -24,14 +26,14 @@ type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" 
 
 /** The container runtime with all that it stands on, as this machine has it. */
 export async function openContainerRuntime(
-  config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids">,
-  { cluster, processor, programs = [], ids = "machine", ...parts }: ContainerParts,
+  config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv">,
+  { cluster, processor, programs = [], ids = "machine", denoEnv = {}, ...parts }: ContainerParts,
   deps: Deps,
 ): Promise<LocalRuntime> {
   const launcher = createLauncher(deps, { directory: `${config.dataDirectory}/launcher`, processor });
   const cgroups = await openCgroups({ ...deps, signal: (pids, signal) => launcher.signal(pids, signal) });
   for (const note of cgroups.notes) deps.log.warn(note);
-  return createContainerRuntime({ ...config, cluster, processor, programs, ids }, {
+  return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv }, {
     ...deps,
     ...parts,
     launcher,

@@ -11,6 +11,8 @@ export interface BuiltInImage {
   readonly env: Readonly<Record<string, string>>;
   /** Directories that the module imports from; absent: it imports nothing. */
   readonly sources?: readonly string[];
+  /** In a container it has the host's programs, a shell among them. */
+  readonly hasHostPrograms?: boolean;
 }
 
 /** A program of ours that a built-in image consists of. Paths are absolute. */
@@ -56,12 +58,14 @@ export function builtInImage(image: string, host: ImageHost): BuiltInImage | nul
         id: "sauropod.dev/echo@builtin",
         entrypoint: [host.denoPath, ...denoFlags, "--allow-net", "--allow-env", module("echo.ts")],
         env,
+        hasHostPrograms: true,
       };
     case "sauropod.dev/guestbook":
       return {
         id: "sauropod.dev/guestbook@builtin",
         entrypoint: [host.denoPath, ...denoFlags, "--allow-net", "--allow-env", module("guestbook.ts")],
         env,
+        hasHostPrograms: true,
       };
     case "sauropod.dev/pause":
     case "registry.k8s.io/pause":

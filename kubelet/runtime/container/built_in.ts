@@ -1,0 +1,159 @@
+/**
+ * The files of built-in images. A container gets Deno, its shared libraries and one bundle, each as a read-only bind mount
+ * in an otherwise empty root. The example images get the host's programs as well, so that `kubectl exec` finds a shell.
+ */
+import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { makeSkeletonDirectory, type MountSpec, readOnlyMount, type RootSpec } from "../../../containers/mod.ts";
+import type { Disk, Log, Processes, Timers } from "../../../platform/mod.ts";
+import { replaceFile } from "../../files.ts";
+import * as limits from "../../limits.ts";
+import type { BuiltInImage } from "../process/images.ts";
+
+export interface BuiltInConfig {
+  /** Absolute, its own. */
+  readonly directory: string;
+  readonly denoPath: string;
+  /** What `deno bundle` needs to find its cache: HOME, DENO_DIR. */
+  readonly denoEnv: Readonly<Record<string, string>>;
+}
+
+export interface BuiltInDeps {
+  readonly disk: Disk;
+  readonly processes: Processes;
+  readonly timers: Timers;
+  readonly log: Log;
+}
+
+/** What a container of a built-in image consists of. */
+export interface BuiltInRoot {
+  readonly root: RootSpec;
+  readonly mounts: readonly MountSpec[];
+}
+
+const home = "/sauropod";
+const denoInContainer = `${home}/deno`;
+const mainInContainer = `${home}/main.js`;
+
+const etcFiles = {
+  "passwd": "root:x:0:0:root:/:/sbin/nologin\nnobody:x:65534:65534:nobody:/:/sbin/nologin\n",
+  "group": "root:x:0:\nnobody:x:65534:\n",
+  "nsswitch.conf": "hosts: files dns\n",
+};
+/** Before version 2.34, glibc loads these when a name is resolved. */
+const resolverLibraries = ["libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2"];
+
+/** Entrypoint and environment with the paths that a container sees. */
+export function inContainer(image: BuiltInImage): Pick<BuiltInImage, "entrypoint" | "env"> {
+  if (image.entrypoint.length === 0) return image;
+  return {
+    entrypoint: [denoInContainer, ...image.entrypoint.slice(1, -1), mainInContainer],
+    // Deno runs without a cache where it cannot create one: nothing is shared, and nothing is written to the root.
+    env: { ...image.env, DENO_DIR: "/proc/no-cache" },
+  };
+}
+
+/** Prepares each image once in a kubelet's life, when its first container starts. */
+export class BuiltInRoots {
+  readonly #config: BuiltInConfig;
+  readonly #deps: BuiltInDeps;
+  readonly #prepared = new Map<string, Promise<readonly MountSpec[]>>();
+
+  constructor(config: BuiltInConfig, deps: BuiltInDeps) {
+    this.#config = config;
+    this.#deps = deps;
+  }
+
+  async of(image: BuiltInImage): Promise<BuiltInRoot> {
+    const module = image.entrypoint.at(-1);
+    if (module === undefined) return { root: { kind: "machine" }, mounts: [] };
+    const [libraries, program] = await Promise.all([
+      this.#once("", () => this.#prepareDeno()),
+      this.#once(module, () => this.#prepareProgram(module, image.sources ?? [])),
+    ]);
+    const mounts = [readOnlyMount(this.#config.denoPath, denoInContainer, true), ...program];
+    if (image.hasHostPrograms) return { root: { kind: "machine" }, mounts };
+    return { root: { kind: "layers", lower: [`${this.#config.directory}/root`] }, mounts: [...libraries, ...mounts] };
+  }
+
+  #once(key: string, prepare: () => Promise<readonly MountSpec[]>): Promise<readonly MountSpec[]> {
+    const prepared = this.#prepared.get(key) ?? prepare().catch((error) => {
+      this.#prepared.delete(key);
+      throw error;
+    });
+    this.#prepared.set(key, prepared);
+    return prepared;
+  }
+
+  /** Writes the skeleton. @return the shared libraries, and the loader's index of them */
+  async #prepareDeno(): Promise<MountSpec[]> {
+    const { disk } = this.#deps;
+    const root = `${this.#config.directory}/root`;
+    await makeSkeletonDirectory(disk, root, "tmp", 0o1777);
+    await makeSkeletonDirectory(disk, root, "etc");
+    for (const [name, text] of Object.entries(etcFiles)) {
+      if (await disk.stat(`${root}/etc/${name}`) === null) {
+        await replaceFile(disk, `${root}/etc/${name}`, utf8(text), 0o644);
+      }
+    }
+    // As ldd does. A static Deno lists nothing.
+    const { stdout } = await this.#runDeno(["--version"], { LD_TRACE_LOADED_OBJECTS: "1" }, "/");
+    const linked = [...stdout.matchAll(/\s(\/.*) \(0x[0-9a-f]+\)$/gm)].map(([, path = ""]) => path);
+    const libc = linked.find((path) => path.endsWith("/libc.so.6"));
+    const resolvers = libc === undefined ? [] : resolverLibraries.map((name) => `${parentOf(libc)}/${name}`);
+    const mounts: MountSpec[] = [];
+    for (const path of new Set([...linked, ...resolvers, "/etc/ld.so.cache"])) {
+      if (await disk.stat(path) !== null) mounts.push(readOnlyMount(path, path, true));
+    }
+    return mounts;
+  }
+
+  /** Running containers keep the file that they have mounted when it is replaced. */
+  async #prepareProgram(module: string, sources: readonly string[]): Promise<MountSpec[]> {
+    const { disk, log } = this.#deps;
+    const name = module.slice(module.lastIndexOf("/") + 1);
+    const directory = `${this.#config.directory}/programs`;
+    const main = `${directory}/${name}.js`;
+    await disk.mkdir(directory);
+    const install = async (bytes: Uint8Array, ...mounts: MountSpec[]) => {
+      await replaceFile(disk, main, bytes, 0o644);
+      return [readOnlyMount(main, mainInContainer, true), ...mounts];
+    };
+    const importOf = (path: string) => utf8(`import ${JSON.stringify(`file://${encodeURI(path)}`)};\n`);
+    if (sources.length === 0) {
+      // It imports nothing: a copy will do, which any user may read.
+      await replaceFile(disk, `${directory}/${name}`, await disk.readFile(module), 0o644);
+      return await install(importOf(`${home}/${name}`), readOnlyMount(`${directory}/${name}`, `${home}/${name}`, true));
+    }
+    const packaged = module.replace(/\.[jt]s$/, ".bundle.js");
+    if (await disk.stat(packaged) !== null) return await install(await disk.readFile(packaged));
+    const { code, stdout, stderr } = await this.#runDeno(
+      ["bundle", "--quiet", "--no-check", module],
+      this.#config.denoEnv,
+      parentOf(module),
+    );
+    if (code === 0) return await install(utf8(stdout));
+    // Deno downloads its bundler at first use, which fails offline.
+    log.warn("cannot bundle a built-in image: mounting its source directories read-only", { module, error: stderr });
+    return await install(importOf(module), ...sources.map((source) => readOnlyMount(source, source, false)));
+  }
+
+  async #runDeno(args: readonly string[], env: Readonly<Record<string, string>>, cwd: string) {
+    const { processes, timers } = this.#deps;
+    const child = processes.spawn(this.#config.denoPath, { args, env, cwd, stdin: "null", ownGroup: false });
+    const timer = timers.schedule(limits.bundleTimeoutMs, () => child.kill("SIGKILL"));
+    try {
+      const [stdout, stderr, { code }] = await Promise.all([textOf(child.stdout), textOf(child.stderr), child.exited]);
+      return { code, stdout, stderr };
+    } finally {
+      timer.cancel();
+    }
+  }
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/"));
+}
+
+async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
+  return fromUtf8(concatBytes(await Array.fromAsync(stream)));
+}
