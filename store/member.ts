@@ -15,6 +15,7 @@ import { type Replica, type ReplicaTesting, startReplica } from "./replica/mod.t
 import { ClientServer } from "./serve.ts";
 import { SpaceWarden } from "./space_warden.ts";
 import type { Store, StoreStatus } from "./types.ts";
+import type { WatermarkConfig } from "./wal/watermark.ts";
 import { decodeCommand, encodeCommand, WireError } from "./wire.ts";
 
 export interface MemberConfig {
@@ -25,6 +26,8 @@ export interface MemberConfig {
   /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
   readonly join?: boolean;
   readonly dataDirectory: string;
+  /** Makes the member refuse to start from a log that was lost or rolled back. */
+  readonly watermark?: WatermarkConfig;
   /** Required unless the addresses are unix sockets. */
   readonly tls?: TlsIdentity;
   readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };

@@ -6,3 +6,4 @@ export { createLocalStore, type LocalStore, type LocalStoreDeps } from "./local.
 export { type Member, type MemberConfig, startMember } from "./member.ts";
 export { connectStore, type RemoteStoreConfig, type RemoteStoreDeps } from "./remote.ts";
 export * from "./backup/mod.ts";
+export { allowEmptyStart, type WatermarkConfig } from "./wal/watermark.ts";

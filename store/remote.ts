@@ -34,6 +34,8 @@ export interface RemoteStoreConfig {
   readonly watchAt?: "leader" | "first";
   /** These members alone answer, whoever leads: others that they know of are not looked for. */
   readonly only?: boolean;
+  /** Asked while no leader can be reached: all of `endpoints` may have been replaced by now. */
+  readonly currentEndpoints?: () => readonly Address[];
   readonly tls?: TlsIdentity;
   /** How long a call may take, waiting for a leader included. */
   readonly requestTimeoutMs?: number;
@@ -64,6 +66,7 @@ class RemoteStore implements Store {
   readonly #timeoutMs: number;
   readonly #watchRoute: Route;
   readonly #only: boolean;
+  readonly #currentEndpoints: (() => readonly Address[]) | undefined;
   /** Woken when a link or the leader changes. */
   readonly #waiting = new Set<() => void>();
   #leader: LeaderNews | null = null;
@@ -77,6 +80,7 @@ class RemoteStore implements Store {
     this.#timeoutMs = config.requestTimeoutMs ?? storeLimits.requestTimeoutMs;
     this.#watchRoute = config.watchAt === "first" ? "any" : "leaderOrAny";
     this.#only = config.only ?? false;
+    this.#currentEndpoints = config.currentEndpoints;
     this.#tls = config.tls;
     for (const endpoint of config.endpoints) this.#connect(endpoint);
   }
@@ -294,6 +298,7 @@ class RemoteStore implements Store {
   }
 
   #knowsLeader(): boolean {
+    if (this.#currentEndpoints !== undefined && this.#links.every((link) => link.news === null)) return false;
     const { leaderId = "" } = this.#leader ?? {};
     return leaderId === "" || this.#links.some((link) => link.news?.memberId === leaderId);
   }
@@ -309,6 +314,7 @@ class RemoteStore implements Store {
 
   async #meetMembers(): Promise<void> {
     try {
+      if (!this.#closed) { for (const endpoint of this.#currentEndpoints?.() ?? []) this.#connect(endpoint); }
       for (const { clientAddress } of await this.#askOf("any", methods.memberList)) {
         if (this.#closed || this.#links.length >= storeLimits.clientEndpointsMax) break;
         this.#connect(clientAddress);

@@ -72,6 +72,30 @@ export class SimDisk {
     this.#file(path).flipBit(offset, bit);
   }
 
+  /** The files of a directory as a reader would see them now: a backup. */
+  copyFiles(directory: string): Map<string, Uint8Array> {
+    const node = this.#find(directory);
+    const entries = node?.kind === "directory" ? [...node.entries] : [];
+    return new Map(
+      entries.flatMap(([name, file]) =>
+        file.kind === "file" ? [[name, file.current.slice(0, file.current.length)]] : []
+      ),
+    );
+  }
+
+  /** Durably makes `files` all that an existing directory holds: a backup is restored, or the data are lost. */
+  replaceFiles(directory: string, files: ReadonlyMap<string, Uint8Array>): void {
+    const node = this.#directory(directory);
+    for (const name of [...node.entries.keys()]) node.unlink(name);
+    for (const [name, bytes] of files) {
+      const file = new FileNode();
+      file.apply({ kind: "write", offset: 0, bytes });
+      file.sync();
+      node.link(name, file);
+    }
+    node.sync();
+  }
+
   /** What a reader would see now, without waiting. */
   peek(path: string): Uint8Array | null {
     const node = this.#find(path);

@@ -1,3 +1,5 @@
 export { type BackupSummary, readBackup } from "./format.ts";
 export { readState, type RestoredState, seedMember } from "./restore.ts";
 export { saveBackup } from "./save.ts";
+export type { SeedState } from "./restore.ts";
+export { inspectMember, type MemberHealth, readSurvivor } from "./survivor.ts";

@@ -11,13 +11,17 @@ import { backupBlocks, type BackupSummary, readBackup } from "./format.ts";
  * Added to the backup's revision. More than any store writes in between, so that no revision that a client has seen since
  * the backup is ever used twice; all of them count as compacted. etcd's `--bump-revision` is given the same by its guide.
  */
-const revisionBump = 1_000_000_000;
+export const revisionBump = 1_000_000_000;
 
-export interface RestoredState {
+export interface RestoredState extends SeedState {
   readonly summary: BackupSummary;
+}
+
+/** What the members of a new cluster begin with. */
+export interface SeedState {
   /** The restored store's revision, and the oldest one that can be watched from. */
   readonly revision: number;
-  /** The state machine's snapshot, read from the backup once more each time: neither is ever in memory as a whole. */
+  /** The state machine's snapshot. A backup is read once more each time, so that it is never in memory as a whole. */
   readonly parts: () => AsyncIterable<Uint8Array>;
 }
 
@@ -63,7 +67,7 @@ export async function seedMember(
     readonly dataDirectory: string;
     readonly segmentBytes?: number;
   },
-  { parts }: RestoredState,
+  { parts }: SeedState,
   disk: Disk,
 ): Promise<void> {
   const { clusterId, id, memberIds, dataDirectory } = member;

@@ -1,4 +1,4 @@
-import { invariant } from "../../base/assert.ts";
+import { BugError, invariant } from "../../base/assert.ts";
 import { BytePool } from "../../base/byte_pool.ts";
 import type { Overflow, Place } from "../../base/overflow.ts";
 import type { Entry, LogIndex, SnapshotContent, SnapshotPoint, Term } from "./messages.ts";
@@ -212,7 +212,9 @@ export class RaftLog {
 
   commitTo(index: LogIndex): void {
     if (index <= this.#committed) return;
-    invariant(index <= this.lastIndex, `commit ${index} is beyond the last entry ${this.lastIndex}: the log was lost`);
+    if (index > this.lastIndex) {
+      throw new LostLogError(`commit ${index} is beyond the last entry ${this.lastIndex}: the log was lost`);
+    }
     this.#committed = index;
   }
 
@@ -290,3 +292,6 @@ export class RaftLog {
     this.#settled = Math.max(this.#settled, index);
   }
 }
+
+/** The leader counts on entries that this member acknowledged and no longer has. */
+export class LostLogError extends BugError {}

@@ -24,3 +24,5 @@ export const defaultLogResidentBytes = 256 * 1024;
 export const retainedShare = 0.5;
 /** Making a snapshot holds the event loop for about so long at a time. */
 export const snapshotTurnMs = 5;
+/** How often a running member moves its watermark up to its log. */
+export const watermarkIntervalMs = 250;

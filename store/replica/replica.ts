@@ -3,14 +3,16 @@ import type { Timer } from "../../platform/mod.ts";
 import { Transport } from "../peer/transport.ts";
 import { type ConfigurationChange, isVoter } from "../raft/configuration.ts";
 import { raftLimits } from "../raft/limits.ts";
+import { LostLogError } from "../raft/log.ts";
 import { majorityQuorum } from "../raft/quorum.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../raft/mod.ts";
 import { type ClusterMember, StoreError } from "../types.ts";
 import { segmentBytes as defaultSegmentBytes } from "../wal/limits.ts";
 import { openStorage, type Storage } from "../wal/open.ts";
+import { lostForGood, readWatermark, Watermark } from "../wal/watermark.ts";
 import { Applier } from "./applier.ts";
 import { Leadership } from "./leadership.ts";
-import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections } from "./limits.ts";
+import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections, watermarkIntervalMs } from "./limits.ts";
 import { ReadyLoop } from "./ready_loop.ts";
 import { Requests } from "./requests.ts";
 import { configurationAtStart, Roster } from "./roster.ts";
@@ -36,7 +38,7 @@ export async function startReplica<R>(
     configuration: configurationAtStart(config),
     identity: { clusterId: config.clusterId, memberId: config.id },
     segmentBytes: config.segmentBytes ?? defaultSegmentBytes,
-  });
+  }, config.watermark === undefined ? 0 : await readWatermark(deps.disk, config.watermark));
   if (storage.tornBytes > 0) deps.log.info("cut off a write that a crash tore", { bytes: storage.tornBytes });
   const replica = new RunningReplica(config, machine, deps, testing, storage);
   full = () => replica.diskFull();
@@ -56,6 +58,7 @@ class RunningReplica<R> implements Replica<R> {
   readonly #fullListeners = new Set<() => void>();
   readonly #noteListeners = new Set<(from: string, note: Uint8Array) => void>();
   #timer: Timer | null = null;
+  #watermark: Watermark | null = null;
 
   constructor(
     config: ReplicaConfig,
@@ -129,8 +132,10 @@ class RunningReplica<R> implements Replica<R> {
     const { roster, transport, storage, raft, deps } = this.#state;
     roster.meet(transport);
     try {
+      await this.#openWatermark();
       await transport.start();
     } catch (error) {
+      await this.#watermark?.close(storage.wal.lastFrame);
       await storage.wal.close();
       throw error;
     }
@@ -140,6 +145,14 @@ class RunningReplica<R> implements Replica<R> {
     if (voters.length === 1 && outgoing.length === 0) raft.campaign(); // nobody to wait for
     this.#loop.pump();
     this.#schedule();
+  }
+
+  /** A frame of its own for each start, before any vote: every copy of the log from an earlier run then ends too early. */
+  async #openWatermark(): Promise<void> {
+    const { config, deps, storage: { wal, restored } } = this.#state;
+    if (config.watermark === undefined) return;
+    await wal.append([{ kind: "hardState", hardState: restored.hardState }]);
+    this.#watermark = await Watermark.open(deps.disk, config.watermark.path, wal.lastFrame);
   }
 
   // ---- time ---------------------------------------------------------------------------------------------------
@@ -164,6 +177,8 @@ class RunningReplica<R> implements Replica<R> {
     if (!this.#loop.stuck) state.raft.tick();
     state.transport.tick();
     this.#requests.tick(tick);
+    const watermarkTicks = Math.ceil(watermarkIntervalMs / state.config.timers.tickMs);
+    if (tick % watermarkTicks === 0) this.#watermark?.advance(state.storage.wal.lastFrame);
     if (state.roster.hasLeft(tick)) this.#leave();
   }
 
@@ -261,11 +276,15 @@ class RunningReplica<R> implements Replica<R> {
     if (this.#state.phase === "stopped") return;
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.#state.deps.log.error("the member stops", { error: error.message });
-    void this.#release(error.message);
-    this.#settleFailed(error);
+    const isLost = error instanceof LostLogError && this.#watermark !== null;
+    const released = this.#release(error.message, isLost);
+    if (!isLost) return this.#settleFailed(error);
+    // Only once the watermark says so: the process ends on this, and the next one must refuse to start.
+    const message = `Cannot use the log at ${this.#state.config.dataDirectory}: ${error.message}`;
+    void released.then(() => this.#settleFailed(new StoreError("Corrupt", message)));
   }
 
-  async #release(why: string): Promise<void> {
+  async #release(why: string, isLost = false): Promise<void> {
     const { transport, storage } = this.#state;
     this.#state.phase = "stopped";
     this.#timer?.cancel();
@@ -273,6 +292,9 @@ class RunningReplica<R> implements Replica<R> {
     this.#requests.failAll(why);
     await transport.close();
     await storage.wal.close().catch(() => {}); // the disk may be what failed
+    const watermark = this.#watermark;
+    this.#watermark = null;
+    await watermark?.close(isLost ? lostForGood : storage.wal.lastFrame);
   }
 }
 

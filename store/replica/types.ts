@@ -3,6 +3,7 @@ import type { Address, Clock, Disk, Log, Metrics, Network, Random, Timers, TlsId
 import type { ConfigurationChange } from "../raft/configuration.ts";
 import type { RaftConfig, RaftCore, RaftStatus } from "../raft/mod.ts";
 import type { ClusterMember } from "../types.ts";
+import type { WatermarkConfig } from "../wal/watermark.ts";
 
 /** The replicated state machine: deterministic, synchronous. Index and term of snapshots are the replica's affair. */
 export interface Machine<R> {
@@ -33,6 +34,8 @@ export interface ReplicaConfig {
   /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
   readonly join?: boolean;
   readonly dataDirectory: string;
+  /** Makes the member refuse to start from a log that was lost or rolled back. */
+  readonly watermark?: WatermarkConfig;
   /** Required unless peer addresses are unix sockets. */
   readonly tls?: TlsIdentity;
   readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };

@@ -1,4 +1,4 @@
-import { type Disk, DiskError } from "../../platform/mod.ts";
+import type { Disk } from "../../platform/mod.ts";
 import type { Configuration } from "../raft/configuration.ts";
 import type { Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
 import { StoreError } from "../types.ts";
@@ -6,6 +6,7 @@ import { type ChainPoint, chainStart, decodeSegment, encodeFrame, type SegmentCo
 import { firstSegmentBytes } from "./limits.ts";
 import { LogReplay } from "./recovery.ts";
 import { SnapshotFiles } from "./snapshot_files.ts";
+import { syncAncestors } from "./sync_ancestors.ts";
 import {
   fillZeros,
   openingRecords,
@@ -17,6 +18,7 @@ import {
   type WalOptions,
   zeroedFile,
 } from "./wal.ts";
+import { checkWatermark } from "./watermark.ts";
 
 export interface Storage {
   readonly wal: Wal;
@@ -35,23 +37,28 @@ export interface Storage {
   readonly tornBytes: number;
 }
 
+export type LogLocation = Pick<WalOptions, "disk" | "directory" | "identity">;
+
 const segmentPattern = /^([0-9]{16})\.wal$/;
 const noSnapshot: SnapshotPoint = { index: 0, term: 0 };
 
 /**
  * Opens a member's data directory, making it if it is new. What a crash left half-written is cut off; damage to what had
  * been synced is refused.
+ * @param watermark the frame that the log must reach
  * @throws StoreError Corrupt
  */
-export async function openStorage(options: WalOptions): Promise<Storage> {
+export async function openStorage(options: WalOptions, watermark = 0): Promise<Storage> {
   const { disk, directory } = options;
   await disk.mkdir(directory);
   const snapshots = new SnapshotFiles(disk, directory);
-  const segments = await listSegments(disk, directory);
+  const { segments, others } = await listSegments(disk, directory);
+  for (const name of others) if (sparePattern.test(name)) await disk.remove(`${directory}/${name}`);
   await snapshots.clean();
   const replay = new LogReplay();
   if (segments.length === 0) {
     if ((await snapshots.list()).length > 0) throw corrupt(directory, "snapshots but no log");
+    checkWatermark(directory, 0, watermark);
     await syncAncestors(disk, directory);
     const wal = await createWal(options);
     const restored = { hardState: replay.hardState, snapshot: noSnapshot, snapshotData: null, entries: [] };
@@ -59,26 +66,40 @@ export async function openStorage(options: WalOptions): Promise<Storage> {
   }
   const last = await replaySegments(options, segments, replay);
   const snapshot = await chooseSnapshot(directory, snapshots, replay);
+  checkWatermark(directory, last.chain.sequence, watermark);
   const wal = await reopenWal(options, segments, last, replay);
   const { tail, end, size } = last;
   const tornBytes = tail === "torn" ? size - end : 0;
   return { wal, snapshots, restored: snapshot, firstConfiguration: replay.configuration, tornBytes };
 }
 
-/** And removes what is none. */
-async function listSegments(disk: Disk, directory: string): Promise<Segment[]> {
+/** What `openStorage` would restore, without changing anything; null without a log. @throws StoreError Corrupt */
+export async function readStorage(
+  location: LogLocation,
+): Promise<{ readonly restored: Storage["restored"]; readonly lastFrame: number } | null> {
+  const { disk, directory } = location;
+  if (await disk.stat(directory) === null) return null;
+  const { segments } = await listSegments(disk, directory);
+  if (segments.length === 0) return null;
+  const replay = new LogReplay();
+  const last = await replaySegments(location, segments, replay);
+  const restored = await chooseSnapshot(directory, new SnapshotFiles(disk, directory), replay);
+  return { restored, lastFrame: last.chain.sequence };
+}
+
+async function listSegments(disk: Disk, directory: string): Promise<{ segments: Segment[]; others: string[] }> {
   const segments: Segment[] = [];
+  const others: string[] = [];
   for (const name of await disk.list(directory)) {
-    const path = `${directory}/${name}`;
     const digits = segmentPattern.exec(name)?.[1];
-    if (digits !== undefined) segments.push({ number: Number(digits), path, lastIndex: 0, bytes: 0 });
-    else if (sparePattern.test(name)) await disk.remove(path);
+    if (digits === undefined) others.push(name);
+    else segments.push({ number: Number(digits), path: `${directory}/${name}`, lastIndex: 0, bytes: 0 });
   }
-  return segments; // names are sorted, and so padded that the numbers are too
+  return { segments, others }; // names are sorted, and so padded that the numbers are too
 }
 
 async function replaySegments(
-  options: WalOptions,
+  options: LogLocation,
   segments: readonly Segment[],
   replay: LogReplay,
 ): Promise<SegmentContent & { size: number }> {
@@ -112,7 +133,7 @@ async function replaySegments(
 }
 
 /** A segment exists under its name only with its first frame synced, so that frame must be there. */
-function checkIdentity(options: WalOptions, segment: Segment, content: SegmentContent): void {
+function checkIdentity(options: LogLocation, segment: Segment, content: SegmentContent): void {
   const first = content.frames[0]?.[0];
   if (first?.kind !== "segmentStart") throw corrupt(segment.path, "its first frame is damaged");
   const { clusterId, memberId, segment: number } = first.start;
@@ -145,22 +166,6 @@ async function chooseSnapshot(
   const entries = replay.entriesAfter(noSnapshot);
   if (entries === null) throw corrupt(directory, "no readable snapshot that the log joins");
   return { hardState, snapshot: noSnapshot, snapshotData: null, entries };
-}
-
-/**
- * A new directory is as durable as the name it has in its parent, and so on up. Before the first segment every one is
- * synced: an earlier start may have made them and died. One that we may not open was not made by us.
- */
-async function syncAncestors(disk: Disk, directory: string): Promise<void> {
-  for (let path = directory; path !== ""; path = path.slice(0, path.lastIndexOf("/"))) {
-    const parent = path.slice(0, Math.max(path.startsWith("/") ? 1 : 0, path.lastIndexOf("/"))) || ".";
-    try {
-      await disk.syncDirectory(parent);
-    } catch (error) {
-      if (!(error instanceof DiskError && error.kind === "permission")) throw error;
-    }
-    if (!path.includes("/")) return;
-  }
 }
 
 async function createWal(options: WalOptions): Promise<Wal> {

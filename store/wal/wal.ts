@@ -83,6 +83,11 @@ export class Wal {
     return this.#segments.length;
   }
 
+  /** The number of the last frame that is durable. */
+  get lastFrame(): number {
+    return this.#chain.sequence;
+  }
+
   /** Durable when it resolves. */
   append(records: readonly WalRecord[]): Promise<void> {
     this.#tail = this.#tail.then(() => this.#append(records));

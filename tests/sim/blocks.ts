@@ -6,6 +6,7 @@ export interface Totals {
   /** Terms that had a leader. */
   leaders: number;
   changes: number;
+  lostDisks: number;
 }
 
 export interface BlocksOptions {
@@ -28,7 +29,7 @@ export interface BlocksResult {
   readonly cpuSeconds: number;
 }
 
-export const noTotals: Totals = { operations: 0, crashes: 0, partitions: 0, leaders: 0, changes: 0 };
+export const noTotals: Totals = { operations: 0, crashes: 0, partitions: 0, leaders: 0, changes: 0, lostDisks: 0 };
 
 /** What a block's process says at its end, on a line of its own. */
 export interface BlockReport extends Totals {

@@ -26,6 +26,9 @@ interface Place {
   life: number;
   /** It was removed from the cluster, or its log has rotted: it never starts again. */
   gone: boolean;
+  /** It has started at least once since `backup` was taken, or at all while there is none. */
+  hasRun: boolean;
+  backup: ReadonlyMap<string, Uint8Array> | null;
 }
 
 export function placeOf(id: string) {
@@ -51,8 +54,10 @@ export class SimCluster {
   crashes = 0;
   /** Who belongs to the cluster in the end. */
   expected: readonly string[] = memberIds;
-  /** The member whose log has rotted; one in an experiment. */
+  /** The member whose log has rotted, or was lost or rolled back; one in an experiment. */
   rotted: string | null = null;
+  /** The same member where its log was lost or rolled back: it must never start again. */
+  forgetful: string | null = null;
   /** A start that failed for a reason that is no fault of the swarm's. */
   problem: string | null = null;
 
@@ -67,7 +72,15 @@ export class SimCluster {
   #place(id: string): Place {
     const known = this.#places.get(id);
     if (known !== undefined) return known;
-    const place = { host: this.#world.host(id), member: null, data: null, life: 0, gone: false };
+    const place = {
+      host: this.#world.host(id),
+      member: null,
+      data: null,
+      life: 0,
+      gone: false,
+      hasRun: false,
+      backup: null,
+    };
     this.#places.set(id, place);
     return place;
   }
@@ -117,6 +130,8 @@ export class SimCluster {
     }).then(
       (member) => {
         if (place.life !== life || !place.host.running) return;
+        if (this.forgetful === id) this.problem ??= `${id} has started on a log that was lost or rolled back`;
+        place.hasRun = true;
         place.member = member;
         void member.failed.then((error) => this.#stopped(id, life, error));
       },
@@ -138,6 +153,7 @@ export class SimCluster {
     const config = { clusterId: "sim", id, members, join: !first, dataDirectory: directory, timers };
     return {
       ...config,
+      ...(this.#hasWatermarks ? { watermark: { path: "/members/watermark", expectsLog: false } } : {}),
       snapshotEntries,
       segmentBytes,
       hashCheckIntervalMs,
@@ -183,6 +199,27 @@ export class SimCluster {
     if (path === undefined || used < 0) return;
     this.rotted = id;
     place.host.disk.flipBit(path, this.#world.random.int(used + 1), this.#world.random.int(8));
+  }
+
+  /** Mutants run without: a watermark would stop them before the checkers can show what they do. */
+  get #hasWatermarks(): boolean {
+    return this.#swarm.forgetShare > 0 && this.#mutant === null;
+  }
+
+  /** Sometimes backs the crashed member's data up, restores that backup, or loses them. */
+  mayForget(id: string): void {
+    const place = this.#places.get(id);
+    if (!this.#hasWatermarks || this.rotted !== null || place === undefined || place.gone || !place.hasRun) return;
+    const { random } = this.#world;
+    const { disk } = place.host;
+    if (random.next() >= this.#swarm.forgetShare) return;
+    if (place.backup === null && random.int(3) > 0) {
+      place.backup = disk.copyFiles(directory);
+      place.hasRun = false;
+      return;
+    }
+    disk.replaceFiles(directory, place.backup ?? new Map());
+    this.rotted = this.forgetful = id;
   }
 
   #failpoint(id: string, life: number, name: FailpointName): void {

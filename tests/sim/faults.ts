@@ -124,6 +124,7 @@ export class Faults {
     for (const id of victims) {
       this.#cluster.crash(id, { silent, keepDisk });
       if (victims.length === 1 && random.next() < this.#swarm.rotShare) this.#cluster.rot(id);
+      this.#cluster.mayForget(id);
       this.#world.schedule(this.#upTo(this.#swarm.downMsMax), () => this.#cluster.start(id));
     }
   }

@@ -24,6 +24,8 @@ export interface SimReport {
   readonly watchResumed: number;
   /** Changes of members that were made. */
   readonly changes: number;
+  /** Members whose data were lost or rolled back. */
+  readonly lostDisks: number;
   readonly tasks: number;
   readonly virtualMs: number;
   readonly traceHash: string;
@@ -144,6 +146,7 @@ async function runIn(world: World, swarm: Swarm, mutant: MutantName | null): Pro
     committed: observer.committedIndex,
     watchResumed: watchers.reduce((sum, watcher) => sum + watcher.resumed, 0),
     changes: faults.changes,
+    lostDisks: cluster.forgetful === null ? 0 : 1,
     tasks: world.executed,
     virtualMs: world.nowMs,
     traceHash: world.traceHash(),

@@ -15,6 +15,7 @@ Deno.test(`the store simulator passes seeds 1 to ${seeds}: safe under faults, li
   const { operations, crashes, partitions, leaders, changes } = totals;
   ok(operations > 50 * seeds && crashes > seeds && leaders > 2 * seeds, "the seeds did something");
   ok(partitions > seeds / 2 && changes > seeds / 2, "also to links and members");
+  ok(totals.lostDisks > seeds / 25, "and to disks");
 });
 
 Deno.test("runSeed() does the same for the same seed, to the last task, and something else for another", async () => {

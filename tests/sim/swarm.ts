@@ -43,6 +43,8 @@ export interface Swarm {
   readonly writeErrorRate: number;
   /** Share of crashes after which a bit of one member's log has rotted; at most one member an experiment. */
   readonly rotShare: number;
+  /** Share of crashes after which one member's data are gone or rolled back; 0: the members run without watermarks. */
+  readonly forgetShare: number;
 }
 
 export function drawSwarm(seed: number): Swarm {
@@ -89,6 +91,7 @@ export function drawSwarm(seed: number): Swarm {
     diskFullMsMax: between(random, 20, 500),
     writeErrorRate: some(0.1, 0.002),
     rotShare: some(0.15, 0.3),
+    forgetShare: some(0.3, 1),
   };
 }
 

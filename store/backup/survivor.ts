@@ -1,0 +1,67 @@
+import { DiskError } from "../../platform/mod.ts";
+import { Directory } from "../directory.ts";
+import { createMachine } from "../front.ts";
+import { intervalOf } from "../mvcc/interval.ts";
+import { isTombstone } from "../mvcc/key_index.ts";
+import { SettledSnapshot } from "../mvcc/snapshot.ts";
+import { noConfiguration } from "../raft/configuration.ts";
+import type { SnapshotPoint } from "../raft/messages.ts";
+import { type KeyValue, StoreError } from "../types.ts";
+import { type LogLocation, readStorage } from "../wal/open.ts";
+import { checkWatermark, readWatermark, type WatermarkConfig } from "../wal/watermark.ts";
+import { decodeCommand } from "../wire.ts";
+import { revisionBump, type SeedState } from "./restore.ts";
+
+/** Reads a member's data directory without changing it, to begin a new cluster from it. */
+
+export interface MemberHealth {
+  /** Why the member would refuse to start; null: it would not. */
+  readonly problem: string | null;
+  /** Its last entry; null: the log cannot be read, or is empty. A log that was rolled back can be read. */
+  readonly last: SnapshotPoint | null;
+}
+
+export async function inspectMember(location: LogLocation, watermark: WatermarkConfig): Promise<MemberHealth> {
+  let last: SnapshotPoint | null = null;
+  try {
+    // Before the log: a member that runs meanwhile only moves its log further ahead.
+    const reached = await readWatermark(location.disk, watermark);
+    const storage = await readStorage(location);
+    const end = storage?.restored.entries.at(-1) ?? storage?.restored.snapshot;
+    if (end !== undefined && end.index > 0) last = { index: end.index, term: end.term };
+    checkWatermark(location.directory, storage?.lastFrame ?? 0, reached);
+    return { problem: null, last };
+  } catch (error) {
+    if (!(error instanceof StoreError || error instanceof DiskError)) throw error;
+    return { problem: error.message, last };
+  }
+}
+
+/**
+ * The state after all entries of the log, also those that the member did not know to be committed: a follower hears of
+ * a commit after the client does. @throws StoreError Corrupt, DiskError
+ */
+export async function readSurvivor(location: LogLocation): Promise<SeedState & { readonly keys: number }> {
+  const storage = await readStorage(location);
+  if (storage === null) throw new StoreError("Corrupt", `Cannot use the log at ${location.directory}: it is missing`);
+  const { snapshotData, entries } = storage.restored;
+  const { machine, mvcc } = createMachine(decodeCommand);
+  if (snapshotData !== null) machine.restore(new Directory(noConfiguration).restore(snapshotData, noConfiguration));
+  for (const { kind, index, data } of entries) if (kind === "command") machine.apply(index, data);
+  // From the index: an alarm would refuse a range.
+  const kvs: KeyValue[] = [];
+  mvcc.index.forRange(intervalOf(Uint8Array.of(0), Uint8Array.of(0)), ({ latest }) => {
+    if (!isTombstone(latest)) kvs.push(latest);
+  });
+  const leases = new Map(mvcc.leases.ids().map((id) => [id, mvcc.leases.ttlSeconds(id) ?? 0]));
+  const revision = mvcc.revision + revisionBump;
+  async function* parts(): AsyncGenerator<Uint8Array> {
+    const snapshot = new SettledSnapshot({ revision, leases });
+    for (const kv of kvs) {
+      const part = snapshot.add(kv);
+      if (part !== null) yield part;
+    }
+    yield snapshot.end();
+  }
+  return { revision, parts, keys: kvs.length };
+}

@@ -1,0 +1,98 @@
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { type Disk, DiskError, type DiskFile } from "../../platform/mod.ts";
+import { StoreError } from "../types.ts";
+import { digits } from "./snapshot_files.ts";
+import { syncAncestors } from "./sync_ancestors.ts";
+
+/**
+ * A file outside a member's data directory that holds the number of a WAL frame known to be durable. A log that ends
+ * before it was lost or rolled back, and with it votes and acknowledgements that others count on. The file is written
+ * after the frame is synced, so it may lag but never accuses a log that is whole.
+ */
+export interface WatermarkConfig {
+  readonly path: string;
+  /** The member has run before: it must have a log even if this file is missing too, or was never written. */
+  readonly expectsLog: boolean;
+}
+
+/** No log reaches it: the member refuses every later start. */
+export const lostForGood = Number.MAX_SAFE_INTEGER;
+
+function encode(frame: number): Uint8Array {
+  return utf8(`SWw1 ${digits(frame)}\n`);
+}
+
+/** The frame that the log must reach; 0: the member may begin without a log. */
+export async function readWatermark(disk: Disk, { path, expectsLog }: WatermarkConfig): Promise<number> {
+  if (await disk.stat(path) === null) return expectsLog ? 1 : 0;
+  // A damaged file still shows that the member has run.
+  return Number(/^SWw1 ([0-9]{16})\n$/.exec(fromUtf8(await disk.readFile(path)))?.[1] ?? 1);
+}
+
+/** @param lastFrame 0 without a log @throws StoreError Corrupt */
+export function checkWatermark(directory: string, lastFrame: number, watermark: number): void {
+  if (lastFrame >= watermark) return;
+  const what = lastFrame === 0
+    ? "it is missing, although this member has run before"
+    : watermark === lostForGood
+    ? "it lacks entries that this member had acknowledged"
+    : `it was rolled back: it ends at frame ${lastFrame}, and had reached frame ${watermark}`;
+  throw new StoreError("Corrupt", `Cannot use the log at ${directory}: ${what}`);
+}
+
+/** Lets a member that was just added begin without a log. Does nothing for one that has run. */
+export async function allowEmptyStart(disk: Disk, path: string): Promise<void> {
+  if (await disk.stat(path) === null) await create(disk, path, 0);
+}
+
+async function create(disk: Disk, path: string, frame: number): Promise<void> {
+  const directory = path.slice(0, path.lastIndexOf("/"));
+  await disk.mkdir(directory);
+  await syncAncestors(disk, directory);
+  await disk.writeFileAtomic(path, encode(frame));
+}
+
+/** Overwrites the file in place, within one sector: that needs no space and cannot tear. */
+export class Watermark {
+  readonly #file: DiskFile;
+  #frame: number;
+  #writing: Promise<void> | null = null;
+
+  private constructor(file: DiskFile, frame: number) {
+    this.#file = file;
+    this.#frame = frame;
+  }
+
+  /** Resolves when `frame` is durable. @throws DiskError */
+  static async open(disk: Disk, path: string, frame: number): Promise<Watermark> {
+    if ((await disk.stat(path))?.size !== encode(frame).length) await create(disk, path, frame);
+    const file = await disk.open(path, {});
+    try {
+      await write(file, frame);
+    } catch (error) {
+      file.close();
+      throw error;
+    }
+    return new Watermark(file, frame);
+  }
+
+  /** In the background. A call while a write is under way, or a write that fails, is made up for by the next call. */
+  advance(frame: number): void {
+    if (frame <= this.#frame || this.#writing !== null) return;
+    this.#writing = write(this.#file, frame).then(() => void (this.#frame = frame), (error) => {
+      if (!(error instanceof DiskError)) throw error;
+    }).finally(() => this.#writing = null);
+  }
+
+  async close(frame: number): Promise<void> {
+    await this.#writing;
+    this.advance(frame);
+    await this.#writing;
+    this.#file.close();
+  }
+}
+
+async function write(file: DiskFile, frame: number): Promise<void> {
+  await file.writeAt(0, encode(frame));
+  await file.sync();
+}
