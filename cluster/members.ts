@@ -1,7 +1,7 @@
 import type { Platform } from "../platform/mod.ts";
-import { type ClusterMember, connectStore, type Store, StoreError } from "../store/mod.ts";
+import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../store/mod.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory } from "./home.ts";
+import { dataDirectory, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { completeIdentities } from "./identities.ts";
 import { askReload, componentsReady, requireRunning } from "./lifecycle.ts";
 import {
@@ -15,6 +15,7 @@ import {
   storePeerAddress,
 } from "./plan.ts";
 import { changeSpec, type ClusterSpec } from "./spec.ts";
+import { watermarkPath } from "./store_data.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
 
@@ -59,28 +60,110 @@ export async function addMember(
         `Cannot add a member: the store has ${present.length}, and ${membersMax} are the most`,
       );
     }
-    // The number is spent first: whatever fails from here on, no other member will be known by it.
-    const claimed = await changeStoreMembers(dataDirectory(spec.name), ({ numbers, next }) => {
-      if (next > maxStoreNumber) {
-        throw new CliError(exitCode.failed, "Cannot add a member: all its addresses were used");
-      }
-      return { numbers, next: next + 1 };
-    });
-    const number = (claimed.storeMembers?.next ?? 1) - 1;
-    const name = storeName(number);
-    await completeIdentities({ ...claimed, storeMembers: { numbers: [number], next: number + 1 } });
+    const number = await claimNumber(spec);
+    await joinMember(spec, store, number, { learner: options.learner, deadline }, platform);
+    return { name: storeName(number), endpoint: etcdUrl(spec, number) };
+  });
+}
+
+/** A number is spent before it is used: whatever fails from here on, no other member will be known by it. */
+async function claimNumber(spec: ClusterSpec): Promise<number> {
+  const claimed = await changeStoreMembers(dataDirectory(spec.name), ({ numbers, next }) => {
+    if (next > maxStoreNumber) throw new CliError(exitCode.failed, "Cannot add a member: all its addresses were used");
+    return { numbers, next: next + 1 };
+  });
+  return (claimed.storeMembers?.next ?? 1) - 1;
+}
+
+/** Idempotent: it goes on from wherever an earlier call with this number was interrupted. */
+async function joinMember(
+  spec: ClusterSpec,
+  store: Store,
+  number: number,
+  { learner, deadline }: { readonly learner: boolean; readonly deadline: number },
+  platform: Platform,
+): Promise<void> {
+  const name = storeName(number);
+  const root = dataDirectory(spec.name);
+  await completeIdentities({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
+  await allowEmptyStart(platform.disk, watermarkPath(root, spec, name));
+  if (!(await store.membership.list()).some(({ id }) => id === name)) {
     const addresses = { peerAddress: storePeerAddress(number), clientAddress: storeClientAddress(number) };
     await store.membership.add({ id: name, ...addresses, isLearner: true });
-    const add = ({ numbers, next }: StoreMembers) => ({ numbers: [...numbers, number], next });
-    await changeStoreMembers(dataDirectory(spec.name), add);
-    await askReload(spec.name, platform);
-    await componentsReady(spec.name, [name, `etcd-${number}`], deadline, platform);
-    while (!options.learner && !await promoted(store, name)) {
-      if (performance.now() > deadline) throw late(`${name} has not caught up with the others: it is a learner`);
-      await platform.timers.sleep(pollMs);
+  }
+  await changeStoreMembers(root, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }));
+  await askReload(spec.name, platform);
+  await componentsReady(spec.name, [name, `etcd-${number}`], deadline, platform);
+  while (!learner && !await promoted(store, name)) {
+    if (performance.now() > deadline) throw late(`${name} has not caught up with the others: it is a learner`);
+    await platform.timers.sleep(pollMs);
+  }
+}
+
+/**
+ * Puts a new member in the place of `name`, whose data stay where they are. The new one has a new number, since the
+ * others remember the old one's votes. It joins before the old one leaves, so the store never tolerates fewer failures
+ * than before. The successor is recorded first: repeating an interrupted call finishes it.
+ * @returns the successor's name
+ */
+export async function replaceMember(
+  spec: ClusterSpec,
+  name: string,
+  waitMs: number,
+  platform: Platform,
+): Promise<string> {
+  requireOwnMembers(spec);
+  const deadline = performance.now() + waitMs;
+  const root = dataDirectory(spec.name);
+  return await withStore(spec, platform, async (store) => {
+    const members = await membersByQuorum(spec, store);
+    const old = members.find(({ id }) => id === name);
+    const recordPath = `${root}/members/${encodeURIComponent(name)}.successor`;
+    const record = (successor: Successor) => writeTextAtomic(recordPath, JSON.stringify(successor) + "\n");
+    const recorded: Successor | null = JSON.parse(await readTextIfPresent(recordPath).catch(() => null) ?? "null");
+    if (old === undefined && recorded?.done === true) return storeName(recorded.number);
+    const learner = old?.isLearner ?? recorded?.learner;
+    if (learner === undefined) {
+      const hint = `its members are ${members.map(({ id }) => id).join(", ")}`;
+      throw new CliError(exitCode.failed, `The store has no member "${name}"`, { hint });
     }
-    return { name, endpoint: etcdUrl(spec, number) };
+    // A recorded successor that is no member has never joined, or was removed since and cannot come back.
+    const hasJoined = recorded !== null && members.some(({ id }) => id === storeName(recorded.number));
+    const number = hasJoined ? recorded.number : await claimNumber(spec);
+    await platform.disk.mkdir(`${root}/members`);
+    await record({ number, learner, done: false });
+    // There is room for one learner only, and it counts for no quorum.
+    if (old !== undefined && learner) await store.membership.remove(name);
+    await joinMember(spec, store, number, { learner, deadline }, platform);
+    if (old !== undefined && !learner) await store.membership.remove(name);
+    await changeStoreMembers(root, without(name));
+    await askReload(spec.name, platform);
+    await record({ number, learner, done: true });
+    return storeName(number);
   });
+}
+
+interface Successor {
+  readonly number: number;
+  readonly learner: boolean;
+  readonly done: boolean;
+}
+
+async function membersByQuorum(spec: ClusterSpec, store: Store): Promise<readonly ClusterMember[]> {
+  try {
+    return await store.membership.list();
+  } catch (cause) {
+    if (!(cause instanceof StoreError)) throw cause;
+    throw new CliError(exitCode.notReady, `The store of cluster "${spec.name}" has no quorum: ${cause.message}`, {
+      hint: `if most members have lost their data: deno task cluster recover --name ${spec.name}`,
+      cause,
+    });
+  }
+}
+
+/** Whether the running cluster's store answers a linearizable read. */
+export async function hasQuorum(spec: ClusterSpec, platform: Platform): Promise<boolean> {
+  return await withStore(spec, platform, (store) => store.membership.list().then(() => true, () => false));
 }
 
 /** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
@@ -133,6 +216,7 @@ function requireOwnMembers(spec: ClusterSpec): void {
     throw new CliError(
       exitCode.failed,
       `Cluster "${spec.name}" is one process: a member of its store has none to itself`,
+      { hint: `if a member's data are lost: deno task cluster recover --name ${spec.name}` },
     );
   }
 }

@@ -29,6 +29,8 @@ export interface ClusterSpec {
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
   readonly clusterId: string;
+  /** Takes the place of `clusterId` for the store once that was recovered or restored in place. */
+  readonly storeId?: string;
   /** Stores, apiservers, controller managers and schedulers: this many of each. Odd. */
   readonly controlPlanes: number;
   readonly workers: number;

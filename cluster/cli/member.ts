@@ -1,5 +1,6 @@
 import { toolPlatform } from "../lifecycle.ts";
-import { addMember, listMembers, promoteMember, removeMember } from "../members.ts";
+import { addMember, listMembers, promoteMember, removeMember, replaceMember } from "../members.ts";
+import { reshape } from "../reshape/reshaping.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { ok, print, table } from "./output.ts";
 
@@ -35,4 +36,13 @@ export async function memberPromote(spec: ClusterSpec, name: string): Promise<vo
 export async function memberRemove(spec: ClusterSpec, name: string): Promise<void> {
   await removeMember(spec, name, toolPlatform());
   ok(`removed ${name}; its data stay in data/${name}`);
+}
+
+export async function memberReplace({ name: cluster }: ClusterSpec, name: string, waitMs: number): Promise<void> {
+  const successor = await reshape(
+    cluster,
+    { waitMs, tell: ok },
+    ({ spec, platform }) => replaceMember(spec, name, waitMs, platform),
+  );
+  ok(`${successor} has replaced ${name}, whose data stay in data/${name}`);
 }

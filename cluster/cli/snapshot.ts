@@ -8,11 +8,13 @@ import {
   StoreError,
 } from "../../store/mod.ts";
 import { DiskError, type Platform } from "../../platform/mod.ts";
+import { lockLifecycle } from "../directory.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
-import { askStatus, toolPlatform } from "../lifecycle.ts";
+import { askStatus, stopProcesses, toolPlatform } from "../lifecycle.ts";
 import { hasPodNetwork, serviceCidr, storeMembers, storeName } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
+import { memberDirectory, reseedStore } from "../store_data.ts";
 import { note, print, progress } from "./output.ts";
 import { withStore } from "./own_store.ts";
 import { up, type UpOptions } from "./up.ts";
@@ -70,30 +72,17 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const platform = toolPlatform();
   requireOwnStore(spec);
   const path = absolute(file);
+  using _lock = await lockLifecycle(spec.name);
   if (await askStatus(spec.name, platform) !== null) {
     throw new CliError(exitCode.failed, `Cannot replace the data of cluster "${spec.name}": it runs`, {
       hint: `deno task cluster stop --name ${spec.name}`,
     });
   }
   const restored = await told(() => readState(platform.disk, path));
-  const aside: string[] = [];
-  for (const number of storeMembers(spec)) {
-    const directory = storeDirectory(spec, storeName(number));
-    await platform.disk.remove(`${directory}.before`, { recursive: true });
-    if (await platform.disk.stat(directory) === null) continue;
-    await platform.disk.rename(directory, `${directory}.before`);
-    aside.push(directory);
-  }
-  try {
-    await seed(spec, restored, platform);
-  } catch (error) {
-    for (const directory of aside) {
-      await platform.disk.remove(directory, { recursive: true });
-      await platform.disk.rename(`${directory}.before`, directory);
-    }
-    throw error;
-  }
-  for (const directory of aside) await platform.disk.remove(`${directory}.before`, { recursive: true });
+  await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
+  const former = await told(() => reseedStore(platform.disk, dataDirectory(spec.name), restored));
+  for (const directory of former) await platform.disk.remove(directory, { recursive: true });
+  noteForeignAddresses(spec, restored);
   announce(restored);
   progress(`Next: deno task cluster start --name ${spec.name}`);
 }
@@ -103,10 +92,14 @@ async function seed(spec: ClusterSpec, restored: RestoredState, platform: Platfo
   const memberIds = storeMembers(spec).map(storeName);
   await told(() =>
     Promise.all(memberIds.map((id) => {
-      const member = { clusterId, id, memberIds, dataDirectory: storeDirectory(spec, id) };
+      const member = { clusterId, id, memberIds, dataDirectory: memberDirectory(dataDirectory(spec.name), id) };
       return seedMember(member, restored, platform.disk);
     }))
   );
+  noteForeignAddresses(spec, restored);
+}
+
+function noteForeignAddresses(spec: ClusterSpec, restored: RestoredState): void {
   if (restored.summary.note !== addressNote(spec)) {
     const own = serviceCidr(spec);
     note(`Services keep their cluster IPs, which are not of this cluster's addresses (${own}): make them again`);
@@ -122,10 +115,6 @@ function requireOwnStore(spec: ClusterSpec): void {
       hint: "etcdctl snapshot save FILE",
     },
   );
-}
-
-function storeDirectory(spec: ClusterSpec, member: string): string {
-  return `${dataDirectory(spec.name)}/data/${member}`;
 }
 
 function announce({ summary, revision }: RestoredState): void {

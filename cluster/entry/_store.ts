@@ -3,13 +3,13 @@ import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { externalStorePki } from "../external_store.ts";
 import { storeClientAddresses } from "../plan.ts";
-import type { ClusterSpec, ExternalStore } from "../spec.ts";
+import { type ClusterSpec, type ExternalStore, readOwnSpec } from "../spec.ts";
 import { readPkiFile } from "./_entry.ts";
 
 /** The cluster's store: its own members, the nearest first, or the etcd that it was told to use. */
 export async function openStore(spec: ClusterSpec, index: number, platform: Platform): Promise<Store> {
   if (spec.store === undefined) {
-    return connectStore({ endpoints: storeClientAddresses(spec, index) }, platform);
+    return connectStore({ endpoints: storeClientAddresses(spec, index), currentEndpoints }, platform);
   }
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
@@ -21,6 +21,10 @@ export async function openStore(spec: ClusterSpec, index: number, platform: Plat
   }, { ...platform, dialHttp2: http2.dial });
   startCompactor({ store, timers: platform.timers, log: platform.log }); // as long as this process runs
   return store;
+}
+
+export function currentEndpoints(): string[] {
+  return storeClientAddresses(readOwnSpec());
 }
 
 function readTls({ clientCertificate }: ExternalStore): Partial<TlsIdentity> {

@@ -13,16 +13,18 @@ import {
   storeClientAddresses,
   storeName,
 } from "../plan.ts";
+import { storeIdOf } from "../store_data.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
+import { currentEndpoints } from "./_store.ts";
 
 export async function etcd(entry: Entry): Promise<Component> {
   const { spec, index, platform } = entry;
-  const store = connectStore({ endpoints: storeClientAddresses(spec, index) }, platform);
+  const store = connectStore({ endpoints: storeClientAddresses(spec, index), currentEndpoints }, platform);
   const own = connectStore({ endpoints: [storeClientAddress(index)], only: true }, platform);
   const gateway = createGateway(
     {
-      clusterId: spec.clusterId,
+      clusterId: storeIdOf(spec),
       memberId: storeName(index),
       scratchDirectory: layout.run,
       // A member that nobody has started has no client address yet, and no gateway.

@@ -1,8 +1,11 @@
+import { utf8 } from "../../base/bytes.ts";
 import { lossyDisk } from "../../platform/faults/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createWrongRaft, startMember, StoreError, storeLimits } from "../../store/mod.ts";
+import { problemPath, repairHint } from "../member_problems.ts";
 import { firstStoreMembers, storeClientAddress, storeMembers, storeName, storePeerAddress } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
+import { installStaged, storeIdOf, watermarkOf } from "../store_data.ts";
 import { removedExitCode } from "../store_environment.ts";
 import { memberOptions } from "../store_options.ts";
 import { type Entry, runEntry } from "./_entry.ts";
@@ -22,9 +25,10 @@ export async function store(entry: Entry): Promise<Component> {
     ? { ...real, disk: lossyDisk(real.disk, { skipSync: bug === "skip-fsync" }) }
     : real;
   const { tracer, closing } = openTracer(plan.name, real);
+  await installStaged(real.disk, ".", spec, plan.name);
   const member = await startMember(
     {
-      clusterId: spec.clusterId,
+      clusterId: storeIdOf(spec),
       id: plan.name,
       members: storeMembers(spec).map((number) => ({
         id: storeName(number),
@@ -33,6 +37,8 @@ export async function store(entry: Entry): Promise<Component> {
       })),
       join: !firstStoreMembers(spec).includes(index),
       dataDirectory: `data/${plan.name}`,
+      // A store that is wrong on purpose must get to show it.
+      ...(bug === undefined ? { watermark: await watermarkOf(real.disk, ".", spec, plan.name) } : {}),
       timers: timers.store,
       ...memberOptions(spec.storeOptions ?? {}),
       ...(spec.leaseCheckpoints === true ? { leaseCheckpointIntervalMs: storeLimits.leaseCheckpointIntervalMs } : {}),
@@ -41,8 +47,10 @@ export async function store(entry: Entry): Promise<Component> {
     bug === undefined || bug === "skip-fsync" ? {} : { createRaft: (config) => createWrongRaft(bug, config) },
   ).catch(async (error) => {
     if (wasRemoved(error)) await endRemoved(spec, plan.name);
+    await refuseIfDamaged(entry, error);
     throw error;
   });
+  await real.disk.remove(problemPath(".", plan.name));
   const tell = () => {
     const { leaderId, term, commitIndex, revision } = member.status();
     const role = leaderId === plan.name ? "leader" : leaderId === "" ? "no leader" : "follower";
@@ -58,9 +66,18 @@ export async function store(entry: Entry): Promise<Component> {
   member.failed.then(async (error) => {
     platform.log.error("the member has stopped itself", { error: error.message });
     if (wasRemoved(error)) await endRemoved(spec, plan.name);
+    await refuseIfDamaged(entry, error);
     Deno.exit(1);
   });
   return await withMetrics(entry, closing(member));
+}
+
+/** Says why the member cannot use its data and what to do, in the log and for `start` and `status`, and exits. */
+async function refuseIfDamaged({ spec, plan, platform }: Entry, error: unknown): Promise<void> {
+  if (!(error instanceof StoreError && error.code === "Corrupt")) return;
+  platform.log.error(`${plan.name} refuses to start`, { error: error.message, repair: repairHint(spec, plan.name, 1) });
+  await platform.disk.writeFileAtomic(problemPath(".", plan.name), utf8(error.message));
+  Deno.exit(1);
 }
 
 /** Where all share this process, it begins again, without the member. */

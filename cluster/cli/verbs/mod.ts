@@ -41,10 +41,12 @@ import { memberAdd } from "./member/add.ts";
 import { memberList } from "./member/list.ts";
 import { memberPromote } from "./member/promote.ts";
 import { memberRemove } from "./member/remove.ts";
+import { memberReplace } from "./member/replace.ts";
 import { nodeAdd } from "./node/add.ts";
 import { nodeDrain } from "./node/drain.ts";
 import { nodeRemove } from "./node/remove.ts";
 import { open } from "./open.ts";
+import { recover } from "./recover.ts";
 import { scale } from "./scale.ts";
 import { snapshotRestore } from "./snapshot/restore.ts";
 import { snapshotSave } from "./snapshot/save.ts";
@@ -115,8 +117,9 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   {
     name: "member",
     summary: "the store's members: who belongs to it, one more, one less",
-    verbs: [memberList, memberAdd, memberPromote, memberRemove],
+    verbs: [memberList, memberAdd, memberPromote, memberRemove, memberReplace],
   },
+  recover,
   {
     name: "token",
     summary: "by which other machines join",
