@@ -94,3 +94,5 @@ export const addressRepairMs = 1_000;
 export const secretTokenSeconds = 2 ** 32;
 /** A key whose decision names a deadline that has passed is reconciled again after this long, not at once. */
 export const overdueRecheckMs = 1_000;
+/** How long a node may be silent whose kubelet is known to run: upstream's grace period. */
+export const runningKubeletGraceMs = 50_000;

@@ -57,6 +57,8 @@ export interface ControllerManagerTimers {
   readonly nodeMonitorGraceMs: number;
   /** Simulated nodes may be silent so many times as long; once when left out. */
   readonly hollowSlowness?: () => number;
+  /** Whether the kubelet of a silent node has been running for all of the silence, and so is merely slow. */
+  readonly isKubeletRunning?: (node: string, silentMs: number) => boolean;
   /** Pods without a toleration of a lost node stay on it this long. */
   readonly podEvictionMs: number;
   /** Between two rounds of a HorizontalPodAutoscaler; upstream's 15 s when left out. */
@@ -165,7 +167,7 @@ function controllersBySource(
   const { clusterCaPem, loadBalancerCidr, nodeLifecycle = true, nodeRanges, signing } = config;
   const { nodeMonitorPeriodMs: periodMs, nodeMonitorGraceMs: graceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } =
     config.timers;
-  const { hollowSlowness } = config.timers;
+  const { hollowSlowness, isKubeletRunning } = config.timers;
   return {
     "deployment-controller": [deploymentController(informers)],
     "daemonset-controller": [daemonSetController(informers)],
@@ -177,7 +179,11 @@ function controllersBySource(
     "horizontal-pod-autoscaler": [autoscalerController(informers, client, autoscalerPeriodMs)],
     "node-controller": [
       nodeLifecycle &&
-      nodeLifecycleController(informers, { periodMs, graceMs, podEvictionMs, hollowSlowness }, platform),
+      nodeLifecycleController(
+        informers,
+        { periodMs, graceMs, podEvictionMs, hollowSlowness, isKubeletRunning },
+        platform,
+      ),
       nodeRanges && nodeRangeController(informers, nodeRanges),
       podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),
     ],

@@ -18,6 +18,9 @@ const rollCall = "";
 interface Memory {
   /** The Lease's renewTime and the status's last heartbeat: changes whenever the kubelet said something. */
   sign: string;
+  /** When the sign last changed. */
+  signAt: number;
+  /** From when its silence counts: `signAt`, or later where the silence was not the node's fault. */
   seenAt: number;
   /** How many times the usual grace it has. */
   slowness: number;
@@ -29,7 +32,11 @@ interface Memory {
 /** @param timers `periodMs`: how often a node that is lost or tainted is looked at besides */
 export function nodeLifecycleController(
   informers: Informers,
-  timers: NodeTimers & { readonly periodMs: number; readonly hollowSlowness?: (() => number) | undefined },
+  timers: NodeTimers & {
+    readonly periodMs: number;
+    readonly hollowSlowness?: (() => number) | undefined;
+    readonly isKubeletRunning?: ((node: string, silentMs: number) => boolean) | undefined;
+  },
   { clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics },
 ): Controller {
   const { leases, nodes, pods } = informers;
@@ -48,7 +55,7 @@ export function nodeLifecycleController(
     const now = clock.monotonic();
     const sign = signOf(node, leases.get(`${leaseNamespace}/${name}`));
     const memory = memories.get(name) ??
-      { sign: "", seenAt: now, slowness: 1, isTroubled: false, taintedAt: new Map<string, number>() };
+      { sign: "", signAt: now, seenAt: now, slowness: 1, isTroubled: false, taintedAt: new Map<string, number>() };
     memories.set(name, memory);
     if (memory.sign !== sign) {
       // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
@@ -56,11 +63,20 @@ export function nodeLifecycleController(
       heardAt = now;
       memory.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
       memory.sign = sign;
-      memory.seenAt = now;
+      memory.signAt = memory.seenAt = now;
     }
     const taints = new Set((node.spec?.taints ?? []).filter((each) => each.effect === "NoExecute").map(taintText));
     for (const taint of taints) if (!memory.taintedAt.has(taint)) memory.taintedAt.set(taint, now);
     for (const taint of [...memory.taintedAt.keys()]) if (!taints.has(taint)) memory.taintedAt.delete(taint);
+  }
+
+  /** A busy machine is not a dead one: a kubelet that is known to run gets more time, up to upstream's grace period. */
+  function excuse(name: string, memory: Memory, now: number): void {
+    const silentMs = now - memory.signAt;
+    if (now - memory.seenAt < timers.graceMs * memory.slowness || silentMs >= limits.runningKubeletGraceMs) return;
+    // A node that was given up stays lost until it is heard again.
+    const node = nodes.get(name);
+    if (node !== undefined && isReady(node) && timers.isKubeletRunning?.(name, silentMs)) memory.seenAt = now;
   }
 
   /** Counted once for all the nodes that are lost together: each for itself would be quadratic. */
@@ -82,6 +98,7 @@ export function nodeLifecycleController(
     let nextMs = timers.graceMs;
     survey = undefined;
     for (const [name, memory] of memories) {
+      excuse(name, memory, now);
       const leftMs = memory.seenAt + timers.graceMs * memory.slowness - now;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else if (!memory.isTroubled) wake(name);
@@ -135,6 +152,7 @@ export function nodeLifecycleController(
       const memory = memories.get(key);
       if (memory === undefined) return;
       const now = clock.monotonic();
+      excuse(key, memory, now);
       // With every node silent, this process may be the one that is cut off: wait twice as long before saying so.
       const lost = isLost(node, now);
       const evictionHeld = lost && isNobodyWell(now);

@@ -3,6 +3,7 @@ import { certificates } from "../../platform/deno/mod.ts";
 import { createBatchingTransport, createRestClient, type Transport } from "../../client/mod.ts";
 import { createLocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
+import { createKubeletLiveness } from "../kubelet_liveness.ts";
 import { machineAnnotation } from "../machines/spec.ts";
 import { bareNodesCidr, loadBalancerCidr } from "../plan.ts";
 import { hollowSlowness } from "../timers.ts";
@@ -31,6 +32,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
       hollowSlowness: () => hollowSlowness(entry.currentSpec()),
+      isKubeletRunning: createKubeletLiveness(entry.dataDirectory),
       podEvictionMs: timers.node.podEvictionMs,
       ...(spec.timers === "fast" ? { autoscalerPeriodMs: 5_000 } : {}),
     },

@@ -36,6 +36,8 @@ export class World implements AsyncDisposable {
   readonly writes: string[] = [];
   /** Nodes whose kubelet lives. */
   readonly living = new Set<string>();
+  /** Nodes whose kubelet is known to run, heard or not. */
+  readonly running = new Set<string>();
   /** Directories of volumes that the controllers made. */
   readonly volumes = new Set<string>();
   /** What GET answers in place of an extension API server, by path and query. */
@@ -73,7 +75,7 @@ export class World implements AsyncDisposable {
     const { time } = this.server;
     const component = startControllerManager({
       identity,
-      timers,
+      timers: { ...timers, isKubeletRunning: (node) => this.running.has(node) },
       featureGates: this.#gates,
       clusterCaPem: "CA",
       loadBalancerCidr: "127.9.3.0/30",
