@@ -4,7 +4,7 @@ import { asFaultChange, type FaultChange, type FaultTable } from "./faults/table
 import type { Versions } from "./versions.ts";
 
 /** How a component stands, as the supervisor knows it. */
-export type ComponentState = "starting" | "ready" | "waiting" | "stopped";
+export type ComponentState = "starting" | "ready" | "unresponsive" | "paused" | "waiting" | "stopped";
 
 export interface ComponentStatus {
   readonly name: string;
@@ -39,6 +39,8 @@ export type ControlRequest =
   }
   /** From a component: tell me what is wrong on purpose, now and at every change. The connection stays open. */
   | { readonly op: "listen"; readonly name: string; readonly pid: number }
+  /** From a component, on the connection of `listen`: its event loop turns. No response. */
+  | { readonly op: "heartbeat" }
   /** Answered when the components know of it; `change: null` only asks. */
   | { readonly op: "faults"; readonly change: FaultChange | null }
   /** The spec has changed: starts the components that are new in it, ends those that have gone. Answered when they have. */
@@ -71,7 +73,9 @@ export function encodeControl(message: ControlRequest | ControlResponse): Uint8A
 export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   const value = parseRecord(frame);
   if (value === null) return null;
-  if (value.op === "status" || value.op === "reload" || value.op === "shutdown") return { op: value.op };
+  if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
+    return { op: value.op };
+  }
   if (value.op === "listen" && typeof value.name === "string" && typeof value.pid === "number") {
     return { op: "listen", name: value.name, pid: value.pid };
   }

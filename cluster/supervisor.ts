@@ -6,9 +6,11 @@ import { noFaults } from "./faults/table.ts";
 import type { Inherited } from "./handover.ts";
 import { layout, writeTextAtomic } from "./home.ts";
 import type { ComponentPlan } from "./plan.ts";
-import { endProcesses, identify, isAlive, type ProcessId, spawnDetached } from "./processes.ts";
+import { kernelPosition, sampleMainThread } from "./process_state.ts";
+import { endProcesses, identify, isAlive, type ProcessId, signalProcess, spawnDetached } from "./processes.ts";
 import { removedExitCode, storeEnvironment } from "./store_environment.ts";
 import { ownVersions } from "./versions.ts";
+import { heartbeatMs, Watchdog } from "./watchdog.ts";
 
 /** Restart delays: at once after a first death, then doubling, so that a component that cannot start costs little. */
 const restartFirstMs = 20;
@@ -54,6 +56,7 @@ export interface SupervisorConfig {
 
 interface Supervised {
   readonly plan: ComponentPlan;
+  readonly watchdog: Watchdog;
   process: ProcessId | null;
   inherited: boolean;
   ready: boolean;
@@ -68,7 +71,7 @@ interface Supervised {
 }
 
 /**
- * Starts every component, restarts what dies, tells how all stand. It holds no cluster state: killing it leaves the
+ * Starts every component, restarts what dies, hangs or spins, and tells how all stand. It holds no cluster state: killing it leaves the
  * components running, and `cluster start` cleans up after it by `run/state.json`.
  */
 export function startSupervisor(
@@ -100,6 +103,7 @@ export function startSupervisor(
     });
     component.process = identify(child.pid) ?? { pid: child.pid, startTime: "" };
     component.inherited = false;
+    component.watchdog.processStarted(false);
     component.startedAt = performance.now();
     if (component.firstStartedAt === 0) component.firstStartedAt = component.startedAt;
     component.ready = false;
@@ -114,6 +118,7 @@ export function startSupervisor(
     const now = performance.now();
     Object.assign(component, { process, inherited: true, startedAt: now, firstStartedAt: now });
     Object.assign(component, { ready, role, detail, restarts, readyAfterMs });
+    component.watchdog.processStarted(true);
     const look = () => {
       if (isAlive(process)) timers.schedule(inheritedPollMs, look);
       else onExit(component, process.pid, {});
@@ -168,8 +173,8 @@ export function startSupervisor(
   }
 
   function statusOf(component: Supervised): ComponentStatus {
-    const { plan, process } = component;
-    return {
+    const { plan, process, watchdog: { health } } = component;
+    const status: ComponentStatus = {
       name: plan.name,
       kind: plan.kind,
       node: plan.node,
@@ -183,6 +188,26 @@ export function startSupervisor(
       readyAfterMs: component.readyAfterMs,
       ...(component.inherited ? { inherited: true } : {}),
     };
+    if (process === null || component.stopping || health.kind === "responsive") return status;
+    if ("reason" in health) return { ...status, ready: false, state: "unresponsive", detail: health.reason };
+    return { ...status, state: "paused" };
+  }
+
+  function watchHealth(): void {
+    for (const { plan: { name }, process, watchdog, stopping } of components.values()) {
+      if (process === null || stopping) continue;
+      const { pid } = process;
+      const before = watchdog.health.kind;
+      const health = watchdog.check(() => sampleMainThread({ directory: config.dataDirectory, name, pid }));
+      if (!("reason" in health) || health.kind === before) continue;
+      const fields = { component: name, reason: health.reason, ...kernelPosition(pid) };
+      if (health.kind === "unresponsive") log.warn("component is unresponsive", fields);
+      else {
+        log.error("component is stuck, killing it", fields);
+        signalProcess(pid, "SIGKILL");
+      }
+    }
+    if (stopping === null) timers.schedule(heartbeatMs, watchHealth);
   }
 
   function onReport(request: ControlRequest & { op: "report" }): void {
@@ -214,13 +239,19 @@ export function startSupervisor(
     connection.onClose = () => connections--;
     connection.onFrame = (frame) => {
       const request = decodeRequest(frame);
-      if (request === null) {
+      if (request === null || request.op === "heartbeat") {
         connection.send(encodeControl({ op: "refused", reason: "not a request" }));
       } else if (request.op === "report") {
         onReport(request);
         connection.send(encodeControl({ op: "done" })); // the reporter waits for it, then closes
       } else if (request.op === "listen") {
         faults.subscribe(request.name, connection);
+        const toFaults = connection.onFrame;
+        connection.onFrame = (frame) => {
+          if (decodeRequest(frame)?.op !== "heartbeat") return toFaults(frame);
+          const component = components.get(request.name);
+          if (component?.process?.pid === request.pid) component.watchdog.heartbeat();
+        };
       } else if (request.op === "faults") {
         const told = request.change === null
           ? Promise.resolve({ table: faults.table, silent: [] })
@@ -331,6 +362,7 @@ export function startSupervisor(
   function add(plan: ComponentPlan): Supervised {
     const component: Supervised = {
       plan,
+      watchdog: new Watchdog(),
       process: null,
       inherited: false,
       ready: false,
@@ -359,6 +391,7 @@ export function startSupervisor(
     saveState();
     for (const wave of [1, 2]) timers.schedule(wave * waveMs, () => launchUpTo(wave));
     timers.schedule(logCheckMs, watchLogs);
+    timers.schedule(heartbeatMs, watchHealth);
   }
 
   return {

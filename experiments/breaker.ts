@@ -4,6 +4,8 @@ import { CliError, exitCode } from "../cluster/errors.ts";
 import { rulesBetween } from "../cluster/faults/names.ts";
 import { askFaults, askStatus } from "../cluster/lifecycle.ts";
 import { planOf, storeMembers } from "../cluster/plan.ts";
+import { dataDirectory } from "../cluster/home.ts";
+import { pauseProcess, resumeProcess } from "../cluster/process_state.ts";
 import { signalProcess } from "../cluster/processes.ts";
 import type { ClusterSpec } from "../cluster/spec.ts";
 import type { FaultRecord } from "./analysis.ts";
@@ -54,12 +56,14 @@ export class Breaker {
 
   pause({ name, pid }: Target): void {
     this.#paused.set(name, pid);
-    if (!signalProcess(pid, "SIGSTOP")) throw new CliError(exitCode.notReady, `${name} is not running`);
+    if (!pauseProcess({ directory: dataDirectory(this.#spec.name), name, pid })) {
+      throw new CliError(exitCode.notReady, `${name} is not running`);
+    }
   }
 
   resume(name: string): void {
     const pid = this.#paused.get(name);
-    if (pid !== undefined) signalProcess(pid, "SIGCONT");
+    if (pid !== undefined) resumeProcess({ directory: dataDirectory(this.#spec.name), name, pid });
     this.#paused.delete(name);
   }
 

@@ -1,7 +1,8 @@
-import { procStatField } from "../../base/proc_stat.ts";
 import type { ComponentStatus } from "../control.ts";
 import { CliError, exitCode } from "../errors.ts";
+import { dataDirectory } from "../home.ts";
 import { toolPlatform } from "../lifecycle.ts";
+import { isStopped, pauseProcess, resumeProcess } from "../process_state.ts";
 import { signalProcess } from "../processes.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { ok } from "./output.ts";
@@ -46,13 +47,14 @@ export async function chaosKill(
   ok(`killed ${component.name}${role}, pid ${component.pid}`);
 }
 
-/** SIGSTOPs one component: its connections stay open and say nothing. The supervisor goes on counting it. */
+/** SIGSTOPs one component: its connections stay open and say nothing. The supervisor leaves it alone. */
 export async function chaosPause(
   spec: ClusterSpec,
   options: { target: string; leader: boolean },
 ): Promise<void> {
   const component = selectComponent(await componentStatuses(spec, toolPlatform()), options.target, options.leader);
-  if (component.pid === null || !signalProcess(component.pid, "SIGSTOP")) {
+  const { name, pid } = component;
+  if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
     throw new CliError(exitCode.notReady, `${component.name} is not running`);
   }
   ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} lets it go on`);
@@ -64,17 +66,7 @@ export async function chaosResume(spec: ClusterSpec, target: string | null): Pro
   const chosen = target === null ? all : [selectComponent(all, target, false)];
   for (const { name, pid } of chosen) {
     if (pid === null || (target === null && !isStopped(pid))) continue;
-    // Harmless to one that runs.
-    signalProcess(pid, "SIGCONT");
+    resumeProcess({ directory: dataDirectory(spec.name), name, pid });
     ok(`resumed ${name}, pid ${pid}`);
-  }
-}
-
-/** Whether the process is stopped by a signal (state T of /proc/PID/stat). Where there is no /proc: assume so. */
-export function isStopped(pid: number): boolean {
-  try {
-    return procStatField(Deno.readTextFileSync(`/proc/${pid}/stat`), 3) === "T";
-  } catch {
-    return true;
   }
 }

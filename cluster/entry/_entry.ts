@@ -43,6 +43,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   showProcess(platform.metrics);
   // Before anything is dialled: a component that starts again inside a partition stays inside it.
   applyTable(name, decodeTable(readFaults()), disturbable);
+  listenForFaults(name, disturbable, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   const report = { ready: false, role: "", detail: "" };
   const send = () =>
@@ -63,8 +64,6 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
       if (report.ready) send();
     },
   });
-
-  listenForFaults(name, disturbable, platform);
 
   let stopping = false;
   const stop = async () => {

@@ -1,7 +1,9 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
-import type { FrameConnection, Network, Timers } from "../../platform/mod.ts";
+import type { FrameConnection, Network, Timer, Timers } from "../../platform/mod.ts";
+import { encodeControl } from "../control.ts";
 import { layout } from "../home.ts";
+import { heartbeatMs } from "../watchdog.ts";
 import { asFaultTable, type FaultTable } from "./table.ts";
 
 /** How long until a component asks again for the supervisor that it has lost. */
@@ -17,7 +19,7 @@ export function applyTable(name: string, table: FaultTable, targets: FaultTarget
   targets.disk.condition = table.disks.find((each) => each.component === name) ?? null;
 }
 
-/** Holds the component's faults at what the supervisor says, for as long as the process lives. */
+/** Holds the component's faults at what the supervisor says, and sends it heartbeats, for as long as the process lives. */
 export function listenForFaults(
   name: string,
   targets: FaultTargets,
@@ -38,8 +40,17 @@ export function listenForFaults(
       applyTable(name, table, targets);
       connection.send(utf8(JSON.stringify({ op: "applied", version: table.version })));
     };
-    connection.onClose = again;
-    connection.send(utf8(JSON.stringify({ op: "listen", name, pid: Deno.pid })));
+    let timer: Timer | undefined;
+    connection.onClose = () => {
+      timer?.cancel();
+      again();
+    };
+    connection.send(encodeControl({ op: "listen", name, pid: Deno.pid }));
+    const beat = () => {
+      connection.send(encodeControl({ op: "heartbeat" }));
+      timer = deps.timers.schedule(heartbeatMs, beat);
+    };
+    beat();
   }
   void dial();
 }

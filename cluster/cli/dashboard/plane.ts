@@ -14,7 +14,7 @@ import { electionLeases } from "../../lease_release.ts";
 import { askFaults } from "../../lifecycle.ts";
 import { signalProcess } from "../../processes.ts";
 import { type ClusterSpec, requireSpec } from "../../spec.ts";
-import { isStopped } from "../chaos.ts";
+import { isStopped } from "../../process_state.ts";
 import { chaosHeal } from "../chaos_faults.ts";
 import { note } from "../output.ts";
 import type { RunningTrial } from "./trial.ts";

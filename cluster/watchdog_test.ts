@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { hangLimitMs, heartbeatMs, spinLimitMs, type ThreadSample, Watchdog } from "./watchdog.ts";
+
+function running(): Watchdog {
+  const watchdog = new Watchdog();
+  watchdog.processStarted(false);
+  watchdog.heartbeat();
+  return watchdog;
+}
+
+/** For how long a process is silent until it counts as stuck; null: not within an hour. */
+function stuckAfterMs(watchdog: Watchdog, state: string, cpuShare: number, isPaused = false): number | null {
+  for (let ms = heartbeatMs; ms <= 3_600_000; ms += heartbeatMs) {
+    const sample: ThreadSample = { state, cpuMs: 1_000_000 + ms * cpuShare, isPaused };
+    if (watchdog.check(() => sample).kind === "stuck") return ms;
+  }
+  return null;
+}
+
+function assertAbout(ms: number | null, expectedMs: number): void {
+  assert.ok(ms !== null && ms >= expectedMs && ms <= expectedMs + 3 * heartbeatMs, `${ms} is not about ${expectedMs}`);
+}
+
+Deno.test("Watchdog counts CPU time for a spinning process, so a busy machine gives it longer", () => {
+  assertAbout(stuckAfterMs(running(), "R", 1), spinLimitMs);
+  assertAbout(stuckAfterMs(running(), "R", 0.1), 10 * spinLimitMs);
+  assert.equal(stuckAfterMs(running(), "R", 0), null);
+});
+
+Deno.test("Watchdog finds a process that is blocked or stopped, unless it is paused on purpose or debugged", () => {
+  assertAbout(stuckAfterMs(running(), "S", 0), hangLimitMs);
+  assertAbout(stuckAfterMs(running(), "T", 0), hangLimitMs);
+  assert.equal(stuckAfterMs(running(), "T", 0, true), null);
+  assert.equal(stuckAfterMs(running(), "t", 0), null);
+});
+
+Deno.test("Watchdog shows a process that waits for a disk, never kills it, and forgets at a heartbeat", () => {
+  const watchdog = running();
+  assert.equal(stuckAfterMs(watchdog, "D", 0), null);
+  assert.equal(watchdog.health.kind, "unresponsive");
+  watchdog.heartbeat();
+  assert.equal(watchdog.check(() => assert.fail("a process that is heard is not sampled")).kind, "responsive");
+});
+
+Deno.test("Watchdog gives more time to a starting process, and after each restart", () => {
+  const starting = new Watchdog();
+  starting.processStarted(false);
+  assertAbout(stuckAfterMs(starting, "R", 1), 8 * spinLimitMs);
+  const watchdog = running();
+  for (const factor of [1, 2, 4, 8, 8]) {
+    assertAbout(stuckAfterMs(watchdog, "R", 1), factor * spinLimitMs);
+    watchdog.processStarted(false);
+    watchdog.heartbeat();
+  }
+});
+
+Deno.test("Watchdog leaves an inherited process alone that has never sent a heartbeat", () => {
+  const watchdog = new Watchdog();
+  watchdog.processStarted(true);
+  assert.equal(stuckAfterMs(watchdog, "S", 0), null);
+  watchdog.heartbeat();
+  assertAbout(stuckAfterMs(watchdog, "S", 0), hangLimitMs);
+});
