@@ -1,7 +1,6 @@
 import type { Platform } from "../platform/mod.ts";
 import { applyAddOns } from "./addons.ts";
 import { adminClient } from "./api_access.ts";
-import { chooseRuntime } from "./choose_runtime.ts";
 import { furnish } from "./config/furnish.ts";
 import { stretchDeadlines } from "./deadlines.ts";
 import { fetchDependencies } from "./dependencies.ts";
@@ -16,12 +15,11 @@ import {
   requireUnusedName,
   writeCreation,
 } from "./directory.ts";
-import { findIdsProblem } from "./enclosed/ids.ts";
-import { findWayOutProblem } from "./enclosed/way_out.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "./kubeconfig_file.ts";
 import { applySpec, askStatus, launchGate, launchSupervisor, removeData, stopProcesses } from "./lifecycle.ts";
 import { dataDirectory, ensureHome, layout } from "./home.ts";
+import { requireContainers, shortcomingsOf } from "./host/notes.ts";
 import { balancerUrl, planOf } from "./plan.ts";
 import { lostMappings } from "./port_mappings.ts";
 import { keepProgram } from "./program.ts";
@@ -156,6 +154,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     });
   }
   if (await askStatus(name, platform) === null) {
+    await requireContainers(spec);
     await stopProcesses(name, platform);
     held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
     // It may have been stopped for years: its authority is at hand, its port perhaps another's.
@@ -215,24 +214,7 @@ async function removeLocked(name: string, platform: Platform): Promise<readonly 
 }
 
 /** Says what containers lack on this machine. */
-async function tellShortcomings(
-  { name, runtime, enclosed, workers }: ClusterSpec,
-  { onProgress }: BringUpOptions,
-  platform: Platform,
-): Promise<void> {
-  if (runtime === "process" && workers > 0) {
-    const { obstacles } = await chooseRuntime(runtime);
-    const line = ["Runtime process: only the built-in images run", ...obstacles].join(". ");
-    onProgress({ kind: "log", line });
-  }
-  if (runtime !== "container") return;
-  const lines = [...(await chooseRuntime(runtime)).shortcomings];
-  if (enclosed === true) {
-    const { openCgroups } = await import("../containers/mod.ts");
-    const { notes } = await openCgroups({ ...platform, signal: () => Promise.resolve() });
-    const supervisor = (await askStatus(name, platform))?.supervisorPid ?? 0;
-    const problems = [await findIdsProblem(supervisor), await findWayOutProblem(name)];
-    lines.push(...notes, ...problems.filter((line) => line !== null));
-  }
-  for (const line of new Set(lines)) onProgress({ kind: "log", line });
+async function tellShortcomings(spec: ClusterSpec, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {
+  const supervisorPid = (await askStatus(spec.name, platform))?.supervisorPid ?? 0;
+  for (const line of await shortcomingsOf(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
 }

@@ -14,8 +14,6 @@ export interface RuntimeChoice extends Isolation {
 export interface Isolation {
   /** Why containers cannot be isolated, each a sentence with its cure; empty when they can. */
   readonly obstacles: readonly string[];
-  /** What isolated containers would lack. */
-  readonly shortcomings: readonly string[];
   /** Rootless: the whole cluster lives in an ordinary user's namespaces. */
   readonly enclosed: boolean;
   /** The kernel can route connections to Services. */
@@ -62,14 +60,11 @@ const neededCapabilities = 1n << 12n | 1n << 21n;
 export async function readIsolation({ os, read, tryHost }: Machine): Promise<Isolation> {
   if (os !== "linux") {
     const obstacle = `Linux isolates containers, and this machine runs ${os}: use a virtual machine with Linux`;
-    return { obstacles: [obstacle], shortcomings: [], enclosed: false, hasNftables: false };
+    return { obstacles: [obstacle], enclosed: false, hasNftables: false };
   }
-  const [status, mounts] = await Promise.all(["/proc/self/status", "/proc/self/mountinfo"].map(read));
+  const status = await read("/proc/self/status");
   const held = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
   const enclosed = (held & neededCapabilities) !== neededCapabilities;
   const { obstacle, hasNftables } = await tryHost(enclosed);
-  const shortcomings = / - cgroup2? /.test(mounts ?? "")
-    ? []
-    : ["Containers will have no limits, because no cgroups are mounted: mount -t cgroup2 none /sys/fs/cgroup"];
-  return { obstacles: obstacle === null ? [] : [obstacle], shortcomings, enclosed, hasNftables };
+  return { obstacles: obstacle === null ? [] : [obstacle], enclosed, hasNftables };
 }

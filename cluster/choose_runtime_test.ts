@@ -5,7 +5,6 @@ function machine(files: Readonly<Record<string, string>> = {}, over: Partial<Mac
   const all: Record<string, string> = {
     "/proc/self/status": "Name:\tdeno\nCapEff:\t000001ffffffffff\n",
     "/proc/filesystems": "nodev\tproc\n\text4\n",
-    "/proc/self/mountinfo": "31 23 0:27 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n",
     ...files,
   };
   return {
@@ -17,14 +16,12 @@ function machine(files: Readonly<Record<string, string>> = {}, over: Partial<Mac
 }
 
 Deno.test("readIsolation() goes by the trial, also where the overlay module is not loaded yet", async () => {
-  const free = { obstacles: [], shortcomings: [], enclosed: false, hasNftables: true };
+  const free = { obstacles: [], enclosed: false, hasNftables: true };
   assert.deepEqual(await readIsolation(machine()), free);
   const ordinary = { "/proc/self/status": "CapEff:\t0000000000000000\n" };
   assert.deepEqual(await readIsolation(machine(ordinary)), { ...free, enclosed: true });
   const tryHost = (isRootless: boolean) => Promise.resolve({ obstacle: `rootless: ${isRootless}`, hasNftables: false });
   assert.deepEqual((await readIsolation(machine(ordinary, { tryHost }))).obstacles, ["rootless: true"]);
-  const bare = await readIsolation(machine({ "/proc/self/mountinfo": "" }));
-  assert.deepEqual([bare.obstacles.length, bare.shortcomings.length], [0, 1]);
   assert.match((await readIsolation(machine({}, { os: "darwin" }))).obstacles.join(), /darwin/);
 });
 

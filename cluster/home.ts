@@ -37,6 +37,8 @@ export const layout = {
   kubeconfig: "kubeconfig",
   /** What its context changed in the user's kubeconfig. */
   kubeconfigUndo: "kubeconfig.undo.json",
+  /** The same for the kubeconfig of the user who called sudo. */
+  callersKubeconfigUndo: "kubeconfig.sudo.undo.json",
   pki: "pki",
   /** What `up` was told, and by whom. */
   configuration: "configuration.json",

@@ -5,6 +5,7 @@ import { CliError } from "./errors.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { addContext, authorityOf, holdsNothing, takeContext, type Undo } from "./kubeconfig/context_text.ts";
 import {
+  callersKubeconfig,
   cannotChange,
   kubeconfigPaths,
   pathForNew,
@@ -53,11 +54,18 @@ export async function writeKubeconfig(spec: ClusterSpec, options: { readonly mer
   const context = await contextOf(spec);
   // One file alone has it: kubectl reads the first that does.
   for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
+  await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
+  // Both: `kubectl` and `sudo kubectl` read different files.
+  const callers = callersKubeconfig();
+  if (callers !== undefined) await mergeInto(callers, context, spec.name, layout.callersKubeconfigUndo);
+}
+
+async function mergeInto(path: string, context: KubeContext, name: string, recordFile: string): Promise<void> {
   await withKubeconfigLock(path, async () => {
-    const { text, without, isOurs } = await look(path, spec.name);
+    const { text, without, isOurs } = await look(path, name);
     const added = change(path, () => addContext(without, context));
     const record: Merged = { path: await realPath(path), isOurs: isOurs || text === null, undo: added.undo };
-    await writeTextAtomic(recordPath(spec.name), JSON.stringify(record));
+    await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
     if (added.text !== text) await writeKubeconfigText(path, added.text);
   });
 }
@@ -67,14 +75,15 @@ export async function writeKubeconfig(spec: ClusterSpec, options: { readonly mer
  * @throws CliError when {@linkcode writeKubeconfig} could not merge the cluster's context
  */
 export async function requireMergeable(name: string, spec: ClusterSpec | null): Promise<void> {
-  const path = await pathForNew(kubeconfigPaths());
-  if (path === undefined) return;
-  const { text, without } = await look(path, name);
   const context = spec === null
     ? { name: contextName(name), server: "", ca: "", cert: "", key: "" }
     : await contextOf(spec);
-  const added = change(path, () => addContext(without, context));
-  if (added.text !== text) await requireWritable(path);
+  for (const path of [await pathForNew(kubeconfigPaths()), callersKubeconfig()]) {
+    if (path === undefined) continue;
+    const { text, without } = await look(path, name);
+    const added = change(path, () => addContext(without, context));
+    if (added.text !== text) await requireWritable(path);
+  }
 }
 
 /**
@@ -82,21 +91,21 @@ export async function requireMergeable(name: string, spec: ClusterSpec | null): 
  * context. Nothing else changes, not even which context is current. @param directory of the cluster's data
  */
 export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap<string, string>): Promise<void> {
-  const undoPath = `${directory}/${layout.kubeconfigUndo}`;
-  const record = parseRecord(await readTextIfPresent(undoPath));
+  const records = await readRecords(directory);
   const renew = (text: string) => {
     for (const [before, after] of renewed) text = text.replaceAll(btoa(before), btoa(after));
     return text;
   };
-  for (const path of [undoPath, `${directory}/${layout.kubeconfig}`]) {
+  for (const path of [...recordFiles, layout.kubeconfig].map((file) => `${directory}/${file}`)) {
     const text = await readTextIfPresent(path);
     if (text !== null) await writeTextAtomic(path, renew(text));
   }
-  if (record === null) return;
-  await withKubeconfigLock(record.path, async () => {
-    const text = await readKubeconfig(record.path);
-    if (text !== null && renew(text) !== text) await writeKubeconfigText(record.path, renew(text));
-  });
+  for (const { path } of records) {
+    await withKubeconfigLock(path, async () => {
+      const text = await readKubeconfig(path);
+      if (text !== null && renew(text) !== text) await writeKubeconfigText(path, renew(text));
+    });
+  }
 }
 
 /**
@@ -105,15 +114,15 @@ export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap
  */
 export async function removeKubeconfig(name: string): Promise<string[]> {
   const problems: string[] = [];
-  const merged = await readRecord(name);
-  for (const path of new Set([...kubeconfigPaths(), ...(merged === null ? [] : [merged.path])])) {
+  const merged = (await readRecords(dataDirectory(name))).map(({ path }) => path);
+  for (const path of new Set([...kubeconfigPaths(), ...merged])) {
     try {
       if (!await isAnothersContext(path, name)) await takeFrom(path, name);
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       // Of a file that cannot be read it is known only from the record whether the context ever was in it.
       const isReadable = await readKubeconfig(path).then(() => true, () => false);
-      if (!isReadable && merged?.path !== await realPath(path)) continue;
+      if (!isReadable && !merged.includes(await realPath(path))) continue;
       problems.push(`${error.message}. It may still name the context ${contextName(name)}`);
     }
   }
@@ -148,12 +157,12 @@ interface Merged {
   readonly undo: Undo;
 }
 
-function recordPath(name: string): string {
-  return `${dataDirectory(name)}/${layout.kubeconfigUndo}`;
-}
+const recordFiles = [layout.kubeconfigUndo, layout.callersKubeconfigUndo];
 
-async function readRecord(name: string): Promise<Merged | null> {
-  return parseRecord(await readTextIfPresent(recordPath(name)));
+/** @param directory of the cluster's data */
+async function readRecords(directory: string): Promise<Merged[]> {
+  const texts = await Promise.all(recordFiles.map((file) => readTextIfPresent(`${directory}/${file}`)));
+  return texts.flatMap((text) => parseRecord(text) ?? []);
 }
 
 function parseRecord(text: string | null): Merged | null {
@@ -170,8 +179,8 @@ async function look(
   name: string,
 ): Promise<{ text: string | null; without: string | null; isOurs: boolean }> {
   const text = await readKubeconfig(path);
-  const record = await readRecord(name);
-  const merged = record?.path === await realPath(path) ? record : null;
+  const real = await realPath(path);
+  const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
   if (text === null) return { text, without: null, isOurs: true };
   const without = change(path, () => takeContext(text, contextName(name), merged?.undo ?? null));
   return { text, without, isOurs: merged?.isOurs ?? false };

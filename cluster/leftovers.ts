@@ -3,6 +3,7 @@ import type { Platform } from "../platform/mod.ts";
 import { criOf } from "./cri.ts";
 import { relayOf } from "./enclosed/relay.ts";
 import { dataDirectory, layout } from "./home.ts";
+import { removeClusterCgroup } from "./host/cluster_cgroup.ts";
 import { workerNetworkOf } from "./network.ts";
 import { cgroupNameOf, workerName, workerNumbers } from "./plan.ts";
 import { endProcesses, identify, type ProcessId, signalProcess } from "./processes.ts";
@@ -89,7 +90,8 @@ async function removeLimitsAndMounts(
   const { createLauncher, openCgroups, podCgroup } = await import("../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
   const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
-  if (spec.runtime === "container") {
+  // One node's cgroups are removed by the supervisor, which finds them from its own.
+  if (spec.runtime === "container" && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
     const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
     await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
   }

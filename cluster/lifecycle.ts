@@ -15,6 +15,7 @@ import { findOwnIds } from "./enclosed/ids.ts";
 import { kept } from "./enclosed/keeper.ts";
 import { asOwnRoot, besideProcess, type Command, inOwnNetwork } from "./enclosed/namespaces.ts";
 import { openWayOut } from "./enclosed/way_out.ts";
+import { placeHelper, supervisorPlacement } from "./host/cluster_cgroup.ts";
 import { removeTraces, sweepContainers } from "./leftovers.ts";
 import { clusterNetworkOf, disconnectPods } from "./network.ts";
 import { releaseSlice } from "./slices.ts";
@@ -151,10 +152,11 @@ function refusal(name: string, answer: ControlResponse | null): CliError {
  * @param beside a process of the cluster that runs already, and has those namespaces
  */
 export async function launchSupervisor(
-  { name, enclosed }: ClusterSpec,
+  spec: ClusterSpec,
   platform: Platform,
   beside?: ProcessId,
 ): Promise<void> {
+  const { name, enclosed } = spec;
   const directory = dataDirectory(name);
   await requireWritable(directory);
   await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
@@ -163,10 +165,11 @@ export async function launchSupervisor(
   const ids = enclosed === true ? (await findOwnIds()).ids : null;
   const enclose = (command: Command) =>
     beside === undefined ? inOwnNetwork(command, ids) : besideProcess(command, beside.pid);
+  const place = await supervisorPlacement(spec, beside !== undefined);
   await launch({
     name,
     what: "supervisor",
-    wrap: (command) => enclosed === true ? enclose(command) : command,
+    wrap: (command) => place(enclosed === true ? enclose(command) : command),
     isThere: async () => await askStatus(name, platform) !== null,
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
@@ -191,7 +194,7 @@ export async function launchGate(name: string, platform: Platform): Promise<void
   const keeper = await launch({
     name,
     what: "gate",
-    wrap: (command) => kept(asOwnRoot(command, ids)),
+    wrap: (command) => placeHelper(name, "gate", kept(asOwnRoot(command, ids))),
     isThere: () => isRunning(layout.gatePid),
   }, platform);
   await writeTextAtomic(`${directory}/${layout.gateKeeperPid}`, JSON.stringify(keeper) + "\n");
@@ -201,7 +204,7 @@ interface Launch {
   readonly name: string;
   /** Its file in `entry/`, and its log. */
   readonly what: "supervisor" | "gate";
-  readonly wrap: (command: Command) => Command;
+  readonly wrap: (command: Command) => Command | Promise<Command>;
   readonly isThere: () => Promise<boolean>;
 }
 
@@ -211,7 +214,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
   using entries = new EntryFiles(own);
-  const command = wrap({
+  const command = await wrap({
     program: own.deno,
     args: [
       "run",

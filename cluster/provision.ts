@@ -1,6 +1,6 @@
 import { chooseAddOns } from "./addons.ts";
 import type { ApiServerRequest, ReadOptions } from "./api_server_options.ts";
-import { chooseRuntime, type RuntimeChoice } from "./choose_runtime.ts";
+import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "./choose_runtime.ts";
 import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
@@ -141,8 +141,13 @@ async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOpti
   return await (await import("./api_server_options.ts")).readApiServerRequest(request);
 }
 
-async function checkRuntime(asked: UpRequest["runtime"]): Promise<Pick<RuntimeChoice, "runtime" | "enclosed">> {
-  const { runtime, obstacles, enclosed } = await chooseRuntime(asked);
+async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
+  const wanted = wantedRuntime(asked);
+  if (wanted === "process" || wanted === "hollow") {
+    return { runtime: wanted, isFallback: false, obstacles: [], enclosed: false, hasNftables: false };
+  }
+  const choice = await chooseRuntime(asked);
+  const { runtime, obstacles, enclosed } = choice;
   if (runtime === "cri" && enclosed) {
     throw new CliError(exitCode.failed, "Only root may make networks for the pods of another container runtime", {
       hint: "use sudo, or --runtime container, which any user may",
@@ -153,7 +158,7 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<Pick<RuntimeCh
       hint: "--runtime process runs the built-in images as plain processes, with any user",
     });
   }
-  return { runtime, enclosed: enclosed && runtime === "container" };
+  return { ...choice, enclosed: enclosed && runtime === "container" };
 }
 
 /** Where containerd and CRI-O listen, as Kubernetes looks for them. */
@@ -223,7 +228,8 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
       },
     );
   }
-  const { runtime, enclosed } = await checkRuntime(request.runtime);
+  const choice = await checkRuntime(request.runtime);
+  const { runtime, enclosed } = choice;
   const criAddress = runtime === "cri" ? await findCriAddress(request.criSocket) : undefined;
   const cni = await findCni(request, { runtime, enclosed });
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
@@ -254,6 +260,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     controlPlanes: request.controlPlanes,
     workers: request.workers,
     runtime,
+    ...(choice.isFallback ? { containerObstacle: choice.obstacles.join(". ") } : {}),
     ...(enclosed ? { enclosed } : {}),
     ...(criAddress === undefined ? {} : { criAddress }),
     ...(cni === undefined ? {} : { cni }),

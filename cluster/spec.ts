@@ -39,6 +39,8 @@ export interface ClusterSpec {
   /** How many control planes it began with; absent: as many as it has. */
   readonly firstControlPlanes?: number;
   readonly runtime: WorkerRuntime;
+  /** Why `--runtime auto` fell back to `process`, with the cure. */
+  readonly containerObstacle?: string;
   /** Where the runtime of a `cri` cluster listens: `unix:/run/containerd/containerd.sock`. */
   readonly criAddress?: string;
   /** Pods' networks are made by CNI plug-ins, as the first configuration in a directory says; absolute paths. */

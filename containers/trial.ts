@@ -19,6 +19,8 @@ import type { Processor } from "./syscalls/numbers.ts";
 import { type Call, words } from "./syscalls/program.ts";
 import type { Steps } from "./syscalls/steps.ts";
 
+export { componentsCgroup, missingControllers } from "./confinement/cgroups/hierarchies.ts";
+
 /** In the order in which they are tried. Only the last is optional. */
 export const trialSteps = {
   namespaces: "create namespaces",

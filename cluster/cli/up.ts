@@ -2,6 +2,7 @@ import { type BringUpOptions, createCluster, type CreateOptions, type Progress, 
 import { readManifests } from "../config/furnish.ts";
 import { type Furnishing, type ImageSource, noFurnishing } from "../config/types.ts";
 import { CliError, exitCode } from "../errors.ts";
+import { fallbackNotice } from "../host/notes.ts";
 import { toolPlatform } from "../lifecycle.ts";
 import { balancerUrl, hasOtherMachines, hasPodNetwork } from "../plan.ts";
 import type { UpRequest } from "../provision.ts";
@@ -80,8 +81,14 @@ export function show(event: Progress): void {
 }
 
 async function report(spec: ClusterSpec, output: "text" | "json", tookMs: number): Promise<void> {
+  if (output === "json") print(JSON.stringify(await statusJson(spec, toolPlatform()), null, 2));
+  else await reportText(spec, tookMs);
+  // Last, where it is read.
+  for (const line of fallbackNotice(spec)) progress(line);
+}
+
+async function reportText(spec: ClusterSpec, tookMs: number): Promise<void> {
   const platform = toolPlatform();
-  if (output === "json") return print(JSON.stringify(await statusJson(spec, platform), null, 2));
   const { text, memory } = await statusTable(spec, platform);
   print(text);
   if (spec.joined !== undefined) return progress(`Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}`);

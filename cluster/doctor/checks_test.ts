@@ -7,7 +7,7 @@ import { openFilesIn } from "./read_machine.ts";
 
 const day = 86_400_000;
 const now = Date.UTC(2026, 11, 1);
-const free = { obstacles: [], shortcomings: [], enclosed: false, hasNftables: true, isFallback: false };
+const free = { obstacles: [], enclosed: false, hasNftables: true, isFallback: false };
 
 /** Lacks nothing. */
 const machine: MachineFacts = {
@@ -16,7 +16,8 @@ const machine: MachineFacts = {
   isRoot: false,
   choice: { runtime: "container", ...free, enclosed: true },
   criProblem: null,
-  cgroups: { controllers: ["cpu", "memory", "pids"], mayMake: true },
+  limitProblems: [],
+  endsAtLogout: false,
   programs: new Set(["apt-get", "pasta"]),
   idsProblem: null,
   inotifyInstances: 8_192,
@@ -74,16 +75,15 @@ const machineCases: readonly Case<MachineFacts>[] = [
     state: "missing",
     says: /start it/,
   },
-  { check: "kernel", lacks: { kernel: "5.4.0-200-generic" }, state: "missing", says: /5\.12 or later/ },
-  { check: "kernel", lacks: { kernel: "4.19.0", choice: process }, state: "limited", says: /--runtime process/ },
-  { check: "limits", lacks: { cgroups: null }, state: "limited", says: /mount -t cgroup2/ },
-  { check: "limits", lacks: { cgroups: { controllers: [], mayMake: false } }, state: "limited", says: /Delegate=yes/ },
   {
-    check: "limits",
-    lacks: { cgroups: { controllers: ["cpu", "pids"], mayMake: true } },
-    state: "limited",
-    says: /cgroup_enable=memory$/,
+    check: "runtime",
+    lacks: { choice: { ...process, isFallback: true, obstacles: ["doctor --fix"] } },
+    state: "missing",
+    says: /only built-in ones run doctor --fix/,
   },
+  { check: "kernel", lacks: { kernel: "5.15.0-200-generic" }, state: "limited", says: /was tested .* 6\.1 or later/ },
+  { check: "limits", lacks: { limitProblems: ["Delegate=yes"] }, state: "limited", says: /Delegate=yes/ },
+  { check: "logout", lacks: { endsAtLogout: true }, state: "limited", says: /log out.*enable-linger/ },
   {
     check: "way out",
     lacks: { programs: new Set(["apt-get"]) },
@@ -115,6 +115,7 @@ const machineCases: readonly Case<MachineFacts>[] = [
 const clusterCases: readonly Case<ClusterFacts>[] = [
   { check: "health", lacks: { state: "broken" }, state: "missing", says: /down --name demo/ },
   { check: "health", lacks: { state: "orphaned" }, state: "missing", says: /start --name demo/ },
+  { check: "health", lacks: { state: "unresponsive" }, state: "missing", says: /stop --name demo/ },
   { check: "health", lacks: { state: "stopped" }, state: "ok", says: /stopped/ },
   { check: "health", lacks: { notReady: ["store-1"] }, state: "missing", says: /logs --name demo store-1/ },
   { check: "firewall", lacks: { firewall: "ufw allow" }, state: "missing", says: /ufw allow/ },

@@ -4,7 +4,7 @@ import { type Check, type Finding, limited, missing, ok } from "./finding.ts";
 export interface ClusterFacts {
   readonly name: string;
   /** `broken`: its spec is not there, or cannot be read. `orphaned`: its processes run, and nobody restarts them. */
-  readonly state: "broken" | "stopped" | "orphaned" | "running";
+  readonly state: "broken" | "stopped" | "orphaned" | "unresponsive" | "running";
   /** Components of a running one. */
   readonly notReady: readonly string[];
   /** What keeps its pods from each other, in a sentence with the way out; null: nothing. */
@@ -32,6 +32,8 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
             "It runs without its supervisor: nobody restarts what dies",
             `deno task cluster start --name ${name}`,
           );
+        case "unresponsive":
+          return missing("Its supervisor does not answer", `deno task cluster stop --name ${name}, then start`);
         case "running":
           if (notReady.length === 0) return ok("every component is ready");
           return missing(

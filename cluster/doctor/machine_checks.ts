@@ -1,5 +1,7 @@
 import { kubernetesVersion } from "../../api/version.ts";
 import type { RuntimeChoice } from "../choose_runtime.ts";
+import { logoutProblem } from "../host/notes.ts";
+import { oldestTestedKernel } from "../host/trial.ts";
 import { hasPodNetwork } from "../plan.ts";
 import { type Check, limited, missing, ok } from "./finding.ts";
 import { installCommand } from "./packages.ts";
@@ -14,8 +16,10 @@ export interface MachineFacts {
   readonly choice: RuntimeChoice;
   /** Why containerd or CRI-O cannot be used, with the way out; null: one listens. */
   readonly criProblem: { readonly says: string; readonly way: string } | null;
-  /** Null: none are mounted. */
-  readonly cgroups: { readonly controllers: readonly string[]; readonly mayMake: boolean } | null;
+  /** Which limits of containers would not hold, each a sentence with its cure. */
+  readonly limitProblems: readonly string[];
+  /** A rootless cluster would end when its user logs out. */
+  readonly endsAtLogout: boolean;
   /** Names of programs on the PATH, of those that somebody asks for here. */
   readonly programs: ReadonlySet<string>;
   /** Why an ordinary user's containers have one user only, with the way out; null: they have many. */
@@ -42,8 +46,6 @@ export interface MachineFacts {
 }
 
 const gigabyte = 1e9;
-/** `mount_setattr` is needed, which came then. */
-const kernelWanted = [5, 12] as const;
 /** What images, logs and the stores' files take soon. */
 const diskWanted = 2 * gigabyte;
 /** Three of each component and three workers, with some pods. */
@@ -52,7 +54,6 @@ const memoryWanted = 2.5 * gigabyte;
 const openFilesWanted = 10_000;
 /** Each pod that watches its files takes one; distributions give 128 to a user, and all pods are one user's. */
 const inotifyWanted = 512;
-const controllersWanted = ["cpu", "memory", "pids"];
 const proxyVariables = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"];
 const podRange = "10.0.0.0/8";
 
@@ -80,6 +81,9 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
         return obstacles.length === 0 ? ok(says) : obstacles.flatMap((each) => missing(cannotIsolate, each));
       }
       if (obstacles.length === 0) return ok(`${says}, as asked for; container would isolate any image here`);
+      if (choice.isFallback) {
+        return obstacles.flatMap((each) => missing(`${cannotIsolate}; only built-in ones run`, each));
+      }
       return [...ok(says), ...obstacles.flatMap((each) => limited(cannotIsolate, each))];
     },
   },
@@ -92,34 +96,31 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   },
   {
     name: "kernel",
-    judge({ os, kernel, choice }) {
+    judge({ os, kernel }) {
       if (os !== "linux") return [];
       const [major = 0, minor = 0] = kernel.split(".").map((part) => parseInt(part, 10));
-      const isEnough = major > kernelWanted[0] || (major === kernelWanted[0] && minor >= kernelWanted[1]);
-      if (isEnough) return ok(`Linux ${kernel}`);
-      const says = `Linux ${kernel} cannot isolate containers: that needs ${kernelWanted.join(".")} or later`;
-      return (choice.runtime === "container" ? missing : limited)(says, "upgrade the kernel, or use --runtime process");
+      const [testedMajor, testedMinor] = oldestTestedKernel;
+      if (major > testedMajor || (major === testedMajor && minor >= testedMinor)) return ok(`Linux ${kernel}`);
+      const tested = oldestTestedKernel.join(".");
+      return limited(
+        `Linux ${kernel} is older than any that was tested`,
+        `if containers fail, upgrade to ${tested} or later`,
+      );
     },
   },
   {
     name: "limits",
-    judge({ os, cgroups, choice }) {
-      if (os !== "linux" || choice.runtime !== "container") return [];
-      if (cgroups === null) {
-        return limited("Containers have no limits: no cgroups are mounted", "mount -t cgroup2 none /sys/fs/cgroup");
-      }
-      if (!cgroups.mayMake) {
-        return limited(
-          "Containers have no limits of CPU and memory: this user may make no cgroups",
-          "systemd-run --user --scope --property=Delegate=yes deno task cluster up",
-        );
-      }
-      const lacking = controllersWanted.filter((each) => !cgroups.controllers.includes(each));
-      if (lacking.length === 0) return ok(`cgroups limit ${controllersWanted.join(", ")}`);
-      return limited(
-        `Nothing limits ${lacking.join(", ")}: the kernel offers no such controller here`,
-        `boot with cgroup_enable=${lacking.join(" cgroup_enable=")}`,
-      );
+    judge({ limitProblems, choice }) {
+      if (choice.runtime !== "container") return [];
+      if (limitProblems.length === 0) return ok("cgroups limit cpu, memory, pids");
+      return limitProblems.flatMap((each) => limited("Not all limits of containers hold", each));
+    },
+  },
+  {
+    name: "logout",
+    judge({ choice, endsAtLogout }) {
+      if (choice.runtime !== "container" || !choice.enclosed) return [];
+      return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after it");
     },
   },
   {

@@ -3,15 +3,17 @@
 interface Manager {
   readonly program: string;
   readonly install: string;
+  /** The package of newuidmap. */
+  readonly uidmap: string;
 }
 
 /** In the order in which they are looked for. */
 const managers: readonly Manager[] = [
-  { program: "apt-get", install: "apt-get install -y" },
-  { program: "dnf", install: "dnf install -y" },
-  { program: "zypper", install: "zypper install -y" },
-  { program: "pacman", install: "pacman -S --needed" },
-  { program: "apk", install: "apk add" },
+  { program: "apt-get", install: "apt-get install -y", uidmap: "uidmap" },
+  { program: "dnf", install: "dnf install -y", uidmap: "shadow-utils" },
+  { program: "zypper", install: "zypper install -y", uidmap: "shadow" },
+  { program: "pacman", install: "pacman -S --needed", uidmap: "shadow" },
+  { program: "apk", install: "apk add", uidmap: "shadow-subids" },
 ];
 
 /** What a program's package is called where it does not have the program's name. */
@@ -25,6 +27,6 @@ export function installCommand(
   { found, isRoot }: { readonly found: ReadonlySet<string>; readonly isRoot: boolean },
 ): string {
   const manager = managers.find((each) => found.has(each.program));
-  const name = packages[program] ?? program;
+  const name = (program === "newuidmap" ? manager?.uidmap : packages[program]) ?? program;
   return manager === undefined ? `install ${name}` : `${isRoot ? "" : "sudo "}${manager.install} ${name}`;
 }

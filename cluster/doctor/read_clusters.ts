@@ -1,6 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import type { Platform } from "../../platform/mod.ts";
-import { dataDirectory, homeDirectory, layout } from "../home.ts";
+import { DeadlineError } from "../deadlines.ts";
+import { clusterDirectories } from "../directory.ts";
+import { dataDirectory, layout } from "../home.ts";
 import { askStatus, recordedProcesses } from "../lifecycle.ts";
 import { findFirewallFor } from "../network.ts";
 import { hasPodNetwork } from "../plan.ts";
@@ -10,27 +12,18 @@ import type { ClusterFacts } from "./cluster_checks.ts";
 
 /** Every cluster of this user, also a half-made one. */
 export async function readClusters(platform: Platform): Promise<ClusterFacts[]> {
-  const names: string[] = [];
-  try {
-    for await (const { name, isDirectory } of Deno.readDir(homeDirectory())) {
-      if (isDirectory && await hasPki(name)) names.push(name);
-    }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-  }
-  return await Promise.all(names.sort().map((name) => readCluster(name, platform)));
-}
-
-/** It is the first thing that a cluster has. */
-function hasPki(name: string): Promise<boolean> {
-  return Deno.stat(`${dataDirectory(name)}/${layout.pki}`).then((info) => info.isDirectory, () => false);
+  return await Promise.all((await clusterDirectories()).map((name) => readCluster(name, platform)));
 }
 
 async function readCluster(name: string, platform: Platform): Promise<ClusterFacts> {
   const spec = await readSpec(name).catch(() => null);
   const facts = { name, notReady: [], firewall: null, certificate: null, now: platform.clock.now() };
   if (spec === null) return { ...facts, state: "broken" };
-  const status = await askStatus(name, platform);
+  const status = await askStatus(name, platform).catch((error) => {
+    if (error instanceof DeadlineError) return "unresponsive" as const;
+    throw error;
+  });
+  if (status === "unresponsive") return { ...facts, state: status };
   if (status === null) {
     const isOrphaned = (await recordedProcesses(dataDirectory(name))).some(isAlive);
     return { ...facts, state: isOrphaned ? "orphaned" : "stopped" };

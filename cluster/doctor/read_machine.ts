@@ -1,7 +1,10 @@
 import { chooseRuntime } from "../choose_runtime.ts";
+import { stretched } from "../deadlines.ts";
 import { findOwnIds } from "../enclosed/ids.ts";
 import { CliError } from "../errors.ts";
 import { homeDirectory, readTextIfPresent } from "../home.ts";
+import { judgeDelegated, tryCgroup } from "../host/limits.ts";
+import { endsAtLogout, findDelegatedService, tryScopes } from "../host/systemd.ts";
 import { nearestDirectory } from "../host/trial.ts";
 import { ownPorts } from "../plan.ts";
 import { findOnPath } from "../programs.ts";
@@ -15,25 +18,28 @@ import { managerPrograms } from "./packages.ts";
 const nobodysAddress = "127.251.0.1";
 const programsAskedFor = [...managerPrograms, "pasta", "slirp4netns"];
 const answerMs = 5_000;
+const noLimits = { limitProblems: [], endsAtLogout: false };
 
-/** Looks and changes nothing. */
-export async function readMachine(asked: UpRequest["runtime"], { clock, disk }: Platform): Promise<MachineFacts> {
+/** What its trials make, they remove again. */
+export async function readMachine(asked: UpRequest["runtime"], platform: Platform): Promise<MachineFacts> {
+  const { clock, disk } = platform;
   const isLinux = Deno.build.os === "linux";
   const home = await nearestDirectory(homeDirectory());
   const found = await Promise.all(programsAskedFor.map(async (each) => await findOnPath(each) === null ? [] : [each]));
   const isRoot = isLinux && Deno.uid() === 0;
   const limits = await textOf("/proc/self/limits");
   const instances = await textOf("/proc/sys/fs/inotify/max_user_instances");
+  const choice = await chooseRuntime(asked);
   return {
     os: Deno.build.os,
     kernel: Deno.osRelease(),
     isRoot,
-    choice: await chooseRuntime(asked),
+    choice,
     criProblem: await findCriAddress(undefined).then(() => null, (error) => {
       if (!(error instanceof CliError)) throw error;
       return { says: error.message, way: error.hint ?? "" };
     }),
-    cgroups: await readCgroups(isRoot),
+    ...choice.runtime === "container" ? await tryLimits(choice.enclosed, platform) : noLimits,
     programs: new Set(found.flat()),
     idsProblem: isRoot || !isLinux ? null : (await findOwnIds()).problem,
     inotifyInstances: instances === "" ? null : Number(instances),
@@ -68,31 +74,16 @@ export function openFilesIn(text: string): number | null {
   return hard === undefined ? null : hard === "unlimited" ? Infinity : Number(hard);
 }
 
-async function readCgroups(isRoot: boolean): Promise<MachineFacts["cgroups"]> {
-  const mounts = (await textOf("/proc/self/mountinfo")).split("\n").flatMap((line) => {
-    const [left = "", right = ""] = line.split(" - ");
-    const [type, , options = ""] = right.split(" ");
-    return type === "cgroup" || type === "cgroup2" ? [{ type, at: left.split(" ")[4] ?? "", options }] : [];
-  });
-  if (mounts.length === 0) return null;
-  const unified = mounts.find(({ type }) => type === "cgroup2")?.at ?? "";
-  const controllers = (await textOf(`${unified}/cgroup.controllers`)).split(/\s+/);
-  if (controllers.includes("cpu") || controllers.includes("memory")) {
-    return { controllers, mayMake: isRoot || await ownsCgroup(unified) };
-  }
-  // Version 1 has a mount for each, also where an idle version 2 lies beside it.
-  return { controllers: mounts.flatMap(({ options }) => options.split(",")), mayMake: isRoot };
-}
-
-/** Whether one of the cgroups that this process is in was handed down to its user. */
-async function ownsCgroup(mount: string): Promise<boolean> {
-  let path = mount;
-  const own = /^0::(.*)$/m.exec(await textOf("/proc/self/cgroup"))?.[1] ?? "/";
-  for (const part of own.split("/")) {
-    path = part === "" ? path : `${path}/${part}`;
-    if (await Deno.stat(path).then(({ uid }) => uid === Deno.uid(), () => false)) return true;
-  }
-  return false;
+/** As a cluster would have them: a rootless one in a scope of its own, where systemd gives one. */
+async function tryLimits(
+  isRootless: boolean,
+  platform: Platform,
+): Promise<Pick<MachineFacts, "limitProblems" | "endsAtLogout">> {
+  const scopes = isRootless && await findDelegatedService() === null ? await tryScopes() : null;
+  return {
+    limitProblems: scopes === null ? await tryCgroup(platform) : await judgeDelegated(scopes.controllers),
+    endsAtLogout: isRootless && await endsAtLogout({ hasScope: scopes !== null }),
+  };
 }
 
 async function kubectlVersion(): Promise<string | null> {
@@ -102,7 +93,7 @@ async function kubectlVersion(): Promise<string | null> {
     const { stdout } = await new Deno.Command(program, {
       args: ["version", "--client", "-o", "json"],
       stdin: "null",
-      signal: AbortSignal.timeout(answerMs),
+      signal: AbortSignal.timeout(stretched(answerMs)),
     }).output();
     const answer: { clientVersion?: { gitVersion?: string } } = JSON.parse(new TextDecoder().decode(stdout));
     return answer.clientVersion?.gitVersion ?? null;

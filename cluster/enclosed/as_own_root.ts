@@ -1,3 +1,5 @@
+import { CliError, exitCode } from "../errors.ts";
+import { findNamespaceObstacle } from "../host/user_namespaces.ts";
 import { ownProgram } from "../program.ts";
 import { findOwnIds } from "./ids.ts";
 import { asOwnRoot, type Command } from "./namespaces.ts";
@@ -24,11 +26,19 @@ export async function runAsOwnRoot(command: Command): Promise<number | null> {
   }
 }
 
-/** This very command line, there. */
-export function againAsOwnRoot(args: readonly string[]): Promise<number | null> {
+/** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
+const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
+
+/** This very command line, there. @throws CliError when it needs a user namespace, and this user may have none */
+export async function againAsOwnRoot(args: readonly string[]): Promise<number | null> {
+  const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
+  if (obstacle !== null) {
+    if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
+    throw new CliError(exitCode.failed, `${args[0]} ${args[1]} needs a user namespace`, { hint: obstacle });
+  }
   const { deno, file } = ownProgram;
   const flags = ["run", "--allow-all", "--quiet", "--no-check", "--unstable-net", `--config=${file("deno.json")}`];
-  return runAsOwnRoot({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
+  return await runAsOwnRoot({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
 }
 
 /** With all that is below it. False: there is nobody here who could. */

@@ -27,7 +27,9 @@ export type FoundIds =
 /** The kernel takes 340 ranges. */
 const maxRanges = 300;
 /** What an image may name, and what distributions give each user. */
-const usualCount = 65_536;
+export const usualCount = 65_536;
+/** Where distributions begin: SUB_UID_MIN of login.defs(5). */
+const firstSubordinateId = 100_000;
 
 export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<FoundIds> {
   const [passwd, subuid, subgid] = await Promise.all(
@@ -35,18 +37,21 @@ export async function findIds({ uid, gid, read, has }: IdsMachine): Promise<Foun
   );
   const name = new RegExp(`^([^:]+):[^:]*:${uid}:`, "m").exec(passwd ?? "")?.[1] ?? String(uid);
   const [uids, gids] = [subuid, subgid].map((text) => parseRanges(text ?? "", [name, String(uid)]));
-  const lacking = [
-    ...await has("newuidmap") && await has("newgidmap") ? [] : ["sudo apt install uidmap"],
-    ...uids?.length ? [] : [`echo ${name}:100000:${usualCount} | sudo tee -a /etc/subuid`],
-    ...gids?.length ? [] : [`echo ${name}:100000:${usualCount} | sudo tee -a /etc/subgid`],
-  ];
-  if (lacking.length > 0 || uids === undefined || gids === undefined) return { ids: null, problem: explain(lacking) };
+  const hasPrograms = await has("newuidmap") && await has("newgidmap");
+  if (!hasPrograms || !uids?.length || !gids?.length) {
+    const lacking = [
+      ...hasPrograms ? [] : ["the package uidmap"],
+      ...uids?.length ? [] : ["a range in /etc/subuid"],
+      ...gids?.length ? [] : ["a range in /etc/subgid"],
+    ];
+    return { ids: null, problem: explain(lacking) };
+  }
   return { ids: { uids: mappingOf(uid, uids), gids: mappingOf(gid, gids) }, problem: null };
 }
 
-function explain(commands: readonly string[]): string {
+function explain(lacking: readonly string[]): string {
   return "Containers have one user here, so images that step down from root (postgres, redis) need runAsUser. " +
-    `More users: ${commands.join(" && ")}, then stop and start the cluster`;
+    `More users: deno task cluster doctor --fix adds ${lacking.join(" and ")}; then stop and start the cluster`;
 }
 
 type Range = readonly [first: number, count: number];
@@ -57,6 +62,14 @@ export function parseRanges(text: string, owners: readonly string[]): Range[] {
     const [, owner = "", first, count] = /^([^:#]+):(\d{1,10}):(\d{1,10})\s*$/.exec(line) ?? [];
     return owners.includes(owner) && Number(count) > 0 ? [[Number(first), Number(count)]] : [];
   }).slice(0, maxRanges);
+}
+
+/** The first id above every range in the text of /etc/subuid or /etc/subgid. */
+export function freeRange(text: string): number {
+  const ends = text.matchAll(/^[^:#\n]+:(\d{1,10}):(\d{1,10})/gm).map(([, first, count]) =>
+    Number(first) + Number(count)
+  );
+  return ends.reduce((a, b) => Math.max(a, b), firstSubordinateId);
 }
 
 /** The user is root inside; the ranges follow each other from 1. */

@@ -26,10 +26,10 @@ Deno.test("findIds() says in one line what is missing, and nothing that is there
   const nothing = await findIds(machineWith({ "/etc/passwd": passwd }, []));
   assert.match(
     nothing.problem ?? "",
-    /apt install uidmap && echo ada:100000:65536 \| sudo tee -a \/etc\/subuid && .*subgid/,
+    /doctor --fix adds the package uidmap and a range in \/etc\/subuid and .*subgid/,
   );
   const noProgram = await findIds(machineWith({ "/etc/subuid": "1000:1:9", "/etc/subgid": "1000:1:9" }, ["newuidmap"]));
-  assert.match(noProgram.problem ?? "", /More users: sudo apt install uidmap, then stop and start/);
+  assert.match(noProgram.problem ?? "", /adds the package uidmap; then stop and start/);
 });
 
 Deno.test("hasManyIds() tells one id from a range", () => {

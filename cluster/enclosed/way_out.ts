@@ -1,4 +1,5 @@
 import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
+import { placeHelper } from "../host/cluster_cgroup.ts";
 import { findOnPath } from "../programs.ts";
 import { identify, runningProcess, spawnDetached } from "../processes.ts";
 import { kept } from "./keeper.ts";
@@ -22,7 +23,8 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
 export async function openWayOut(name: string, pid: number): Promise<void> {
   const found = await findProgram();
   if (found === null) return;
-  const child = spawnDetached(kept({ program: found, args: programs[found]?.(pid) ?? [] }), logOf(name));
+  const command = kept({ program: found, args: programs[found]?.(pid) ?? [] });
+  const child = spawnDetached(await placeHelper(name, found, command), logOf(name));
   child.unref();
   await writeTextAtomic(`${dataDirectory(name)}/${layout.wayOutPid}`, JSON.stringify(identify(child.pid)) + "\n");
 }

@@ -90,6 +90,7 @@ let ending = false;
 const end = () => {
   if (ending) return;
   ending = true;
+  platform.log.warn("stopping on a signal: a logout, a shutdown or a stopped systemd unit sends one");
   void certificates.stop();
   supervisor.stop();
 };

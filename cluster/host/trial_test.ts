@@ -46,8 +46,8 @@ Deno.test("explainTrial() gives the cause and the cure", async () => {
   const failed = (step: string, code: string) =>
     explainTrial({ kind: "failed", failure: new LaunchError(step, code) }, context);
   const denied = { kind: "notStarted", stderr: "unshare: write failed /proc/self/uid_map" } as const;
-  assert.match(await explainTrial(denied, context), /^AppArmor .*: sudo sauropod doctor --fix/);
-  assert.match(await explainTrial(denied, { ...context, read: () => Promise.resolve(null) }), /uid_map\): run .* sudo/);
+  assert.match(await explainTrial(denied, context), /^AppArmor .*: deno task cluster doctor --fix/);
+  assert.match(await explainTrial(denied, { ...context, read: () => Promise.resolve(null) }), /uid_map\): use sudo/);
   assert.match(await failed(trialSteps.namespaces, "EPERM"), /^AppArmor/);
   assert.match(await failed(trialSteps.overlay, "ENODEV"), /module overlay is missing/);
   assert.match(await failed(trialSteps.overlay, "EROFS"), /under \/home\/me\/.sauropod: .*NFS/);

@@ -6,7 +6,7 @@ export interface NamespaceSysctl {
   readonly cause: string;
 }
 
-const sysctls: readonly NamespaceSysctl[] = [
+export const namespaceSysctls: readonly NamespaceSysctl[] = [
   {
     name: "kernel.apparmor_restrict_unprivileged_userns",
     denies: "1",
@@ -28,19 +28,15 @@ export function sysctlPath({ name }: NamespaceSysctl): string {
   return `/proc/sys/${name.replace(".", "/")}`;
 }
 
-export async function findDenyingSysctls(read: Read): Promise<NamespaceSysctl[]> {
-  const values = await Promise.all(sysctls.map((each) => read(sysctlPath(each)).catch(() => null)));
-  return sysctls.filter(({ denies }, i) => values[i]?.trim() === denies);
-}
-
 /** Cause and cure of a failure to enter a user namespace. @param detail what failed, in the system's words */
 export async function explainNamespaceFailure(detail: string, read: Read): Promise<string> {
-  const [sysctl] = await findDenyingSysctls(read);
+  const values = await Promise.all(namespaceSysctls.map((each) => read(sysctlPath(each)).catch(() => null)));
+  const sysctl = namespaceSysctls.find(({ denies }, i) => values[i]?.trim() === denies);
   if (sysctl === undefined) {
-    return `This user may not create user namespaces (${detail}): run sauropod with sudo, ` +
+    return `This user may not create user namespaces (${detail}): use sudo, ` +
       "or, inside a container, make that container privileged";
   }
-  return `${sysctl.cause} (${sysctl.name}=${sysctl.denies}): sudo sauropod doctor --fix allows them, also after a reboot`;
+  return `${sysctl.cause} (${sysctl.name}=${sysctl.denies}): deno task cluster doctor --fix allows them, through sudo`;
 }
 
 export const noUnshare = "The program unshare is missing, which rootless clusters need: install util-linux";

@@ -1,6 +1,7 @@
 import { delimiter, dirname, resolve } from "node:path";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode, systemFailure } from "../errors.ts";
+import { accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "../host/sudo.ts";
 
 /** The user's kubeconfigs in the order in which kubectl reads them: all of `$KUBECONFIG`, else `~/.kube/config`. */
 export function kubeconfigPaths(): string[] {
@@ -8,6 +9,13 @@ export function kubeconfigPaths(): string[] {
   if (named.length > 0) return [...new Set(named)];
   const home = Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE");
   return home === undefined || home === "" ? [] : [`${home}/.kube/config`];
+}
+
+/** Under sudo, the kubeconfig of the calling user, unless KUBECONFIG or HOME say where the context is wanted. */
+export function callersKubeconfig(): string | undefined {
+  const caller = (Deno.env.get("KUBECONFIG") ?? "") === "" ? sudoCaller() : null;
+  if (caller === null || Deno.env.get("HOME") !== accountOf(0)?.home) return undefined;
+  return `${caller.home}/.kube/config`;
 }
 
 /** Where a new context goes, by kubectl's and kind's rule: the first file that exists, else the last of the list. */
@@ -70,7 +78,7 @@ export async function requireWritable(path: string): Promise<void> {
       (await Deno.open(target, { write: true })).close();
       return;
     }
-    await Deno.mkdir(dirname(target), { recursive: true });
+    await makeCallersDirectory(dirname(target));
     const probe = await Deno.makeTempFile({ dir: dirname(target), prefix: ".sauropod-" });
     await Deno.remove(probe);
   } catch (cause) {
@@ -85,13 +93,13 @@ export async function requireWritable(path: string): Promise<void> {
 export async function writeKubeconfigText(path: string, text: string): Promise<void> {
   const target = await realPath(path);
   const info = await Deno.stat(target).catch(() => null);
-  await Deno.mkdir(dirname(target), { recursive: true });
+  await makeCallersDirectory(dirname(target));
   const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   const mode = info === null || info.mode === null ? 0o600 : info.mode & 0o7777;
   try {
     try {
       await Deno.writeTextFile(temporary, text, { mode: 0o600, createNew: true });
-      if (info !== null) await keepOwner(temporary, info);
+      await (info === null ? giveToCaller(temporary) : keepOwner(temporary, info));
       await Deno.chmod(temporary, mode);
       if (info !== null && (info.nlink ?? 1) > 1) {
         throw new Error("the file has other names, which must show the change");
@@ -140,7 +148,7 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
   let held = false;
   for (let tries = 1; !held; tries++) {
     try {
-      await Deno.mkdir(dirname(path), { recursive: true });
+      await makeCallersDirectory(resolve(dirname(path)));
       (await Deno.open(lock, { write: true, createNew: true, mode: 0o600 })).close();
       held = true;
     } catch (cause) {

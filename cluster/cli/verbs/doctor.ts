@@ -1,3 +1,4 @@
+import { CliError, exitCode } from "../../errors.ts";
 import { outputFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
 
@@ -12,7 +13,14 @@ export const doctor = verb({
       default: "auto",
     },
     output: outputFlag,
+    fix: { help: "show what needs root (user namespaces, id ranges, lingering), ask, and change it for good" },
+    yes: { help: "with --fix: do not ask" },
   },
   notes: "\nExit code 3: something is missing without which a cluster does not work.",
-  run: async ({ runtime, output }) => (await import("../doctor.ts")).doctor(runtime, output),
+  async run({ runtime, output, fix, yes }) {
+    if (yes && !fix) throw new CliError(exitCode.usage, "--yes goes with --fix");
+    if (fix && output === "json") throw new CliError(exitCode.usage, "--fix has no JSON output");
+    if (fix) return await (await import("../doctor_fix.ts")).fix({ isConfirmed: yes });
+    return await (await import("../doctor.ts")).doctor(runtime, output);
+  },
 });

@@ -2,7 +2,7 @@ import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
 import { cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize } from "./conversions.ts";
-import { cgroupMounts, write } from "./hierarchies.ts";
+import { cgroupMounts, componentsCgroup, write } from "./hierarchies.ts";
 import { type CgroupDeps, CgroupError, openCgroups, podCgroup, qosResources } from "./mod.ts";
 import { FakeCgroups, type FakeMachine } from "./testing.ts";
 
@@ -125,7 +125,14 @@ Deno.test("Cgroups: a user gets what systemd has handed down, and no more", asyn
   const { cgroups } = await onMachine({ v2: ["cpu", "memory", "pids"], own, mine: [mine], processes });
   equal(cgroups.version, 2);
   deepEqual((await cgroups.create(web, {})).procs, [`${mine}/${web}/cgroup.procs`]);
-  match(cgroups.notes.join(), /no cgroup controller hugetlb here: huge pages are not limited/);
+  deepEqual(cgroups.notes, [], "nothing is said of hugetlb, which no setting of systemd brings");
+});
+
+Deno.test("Cgroups: pods go into the cgroup that is delegated to the cluster, even where one above is writable", async () => {
+  for (const unit of [`${manager}/app.slice/sauropod-dev.scope`, "/system.slice/cluster.service"]) {
+    const { cgroups } = await onMachine({ v2: all, own: `${unit}/${componentsCgroup}` });
+    deepEqual((await cgroups.create(web, {})).procs, [`/sys/fs/cgroup${unit}/${web}/cgroup.procs`]);
+  }
 });
 
 Deno.test("Cgroups: a terminal's processes may join cgroups of their user; limits are the containers' own", async () => {
@@ -163,7 +170,7 @@ Deno.test("Cgroups: a login by ssh lies outside of what the user was handed, and
   const processes = new Map([[`/sys/fs/cgroup${session}`, [7]]]);
   const { cgroups } = await onMachine({ v2: all, own: session, mine: [mine], processes });
   equal(cgroups.version, null);
-  match(cgroups.notes.join(), /systemd-run --user --scope/);
+  match(cgroups.notes.join(), /systemd user manager/);
   const scope = `${manager}/app.slice/run-r2.scope`;
   const inScope = await onMachine({ v2: all, own: scope, mine: [mine] });
   equal(inScope.cgroups.version, 2);
@@ -181,7 +188,7 @@ Deno.test("Cgroups: a service of its own with Delegate=yes makes room for its co
 Deno.test("Cgroups: a user without rights is told so, and everything else goes on", async () => {
   const { cgroups } = await onMachine({ v2: all, own: "/user.slice/session-3.scope", mine: [] });
   equal(cgroups.version, null);
-  match(cgroups.notes.join(), /pods run without limits.*systemd-run --user --scope/);
+  match(cgroups.notes.join(), /pods run without limits.*systemd user manager/);
   const group = await cgroups.create(web, { memoryLimitBytes: 1 });
   deepEqual([group.procs, (await group.stats()).memoryUsageBytes, await group.pids()], [[], null, []]);
   await group.kill();

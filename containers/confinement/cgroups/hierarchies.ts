@@ -21,8 +21,10 @@ export interface Hierarchies {
 }
 
 const limitsNeedRights =
-  "pods run without limits of CPU and memory: run as root, or, where systemd hands cgroups down, " +
-  "under `systemd-run --user --scope --property=Delegate=yes`";
+  "pods run without limits of CPU and memory. Limits need root, or cgroup v2 and a systemd user " +
+  "manager, which a login by ssh or at the console starts";
+/** The leaf for a cluster's own processes in a cgroup that is delegated to the cluster: pods go beside it. */
+export const componentsCgroup = "sauropod-components";
 /** Where the processes go that were in a cgroup which is to hand its controllers down; the name that others use, too. */
 const evacuated = "init";
 
@@ -83,16 +85,16 @@ async function findSeparate(disk: Disk, mounts: readonly CgroupMount[], name: st
   }
   if (hierarchies.length === 0) return none(`No cgroup can be made in ${refused.join(", ")}: ${limitsNeedRights}`);
   const notes = refused.map((at) => `No cgroup can be made in ${at}: what it limits stays without limits`);
-  notes.push(...missing(hierarchies.flatMap((each) => each.controllers)));
+  notes.push(...missingControllers(hierarchies.flatMap((each) => each.controllers)));
   return { version: 1, hierarchies, others, notes };
 }
 
 async function findUnified(disk: Disk, mount: string, name: string): Promise<Hierarchies> {
   const own = /^0::(.*)$/m.exec(await textOf(disk, "/proc/self/cgroup") ?? "")?.[1] ?? "/";
   // From the top down: as root that is the top, as a user the first cgroup that systemd has handed down.
-  let base = mount;
-  for (const part of ["", ...own.split("/").filter((each) => each !== "" && each !== "..")]) {
-    base = part === "" ? base : `${base}/${part}`;
+  const parts = own.split("/").filter((each) => each !== "" && each !== "..");
+  const ancestors = [mount, ...parts.map((_, i) => [mount, ...parts.slice(0, i + 1)].join("/"))];
+  for (const base of parts.at(-1) === componentsCgroup ? ancestors.slice(-2, -1) : ancestors) {
     if (!await mayMake(disk, `${base}/${name}`)) continue;
     const offered = controllersIn(await textOf(disk, `${base}/cgroup.controllers`) ?? "");
     const controllers = wantedControllers.filter((each) => offered.includes(each));
@@ -100,7 +102,7 @@ async function findUnified(disk: Disk, mount: string, name: string): Promise<Hie
       return none(`The cgroup ${base} cannot hand its controllers down: ${limitsNeedRights}`);
     }
     // Version 2 counts CPU time everywhere.
-    const notes = missing(
+    const notes = missingControllers(
       [...controllers, "cpuacct"],
       controllersIn(await textOf(disk, `${mount}/cgroup.controllers`) ?? ""),
     );
@@ -109,18 +111,21 @@ async function findUnified(disk: Disk, mount: string, name: string): Promise<Hie
   return none(`No cgroup can be made in ${mount}: ${limitsNeedRights}`);
 }
 
-/** @param held what the machine has, and perhaps keeps from this user */
-function missing(present: readonly Controller[], held: readonly string[] = []): string[] {
-  const what: Readonly<Record<Controller, string>> = {
+/**
+ * A sentence for each kind of limit that does not hold. Huge pages are left out: few pods ask for them, and systemd never
+ * delegates their controller.
+ * @param held what the machine has, and perhaps keeps from this user
+ */
+export function missingControllers(present: readonly string[], held: readonly string[] = []): string[] {
+  const what = {
     cpu: "CPU limits and requests do not hold",
     cpuacct: "CPU time of pods is not counted",
     memory: "memory limits do not hold",
     pids: "the number of a pod's processes is not limited",
-    hugetlb: "huge pages are not limited",
   };
-  return wantedControllers.filter((each) => !present.includes(each)).map((each) => {
-    if (!held.includes(each)) return `The kernel offers no cgroup controller ${each} here: ${what[each]}`;
-    return `systemd hands the cgroup controller ${each} down to no user here: ${what[each]}. ` +
+  return Object.entries(what).filter(([each]) => !present.includes(each)).map(([each, effect]) => {
+    if (!held.includes(each)) return `The kernel offers no cgroup controller ${each} here: ${effect}`;
+    return `systemd hands the cgroup controller ${each} down to no user here: ${effect}. ` +
       "Delegate=yes below [Service] in /etc/systemd/system/user@.service.d/delegate.conf changes that, from the next login";
   });
 }

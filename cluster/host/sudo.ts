@@ -1,0 +1,42 @@
+import { dirname } from "node:path";
+
+export interface Account {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly home: string;
+}
+
+/** By the system's user database, which may be more than /etc/passwd. */
+export function accountOf(uid: number): Account | null {
+  let text: string;
+  try {
+    text = new TextDecoder().decode(new Deno.Command("getent", { args: ["passwd", String(uid)] }).outputSync().stdout);
+  } catch {
+    return null; // There is no getent.
+  }
+  const [name = "", , , gid, , home] = text.split(":");
+  return home === undefined ? null : { name, uid, gid: Number(gid), home };
+}
+
+/** The ordinary user who became root by sudo; null: this process is not root, or not by sudo. */
+export function sudoCaller(): Account | null {
+  const uid = Deno.env.get("SUDO_UID") ?? "";
+  return Deno.uid() === 0 && /^[1-9]\d*$/.test(uid) ? accountOf(Number(uid)) : null;
+}
+
+/** Under sudo, what root has just created in a directory of the calling user is given to that user. */
+export async function giveToCaller(path: string): Promise<void> {
+  const caller = sudoCaller();
+  if (caller !== null && (await Deno.stat(dirname(path))).uid === caller.uid) {
+    await Deno.chown(path, caller.uid, caller.gid);
+  }
+}
+
+/** `mkdir -p`, with {@linkcode giveToCaller} for each directory that it creates. */
+export async function makeCallersDirectory(path: string): Promise<void> {
+  if (await Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound))) return;
+  await makeCallersDirectory(dirname(path));
+  await Deno.mkdir(path, { recursive: true });
+  await giveToCaller(path);
+}
