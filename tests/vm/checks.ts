@@ -1,0 +1,140 @@
+/** What every kind of user must be able to do in the guest. Each command is a login of its own. */
+import assert from "node:assert/strict";
+import { user as ordinary } from "./base_image.ts";
+import { step } from "./commands.ts";
+import type { Guest } from "./guest.ts";
+import { image } from "./payload.ts";
+
+export const wait = "--wait 900s";
+export const up = `sauropod up --all-in-one --workers 1 --timers upstream ${wait}`;
+
+/** logind stops a user's manager 10 s after the last session. */
+const afterLogoutSeconds = 15;
+
+export class Checks {
+  readonly #guest: Guest;
+  readonly #user: string;
+
+  constructor(guest: Guest, user: string) {
+    this.#guest = guest;
+    this.#user = user;
+  }
+
+  run(script: string): Promise<string> {
+    return this.#guest.run(this.#user, script);
+  }
+
+  step(name: string, work: () => Promise<unknown>): Promise<unknown> {
+    return step(`${this.#user}: ${name}`, work);
+  }
+
+  /** @return the states of its findings, by check */
+  async doctor(): Promise<Record<string, string>> {
+    const report: { runtime: string; findings: { check: string; state: string }[] } = JSON.parse(
+      await this.run("sauropod doctor -o json"),
+    );
+    assert.equal(report.runtime, "container");
+    return Object.fromEntries(report.findings.map(({ check, state }) => [check, state]));
+  }
+
+  /** From a freshly booted guest to a cluster whose pod `web` runs. */
+  async firstUse(): Promise<void> {
+    await this.step("doctor, before the overlay module is loaded", async () => {
+      assert.doesNotMatch(await this.run("cat /proc/filesystems"), /overlay/);
+      const { runtime, kernel, limits } = await this.doctor();
+      assert.deepEqual([runtime, kernel, limits], ["ok", "ok", "ok"]);
+    });
+    await this.step("image load", () => this.run(`sauropod image load ${image.archive}`));
+    await this.step("up", async () => {
+      const output = await this.run(`${up} 2>&1`);
+      assert.match(output, /Runtime container: pods run any image/);
+      assert.doesNotMatch(output, /limits|log out|one user/);
+    });
+    await this.step("a pod of an image", async () => {
+      const server = "mkdir -p /www/cgi-bin; cd /www; printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/who; " +
+        "chmod +x cgi-bin/who; exec httpd -f -p 0.0.0.0:80";
+      await this.apply(pod("web", server), {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name: "web" },
+        spec: { selector: { name: "web" }, ports: [{ name: "open", port: 80 }, { name: "closed", port: 81 }] },
+      });
+      await this.#guest.until(this.#user, "kubectl exec web -- true");
+    });
+  }
+
+  async serviceByName(): Promise<void> {
+    await this.step(
+      "a Service by name, which keeps the client's address and refuses what its pod refuses",
+      async () => {
+        await this.apply(pod("client", "exec sleep 100000"));
+        const seen = await this.#guest.until(this.#user, "kubectl exec client -- wget -qO- http://web/cgi-bin/who");
+        assert.equal(seen, await this.run("kubectl get pod client -o jsonpath={.status.podIP}"));
+        assert.match(await this.run("kubectl exec client -- sh -c 'nc web 81 -e true 2>&1 || true'"), /refused/);
+      },
+    );
+  }
+
+  async memoryLimit(): Promise<void> {
+    await this.step("a memory limit", async () => {
+      const limited = { resources: { limits: { memory: "32Mi" } } };
+      await this.apply(pod("hog", "exec dd if=/dev/zero of=/dev/null bs=200M count=1", limited, "Never"));
+      const reason = "kubectl get pod hog -o jsonpath={.status.containerStatuses[0].state.terminated.reason} | grep .";
+      assert.equal(await this.#guest.until(this.#user, reason), "OOMKilled");
+    });
+  }
+
+  async survivesLogout(): Promise<void> {
+    await this.step("the cluster survives logout", async () => {
+      const readPids = "pgrep -f '[e]ntry/(supervisor|gate)|[h]ttpd -f'";
+      const before = await this.run(readPids);
+      await new Promise((resolve) => setTimeout(resolve, afterLogoutSeconds * 1000));
+      assert.equal(await this.run(readPids), before);
+      await this.run("kubectl exec web -- true");
+    });
+  }
+
+  async webAnswers(): Promise<void> {
+    await this.#guest.until(this.#user, "kubectl exec web -- wget -qO- http://web/cgi-bin/who");
+  }
+
+  async down(command = "sauropod down"): Promise<void> {
+    await this.step("down leaves nothing", async () => {
+      await this.run(command);
+      // systemd collects an empty scope a moment later.
+      await this.#guest.until("root", `! { ${leftovers}; } 2>/dev/null | grep .`, 30_000);
+    });
+  }
+
+  async apply(...items: readonly unknown[]): Promise<void> {
+    await this.run(
+      `kubectl apply --validate=false -f - <<'END'\n${JSON.stringify({ apiVersion: "v1", kind: "List", items })}\nEND`,
+    );
+  }
+}
+
+/** Prints every process, cgroup, unit, mount, link, route, table and file that a cluster has left. Images may stay. */
+const leftovers = [
+  "set +e",
+  "pgrep -a 'deno|pasta|passt|httpd|boot|sleep'",
+  "find /sys/fs/cgroup -name 'sauropod*'",
+  "systemctl list-units --no-legend 'sauropod-*.scope'",
+  "grep sauropod /proc/mounts",
+  "ip -o link | grep sp-",
+  "ip route show table all | grep -E '\\b10\\.[1-9]'",
+  "nft list tables",
+  `ls -d /root/.sauropod/*/ /home/${ordinary.name}/.sauropod/*/ /root/.kube/config /home/${ordinary.name}/.kube/config`,
+].join("; ");
+
+function pod(name: string, script: string, container: object = {}, restartPolicy = "Always"): unknown {
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name, labels: { name } },
+    spec: {
+      restartPolicy,
+      terminationGracePeriodSeconds: 1,
+      containers: [{ name, image: image.name, command: ["sh", "-c", script], ...container }],
+    },
+  };
+}

@@ -1,0 +1,101 @@
+/** Each scenario begins on a freshly booted guest without a cluster, and ends without one. */
+import assert from "node:assert/strict";
+import { user } from "./base_image.ts";
+import { Checks, up, wait } from "./checks.ts";
+import { step } from "./commands.ts";
+import type { Guest } from "./guest.ts";
+import { image } from "./payload.ts";
+
+export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = { rootless, root, fix };
+
+async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
+  await checks.firstUse();
+  await checks.serviceByName();
+  await checks.memoryLimit();
+  await checks.survivesLogout();
+  await step("reboot", () => guest.reboot());
+}
+
+async function rootless(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, user.name);
+  await everydayUse(guest, checks);
+  await checks.step("start says why it cannot, while user namespaces are denied", async () => {
+    await guest.run("root", "sysctl -w kernel.unprivileged_userns_clone=0");
+    assert.match(await checks.run("! sauropod start 2>&1"), /unprivileged_userns_clone=0.*doctor --fix/);
+    await guest.run("root", "sysctl -w kernel.unprivileged_userns_clone=1");
+  });
+  await checks.step("start, in a scope of the cluster's own", async () => {
+    await checks.run(`sauropod start ${wait}`);
+    await checks.webAnswers();
+    assert.match(await checks.run(cgroupOfWeb), /\/sauropod-default-\w+\.scope\/sauropod\//);
+  });
+  await checks.down();
+}
+
+const cgroupOfWeb = "cat /proc/$(pgrep -of '[h]ttpd -f')/cgroup";
+
+/** As docs/rootless.md has it. */
+const unit = `[Service]
+Type=oneshot
+RemainAfterExit=yes
+Delegate=yes
+User=root
+ExecStart=/usr/local/bin/sauropod start ${wait}`;
+
+async function root(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, "root");
+  await everydayUse(guest, checks);
+  await checks.step("start from a service with Delegate=yes, whose end leaves no container running", async () => {
+    await checks.run(`echo '${unit}' >/run/systemd/system/cluster.service; systemctl start cluster`);
+    await checks.webAnswers();
+    assert.match(await checks.run(cgroupOfWeb), /\/cluster\.service\/sauropod\//);
+    await checks.run("systemctl stop cluster; ! pgrep -a 'deno|httpd|boot'");
+  });
+  const caller = new Checks(guest, user.name);
+  await caller.step("sudo start writes the context to the caller's kubeconfig", async () => {
+    await caller.run(`rm -rf .kube; sudo sauropod start ${wait}`);
+    assert.equal(await caller.run("stat -c '%U %a' .kube .kube/config"), `${user.name} 755\n${user.name} 600`);
+    await caller.webAnswers();
+  });
+  await caller.down("sudo sauropod down");
+}
+
+/** Debian's own switch stands in for Ubuntu's AppArmor restriction, which its kernel does not have. */
+const restrict = `
+echo 'kernel.unprivileged_userns_clone = 0' >/etc/sysctl.d/50-restrict.conf
+systemctl restart systemd-sysctl
+echo somebody:100000:65536 | tee /etc/subuid >/etc/subgid
+mkdir -p /etc/systemd/logind.conf.d
+printf '[Login]\\nKillUserProcesses=yes\\n' >/etc/systemd/logind.conf.d/kill.conf
+rm -rf /home/${user.name}/.sauropod`;
+
+async function fix(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, user.name);
+  const named = /unprivileged_userns_clone=0.*doctor --fix/;
+  await guest.run("root", restrict.trim());
+  await checks.step("doctor and image name the obstacle, and fail", async () => {
+    const doctor = await guest.attempt(user.name, "sauropod doctor");
+    assert.equal(doctor.code, 3);
+    assert.match(doctor.stdout, named);
+    assert.match(await checks.run(`! sauropod image load ${image.archive} 2>&1`), named);
+  });
+  await checks.step("up falls back, and its last line and the pod's event name the obstacle", async () => {
+    assert.match(await checks.run(`${up} 2>&1 | tail -n 1`), named);
+    await checks.run("kubectl run web --image=nginx");
+    await guest.until(user.name, "kubectl get events | grep 'unprivileged_userns_clone=0.*doctor --fix'");
+  });
+  await checks.down();
+  await checks.step("sudo doctor --fix asks first", async () => {
+    assert.match(await checks.run("! echo n | sudo sauropod doctor --fix"), /sysctl\.d[^]*subuid[^]*enable-linger/);
+    assert.equal(await checks.run("cat /etc/subuid"), "somebody:100000:65536");
+    await checks.run("echo y | sudo sauropod doctor --fix");
+    assert.equal(await checks.run("cat /etc/subuid"), `somebody:100000:65536\n${user.name}:165536:65536`);
+  });
+  await step("reboot", () => guest.reboot());
+  await checks.step("the changes last", async () => {
+    assert.match(await checks.run("sauropod doctor --fix 2>&1"), /Nothing to change/);
+  });
+  await checks.firstUse();
+  await checks.survivesLogout(); // although logind now kills what a login has started
+  await checks.down();
+}
