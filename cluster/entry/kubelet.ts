@@ -35,6 +35,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     nodeName,
     nodeAddress: nodeAddress(spec, worker),
     runtime: spec.runtime,
+    containerObstacle: spec.containerObstacle,
     ...(kept === null || spec.runtime === "cri" ? {} : { containers: await containersOf(entry, kept.network) }),
     ...(spec.runtime === "cri" ? { cri: criOf(spec) } : {}),
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),

@@ -22,6 +22,8 @@ export interface RuntimeConfig {
   readonly hollowStartDelayMs?: number;
   /** Of the process runtime: images beside those that every node has. */
   readonly programs?: readonly Program[];
+  /** For the process runtime: why this machine cannot run containers, with the cure. */
+  readonly containerObstacle?: string | undefined;
   /** Of the container runtime. */
   readonly containers?: ContainerParts;
   /** Of the cri runtime. */
@@ -49,7 +51,11 @@ export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Pro
   }
   if (denoPath === undefined) throw new TypeError(`the ${runtime} runtime needs denoPath`);
   if (runtime === "process") {
-    return createProcessRuntime({ dataDirectory, denoPath, podCidr, nodeAddress, owner, programs }, deps);
+    const { containerObstacle } = config;
+    return createProcessRuntime(
+      { containerObstacle, dataDirectory, denoPath, podCidr, nodeAddress, owner, programs },
+      deps,
+    );
   }
   const { containers, nodeName: node } = config;
   if (containers === undefined) throw new TypeError("the container runtime needs images and a network");

@@ -28,6 +28,8 @@ export interface ProcessRuntimeConfig {
   readonly nodeAddress: string;
   /** Put into every container's environment as SAUROPOD_CONTAINER_OF, so that a sweep finds all of a cluster's. */
   readonly owner: string;
+  /** Why this machine cannot run containers, with the cure; absent: this runtime was asked for. */
+  readonly containerObstacle?: string | undefined;
   /** Images beside those that every node has. */
   readonly programs?: readonly Program[];
 }
@@ -57,6 +59,7 @@ class ProcessDriver implements Driver {
   readonly version = "1.0.0";
   readonly isolates = false;
   readonly #owner: string;
+  readonly #containerObstacle: string | undefined;
   readonly #deps: ProcessRuntimeDeps;
   readonly #imageHost: ImageHost;
   /** Sandboxes in which something was started: only those are worth a search for what is left. */
@@ -67,6 +70,7 @@ class ProcessDriver implements Driver {
 
   constructor(config: ProcessRuntimeConfig, deps: ProcessRuntimeDeps) {
     this.#owner = config.owner;
+    this.#containerObstacle = config.containerObstacle;
     this.#deps = deps;
     const { denoPath, dataDirectory, programs = [] } = config;
     this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
@@ -103,7 +107,7 @@ class ProcessDriver implements Driver {
 
   async imageIdOf({ image }: Pick<ContainerConfig, "image">): Promise<string> {
     const found = builtInImage(image, this.#imageHost);
-    if (found === null) throw new RuntimeError("imagePull", unknownImageText(image));
+    if (found === null) throw new RuntimeError("imagePull", unknownImageText(image, this.#containerObstacle));
     return found.id;
   }
 
@@ -172,7 +176,7 @@ class ProcessDriver implements Driver {
 
   #plan({ id, directory, config, sandbox }: Place): Promise<Launch> {
     const image = builtInImage(config.image, this.#imageHost);
-    if (image === null) throw new RuntimeError("imagePull", unknownImageText(config.image));
+    if (image === null) throw new RuntimeError("imagePull", unknownImageText(config.image, this.#containerObstacle));
     const marks = {
       SAUROPOD_CONTAINER_OF: this.#owner,
       SAUROPOD_CONTAINER_ID: id,

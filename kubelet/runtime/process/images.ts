@@ -89,8 +89,12 @@ function programImage(repository: string, host: ImageHost, env: BuiltInImage["en
   };
 }
 
-export function unknownImageText(image: string): string {
+export function unknownImageText(image: string, containerObstacle: string | undefined): string {
+  if (containerObstacle !== undefined) {
+    return `image "${image}" cannot run, because this machine could not run containers when the cluster was made. ` +
+      `${containerObstacle}. Then make the cluster again`;
+  }
   return `image "${image}" cannot run in the process runtime, which has no container images: use sauropod.dev/echo:1, ` +
     `sauropod.dev/guestbook:1, sauropod.dev/pause:1 or sauropod.dev/host:1 (runs "command" as a program of this machine), or make the cluster ` +
-    `with --runtime hollow to simulate any image`;
+    `with --runtime container to run any image, or with --runtime hollow to simulate it`;
 }
