@@ -53,3 +53,32 @@ export function innerPath(path: string): string | null {
   if (parts.includes("..") || path.includes("\0")) return null;
   return parts.map((part) => `/${part}`).join("");
 }
+
+/** As many as Linux follows on one way. */
+const maxLinks = 40;
+
+/** The path without symbolic links, `.` and `..`; null when it leads nowhere. */
+export async function resolveLinks(disk: Disk, path: string): Promise<string | null> {
+  const left = path.split("/");
+  const way: string[] = [];
+  let links = 0;
+  for (let part = left.shift(); part !== undefined; part = left.shift()) {
+    if (part === "" || part === ".") continue;
+    if (part === "..") {
+      way.pop();
+      continue;
+    }
+    const here = `/${[...way, part].join("/")}`;
+    const info = await disk.inspect(here);
+    if (info === null) return null;
+    if (info.kind !== "link") {
+      way.push(part);
+      continue;
+    }
+    if (++links > maxLinks) return null;
+    const target = await disk.readLink(here);
+    if (target.startsWith("/")) way.length = 0;
+    left.unshift(...target.split("/"));
+  }
+  return `/${way.join("/")}`;
+}

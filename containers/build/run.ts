@@ -1,7 +1,15 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { FileTree } from "../../platform/archives.ts";
 import type { Disk, Timers } from "../../platform/mod.ts";
-import { containerCapabilities, heldCapabilities, resolveUser, seccompFilter, UserError } from "../confinement/mod.ts";
+import {
+  containerCapabilities,
+  heldCapabilities,
+  openCgroups,
+  resolveUser,
+  seccompFilter,
+  UserError,
+} from "../confinement/mod.ts";
+import { readMachineFacts } from "../launch/machine.ts";
 import { type Launcher, LaunchError, type MountSpec } from "../launch/types.ts";
 import { BuildError } from "./errors.ts";
 import { outputDelayMs, pieceBytes } from "./limits.ts";
@@ -81,9 +89,12 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
     network: [],
     users: null,
     cgroups: [],
+    endsWithLauncher: true,
     marks: {},
   });
+  let cgroup: Awaited<ReturnType<typeof cgroupFor>> = null;
   try {
+    cgroup = await cgroupFor(parts, sandbox.pid);
     const { pid, ended } = await launcher.start({
       argv: spec.argv,
       env: { HOME: user.home, ...spec.env },
@@ -102,14 +113,15 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
       keepsNetwork: !spec.isAlone,
       pidNamespace: "own",
       hasOwnUsers: false,
-      cgroups: [],
-      cgroupVersion: 2,
+      cgroups: cgroup?.group.procs ?? [],
+      cgroupVersion: cgroup?.group.version ?? 2,
       oomScoreAdj: 0,
       privileged: false,
       unmasked: false,
       devices: [],
       terminal: false,
       stdin: false,
+      endsWithLauncher: true,
       marks: {},
     });
     const kill = () => void launcher.signal([pid], "SIGKILL");
@@ -127,7 +139,16 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
   } finally {
     await launcher.signal([sandbox.pid], "SIGKILL");
     await sandbox.ended;
+    await cgroup?.remove();
   }
+}
+
+/** For the allow-list of devices. Null when rootless: no device node can be created then. */
+async function cgroupFor({ disk, timers, launcher }: CommandParts, sandboxPid: number) {
+  if (!(await readMachineFacts(disk)).isMachineRoot) return null;
+  const cgroups = await openCgroups({ disk, timers, signal: (pids, name) => launcher.signal(pids, name) });
+  const path = `sauropod/build.${sandboxPid}`;
+  return { group: await cgroups.create(path, {}), remove: () => cgroups.removeTree(path) };
 }
 
 function userOf({ user, layers, line }: CommandSpec) {

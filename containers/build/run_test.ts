@@ -68,6 +68,14 @@ RUN id -u; touch mine; echo $HOME
       deepEqual(Object.keys(await filesOf(anew.image)).filter(isOwn), []);
     }));
 
+  Deno.test("RUN is in a cgroup of its own, which restricts its devices", () =>
+    withBuilds(async (builds) => {
+      await prepare(builds);
+      const show = "cat /sys/fs/cgroup/devices/devices.list 2>/dev/null || cat /sys/fs/cgroup/cgroup.type";
+      const { output } = await builds.build(`${base}RUN ${show}`, { run: true });
+      match(output, /^(b \*:\* m\nc \*:\* m\n(c \d+:\S+ rwm\n)+|domain\n)$/);
+    }));
+
   Deno.test("RUN is killed when the build is called off", () =>
     withBuilds(async (builds) => {
       await prepare(builds);

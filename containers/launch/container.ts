@@ -3,12 +3,13 @@
  * needed of the machine; a helper enters the sandbox, because who does so cannot come back; its child is the shim's, builds
  * the container's world around itself (world.ts), and becomes its program.
  */
-import { AT_FDCWD, CLONE, O } from "../syscalls/constants.ts";
+import { AT_FDCWD, AT_REMOVEDIR, CLONE, O, SIGKILL } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
+import { restrictDevices } from "./device_cgroup.ts";
 import { closeFrom, openFile } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
-import { becomeProgram } from "./program.ts";
+import { becomeProgram, bytesOf } from "./program.ts";
 import { makeRootDirectories, mountMappedLayers } from "./root.ts";
 import { beginList, note, stateFd } from "./state.ts";
 import { openStreams } from "./streams.ts";
@@ -25,7 +26,12 @@ export function containerList(spec: ContainerSpec, machine: MachineFacts, owners
   // The launcher's pipe ends when the program runs: until then somebody holds it, through all that may fail.
   steps.must("keep the launcher's pipe", "dup3", 1, launcherFd, O.CLOEXEC);
   const streams = openStreams(steps, spec, owners);
+  const cgroupDirectories = spec.cgroups.map((procs) => procs.slice(0, procs.lastIndexOf("/")));
   const cgroups = spec.cgroups.map((path) => openFile(steps, path, O.WRONLY));
+  // Programs size heaps and thread pools by these files, whichever user they run as.
+  for (const directory of cgroupDirectories) steps.may("fchmodat", AT_FDCWD, directory, 0o755);
+  if (machine.isMachineRoot && !spec.privileged) restrictDevices(steps, spec);
+  if (spec.endsWithLauncher) watchLauncher(steps);
   makeRootDirectories(steps, spec, owners);
   const isMapped = spec.hasOwnUsers && machine.isMachineRoot;
   if (isMapped) holdUsers(steps, spec.sandboxPid);
@@ -61,13 +67,35 @@ export function containerList(spec: ContainerSpec, machine: MachineFacts, owners
   if (isMapped) letUsersGo(steps);
   steps.may("chdir", "/");
   streams.copy(steps);
+  if (spec.endsWithLauncher) killWithLauncher(steps, pid);
   const waitStatus = new Uint8Array(8);
   steps.may("wait4", pid, waitStatus, 0, 0);
   streams.finish(steps);
   // An overlay leaves a directory that its owner may not read, and an ordinary user could not remove.
   steps.may("fchmodat", AT_FDCWD, `${spec.directory}/work/work`, 0o700);
+  for (const directory of spec.endsWithLauncher ? cgroupDirectories : []) {
+    steps.may("unlinkat", AT_FDCWD, directory, AT_REMOVEDIR);
+  }
   note(steps, "waitStatus", waitStatus);
   return steps.finish();
+}
+
+const launcherPidFd = 104;
+
+function watchLauncher(steps: Steps): void {
+  const process = steps.must("watch the launcher", "pidfd_open", steps.may("getppid"), 0);
+  steps.must("watch the launcher", "dup3", process, launcherPidFd, O.CLOEXEC);
+  steps.may("close", process);
+}
+
+/** Not by PR_SET_PDEATHSIG, which a program loses when it changes its user. */
+function killWithLauncher(steps: Steps, pid: Call): void {
+  const readable = 1; // POLLIN: a pidfd's process has ended
+  steps.thread("watch the launcher", () => {
+    const wait = steps.may("ppoll", bytesOf([launcherPidFd, readable]), 1, 0, 0, 0);
+    wait.next.failed = wait;
+    steps.may("kill", pid, SIGKILL);
+  });
 }
 
 /** The container inherits it. Only root may lower it. */

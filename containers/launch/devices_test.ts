@@ -1,4 +1,8 @@
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { createTimers } from "../../platform/deno/clock.ts";
+import { createDisk } from "../../platform/deno/disk.ts";
+import { cgroupMounts } from "../confinement/cgroups/hierarchies.ts";
+import { openCgroups } from "../confinement/mod.ts";
 import { containerTest, sandboxSpec, type TestWorld } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
 
@@ -93,3 +97,51 @@ containerTest("mounts below a volume are nodev, too", async (world) => {
     await world.launcher.unmount(`${data}/below`);
   }
 });
+
+/** With `nodev` out of the way, only the cgroup decides. No driver has major 60: an allowed open fails with ENXIO. */
+async function checkAllowList(world: TestWorld, cgroup: Pick<ContainerSpec, "cgroups" | "cgroupVersion">) {
+  const script = `mount -t tmpfs -o dev none /etc; cd /etc
+    try() { mknod n $1 $2 $3; echo "$* $( (: <n) 2>&1 | sed 's/.*: //'), $( (: >n) 2>&1 | sed 's/.*: //')"; rm n; }
+    try c 1 5; try b 60 0; try c 60 1; try b 60 1; try b 60 2`;
+  const devices = [
+    { type: "b", major: 60, minor: 1, readOnly: false },
+    { type: "b", major: 60, minor: 2, readOnly: true },
+  ] as const;
+  const { stdout, stderr } = await world.run(script, { ...cgroup, capabilities: ["MKNOD", "SYS_ADMIN"], devices });
+  const [refused, allowed] = ["Operation not permitted", "No such device or address"];
+  equal(stderr, "");
+  deepEqual(stdout.trimEnd().split("\n"), [
+    "c 1 5 , ",
+    `b 60 0 ${refused}, ${refused}`,
+    `c 60 1 ${refused}, ${refused}`,
+    `b 60 1 ${allowed}, ${allowed}`,
+    `b 60 2 ${allowed}, ${refused}`,
+  ]);
+}
+
+containerTest("a container's cgroup allows the standard devices and its own, and no others", async (world) => {
+  const platform = { disk: createDisk(), timers: createTimers(), signal: world.launcher.signal };
+  const cgroups = await openCgroups(platform, "sauropod-test");
+  const path = `sauropod-test/devices-${Deno.pid}`;
+  const group = await cgroups.create(path, {});
+  try {
+    await checkAllowList(world, { cgroups: group.procs, cgroupVersion: group.version ?? 2 });
+  } finally {
+    await cgroups.removeTree(path);
+  }
+});
+
+const unified = Deno.build.os !== "linux"
+  ? undefined
+  : cgroupMounts(Deno.readTextFileSync("/proc/self/mountinfo")).find(({ version }) => version === 2);
+if (unified !== undefined) {
+  containerTest("the eBPF filter of cgroup v2 does so, also on a host that limits by v1", async (world) => {
+    const directory = `${unified.at}/sauropod-test-${Deno.pid}`;
+    Deno.mkdirSync(directory);
+    try {
+      await checkAllowList(world, { cgroups: [`${directory}/cgroup.procs`], cgroupVersion: 2 });
+    } finally {
+      Deno.removeSync(directory);
+    }
+  });
+}

@@ -15,7 +15,12 @@ import type { Owners } from "./users.ts";
 /** @param owners what ids of the container are on the machine */
 export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners): Call[] {
   const steps = beginList();
-  const cgroups = spec.cgroups.map((path) => openFile(steps, path, O.WRONLY));
+  // A container that an earlier release started is in fewer hierarchies of cgroup v1.
+  const cgroups = spec.cgroups.map((path) => {
+    const file = openFile(steps, path, O.WRONLY);
+    steps.unless("ENOENT");
+    return file;
+  });
   // Who is not root opens /dev/stdout, too. Without input, what is there is the host's /dev/null, whose owner must stay.
   for (const fd of spec.stdin ? [0, 1, 2] : [1, 2]) {
     steps.may("fchown", fd, owners.uid(spec.uid) ?? 0, owners.gid(spec.gid) ?? 0);
@@ -29,7 +34,10 @@ export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners):
       // Its descriptors are not for those who are in the container already.
       steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       steps.may("setsid");
-      for (const cgroup of cgroups) steps.must("join the cgroup", "write", cgroup, "0", 1);
+      for (const cgroup of cgroups) {
+        steps.must("join the cgroup", "write", cgroup, "0", 1);
+        steps.unless("EBADF");
+      }
       if (!spec.stdin) reopenNullInput(steps);
       if (terminal !== null) takeTerminal(steps, terminal);
       closeFrom(steps, stateFd + 1);

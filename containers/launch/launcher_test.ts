@@ -1,5 +1,5 @@
 import { deepEqual, equal, rejects } from "node:assert/strict";
-import { containerTest, openLauncher, sandboxSpec } from "./testing.ts";
+import { containerTest, openLauncher, sandboxSpec, until } from "./testing.ts";
 import type { MountSpec } from "./types.ts";
 
 containerTest(
@@ -62,6 +62,16 @@ containerTest("a container outlives its launcher; the next one writes to it, and
   while (state.exitCode === null) state = await world.launcher.state(directory);
   equal(state.exitCode, 4);
   equal(Deno.readTextFileSync(`${directory}/stdout`), "got text\n");
+});
+
+containerTest("a container and a sandbox with endsWithLauncher are killed with their launcher", async (world) => {
+  const module = new URL("test_killed.ts", import.meta.url).pathname;
+  const args = ["run", "-A", "--no-check", "--quiet", module, world.directory, String(world.sandboxPid), "bound"];
+  equal((await new Deno.Command(Deno.execPath(), { args }).output()).signal, "SIGKILL");
+  const { directory } = world.spec("");
+  await until(async () => (await world.launcher.state(directory)).exitCode === 137);
+  const { pid } = await world.launcher.state(`${world.directory}/bound`);
+  await until(async () => await Deno.readTextFile(`/proc/${pid}/cmdline`).catch(() => "") === "");
 });
 
 containerTest("many containers start at once", async (world) => {

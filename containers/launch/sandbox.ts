@@ -3,7 +3,7 @@
  * it by itself, because who has entered a namespace has left another: a helper stays outside, on the machine, until the
  * ids of its users and its network are arranged.
  */
-import { CLONE, MS, O, SIGCHLD } from "../syscalls/constants.ts";
+import { CLONE, MS, O, PR, SIGCHLD, SIGKILL } from "../syscalls/constants.ts";
 import { type Argument, type Call, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { openFile, socketPair, writeFile } from "./files.ts";
@@ -42,6 +42,7 @@ export function sandboxList(spec: SandboxSpec, machine: MachineFacts): Call[] {
   for (const [name, value] of Object.entries(spec.sysctls)) writeFile(steps, sysctlPath(name), value);
   steps.must("enter nothing", "fchdir", nothing);
   enterRoot(steps, machine).leaveMachine();
+  if (spec.endsWithLauncher) steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   if (spec.sharePid) {
     const pid = steps.fork("make a pid namespace", CLONE.NEWPID, () => rest(steps));
     note(steps, "pid", pid);

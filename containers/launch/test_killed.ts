@@ -1,9 +1,12 @@
-/** A launcher that starts a container and is killed: `test_killed.ts DIRECTORY SANDBOX_PID`. */
-import { openLauncher, TestWorld } from "./testing.ts";
+/** A launcher that starts a container and is killed: `test_killed.ts DIRECTORY SANDBOX_PID [bound]`. */
+import { openLauncher, sandboxSpec, TestWorld } from "./testing.ts";
 
 if (import.meta.main) {
-  const [directory = "", sandboxPid] = Deno.args;
+  const [directory = "", sandboxPid, bound] = Deno.args;
   const world = new TestWorld(openLauncher(directory), directory, Number(sandboxPid));
-  await world.launcher.start(world.spec("while read line; do echo got $line; done; exit 4", { stdin: true }));
+  const endsWithLauncher = bound !== undefined;
+  if (endsWithLauncher) await world.launcher.runSandbox(sandboxSpec(`${directory}/bound`, { endsWithLauncher }));
+  const script = "while read line; do echo got $line; done; exit 4";
+  await world.launcher.start(world.spec(script, { stdin: true, endsWithLauncher }));
   Deno.kill(Deno.pid, "SIGKILL");
 }

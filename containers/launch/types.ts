@@ -61,6 +61,8 @@ export interface SandboxSpec {
   readonly users: UserMapping | null;
   /** `cgroup.procs` files to join. */
   readonly cgroups: readonly string[];
+  /** It is killed when the launcher's process ends. */
+  readonly endsWithLauncher?: boolean;
   /** Put into the environment of the sandbox's own process, by which sweeps find it. */
   readonly marks: Readonly<Record<string, string>>;
 }
@@ -89,6 +91,13 @@ export interface MountSpec {
    * all. Nobody can write to it.
    */
   readonly layers?: readonly string[];
+}
+
+export interface AllowedDevice {
+  readonly type: "b" | "c";
+  readonly major: number;
+  readonly minor: number;
+  readonly readOnly: boolean;
 }
 
 export type RootSpec =
@@ -122,11 +131,13 @@ export interface ContainerSpec extends ProgramSpec {
   readonly privileged: boolean;
   /** All of /proc, as `procMount: Unmasked` asks. */
   readonly unmasked: boolean;
-  /** Device files of the machine to show beside the usual ones. */
-  readonly devices: readonly string[];
+  /** What its cgroup lets it open beside the standard devices; mounts with `isDevice` bring the nodes. */
+  readonly devices: readonly AllowedDevice[];
   readonly terminal: boolean;
   /** Its input stays open, for whoever attaches. */
   readonly stdin: boolean;
+  /** It is killed, and its cgroups are removed, when the launcher's process ends. */
+  readonly endsWithLauncher?: boolean;
   readonly marks: Readonly<Record<string, string>>;
 }
 

@@ -166,6 +166,9 @@ containerTest("a container is in its cgroup, and reads its limits where programs
     ok(stdout.startsWith(`${64 << 20}\n`), stdout);
     ok(/memory:\/$|^0::\/$/m.test(stdout), stdout);
     ok(stderr.includes("Read-only file system"), stderr);
+    const cpus = version === 1 ? "cat /sys/fs/cgroup/cpuset/cpuset.cpus" : "true";
+    const asUser = { cgroups: group.procs, cgroupVersion: version, uid: 1000 };
+    equal((await world.run(`cat /sys/fs/cgroup/${file} && ${cpus}`, asUser)).exitCode, 0);
   } finally {
     await cgroups.removeTree("sauropod-test/launch");
   }

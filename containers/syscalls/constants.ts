@@ -4,6 +4,7 @@
 export const AT_FDCWD = -100;
 /** Of openat2: no part of the path is a symbolic link; or links may be there, and lead nowhere but below where it begins. */
 export const RESOLVE = { NO_SYMLINKS: 4, BENEATH: 8 } as const;
+export const AT_REMOVEDIR = 0x200;
 export const AT_EMPTY_PATH = 0x1000;
 export const AT_RECURSIVE = 0x8000;
 

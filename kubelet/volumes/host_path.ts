@@ -1,5 +1,6 @@
 import type { HostPathVolumeSource } from "../../api/gen/types.ts";
 import type { Disk, FileKind } from "../../platform/mod.ts";
+import { resolveLinks } from "../files.ts";
 import { VolumeError } from "./types.ts";
 
 /** What each `type` demands, in upstream's words. */
@@ -41,33 +42,4 @@ export async function checkHostPath(disk: Disk, volume: string, source: HostPath
 async function makeDirectory(disk: Disk, path: string): Promise<void> {
   await disk.mkdir(path);
   await disk.setMode(path, 0o755);
-}
-
-/** As many as Linux follows on one way. */
-const maxLinks = 40;
-
-/** The path without symbolic links, `.` and `..`; null when it leads nowhere. */
-export async function resolveLinks(disk: Disk, path: string): Promise<string | null> {
-  const left = path.split("/");
-  const way: string[] = [];
-  let links = 0;
-  for (let part = left.shift(); part !== undefined; part = left.shift()) {
-    if (part === "" || part === ".") continue;
-    if (part === "..") {
-      way.pop();
-      continue;
-    }
-    const here = `/${[...way, part].join("/")}`;
-    const info = await disk.inspect(here);
-    if (info === null) return null;
-    if (info.kind !== "link") {
-      way.push(part);
-      continue;
-    }
-    if (++links > maxLinks) return null;
-    const target = await disk.readLink(here);
-    if (target.startsWith("/")) way.length = 0;
-    left.unshift(...target.split("/"));
-  }
-  return `/${way.join("/")}`;
 }

@@ -1,5 +1,5 @@
 import type { Disk } from "../../platform/mod.ts";
-import { resolveLinks } from "./host_path.ts";
+import { resolveLinks } from "../files.ts";
 
 /**
  * Where `subPath` of a volume lies, made as a directory when it is missing. Containers can put links into their volumes:

@@ -3,7 +3,9 @@ import { type Disk, DiskError } from "../../../platform/mod.ts";
 
 /** What a container's limits and figures need. */
 export const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
-export type Controller = typeof wantedControllers[number];
+/** Cgroup v2 controls devices by eBPF. A JVM ignores the limits of v1 unless cpuset is mounted beside them. */
+const version1Controllers = [...wantedControllers, "devices", "cpuset"] as const;
+export type Controller = typeof version1Controllers[number];
 
 /** One tree of cgroups. Version 1 has one for each controller, or for a few. */
 export interface Hierarchy {
@@ -75,7 +77,7 @@ async function findSeparate(disk: Disk, mounts: readonly CgroupMount[], name: st
   const refused: string[] = [];
   const others: string[] = [];
   for (const { version, at, options } of mounts) {
-    const controllers = version === 2 ? [] : wantedControllers.filter((each) => options.includes(each));
+    const controllers = version === 2 ? [] : version1Controllers.filter((each) => options.includes(each));
     if (controllers.length === 0) others.push(at);
     else if (await mayMake(disk, `${at}/${name}`)) hierarchies.push({ controllers, base: at });
     else refused.push(at);

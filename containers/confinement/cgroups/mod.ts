@@ -1,5 +1,6 @@
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 import { maxCgroupNameBytes } from "../limits.ts";
+import { fillCpuset } from "./cpuset.ts";
 import { version1, version2 } from "./dialects.ts";
 import { applySettings, type CgroupDeps, type GroupContext, openGroup, removeEmpty } from "./group.ts";
 import { findHierarchies, write } from "./hierarchies.ts";
@@ -34,7 +35,10 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
 
   async function make(path: string, resources: CgroupResources): Promise<void> {
     if (version === 2) await handDownAbove(context, path, handingDown);
-    await Promise.all(hierarchies.map(({ base }) => deps.disk.mkdir(`${base}/${path}`)));
+    await Promise.all(hierarchies.map(async ({ base, controllers }) => {
+      await deps.disk.mkdir(`${base}/${path}`);
+      if (controllers.includes("cpuset")) await fillCpuset(deps.disk, base, path);
+    }));
     await applySettings(context, path, resources, true);
   }
 

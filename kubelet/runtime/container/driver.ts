@@ -35,7 +35,7 @@ import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
 import type { MachineMounts, SandboxStats } from "../machine_types.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
-import { mountsOf } from "./mounts.ts";
+import { devicesOf, mountsOf } from "./mounts.ts";
 import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
 import { createUserFinder } from "./users.ts";
@@ -234,7 +234,7 @@ class ContainerDriver implements Driver {
         oomScoreAdj: isolation?.oomScoreAdj ?? 0,
         privileged: isolation?.privileged ?? false,
         unmasked: isolation?.procMount === "Unmasked",
-        devices: [],
+        devices: await devicesOf(place, this.#deps),
         terminal: config.tty,
         stdin: config.stdin,
         marks: { ...this.#marks(sandbox.id), SAUROPOD_CONTAINER_ID: place.id },

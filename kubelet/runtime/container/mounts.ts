@@ -1,5 +1,7 @@
-import type { ImageStore, MountSpec } from "../../../containers/mod.ts";
-import type { Disk } from "../../../platform/mod.ts";
+import { toLatin1, utf8 } from "../../../base/bytes.ts";
+import type { AllowedDevice, ImageStore, MountSpec } from "../../../containers/mod.ts";
+import type { Archives, Disk } from "../../../platform/mod.ts";
+import { resolveLinks } from "../../files.ts";
 import type { Place } from "../local/driver.ts";
 import { type Mount, RuntimeError } from "../types.ts";
 
@@ -27,6 +29,27 @@ export async function mountsOf({ config, directory }: Place, shared: string, par
   }
   // Parents first: what is mounted below another mount lies inside that volume.
   return mounts.sort((a, b) => a.target.length - b.target.length);
+}
+
+/** The block devices among a container's volumes, by their numbers. */
+export async function devicesOf(
+  { config }: Place,
+  { disk, archives }: { readonly disk: Disk; readonly archives: Pick<Archives, "openTree"> },
+): Promise<AllowedDevice[]> {
+  return await Promise.all(
+    config.mounts.filter(({ isDevice }) => isDevice).map(async ({ hostPath, readOnly }) => {
+      const path = await resolveLinks(disk, hostPath) ?? hostPath;
+      const tree = archives.openTree("/");
+      try {
+        const node = tree.stat(toLatin1(utf8(path.slice(1))));
+        // A driver may publish a plain file in the place of a device.
+        if (node?.kind !== "block" && node?.kind !== "character") return [];
+        return [{ type: node.kind === "block" ? "b" : "c", major: node.major, minor: node.minor, readOnly } as const];
+      } finally {
+        tree.close();
+      }
+    }),
+  ).then((devices) => devices.flat());
 }
 
 export interface MountParts {
@@ -66,7 +89,7 @@ async function volume(mount: Mount, disk: Disk): Promise<MountSpec> {
     readOnly: mount.readOnly,
     recursiveReadOnly: mount.recursiveReadOnly ?? false,
     propagation: propagations[mount.propagation ?? "None"],
-    isDevice: mount.isDevice ?? false,
+    isDevice: mount.isDevice === true && (await disk.inspect(source))?.kind !== "file",
     withoutLinks: mount.withoutLinks ?? false,
   };
 }
