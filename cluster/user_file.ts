@@ -1,16 +1,40 @@
+import { concatBytes } from "../base/bytes.ts";
 import { TextFileError, textOfFile } from "../base/text_file.ts";
 import { CliError, exitCode, isSystemError, systemFailure } from "./errors.ts";
+
+/** The largest configuration, manifest or certificate that is read. */
+export const maxUserFileBytes = 64 * 1024 * 1024;
+
+/** The bytes of a file that a user has named; it may be a pipe. @throws CliError with the file and the reason */
+export async function readUserBytes(path: string): Promise<Uint8Array> {
+  try {
+    return await readBounded((await Deno.open(path)).readable, path);
+  } catch (cause) {
+    if (!isSystemError(cause)) throw cause;
+    throw new CliError(exitCode.usage, `Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/** @param name of the source, for the error @throws CliError beyond {@linkcode maxUserFileBytes} */
+export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  let length = 0;
+  for await (const part of source) {
+    if ((length += part.length) > maxUserFileBytes) {
+      throw new CliError(exitCode.usage, `Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
+    }
+    parts.push(part);
+  }
+  return concatBytes(parts);
+}
 
 /** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
 export async function readUserFile(path: string): Promise<string> {
   try {
-    return textOfFile(await Deno.readFile(path));
+    return textOfFile(await readUserBytes(path));
   } catch (cause) {
-    if (cause instanceof TextFileError) {
-      throw new CliError(exitCode.usage, `Cannot use ${path}, ${cause.message}`, { cause });
-    }
-    if (!isSystemError(cause)) throw cause;
-    throw new CliError(exitCode.usage, `Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
+    if (!(cause instanceof TextFileError)) throw cause;
+    throw new CliError(exitCode.usage, `Cannot use ${path}, ${cause.message}`, { cause });
   }
 }
 
@@ -19,4 +43,20 @@ export async function readUserFileIfPresent(path: string): Promise<string | null
   return await Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound))
     ? await readUserFile(path)
     : null;
+}
+
+/** Writes a file that a user has named. What was there is replaced only once all is written. */
+export async function writeUserFile(path: string, content: ReadableStream<Uint8Array>): Promise<void> {
+  const present = await Deno.stat(path).catch(() => null);
+  // A pipe or a device has no content to lose, and must not be replaced.
+  if (present !== null && !present.isFile) return await Deno.writeFile(path, content);
+  const target = present === null ? path : await Deno.realPath(path);
+  const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
+  try {
+    await Deno.writeFile(temporary, content, { createNew: true, ...(present?.mode ? { mode: present.mode } : {}) });
+    await Deno.rename(temporary, target);
+  } catch (error) {
+    await Deno.remove(temporary).catch(() => {});
+    throw error;
+  }
 }

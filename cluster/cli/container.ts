@@ -13,6 +13,7 @@ import { toolPlatform } from "../lifecycle.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { withImages } from "./image.ts";
 import { ok, print } from "./output.ts";
+import { printable } from "./printable.ts";
 
 /** `cluster container`: the read-write layer of a pod's container. */
 
@@ -26,7 +27,7 @@ export async function diff(spec: ClusterSpec, asked: Asked): Promise<void> {
   const written = await find(spec, asked);
   const archives = await loadArchives();
   const changes = await withImages((images) => writtenChanges(written, { images, archives }));
-  for (const { kind, path } of changes) print(`${kind} ${path}`);
+  for (const { kind, path } of changes) print(`${kind} ${printable(path)}`);
 }
 
 export async function commit(

@@ -6,6 +6,7 @@ import { toolPlatform } from "../lifecycle.ts";
 import { dnsServiceAddress } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { note, print } from "./output.ts";
+import { printable } from "./printable.ts";
 
 /** `cluster dns NAME`: prints what a pod of `namespace` would be answered. */
 export async function askDns(
@@ -27,7 +28,7 @@ export async function askDns(
       cause: error,
     });
   });
-  if (result.outcome === "found") return result.answers.forEach((line) => print(line));
+  if (result.outcome === "found") return result.answers.forEach((line) => print(printable(line)));
   for (const name of result.tried) note(`asked for ${name}`);
   throw new CliError(exitCode.notReady, sentence(domain, result));
 }

@@ -3,7 +3,8 @@ import { CliError, exitCode } from "../errors.ts";
 import { ensureHome } from "../home.ts";
 import { openImageStore } from "../images.ts";
 import { toolPlatform } from "../lifecycle.ts";
-import { ok, print, table } from "./output.ts";
+import { writeUserFile } from "../user_file.ts";
+import { ok, print, progressLine, table } from "./output.ts";
 
 /** `cluster image`: the images of this machine's user, which every cluster's containers are started from. */
 
@@ -68,21 +69,6 @@ export async function push(name: string): Promise<void> {
   });
 }
 
-/** One line that is written over, ten times a second at most; nothing where nobody looks. */
-function progressLine(): { show(text: string): void; clear(): void } {
-  const [encoder, isSeen] = [new TextEncoder(), Deno.stderr.isTerminal()];
-  let [shownAtMs, isShown] = [0, false];
-  const write = (text: string) => void Deno.stderr.writeSync(encoder.encode(`\r\x1b[K${text}`));
-  return {
-    show(text) {
-      if (!isSeen || performance.now() - shownAtMs < 100) return;
-      [shownAtMs, isShown] = [performance.now(), true];
-      write(`   ${text}`);
-    },
-    clear: () => isShown ? write("") : undefined,
-  };
-}
-
 export async function ls(output: Output, all: boolean): Promise<void> {
   const images = (await withImages((store) => store.list())).filter(({ names }) => all || names.length > 0);
   images.sort((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);
@@ -115,7 +101,7 @@ export async function save(file: string, names: readonly string[]): Promise<void
   await withImages(async (store) => {
     const archive = await store.save(names);
     if (file === "-") return await archive.pipeTo(Deno.stdout.writable);
-    await archive.pipeTo((await Deno.create(file)).writable);
+    await writeUserFile(file, archive);
     ok(`Saved ${names.join(", ")} to ${file}`);
   });
 }

@@ -5,7 +5,7 @@ import { imageDirectory } from "../home.ts";
 import { toolPlatform } from "../lifecycle.ts";
 import { readUserFileIfPresent } from "../user_file.ts";
 import { withImages } from "./image.ts";
-import { note, ok, print, progress } from "./output.ts";
+import { note, ok, print, programOutput, progress } from "./output.ts";
 
 export interface BuildFlags {
   readonly tag: readonly string[] | undefined;
@@ -88,11 +88,7 @@ function reportOf(): BuildReport {
       const seconds = (performance.now() - startedAtMs) / 1000;
       if (how === "made") note(`${seconds.toFixed(1)} s`);
     },
-    output: (bytes) => void writeAll(bytes),
+    output: programOutput(),
     note,
   };
-}
-
-function writeAll(bytes: Uint8Array): void {
-  for (let rest = bytes; rest.length > 0;) rest = rest.subarray(Deno.stderr.writeSync(rest));
 }

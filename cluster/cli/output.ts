@@ -1,12 +1,17 @@
 import { inReadersWords, ownCommand } from "./own_name.ts";
+import { printable } from "./printable.ts";
 
-/** Data goes to stdout, progress and errors to stderr. Colour only on a terminal, and never colour alone. */
+/**
+ * The only way from the CLI to a terminal. Any text may hold somebody else's (object fields, file names, logs), so every
+ * control character but line feed and tab is escaped here; escape sequences come from this file alone.
+ * Data goes to stdout, progress and errors to stderr. Colour only on a terminal, and never colour alone.
+ */
 
 const encoder = new TextEncoder();
 const command = ownCommand();
 
 function writeAll(stream: { writeSync(bytes: Uint8Array): number }, text: string): void {
-  let bytes = encoder.encode(inReadersWords(text, command));
+  let bytes = encoder.encode(text);
   try {
     while (bytes.length > 0) bytes = bytes.subarray(stream.writeSync(bytes));
   } catch (error) {
@@ -15,12 +20,51 @@ function writeAll(stream: { writeSync(bytes: Uint8Array): number }, text: string
   }
 }
 
+function safe(text: string): string {
+  return inReadersWords(text, command).split("\n").map(printable).join("\n");
+}
+
+/** A value that may hold line feeds, and must not forge a line, goes through `printable` first; `table` does that. */
 export function print(text: string): void {
-  writeAll(Deno.stdout, text + "\n");
+  writeAll(Deno.stdout, safe(text) + "\n");
 }
 
 export function progress(text: string): void {
-  writeAll(Deno.stderr, text + "\n");
+  writeAll(Deno.stderr, safe(text) + "\n");
+}
+
+/** Home, draw over what is there, clear the rest: no flicker. */
+export function redraw(lines: readonly string[]): void {
+  const text = safe(lines.join("\n"));
+  writeAll(
+    Deno.stdout,
+    (Deno.stdout.isTerminal() ? `\x1b[H${text.replaceAll("\n", "\x1b[K\n")}\x1b[K\x1b[J` : text) + "\n",
+  );
+}
+
+/** One line that is written over, ten times a second at most; nothing unless stderr is a terminal. */
+export function progressLine(): { show(text: string): void; clear(): void } {
+  const isSeen = Deno.stderr.isTerminal();
+  let [shownAtMs, isShown] = [0, false];
+  const write = (text: string) => writeAll(Deno.stderr, `\r\x1b[K${printable(text)}`);
+  return {
+    show(text) {
+      if (!isSeen || performance.now() - shownAtMs < 100) return;
+      [shownAtMs, isShown] = [performance.now(), true];
+      write(`   ${text}`);
+    },
+    clear: () => isShown ? write("") : undefined,
+  };
+}
+
+/** Passes another program's output to stderr as it comes: without its colours and cursor movements, and else escaped. */
+export function programOutput(write = (text: string) => writeAll(Deno.stderr, text)): (bytes: Uint8Array) => void {
+  const decoder = new TextDecoder();
+  return (bytes) => {
+    // deno-lint-ignore no-control-regex -- a control sequence of ECMA-48
+    const text = decoder.decode(bytes, { stream: true }).replace(/\x1b\[[0-?]*[ -/]*[@-~]/g, "");
+    write(text.split(/\r?\n|\r/).map(printable).join("\n"));
+  };
 }
 
 function coloured(): boolean {
@@ -33,11 +77,11 @@ function paint(code: number, text: string): string {
 }
 
 export function ok(text: string): void {
-  progress(` ${paint(32, "✔")} ${text}`);
+  writeAll(Deno.stderr, ` ${paint(32, "✔")} ${safe(text)}\n`);
 }
 
 export function bad(text: string): void {
-  progress(` ${paint(31, "✖")} ${text}`);
+  writeAll(Deno.stderr, ` ${paint(31, "✖")} ${safe(text)}\n`);
 }
 
 export function note(text: string): void {
@@ -45,8 +89,11 @@ export function note(text: string): void {
 }
 
 /** kubectl's table: upper-case headers, columns three spaces apart, no trailing blanks. */
-export function table(headers: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = headers.map((header, i) => Math.max(header.length, ...rows.map((row) => (row[i] ?? "").length)));
+export function table(headers: readonly string[], given: readonly (readonly string[])[]): string {
+  const rows = given.map((row) => row.map(printable));
+  const widths = headers.map((header, i) =>
+    rows.reduce((width, row) => Math.max(width, (row[i] ?? "").length), header.length)
+  );
   const line = (cells: readonly string[]) => cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("   ").trimEnd();
   return [line(headers), ...rows.map(line)].join("\n");
 }

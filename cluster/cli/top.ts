@@ -6,8 +6,7 @@ import { toolPlatform } from "../lifecycle.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { bar, sparkline } from "../top/picture.ts";
 import { runningApi } from "./addons.ts";
-import { print, table } from "./output.ts";
-import { redraw } from "./watch_status.ts";
+import { print, redraw, table } from "./output.ts";
 
 export interface TopOptions {
   readonly namespace: string | undefined;

@@ -6,7 +6,7 @@ import { adminClient } from "../api_access.ts";
 import { dataDirectory } from "../home.ts";
 import { storeClientAddress, storeMembers, storeName } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";
-import { print } from "./output.ts";
+import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
 
 const answerTimeoutMs = 2_000;
@@ -46,11 +46,6 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
     redraw(lines);
     await platform.timers.sleep(periodMs);
   }
-}
-
-/** Home, draw over what is there, clear the rest: no flicker. */
-export function redraw(lines: readonly string[]): void {
-  print(Deno.stdout.isTerminal() ? `\x1b[H${lines.map((line) => `${line}\x1b[K`).join("\n")}\x1b[J` : lines.join("\n"));
 }
 
 /**

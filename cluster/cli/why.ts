@@ -9,6 +9,7 @@ import { requireRunning, toolPlatform } from "../lifecycle.ts";
 import { askWhy } from "../scheduling.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { print, table } from "./output.ts";
+import { printable } from "./printable.ts";
 
 /** Nodes in a table or a line; `-o json` has all. */
 const shownMax = 5;
@@ -29,7 +30,9 @@ export async function why(
   });
   const answer = await askWhy(spec, `${namespace}/${name}`);
   if (answer === null) {
-    const reason = isPodTerminal(pod) ? "it has ended" : `it asks for the scheduler ${pod.spec?.schedulerName}`;
+    const reason = isPodTerminal(pod)
+      ? "it has ended"
+      : `it asks for the scheduler ${printable(pod.spec?.schedulerName ?? "")}`;
     throw new CliError(exitCode.failed, `No scheduler of this cluster knows of ${name}: ${reason}`);
   }
   print(
@@ -53,7 +56,9 @@ function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, 
     const nominated = status?.nominatedNodeName;
     const waits = gate ?? (nominated ? `waiting for the room that is being made on ${nominated}` : "Pending");
     said.push(
-      `${metadata?.name} is ${spec?.nodeName ? `on ${spec.nodeName}, by no decision on record` : waits}. ${now}`,
+      `${metadata?.name} is ${
+        spec?.nodeName ? `on ${spec.nodeName}, by no decision on record` : printable(waits)
+      }. ${now}`,
     );
     if (fitting.length > 0) said.push(scoreTable(fitting, weights));
   }
