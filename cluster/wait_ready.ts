@@ -5,6 +5,7 @@ import { adminClient } from "./api_access.ts";
 import type { ComponentStatus } from "./control.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { askStatus, failureDetails } from "./lifecycle.ts";
+import { memberProblems } from "./member_problems.ts";
 import { planOf } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
 
@@ -82,12 +83,24 @@ async function waitForComponents(
       options.onProgress({ kind: "ready", name: component.name, detail: component.address, elapsedMs });
     }
     if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
+    await requireUsableMembers(spec, components);
     const broken = components.find((each) => !each.ready && each.restarts >= restartsMax);
     if (broken !== undefined || performance.now() > deadline) {
       throw await notReady(spec, components, broken?.name ?? null, options);
     }
     await platform.timers.sleep(pollMs);
   }
+}
+
+/** A member that refuses its data will do so again. Waits until each has tried, because the repair depends on how many do. */
+async function requireUsableMembers(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<void> {
+  const members = components.filter(({ kind }) => kind === "store" || kind === "all-in-one");
+  // Two restarts leave the others, which started at the same time, time for their own verdict.
+  if (!members.some(({ ready, restarts }) => !ready && restarts >= 2)) return;
+  const problems = await memberProblems(spec);
+  if (problems[0] === undefined) return;
+  const message = problems.map(({ name, message }) => `${name}: ${message}`).join("\n   ");
+  throw new CliError(exitCode.failed, message, { hint: problems[0].hint });
 }
 
 export function isReady(node: Readonly<Node>): boolean {

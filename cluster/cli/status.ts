@@ -8,6 +8,7 @@ import { describeFaults } from "../faults/names.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { askFaults, askStatus } from "../lifecycle.ts";
 import { electionLeases } from "../lease_release.ts";
+import { memberProblems } from "../member_problems.ts";
 import { balancerUrl, componentsOf, etcdUrl, metricsUrl, planOf, storeMembers } from "../plan.ts";
 import { residentBytes } from "../processes.ts";
 import type { ClusterSpec } from "../spec.ts";
@@ -156,11 +157,14 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     "",
   ]);
   const faults = supervisor === null ? [] : describeFaults((await askFaults(spec.name, null, platform)).table);
+  const isDown = (name: string) => !components.some((each) => each.name === name && each.ready);
+  const problems = (await memberProblems(spec)).filter(({ name }) => isDown(name));
   const total = resident.reduce((sum, each) => sum + each, supervisorBytes);
   return {
     text: [
       ...(spec.bug === undefined ? [] : [`TEST-ONLY CLUSTER: its store is wrong on purpose (${spec.bug})`, ""]),
       table(["COMPONENT", "STATE", "ROLE", "PID", "MEMORY", "RESTARTS", "ADDRESS", "DETAIL"], rows),
+      ...problems.flatMap(({ name, message, hint }) => ["", `${name}: ${message}`, `  ${hint}`]),
       ...(faults.length > 0 ? ["", "BROKEN ON PURPOSE (deno task cluster chaos heal ends it):"] : []),
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),
