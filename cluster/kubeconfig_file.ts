@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../client/mod.ts";
 import { CliError } from "./errors.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "./home.ts";
-import { addContext, authorityOf, holdsNothing, takeContext, type Undo } from "./kubeconfig/context_text.ts";
+import { addContext, authorityOf, currentOf, holdsNothing, takeContext, type Undo } from "./kubeconfig/context_text.ts";
 import {
   callersKubeconfig,
   cannotChange,
@@ -15,12 +15,21 @@ import {
   withKubeconfigLock,
   writeKubeconfigText,
 } from "./kubeconfig/files.ts";
-import { YamlTextError } from "./kubeconfig/splice.ts";
+import { readTextMap, YamlTextError } from "./kubeconfig/splice.ts";
 import { balancerUrl } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 export function contextName(name: string): string {
   return `sauropod-${name}`;
+}
+
+/** As kubectl finds it: the first file that names one decides. "" for none. */
+export async function currentContext(): Promise<string> {
+  for (const path of kubeconfigPaths()) {
+    const current = await readKubeconfig(path).then((text) => currentOf(readTextMap(text ?? "").value)).catch(() => "");
+    if (current !== "") return current;
+  }
+  return "";
 }
 
 async function contextOf(spec: ClusterSpec): Promise<KubeContext> {

@@ -175,8 +175,11 @@ export async function clusterNames(): Promise<string[]> {
 export async function requireSpec(name: string): Promise<ClusterSpec> {
   const spec = await readSpec(checkName(name));
   if (spec === null) {
+    const others = await clusterNames();
     throw new CliError(exitCode.notReady, `No cluster named "${name}"`, {
-      hint: `deno task cluster list shows what there is; deno task cluster up --name ${name} makes it`,
+      hint: others.length > 0
+        ? `choose one with --name: ${others.join(", ")}`
+        : `deno task cluster up --name ${name} makes it`,
     });
   }
   return spec;

@@ -74,14 +74,23 @@ interface Readable {
   readonly value?: string;
   readonly choices?: readonly string[];
   readonly parse?: (text: string) => unknown;
+  readonly max?: number;
 }
 
 /** What a flag makes of a text, wherever it comes from. @param before what it was given already @throws {ValueError} */
-export function readValue({ value, choices, parse }: Readable, text: string, before?: unknown): unknown {
+export function readValue({ value, choices, parse, max }: Readable, text: string, before?: unknown): unknown {
   if (choices !== undefined) return choiceOf(choices, text);
+  if (max !== undefined) return countUpTo(max, text);
   // A flag that may come again adds to what was said before.
   if (parse !== undefined) return Reflect.apply(parse, undefined, [text, before]);
   return value === undefined ? values.truth(text) : text;
+}
+
+/** @throws {ValueError} */
+export function countUpTo(max: number, text: string): number {
+  const count = values.wholeNumber(text);
+  if (count > max) throw new values.ValueError(`Too many: the limit is ${max}.`);
+  return count;
 }
 
 /** @throws {ValueError} with what was meant */

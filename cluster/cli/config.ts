@@ -1,4 +1,3 @@
-import { CliError, exitCode, isSystemError, systemFailure } from "../errors.ts";
 import { readConfiguration } from "../config/read.ts";
 import { alignNodes, resolve, type Resolved } from "../config/resolve.ts";
 import { schemaOf } from "../config/schema.ts";
@@ -7,6 +6,7 @@ import { noFurnishing } from "../config/types.ts";
 import { type ConfigurationRecord, shownValues, viewOf } from "../config/view.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { type ClusterSpec, requireSpec } from "../spec.ts";
+import { readBounded, readUserBytes } from "../user_file.ts";
 import { note, print } from "./output.ts";
 import type { Sources } from "./verb.ts";
 
@@ -35,12 +35,8 @@ function countsOf({ values }: Resolved): { workers: number; hollowNodes: number 
 }
 
 async function readFile(file: string, fields: Fields): Promise<Configuration> {
-  if (file === "-") return readConfiguration(await new Response(Deno.stdin.readable).bytes(), shown(file), fields);
-  const bytes = await Deno.readFile(file).catch((cause) => {
-    if (!isSystemError(cause)) throw cause;
-    throw new CliError(exitCode.usage, `Cannot read ${file}: ${systemFailure(cause).reason}`, { cause });
-  });
-  return readConfiguration(bytes, file, fields);
+  const bytes = await (file === "-" ? readBounded(Deno.stdin.readable, shown(file)) : readUserBytes(file));
+  return readConfiguration(bytes, shown(file), fields);
 }
 
 /** Keeps what a new cluster was made of, for {@linkcode view}. */

@@ -14,6 +14,8 @@ export async function down(name: string | null): Promise<void> {
   for (const each of name === null ? await clusterDirectories() : [checkName(name)]) {
     if (await directoryState(each) === "absent") {
       progress(`No cluster named "${each}": nothing to remove`);
+      const others = await clusterNames();
+      if (others.length > 0) note(`choose one with --name: ${others.join(", ")}`);
       continue;
     }
     try {

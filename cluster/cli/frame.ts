@@ -108,7 +108,8 @@ function told(read: () => unknown): unknown {
 
 function optionOf(name: string, flag: Flag): Option {
   const long = `--${dashed(name)}${flag.value === undefined ? "" : ` ${flag.value}`}`;
-  const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, flag.help);
+  const help = flag.max === undefined ? flag.help : `${flag.help}; at most ${flag.max}`;
+  const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, help);
   if (flag.value === undefined) return option.default(false);
   if (flag.choices !== undefined) option.choices(flag.choices);
   option.argParser((text: string, before: unknown) => told(() => readValue(flag, text, before)));

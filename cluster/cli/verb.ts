@@ -1,5 +1,6 @@
 import { CliError, exitCode } from "../errors.ts";
 import { type ClusterSpec, requireSpec } from "../spec.ts";
+import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
 /**
@@ -44,6 +45,8 @@ export interface Flag {
   readonly choices?: readonly string[];
   /** @throws {ValueError} for what it cannot take, with the right form */
   readonly parse?: (text: string) => unknown;
+  /** The upper limit of a count. Help and the JSON schema state it, and it is checked wherever the value is read. */
+  readonly max?: number;
   /** Of the environment, which counts where the flag is not given. */
   readonly variable?: string;
   readonly default?: string | number;
@@ -114,15 +117,18 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
   definition: Definition<F, A> & {
     /** Also where this machine has only joined the cluster of another. */
     readonly onWorkers?: true;
+    /** It may delete something, so without `--name` it means `default` and no other cluster. */
+    readonly destroys?: true;
     run(cluster: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
-  const { run, flags, onWorkers, ...rest } = definition;
+  const { run, flags, onWorkers, destroys, ...rest } = definition;
   return {
     ...verb<None, A>({ ...rest, run: async () => {} }),
     flags: { name: nameFlag, ...flags },
-    async run(given) {
-      const cluster = await requireSpec(String(given.name));
+    async run(given, sources) {
+      const name = String(given.name);
+      const cluster = await requireSpec(destroys === true ? name : await chosenCluster(name, sources));
       if (cluster.joined !== undefined && onWorkers !== true) {
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
         throw new CliError(exitCode.usage, what, { hint: `there, ${definition.name} works` });

@@ -8,6 +8,7 @@ import { adminClient, adminTransport } from "../api_access.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { objectsOfText } from "../manifest_text.ts";
 import type { ClusterSpec } from "../spec.ts";
+import { readUserBytes } from "../user_file.ts";
 import { applyObjects, type PlacedObject } from "./apply_objects.ts";
 import { settingsByName } from "./resolve.ts";
 import type { ManifestSource, NodeSettings } from "./types.ts";
@@ -17,10 +18,12 @@ export async function readManifests(sources: readonly ManifestSource[]): Promise
   const objects: PlacedObject[] = [];
   for (const source of sources) {
     if ("text" in source) objects.push(...objectsIn(source.name, () => source.text));
-    else {for (const file of await filesAt(source.path)) {
-        const bytes = await read(file, () => Deno.readFile(file));
+    else {
+      for (const file of await filesAt(source.path)) {
+        const bytes = await readUserBytes(file);
         objects.push(...objectsIn(file, () => textOfFile(bytes)));
-      }}
+      }
+    }
   }
   return objects;
 }

@@ -1,4 +1,6 @@
-import { plain, portNumber, wholeNumber } from "../../base/values/mod.ts";
+import { plain, portNumber } from "../../base/values/mod.ts";
+import { maxControlPlanes, maxWorkers } from "../plan.ts";
+import { countUpTo } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { path } from "../value_types.ts";
@@ -29,16 +31,16 @@ interface K3dNodes {
 }
 
 export function readK3d(draft: Draft, tree: Tree): void {
-  const count = (name: string, otherwise: number) => {
+  const count = (name: string, otherwise: number, max: number) => {
     const said = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
-    return said === undefined ? otherwise : draft.value(said, wholeNumber) ?? otherwise;
+    return said === undefined ? otherwise : draft.value(said, (text) => countUpTo(max, text)) ?? otherwise;
   };
   const make = (length: number, labels: Record<string, string>) =>
     Array.from({ length }, (): K3dNode => ({ labels: { ...labels }, taints: [] }));
   // k3s's servers take pods as well.
   const nodes = {
-    servers: make(count("servers", 1), { [controlPlaneRole]: "true" }),
-    agents: make(count("agents", 0), {}),
+    servers: make(count("servers", 1, maxControlPlanes), { [controlPlaneRole]: "true" }),
+    agents: make(count("agents", 0, maxWorkers), {}),
   };
   const { length: servers } = nodes.servers;
   if (servers % 2 === 0) draft.refuse(tree, `servers: ${servers}: an odd number is needed, and survives as much`);

@@ -1,4 +1,5 @@
 import { numberBetween } from "../../base/values/mod.ts";
+import { maxHollowNodes, maxWorkers } from "../plan.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
@@ -6,9 +7,6 @@ import type { Handler } from "./reading.ts";
 import type { Fields, Taint } from "./types.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
-
-/** Alike nodes that one entry may stand for. */
-const countMax = 5_000;
 
 /** Our own format: every flag of `up` by its name, and what is furnished beside. */
 export function readOwn(draft: Draft, tree: Tree, fields: Fields): void {
@@ -48,11 +46,12 @@ function readNodes(draft: Draft, tree: Tree): void {
     let labels: Record<string, string> = {};
     let taints: Taint[] = [];
     draft.fields(item, {
-      count: (each) => count = draft.value(each, (text) => numberBetween(text, 1, countMax)) ?? 1,
+      count: (each) => count = draft.value(each, (text) => numberBetween(text, 1, maxHollowNodes)) ?? 1,
       hollow: (each) => isHollow = draft.isTrue(each),
       labels: (each) => labels = labelsOf(draft, each),
       taints: (each) => taints = draft.items(each).flatMap((taint) => taintOf(draft, taint) ?? []),
     });
     for (let i = 0; i < count; i++) draft.nodes.push({ isHollow, labels, taints });
+    if (draft.nodes.length > maxWorkers + maxHollowNodes) return; // The file is refused: further entries only cost memory.
   }
 }

@@ -1,6 +1,7 @@
 import { nearest } from "../../base/values/mod.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode } from "../errors.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../plan.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import { Draft } from "./draft.ts";
 import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
@@ -51,6 +52,7 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Field
       const format = formatOf(draft, [first, ...others]);
       if (format?.isMany !== true) { for (const other of others) draft.refuse(other, "one file is one cluster"); }
       format?.read(draft, [first, ...others], fields, /^(.*)\/[^/]*$/.exec(file)?.[1] ?? "");
+      checkNodeCounts(draft, first);
     }
   } catch (error) {
     if (!(error instanceof TextFileError || error instanceof DocumentError)) throw error;
@@ -58,6 +60,17 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Field
   }
   if (draft.problems.length > 0) throw refusalOf(file, draft, "docs/configuration.md");
   return draft.finish();
+}
+
+/** Counts that follow from lists of nodes have the limits of their flags. */
+function checkNodeCounts(draft: Draft, tree: Tree): void {
+  const hollow = draft.nodes.filter(({ isHollow }) => isHollow).length;
+  const counts = [
+    ["control planes", Number(draft.finish().values.get("controlPlanes")?.value ?? 0), maxControlPlanes],
+    ["workers", draft.nodes.length - hollow, maxWorkers],
+    ["simulated nodes", hollow, maxHollowNodes],
+  ] as const;
+  for (const [what, count, max] of counts) if (count > max) draft.refuse(tree, `too many ${what}: the limit is ${max}`);
 }
 
 /** @param page that describes the format */

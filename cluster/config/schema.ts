@@ -1,3 +1,4 @@
+import { maxHollowNodes } from "../plan.ts";
 import { textType, valueTypes } from "../value_types.ts";
 import { ownFormat } from "./own_format.ts";
 import type { Field, Fields } from "./types.ts";
@@ -13,7 +14,7 @@ const furnishing: Readonly<Record<string, Schema>> = {
     description: "each node, or several that are alike, in the place of workers and hollowNodes",
     type: "array",
     items: object({
-      count: { type: "integer", minimum: 1, default: 1 },
+      count: { type: "integer", minimum: 1, maximum: maxHollowNodes, default: 1 },
       hollow: { description: "simulated", type: "boolean", default: false },
       labels,
       taints: {
@@ -73,12 +74,17 @@ export function schemaOf(fields: Fields): Schema {
   };
 }
 
-function schemaOfField({ help, value, choices, parse, default: preset }: Field): Schema {
+function schemaOfField({ help, value, choices, parse, max, default: preset }: Field): Schema {
   const description = { description: help };
   if (choices !== undefined) {
     return { ...description, enum: choices, ...(preset === undefined ? {} : { default: preset }) };
   }
   if (value === undefined) return { ...description, type: "boolean", default: false };
   const { schema, write } = valueTypes.get(parse) ?? textType;
-  return { ...description, ...schema, ...(preset === undefined ? {} : { default: write(preset) }) };
+  return {
+    ...description,
+    ...schema,
+    ...(max === undefined ? {} : { maximum: max }),
+    ...(preset === undefined ? {} : { default: write(preset) }),
+  };
 }

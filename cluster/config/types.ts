@@ -9,6 +9,7 @@ export interface Field {
   readonly value?: string;
   readonly choices?: readonly string[];
   readonly parse?: (text: string) => unknown;
+  readonly max?: number;
   readonly default?: string | number;
   readonly defaultWords?: string;
   /** Of the environment. */

@@ -199,7 +199,7 @@ function fieldsOf(value: unknown): Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
 }
 
-function currentOf(config: unknown): string {
+export function currentOf(config: unknown): string {
   const current = fieldsOf(config)["current-context"];
   return typeof current === "string" ? current : "";
 }

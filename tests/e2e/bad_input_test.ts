@@ -18,7 +18,7 @@ Deno.test("cluster: bad input gets one clear sentence, the right exit code, and 
       title: "too many workers",
       args: ["up", "--workers", "5000"],
       code: 2,
-      says: /must be a whole number from 0 to 224/,
+      says: /--workers.*Too many: the limit is 224/,
     },
     { title: "even members", args: ["up", "--control-planes", "2"], code: 2, says: /even number of members/ },
     { title: "no node at all", args: ["up", "--workers", "0"], code: 2, says: /A cluster needs a node/ },

@@ -1,3 +1,4 @@
+import { chosenCluster } from "../chosen_cluster.ts";
 import { nameFlag, path, port } from "../flags.ts";
 import { verb } from "../verb.ts";
 
@@ -13,5 +14,9 @@ export const dashboard = verb({
   },
   examples: ["deno task cluster dashboard", "deno task cluster dashboard --context production --url"],
   notes: "It serves until Ctrl-C. Whoever has the printed address acts as the kubeconfig's user.",
-  run: async (given) => (await import("../dashboard/serve.ts")).serveDashboard(given),
+  run: async (given, sources) =>
+    (await import("../dashboard/serve.ts")).serveDashboard({
+      ...given,
+      name: await chosenCluster(given.name, sources),
+    }),
 });

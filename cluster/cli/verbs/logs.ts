@@ -9,7 +9,7 @@ export const logs = clusterVerb({
   takes: { component: { help: "e.g. store-0, kubelet-worker-1", optional: true } },
   flags: {
     follow: { short: "-f", help: "go on as it grows" },
-    tail: { value: "<n>", help: "how many lines", parse: wholeNumber, default: 100 },
+    tail: { value: "<n>", help: "how many lines", parse: wholeNumber, max: 1_000_000_000, default: 100 },
     query: { short: "-q", value: "<query>", help: "search what the add-on logging has stored; '*' is all" },
     since: { value: "<duration>", help: "how far back --query looks", parse: duration },
     output: outputFlag,

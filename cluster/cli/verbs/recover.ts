@@ -4,6 +4,7 @@ import { clusterVerb } from "../verb.ts";
 export const recover = clusterVerb({
   name: "recover",
   summary: "rebuild a store that has lost most members from one survivor's data, and start the cluster",
+  destroys: true,
   flags: {
     from: { value: "<member>", help: "whose data to use, e.g. store-0", defaultWords: "the most recent readable log" },
     wait: waitFlag,

@@ -1,3 +1,4 @@
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../plan.ts";
 import { forceFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
@@ -5,9 +6,13 @@ import { clusterVerb } from "../verb.ts";
 export const scale = clusterVerb({
   name: "scale",
   summary: "more or fewer control planes or nodes, while the cluster runs",
+  destroys: true,
   takes: {
     what: { help: "which part", choices: ["control-planes", "workers", "hollow-nodes"] },
-    count: { help: "how many there are to be", parse: wholeNumber },
+    count: {
+      help: `how many there are to be; at most ${maxControlPlanes}, ${maxWorkers} and ${maxHollowNodes}`,
+      parse: wholeNumber,
+    },
   },
   flags: { force: forceFlag, wait: waitFlag },
   examples: ["deno task cluster scale control-planes 5", "deno task cluster scale hollow-nodes 1000"],

@@ -7,7 +7,7 @@ export const top = clusterVerb({
   flags: {
     namespace: { short: "-n", value: "<name>", help: "only its pods", parse: objectName },
     sort: { value: "<what>", help: "what counts as busy", choices: ["cpu", "memory"], default: "cpu" },
-    limit: { value: "<n>", help: "how many nodes, and how many pods", parse: wholeNumber, default: 10 },
+    limit: { value: "<n>", help: "how many nodes, and how many pods", parse: wholeNumber, max: 1_000_000, default: 10 },
     watch: { short: "-w", help: "redraw until Ctrl-C" },
     output: outputFlag,
   },

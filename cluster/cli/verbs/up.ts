@@ -15,6 +15,7 @@ import {
   withVariables,
 } from "../flags.ts";
 import { unwrapped } from "../../../base/values/mod.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../plan.ts";
 import type { UpRequest } from "../../provision.ts";
 import { addOns } from "../../spec.ts";
 import { addOnNames, gateNames } from "../../value_types.ts";
@@ -27,6 +28,7 @@ export const configurable = withVariables({
     value: "<n>",
     help: "stores, apiservers, controller managers, schedulers: n of each (odd)",
     parse: wholeNumber,
+    max: maxControlPlanes,
     defaultWords: "3; with --all-in-one 1",
   },
   allInOne: { help: "every component in one process: less memory, one event loop" },
@@ -34,10 +36,22 @@ export const configurable = withVariables({
     value: "<n>",
     help: "nodes with a kubelet and a proxy process each",
     parse: wholeNumber,
+    max: maxWorkers,
     default: 3,
   },
-  maxWorkers: { value: "<n>", help: "add workers for Pending pods, up to n, and remove idle ones", parse: wholeNumber },
-  minWorkers: { value: "<n>", help: "with --max-workers: down to n", parse: wholeNumber, defaultWords: "1" },
+  maxWorkers: {
+    value: "<n>",
+    help: "add workers for Pending pods, up to n, and remove idle ones",
+    parse: wholeNumber,
+    max: maxWorkers,
+  },
+  minWorkers: {
+    value: "<n>",
+    help: "with --max-workers: down to n",
+    parse: wholeNumber,
+    max: maxWorkers,
+    defaultWords: "1",
+  },
   cloud: { value: "<name>", help: "nodes get provider ids and three zones of a cloud of that name", parse: unwrapped },
   allocateNodeCidrs: { help: "Nodes that you create get a podCIDR" },
   runtime: {
@@ -69,7 +83,7 @@ export const configurable = withVariables({
     choices: ["auto", "nft", "userspace"],
     default: "auto",
   },
-  hollowNodes: { value: "<n>", help: "simulated nodes besides", parse: wholeNumber, default: 0 },
+  hollowNodes: { value: "<n>", help: "simulated nodes besides", parse: wholeNumber, max: maxHollowNodes, default: 0 },
   timers: { value: "<profile>", help: "see docs/timers.md", choices: ["fast", "upstream"], default: "fast" },
   port: { value: "<port>", help: "of the API on 127.0.0.1 (default: a free one)", parse: portNumber },
   listen: {
@@ -133,6 +147,7 @@ export const configurable = withVariables({
     value: "<n>",
     help: "of a million requests n begin a trace: logs/traces-COMPONENT.jsonl (OTLP)",
     parse: wholeNumber,
+    max: 1_000_000,
   },
   evictionHard: {
     value: "<thresholds>",

@@ -15,10 +15,10 @@ export const chaosRun = verb({
   takes: { scenario: { help: "what to break", choices: [...scenarios, "nemesis"] } },
   flags: {
     name: { value: "<name>", help: "which cluster; a temporary one is made when there is none", default: "default" },
-    repeat: { value: "<n>", help: "how often", parse: atMost(repeatMax), default: 5 },
+    repeat: { value: "<n>", help: `how often; at most ${repeatMax}`, parse: atMost(repeatMax), default: 5 },
     load: {
       value: "<rate>",
-      help: "operations a second, e.g. 200rps",
+      help: `operations a second, e.g. 200rps; at most ${rateMax}`,
       parse: rate,
       default: 100,
       defaultWords: "100rps",

@@ -1,3 +1,4 @@
+import { chosenCluster } from "../../chosen_cluster.ts";
 import { fileFlag, nameFlag, outputFlag } from "../../flags.ts";
 import { verb } from "../../verb.ts";
 import { configurable } from "../up.ts";
@@ -9,12 +10,12 @@ export const configView = verb({
   examples: [
     "deno task cluster config view -f kind.yaml > cluster.yaml    # kind's, k3d's or kwok's in our own format",
   ],
-  async run({ name, file, output }) {
+  async run({ name, file, output }, named) {
     const [{ configured, view }, { defaultsOf }] = await Promise.all([
       import("../../config.ts"),
       import("../../frame.ts"),
     ]);
-    if (file === undefined) return await view(configurable, { name }, output);
+    if (file === undefined) return await view(configurable, { name: await chosenCluster(name, named) }, output);
     const { given, sources } = defaultsOf(configurable);
     await view(configurable, { record: await configured(configurable, given, sources, file) }, output);
   },

@@ -1,3 +1,4 @@
+import { maxWorkers } from "../../../plan.ts";
 import { waitFlag, wholeNumber } from "../../flags.ts";
 import { ok } from "../../output.ts";
 import { clusterVerb } from "../../verb.ts";
@@ -5,7 +6,7 @@ import { clusterVerb } from "../../verb.ts";
 export const nodeAdd = clusterVerb({
   name: "add",
   summary: "one more worker; ends when it is Ready",
-  flags: { count: { value: "<n>", help: "how many", parse: wholeNumber, default: 1 }, wait: waitFlag },
+  flags: { count: { value: "<n>", help: "how many", parse: wholeNumber, max: maxWorkers, default: 1 }, wait: waitFlag },
   async run({ name }, { count, wait }) {
     const { reshape, scaleWorkers } = await import("../../../reshape/mod.ts");
     const options = { waitMs: wait, tell: ok };

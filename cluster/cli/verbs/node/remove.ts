@@ -5,6 +5,7 @@ import { clusterVerb } from "../../verb.ts";
 export const nodeRemove = clusterVerb({
   name: "remove",
   summary: "drain workers, and take them away with their processes and files",
+  destroys: true,
   takes: { nodes: { help: "e.g. worker-2", parse: objectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
