@@ -43,7 +43,7 @@ export function without(name: string): (members: StoreMembers) => StoreMembers {
 
 /**
  * Adds a member and starts its process and its gateway. It joins as a learner, so that it counts for no quorum until it has
- * the data, and votes from then on, unless it is to stay a learner.
+ * the data, and votes from then on, unless it is to stay a learner. After an interrupted call, the next one finishes that member.
  */
 export async function addMember(
   spec: ClusterSpec,
@@ -54,14 +54,20 @@ export async function addMember(
   const deadline = performance.now() + options.waitMs;
   return await withStore(spec, platform, async (store) => {
     const present = await store.membership.list();
-    if (present.length >= membersMax) {
+    const recordPath = `${dataDirectory(spec.name)}/members/adding`;
+    const recorded = Number(await readTextIfPresent(recordPath) ?? NaN);
+    const isInterrupted = present.some(({ id }) => id === storeName(recorded));
+    if (!isInterrupted && present.length >= membersMax) {
       throw new CliError(
         exitCode.failed,
         `Cannot add a member: the store has ${present.length}, and ${membersMax} are the most`,
       );
     }
-    const number = await claimNumber(spec);
+    const number = isInterrupted ? recorded : await claimNumber(spec);
+    await platform.disk.mkdir(`${dataDirectory(spec.name)}/members`);
+    await writeTextAtomic(recordPath, `${number}\n`);
     await joinMember(spec, store, number, { learner: options.learner, deadline }, platform);
+    await platform.disk.remove(recordPath);
     return { name: storeName(number), endpoint: etcdUrl(spec, number) };
   });
 }
@@ -169,7 +175,11 @@ export async function hasQuorum(spec: ClusterSpec, platform: Platform): Promise<
 /** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
 export async function removeMember(spec: ClusterSpec, name: string, platform: Platform): Promise<void> {
   requireOwnMembers(spec);
-  await withStore(spec, platform, (store) => store.membership.remove(name));
+  await withStore(spec, platform, async (store) => {
+    // An interrupted call may have removed it from the store and not from the spec.
+    const isInSpec = storeMembers(spec).map(storeName).includes(name);
+    if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
+  });
   await changeStoreMembers(dataDirectory(spec.name), without(name));
   await askReload(spec.name, platform);
 }

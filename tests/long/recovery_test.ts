@@ -41,10 +41,12 @@ async function killWhen(test: TestHome, args: string[], reached: () => boolean):
   await ended;
 }
 
-async function refusal(test: TestHome, directory: string, member: string): Promise<string> {
-  const path = `${directory}/run/${member}.problem`;
-  await test.until(`${member} refuses to start`, async () => exists(path));
-  return await Deno.readTextFile(path);
+/** What a `start` that fails says. */
+async function refusal(test: TestHome): Promise<string> {
+  const { code, stderr } = await test.cluster(["start", "--wait", "150s"], { timeoutMs: 180_000 });
+  assert.notEqual(code, 0);
+  assert.doesNotMatch(stderr, /--retain|^\s+at /m);
+  return stderr;
 }
 
 Deno.test("two members of a cluster of 45ffbc4 have lost their data: they found nothing, and recover keeps the rest", async () => {
@@ -54,8 +56,7 @@ Deno.test("two members of a cluster of 45ffbc4 have lost their data: they found 
   const entries = (prefix: string) =>
     [...Deno.readDirSync(data)].map(({ name }) => name).filter((it) => it.startsWith(prefix));
   for (const member of ["store-1", "store-2"]) await Deno.remove(`${data}/${member}`, { recursive: true });
-  assert.notEqual((await test.cluster(["start", "--wait", "5s"])).code, 0);
-  for (const member of ["store-1", "store-2"]) assert.match(await refusal(test, directory, member), /it is missing/);
+  assert.match(await refusal(test), /is missing.*cluster recover/s);
   assert.match((await test.cluster(["recover", "--from", "store-1"])).stderr, /no data to recover from/);
 
   await killWhen(test, ["recover"], () => entries("staged-").length > 0);
@@ -69,8 +70,7 @@ Deno.test("two members of a cluster of 45ffbc4 have lost their data: they found 
   const [aside = ""] = entries("store-0.before-");
   await Deno.remove(`${data}/store-0`, { recursive: true });
   await Deno.rename(`${data}/${aside}`, `${data}/store-0`);
-  await test.cluster(["start", "--wait", "5s"]);
-  assert.match(await refusal(test, directory, "store-0"), /belongs to member store-0 of cluster/);
+  assert.match(await refusal(test), /belongs to member store-0 of cluster/);
   await test.until("the others serve", async () => (await test.kubectl(["get", "configmap", "newer"])).code === 0);
 });
 
@@ -82,8 +82,8 @@ Deno.test("a member of a cluster of 9da5d0b is rolled back after its first start
   await test.clusterOk("stop");
   await Deno.remove(`${directory}/data/store-1`, { recursive: true });
   await Deno.rename(`${test.home}/backup`, `${directory}/data/store-1`);
-  assert.notEqual((await test.cluster(["start", "--wait", "5s"])).code, 0);
-  assert.match(await refusal(test, directory, "store-1"), /rolled back/);
+  assert.match(await refusal(test), /rolled back.*member replace store-1/s);
+  assert.match((await test.cluster(["status"])).stdout, /rolled back.*member replace store-1/s);
   const log = await Deno.readTextFile(`${directory}/logs/store-1.log`);
   assert.match(log, /member replace store-1/);
   assert.doesNotMatch(log, /^\s+at /m);
@@ -95,6 +95,11 @@ Deno.test("a member of a cluster of 9da5d0b is rolled back after its first start
   await killWhen(test, replace, () => ["store-3", "store-4"].some((it) => exists(`${directory}/logs/${it}.log`)));
   for (let i = 0; i < 2; i++) assert.match(await test.clusterOk(...replace), /store-[34] has replaced store-1/);
   assert.ok(exists(`${directory}/data/store-1`));
+
+  const { next } = JSON.parse(await Deno.readTextFile(`${directory}/cluster.json`)).storeMembers;
+  await killWhen(test, ["member", "add"], () => exists(`${directory}/logs/store-${next}.log`));
+  const [, added = ""] = /added (store-\d+)/.exec(await test.clusterOk("member", "add")) ?? [];
+  await test.clusterOk("member", "remove", added);
 
   // The apiservers were started with none of the members that are left after this.
   for (const member of ["store-0", "store-2"]) await test.clusterOk("member", "replace", member);
