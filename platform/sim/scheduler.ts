@@ -43,6 +43,14 @@ const shortestDelayMs = 1e-3;
 /** Tasks between two turns of the event loop: only there are rejections that nobody handles noticed. */
 const tasksPerTurn = runMicrotasks === null ? 1 : 256;
 
+/** Tasks and clock reads within one virtual millisecond that no working component comes near. */
+const spinLimit = 1_000_000;
+
+/** A component works without end while virtual time stands still. On a real machine it would hang. */
+export class SpinError extends Error {
+  override readonly name = "SpinError";
+}
+
 /** Virtual time and the queue of everything that will happen, ordered by (time, order of scheduling). */
 export class Scheduler {
   readonly trace = new TraceHash();
@@ -51,6 +59,10 @@ export class Scheduler {
   #nextId = 0;
   #executed = 0;
   #running = false;
+  /** Since `#busySinceMs`, which is less than a virtual millisecond ago. */
+  #busy = 0;
+  #busySinceMs = 0;
+  #lastReader = "the driver";
 
   /** Virtual milliseconds since the world began. */
   get nowMs(): number {
@@ -60,6 +72,20 @@ export class Scheduler {
   /** Tasks run so far. */
   get executed(): number {
     return this.#executed;
+  }
+
+  /**
+   * Counts a read of the clock. A spin through timers fails the run after its next task; one that never leaves the
+   * microtask queue can only be ended from in here. @throws SpinError
+   */
+  clockRead(machine: string): void {
+    if (!this.#running) return;
+    this.#lastReader = machine;
+    if (++this.#busy > 2 * spinLimit) throw this.#spin();
+  }
+
+  #spin(): SpinError {
+    return new SpinError(`${this.#lastReader} spins at virtual time ${this.#nowMs} ms: it works and no time passes`);
   }
 
   /** @param label a fixed text, part of the trace @param detail a number that goes into the trace too */
@@ -122,8 +148,10 @@ export class Scheduler {
       this.trace.addNumber(next.at);
       this.trace.addLabel(next.label);
       this.trace.addNumber(next.detail);
+      if (next.at >= this.#busySinceMs + 1) [this.#busy, this.#busySinceMs] = [0, next.at];
       next.run?.();
       runMicrotasks?.();
+      if (++this.#busy > spinLimit) throw this.#spin();
     }
     return null;
   }

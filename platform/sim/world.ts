@@ -276,10 +276,11 @@ class SimWorld implements World {
     programs: ReadonlyMap<string, SimProgram>,
   ): Platform {
     const epochMs = this.#options.epochMs ?? defaultEpochMs;
-    const clock: Clock = {
-      now: () => Math.floor(epochMs + machine.time.at(life.nowMs) + machine.wallOffsetMs),
-      monotonic: () => machine.time.at(life.nowMs),
+    const monotonic = () => {
+      this.#scheduler.clockRead(machine.name);
+      return machine.time.at(life.nowMs);
     };
+    const clock: Clock = { now: () => Math.floor(epochMs + monotonic() + machine.wallOffsetMs), monotonic };
     const log = createLog({
       component: machine.name,
       level: this.#options.logLevel ?? "warn",

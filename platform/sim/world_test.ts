@@ -442,3 +442,22 @@ Deno.test("Timers.schedule() moves time on, however little is left of a delay", 
   });
   equal(await world.complete(due), 1);
 });
+
+Deno.test("a run fails when a component spins while no time passes, through timers or through promises", async () => {
+  const spins = {
+    timers: async ({ clock, timers }: Platform) => {
+      for (;;) {
+        for (let i = 0; i < 100; i++) clock.monotonic();
+        await timers.sleep(0);
+      }
+    },
+    promises: async ({ clock }: Platform) => {
+      for (;;) await clock.now();
+    },
+  };
+  for (const spin of Object.values(spins)) {
+    const world = createWorld({ seed: 1 });
+    world.schedule(5, () => void spin(world.host("busy").platform).catch(() => {}));
+    await rejects(world.run(10), /busy spins at virtual time 5 ms/);
+  }
+});
