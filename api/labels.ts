@@ -284,7 +284,7 @@ export function selectorFromLabels(labels: Labels | undefined): Selector {
 
 /**
  * The selector of a LabelSelector object. Undefined stands for "matches nothing", which is what an absent one means;
- * an empty one matches everything. @throws SelectorError for an operator that does not exist
+ * an empty one matches everything. @throws SelectorError for an expression that is invalid
  */
 export function selectorFromObject(object: LabelSelector | undefined): Selector | undefined {
   if (object === undefined) return undefined;
@@ -295,9 +295,34 @@ export function selectorFromObject(object: LabelSelector | undefined): Selector 
       throw new SelectorError(`"${expression.operator}" is not a valid label selector operator`);
     }
     const values = [...new Set(expression.values ?? [])].sort(compareStrings);
-    requirements.push({ key: expression.key, operator, values });
+    const requirement = { key: expression.key, operator, values };
+    if (isVacuous(requirement)) {
+      throw new SelectorError(`${expression.operator} needs a valid key, and NotIn at least one value`);
+    }
+    requirements.push(requirement);
   }
   return requirements.sort((a, b) => compareStrings(a.key, b.key));
+}
+
+/** An invalid requirement that would hold for all labels. */
+export function isVacuous({ key, operator, values }: Requirement): boolean {
+  if (operator !== "notin" && operator !== "!") return false;
+  return (operator === "notin" && values.length === 0) || qualifiedName(key ?? "").length > 0;
+}
+
+const matchesNothing: Selector = [{ key: "", operator: "in", values: [] }];
+
+/**
+ * For reading another object's selector: an invalid one, which earlier releases have stored, matches nothing and so
+ * harms nothing else. Undefined for an absent one.
+ */
+export function lenientSelector(object: LabelSelector | undefined): Selector | undefined {
+  try {
+    return selectorFromObject(object);
+  } catch (error) {
+    if (!(error instanceof SelectorError)) throw error;
+    return matchesNothing;
+  }
 }
 
 function operatorFromObject(operator: string): SelectorOperator | undefined {
@@ -315,9 +340,9 @@ function operatorFromObject(operator: string): SelectorOperator | undefined {
   }
 }
 
-/** Whether a LabelSelector object picks these labels. Absent selectors pick nothing. */
+/** Whether a LabelSelector object picks these labels. Absent and invalid selectors pick nothing. */
 export function matchesLabelSelector(object: LabelSelector | undefined, labels: Labels | undefined): boolean {
-  const selector = selectorFromObject(object);
+  const selector = lenientSelector(object);
   return selector !== undefined && matchesSelector(selector, labels);
 }
 

@@ -1,4 +1,4 @@
-import { matchesSelector, type Requirement, type SelectorOperator } from "./labels.ts";
+import { isVacuous, matchesSelector, type Requirement, type SelectorOperator } from "./labels.ts";
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from "./gen/types.ts";
 
 /** One term, compiled: all its requirements must hold. Null where it can hold for no node. */
@@ -29,7 +29,9 @@ const operators: Readonly<Record<string, SelectorOperator>> = {
 
 function compileRequirement({ key, operator, values }: NodeSelectorRequirement): Requirement | null {
   const known = Object.hasOwn(operators, operator) ? operators[operator] : undefined;
-  return known === undefined ? null : { key, operator: known, values: values ?? [] };
+  if (known === undefined) return null;
+  const requirement = { key, operator: known, values: values ?? [] };
+  return isVacuous(requirement) ? null : requirement;
 }
 
 /** Null for a term without requirements, or with one that cannot be read: it holds for no node. */

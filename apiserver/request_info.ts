@@ -207,6 +207,8 @@ function verbOf(method: string, query: URLSearchParams, target: Target): Resourc
       return collection ? null : "patch";
     case "DELETE":
       if (!collection) return "delete";
+      // A script whose variable for the name is empty sends this.
+      if (target.info.group === "" && target.info.resource === "namespaces") return null;
       return target.info.namespaced && target.namespace === "" ? null : "deletecollection";
     default:
       return null;

@@ -18,7 +18,7 @@ import type {
   V1alpha2PodGroup,
   VolumeAttachment,
 } from "../api/gen/types.ts";
-import { matchesSelector, type Selector, selectorFromLabels, selectorFromObject } from "../api/labels.ts";
+import { lenientSelector, matchesSelector, type Selector, selectorFromLabels } from "../api/labels.ts";
 import type { KubeObject } from "../api/meta.ts";
 import * as resources from "../api/resources.ts";
 import { classOf } from "../api/volume_binding.ts";
@@ -89,7 +89,7 @@ export function openLookups(inform: Open, { whole, podGroups }: Wants): Lookups 
     const key = `${namespace}/${owner.name}`;
     if (owner.kind === "ReplicationController") return selectorFromLabels(replicators.get(key)?.spec?.selector);
     const owners = owner.kind === "ReplicaSet" ? replicaSets : owner.kind === "StatefulSet" ? statefulSets : null;
-    return selectorFromObject(owners?.get(key)?.spec?.selector) ?? [];
+    return lenientSelector(owners?.get(key)?.spec?.selector) ?? [];
   }
 
   function ofServices({ namespace, pod: { metadata } }: PodInfo): Selector {

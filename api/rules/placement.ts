@@ -2,6 +2,7 @@
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type {
   Affinity,
+  NodeSelector,
   NodeSelectorRequirement,
   NodeSelectorTerm,
   PodAffinityTerm,
@@ -22,12 +23,8 @@ export function validateAffinity(affinity: Affinity | undefined, path: string): 
   const errors: FieldError[] = [];
   const node = affinity.nodeAffinity;
   const during = "DuringSchedulingIgnoredDuringExecution";
-  if (node?.requiredDuringSchedulingIgnoredDuringExecution !== undefined) {
-    const at = `${path}.nodeAffinity.required${during}.nodeSelectorTerms`;
-    const terms = node.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms ?? [];
-    if (terms.length === 0) errors.push(required(at, "must have at least one node selector term"));
-    for (const [i, term] of terms.entries()) errors.push(...validateTerm(term, true, `${at}[${i}]`));
-  }
+  const needed = node?.requiredDuringSchedulingIgnoredDuringExecution;
+  if (needed !== undefined) errors.push(...validateNodeSelector(needed, `${path}.nodeAffinity.required${during}`));
   for (const [i, term] of (node?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const at = `${path}.nodeAffinity.preferred${during}[${i}]`;
     errors.push(...validateWeight(term.weight, `${at}.weight`));
@@ -46,6 +43,12 @@ export function validateAffinity(affinity: Affinity | undefined, path: string): 
     }
   }
   return errors;
+}
+
+export function validateNodeSelector({ nodeSelectorTerms: terms = [] }: NodeSelector, path: string): FieldError[] {
+  const at = `${path}.nodeSelectorTerms`;
+  if (terms.length === 0) return [required(at, "must have at least one node selector term")];
+  return terms.flatMap((term, i) => validateTerm(term, true, `${at}[${i}]`));
 }
 
 function validateWeight(weight: number | undefined, path: string): FieldError[] {

@@ -33,7 +33,7 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
 
 /**
  * ObjectMeta, required fields, status apart from the rest, generations. A required field that is absent is Go's zero
- * value upstream: an empty string is refused, a zero number is not, an empty structure is refused for what it lacks.
+ * value upstream: an empty string or list is refused, a zero number is not, an empty structure is refused for what it lacks.
  */
 export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {}): Rules {
   const metaRule = { namespaced: info.namespaced, name: options.name ?? nameRules.subdomain } as const;
@@ -99,17 +99,20 @@ export function missingFields(info: Pick<ResourceInfo, "type">, object: KubeObje
   return errors;
 }
 
+/** Required lists of which Kubernetes takes an empty or absent one: a LimitRange's, a CSINode's, a Job's. */
+const mayBeEmpty = /^spec\.(limits|drivers)$|\.podFailurePolicy\.rules$/;
+
 function checkField(field: FieldSchema, value: unknown, path: string, errors: FieldError[]): void {
   if (value === undefined || value === null) {
-    if (field.required) checkAbsent(field.type, path, errors);
+    if (field.required && !mayBeEmpty.test(path)) checkAbsent(field.type, path, errors);
     return;
   }
-  if (field.required && value === "") errors.push(required(path));
+  if (field.required && isEmpty(value) && !mayBeEmpty.test(path)) errors.push(required(path));
   checkValue(field.type, value, path, errors);
 }
 
 function checkAbsent(type: FieldType, path: string, errors: FieldError[]): void {
-  if (type.kind === "string") {
+  if (type.kind === "string" || type.kind === "list") {
     errors.push(required(path));
     return;
   }

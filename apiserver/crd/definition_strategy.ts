@@ -50,7 +50,7 @@ function isIncomplete(errors: readonly FieldError[]): boolean {
 
 /** A version that objects are stored in from now on stays listed until someone has migrated them. */
 function rememberStorage(definition: CustomResourceDefinition): void {
-  const storage = definition.spec.versions.find((version) => version.storage)?.name;
+  const storage = definition.spec?.versions?.find((version) => version.storage)?.name;
   const status = definition.status ?? {};
   const stored = status.storedVersions ?? [];
   if (storage === undefined || stored.includes(storage)) return;

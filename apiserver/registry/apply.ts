@@ -159,11 +159,13 @@ export function merged(
   const writer = writerOf(registry, context, strategy, subresource);
   const exists = live.metadata?.uid !== undefined;
   let managers = decodeManagers(live.metadata?.managedFields) ?? [];
-  if (exists && managers.length === 0) {
-    // What was never tracked belongs to one that stands for all before.
-    managers = [...trackUpdate([], { ...writer, manager: "before-first-apply", subresource: "" }, {}, live, type)];
-  }
   const hasStatus = strategy.info.subresources.includes("status");
+  if (exists && managers.length === 0) {
+    // What was never tracked belongs to one that stands for all before. It manages the main resource, so not the status.
+    const { status: _status, ...rest } = live as Json;
+    const before = { ...writer, manager: "before-first-apply", subresource: "" };
+    managers = [...trackUpdate([], before, {}, hasStatus ? rest : live, type)];
+  }
   const ignored = (field: string) =>
     subresource === "status" ? field !== "status" && field !== "metadata" : field === "status" && hasStatus;
   const run = (forced: boolean) =>

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
-import { namespaces, pods } from "../../api/resources.ts";
-import { ApiError, conflict, deletedStatus, notFound, type Status } from "../../api/status.ts";
+import { namespaces, pods, priorityClasses } from "../../api/resources.ts";
+import { ApiError, conflict, deletedStatus, forbidden, notFound, type Status } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
 import { dig, items } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
@@ -19,6 +19,10 @@ export type Deleted =
   | { readonly kind: "object"; readonly written: Written }
   | { readonly kind: "status"; readonly status: Status };
 
+function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
+  return info === priorityClasses && (name === "system-cluster-critical" || name === "system-node-critical");
+}
+
 /** DELETE of one object. */
 export async function remove(
   registry: Writing,
@@ -30,6 +34,9 @@ export async function remove(
 ): Promise<Deleted> {
   const dry = options.dryRun && !context.dryRun ? { ...context, dryRun: true } : context;
   const { info } = strategy;
+  if (isSystemPriorityClass(strategy, name)) {
+    throw forbidden(info, name, "this is a system priority class and cannot be deleted");
+  }
   const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
   await registry.admission.admit(write, dry);
   const { warning = "" } = strategy.orphans ?? {};
@@ -122,11 +129,12 @@ export async function removeCollection(
   options: DeleteOptions,
 ): Promise<{ revision: number; objects: KubeObject[] }> {
   const page = await list(registry, strategy.cache, target.namespace, target.selection, target.listOptions);
+  const selected = page.objects.filter(({ name }) => !isSystemPriorityClass(strategy, name));
   const objects: KubeObject[] = [];
   // Many at once share the store's syncs.
-  for (let at = 0; at < page.objects.length; at += limits.collectionDeletes) {
+  for (let at = 0; at < selected.length; at += limits.collectionDeletes) {
     const outcomes = await Promise.allSettled(
-      page.objects.slice(at, at + limits.collectionDeletes).map(async (cached) => {
+      selected.slice(at, at + limits.collectionDeletes).map(async (cached) => {
         await remove(registry, context, strategy, cached.namespace, cached.name, options);
         return parseCached(cached);
       }),

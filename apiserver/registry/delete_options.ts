@@ -1,5 +1,5 @@
 import { decodeRequest } from "../request_body.ts";
-import { notSupported } from "../../api/field_errors.ts";
+import { type FieldError, invalid as invalidField, notSupported } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { badRequest, invalid } from "../../api/status.ts";
 import { dig, isRecord, text } from "../../api/json_value.ts";
@@ -17,22 +17,30 @@ export function deleteOptions(body: Uint8Array, contentType: string, query: URLS
 /** @param dryRun the query's; what `given` says is added. @throws ApiError 400, 422 */
 export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): DeleteOptions {
   const seconds = dig(given, "gracePeriodSeconds");
-  const policy = text(dig(given, "propagationPolicy"));
+  const policy = dig(given, "propagationPolicy") ?? undefined;
   const orphan = dig(given, "orphanDependents");
-  if (policy !== "" && orphan !== undefined) {
-    throw badRequest("orphanDependents and deletionPropagation cannot be both set");
+  const refusal = (problem: FieldError) => invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", [problem]);
+  if (policy !== undefined && orphan !== undefined) {
+    throw refusal(
+      invalidField("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set"),
+    );
   }
-  if (policy !== "" && policy !== "Orphan" && policy !== "Background" && policy !== "Foreground") {
-    const problem = notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]);
-    throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", [problem]);
+  if (policy !== undefined && policy !== "Orphan" && policy !== "Background" && policy !== "Foreground") {
+    throw refusal(notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]));
   }
   return {
     gracePeriodSeconds: typeof seconds === "number" ? seconds : undefined,
-    propagationPolicy: policy !== "" ? policy : orphan === undefined ? undefined : orphan ? "Orphan" : "Background",
-    uid: text(dig(given, "preconditions", "uid")) || undefined,
-    resourceVersion: text(dig(given, "preconditions", "resourceVersion")) || undefined,
+    propagationPolicy: policy ?? (orphan === undefined ? undefined : orphan ? "Orphan" : "Background"),
+    uid: precondition(given, "uid"),
+    resourceVersion: precondition(given, "resourceVersion"),
     dryRun: isDryRun([...dryRun, ...listOf(dig(given, "dryRun"))]),
   };
+}
+
+/** An empty one is a precondition too, which no object meets. */
+function precondition(given: unknown, name: string): string | undefined {
+  const value = dig(given, "preconditions", name);
+  return typeof value === "string" ? value : undefined;
 }
 
 function listOf(value: unknown): string[] {
@@ -41,6 +49,10 @@ function listOf(value: unknown): string[] {
 
 function fromBody(body: Uint8Array, contentType: string): KubeObject {
   const { object } = decodeRequest<KubeObject>(body, contentType, type, { fieldValidation: "Ignore" });
+  const kind = text(dig(object, "kind"));
+  if (kind !== "" && kind !== "DeleteOptions") {
+    throw badRequest(`the body of a DELETE must be DeleteOptions, not ${kind}`);
+  }
   return isRecord(object) ? object : {};
 }
 
@@ -57,6 +69,7 @@ function fromQuery(query: URLSearchParams): KubeObject {
   if (policy !== null) options["propagationPolicy"] = policy;
   const orphan = query.get("orphanDependents");
   if (orphan !== null) options["orphanDependents"] = isTrue(orphan);
+  options["preconditions"] = { uid: query.get("uid") || null, resourceVersion: query.get("resourceVersion") || null };
   return options as KubeObject;
 }
 

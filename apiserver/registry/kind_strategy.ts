@@ -1,8 +1,9 @@
 import { decodeValue } from "../../api/codec/mod.ts";
-import { fieldErrorText } from "../../api/field_errors.ts";
+import { type FieldError, fieldErrorText } from "../../api/field_errors.ts";
 import { convertBetween, type Kind } from "../../api/kinds/kind.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
+import { validateByType } from "../../api/rules/by_type.ts";
 import type { RuleContext } from "../../api/rules/types.ts";
 import { dropZeros, hasZeros } from "../../api/zero_values.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
@@ -29,6 +30,14 @@ export function kindStrategy(
   },
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
+  /** The kind's own rules come first: they overlap with those by type. What `old` already had wrong is let through. */
+  function orByType(own: FieldError[], object: KubeObject, part: "status" | "rest", old?: KubeObject): FieldError[] {
+    if (own.length > 0) return own;
+    const errors = validateByType(info.type, object, part);
+    if (errors.length === 0 || old === undefined) return errors;
+    const known = new Set(validateByType(info.type, old, part).map(fieldErrorText));
+    return errors.filter((error) => !known.has(fieldErrorText(error)));
+  }
   return {
     info,
     cache,
@@ -52,16 +61,17 @@ export function kindStrategy(
       rules.prepareForUpdate(object, old, context());
     },
     prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
-    validateCreate: (object) => rules.validate(object, context()),
+    validateCreate: (object) => orByType(rules.validate(object, context()), object, "rest"),
     validateUpdate(object, old) {
       const errors = rules.validateUpdate(object, old, context());
-      if (errors.length === 0) return errors;
+      if (errors.length === 0) return orByType(errors, object, "rest", old);
       // What a laxer release has stored must still be able to change, and to lose its finalizers.
       const known = new Set(rules.validate(old, context()).map(fieldErrorText));
       const unchanged = new Set(rules.validateUpdate(old, old, context()).map(fieldErrorText)).intersection(known);
-      return errors.filter((error) => !unchanged.has(fieldErrorText(error)));
+      return orByType(errors.filter((error) => !unchanged.has(fieldErrorText(error))), object, "rest", old);
     },
-    validateStatusUpdate: (object, old) => rules.validateStatusUpdate(object, old, context()),
+    validateStatusUpdate: (object, old) =>
+      orByType(rules.validateStatusUpdate(object, old, context()), object, "status", old),
     ...(prepareForApproval === undefined || validateApproval === undefined ? {} : {
       prepareForApproval: (object, old) => prepareForApproval(object, old, context()),
       validateApproval: (object, old) => validateApproval(object, old, context()),

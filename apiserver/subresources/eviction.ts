@@ -1,6 +1,6 @@
 import type { Decoded } from "../../api/codec/mod.ts";
-import type { LabelSelector, PodDisruptionBudget } from "../../api/gen/types.ts";
-import { matchesSelector, selectorFromObject } from "../../api/labels.ts";
+import type { PodDisruptionBudget } from "../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { podDisruptionBudgets, pods } from "../../api/resources.ts";
 import { ApiError, badRequest, failure, forbidden, notFound, timeout } from "../../api/status.ts";
@@ -164,7 +164,7 @@ async function budgetOf(registry: Writing & Reading, pod: KubeObject): Promise<P
   const all = selectionOf(cache.resource, none);
   const page = await list(registry, cache, pod.metadata?.namespace ?? "", all, listOptions(none, false));
   const [budget, ...more] = page.objects.map((cached) => parseCached(cached) as PodDisruptionBudget)
-    .filter((it) => selects(it.spec?.selector, pod));
+    .filter((it) => matchesLabelSelector(it.spec?.selector, pod.metadata?.labels));
   if (more.length === 0) return budget ?? null;
   throw new ApiError({
     kind: "Status",
@@ -174,17 +174,6 @@ async function budgetOf(registry: Writing & Reading, pod: KubeObject): Promise<P
     message: "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.",
     code: 500,
   });
-}
-
-/** An empty selector selects every pod; an absent or broken one selects nothing. */
-function selects(object: LabelSelector | undefined, pod: KubeObject): boolean {
-  let selector;
-  try {
-    selector = selectorFromObject(object);
-  } catch {
-    return false;
-  }
-  return selector !== undefined && matchesSelector(selector, pod.metadata?.labels);
 }
 
 /** A pod that is not ready does not count as healthy: to lose it costs the budget nothing. */

@@ -4,7 +4,7 @@ import { decodeValue } from "../../api/codec/mod.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { CustomResourceSubresourceScale as ScalePaths } from "../../api/gen/types.ts";
 import { clone, dig, isRecord, type Json, record, setOwn, text, whole } from "../../api/json_value.ts";
-import { formatSelector, selectorFromObject } from "../../api/labels.ts";
+import { formatSelector, lenientSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
 import { badRequest, invalid, notFound } from "../../api/status.ts";
@@ -211,6 +211,6 @@ function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
 function selectorText(object: KubeObject | Json, selector: Json): string {
   // A ReplicationController's selector is a plain map of labels.
   const plain = dig(object, "kind") === "ReplicationController";
-  const parsed = selectorFromObject(plain ? { matchLabels: selector as Record<string, string> } : selector);
+  const parsed = lenientSelector(plain ? { matchLabels: selector as Record<string, string> } : selector);
   return parsed === undefined ? "" : formatSelector(parsed);
 }

@@ -1,4 +1,4 @@
-import { matchesSelector, selectorFromObject } from "../../api/labels.ts";
+import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import { podCondition } from "../../api/pods.ts";
 import { adjust } from "../core/census.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
@@ -131,7 +131,7 @@ function beyondBudgets(pods: readonly PodInfo[], around: Surroundings): PodInfo[
   const spent = new Map<object, number>();
   return pods.filter(({ namespace, name, pod }) => {
     const exceeded = around.budgets(namespace).filter((budget) => {
-      const selector = selectorFromObject(budget.spec?.selector) ?? [];
+      const selector = lenientSelector(budget.spec?.selector) ?? [];
       const { disruptedPods = {}, disruptionsAllowed = 0 } = budget.status ?? {};
       const isCharged = selector.length > 0 && matchesSelector(selector, pod.metadata?.labels) &&
         !Object.hasOwn(disruptedPods, name);

@@ -1,5 +1,5 @@
 import type { MatchResources, ParamKind, ParamRef } from "../../../api/gen/types.ts";
-import { matchesSelector, selectorFromObject } from "../../../api/labels.ts";
+import { lenientSelector, matchesSelector } from "../../../api/labels.ts";
 import { apiVersionOf, namespaces, type ResourceInfo } from "../../../api/resources.ts";
 import { type CachedObject, parseCached } from "../../watchcache/cached.ts";
 import { convertedAll } from "../../watchcache/conversion.ts";
@@ -97,7 +97,7 @@ async function paramsOf(
     const problem = "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources";
     return { params: [], problem };
   }
-  const selector = selectorFromObject(ref.selector ?? {}) ?? [];
+  const selector = lenientSelector(ref.selector ?? {}) ?? [];
   const found = ref.name !== undefined
     ? [cache.get(namespace, ref.name)].filter((each) => each !== undefined)
     : cache.list(namespace).filter((each) => matchesSelector(selector, each.labels));

@@ -1,5 +1,5 @@
 import type { MutatingWebhook } from "../../../api/gen/types.ts";
-import { matchesSelector, selectorFromObject } from "../../../api/labels.ts";
+import { lenientSelector, matchesSelector } from "../../../api/labels.ts";
 import { namespaces, type ResourceInfo } from "../../../api/resources.ts";
 import type { Admission } from "../plugin.ts";
 
@@ -57,14 +57,14 @@ function resourceMatches(pattern: string, resource: string, subresource: string)
 }
 
 function namespaceMatches(matcher: Matcher, it: Admission, labelsOf: (namespace: string) => Labels): boolean {
-  const selector = selectorFromObject(matcher.namespaceSelector ?? {});
+  const selector = lenientSelector(matcher.namespaceSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
   if (it.info === namespaces) return matchesSelector(selector, (it.object ?? it.old)?.metadata?.labels ?? {});
   return it.namespace === "" || matchesSelector(selector, labelsOf(it.namespace));
 }
 
 function objectMatches(matcher: Matcher, it: Admission): boolean {
-  const selector = selectorFromObject(matcher.objectSelector ?? {});
+  const selector = lenientSelector(matcher.objectSelector ?? {});
   if (selector === undefined || selector.length === 0) return true;
   return [it.object, it.old].some((object) =>
     object !== null && matchesSelector(selector, object.metadata?.labels ?? {})
