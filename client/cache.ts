@@ -25,7 +25,11 @@ export class ObjectCache<T extends KubeObject> {
   readonly #objects = new Map<string, Readonly<T>>();
   readonly #indexes = new Map<string, Index<T>>();
 
-  constructor(indexers: Indexers<T>) {
+  readonly #onError: (object: Readonly<T>, error: unknown) => void;
+
+  /** @param onError told of an indexer that throws; its index then leaves that object out */
+  constructor(indexers: Indexers<T>, onError: (object: Readonly<T>, error: unknown) => void = () => {}) {
+    this.#onError = onError;
     for (const [name, indexer] of Object.entries(indexers)) this.#indexes.set(name, { indexer, buckets: new Map() });
   }
 
@@ -53,9 +57,9 @@ export class ObjectCache<T extends KubeObject> {
     const old = this.#objects.get(key);
     this.#objects.set(key, object);
     for (const { indexer, buckets } of this.#indexes.values()) {
-      const values = indexer(object);
+      const values = valuesOf(indexer, object, this.#onError);
       // Most changes leave an object where it is, and a Map from which much is deleted keeps being rebuilt.
-      for (const [i, value] of (old === undefined ? [] : indexer(old)).entries()) {
+      for (const [i, value] of (old === undefined ? [] : valuesOf(indexer, old)).entries()) {
         if (value !== values[i]) leave(buckets, value, key);
       }
       for (const value of values) {
@@ -70,10 +74,23 @@ export class ObjectCache<T extends KubeObject> {
     const old = this.#objects.get(key);
     if (old === undefined) return undefined;
     for (const { indexer, buckets } of this.#indexes.values()) {
-      for (const value of indexer(old)) leave(buckets, value, key);
+      for (const value of valuesOf(indexer, old)) leave(buckets, value, key);
     }
     this.#objects.delete(key);
     return old;
+  }
+}
+
+function valuesOf<T>(
+  indexer: Index<T>["indexer"],
+  object: Readonly<T>,
+  onError?: (object: Readonly<T>, error: unknown) => void,
+): readonly string[] {
+  try {
+    return indexer(object);
+  } catch (error) {
+    onError?.(object, error);
+    return [];
   }
 }
 

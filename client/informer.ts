@@ -4,6 +4,8 @@ import type { ResourceInfo } from "../api/resources.ts";
 import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
 import { keyOf, ObjectCache } from "./cache.ts";
 import { ApiError, errorFromBody, isExpired } from "./errors.ts";
+import { createEventRecorder, type EventRecorder } from "./events.ts";
+import { reportFailure } from "./object_failure.ts";
 import { atLeast } from "./resource_version.ts";
 import * as limits from "./limits.ts";
 import type { Informer, InformerHandlers, InformerOptions, RestClient, WatchChange } from "./types.ts";
@@ -18,7 +20,8 @@ export interface InformerDeps {
 /**
  * A local copy of `info`'s objects, kept by list + watch. A watch that ends is resumed at the last resourceVersion, on
  * whichever apiserver the client reaches; 410 means list again, and what vanished meanwhile is reported as deleted.
- * Level-triggered: handlers learn every last state, not every state.
+ * Level-triggered: handlers learn every last state, not every state. An exception in a handler, an indexer or the
+ * transform is confined to its object: it is logged and recorded as an Event, and the object's next change tries again.
  */
 export function createInformer<T extends KubeObject>(
   client: RestClient,
@@ -39,6 +42,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   readonly #handlers: InformerHandlers<T>[] = [];
   readonly #stop = new AbortController();
   readonly #resolveSynced: () => void;
+  /** Made at the first failure. */
+  #recorder: EventRecorder | undefined;
   #started = false;
   #hasSynced = false;
   #resourceVersion = "";
@@ -56,7 +61,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     this.#info = info;
     this.#options = options;
     this.#deps = deps;
-    this.#cache = new ObjectCache<T>(options.indexers ?? {});
+    this.#cache = new ObjectCache<T>(options.indexers ?? {}, (object, error) => this.#failed(object, error));
     this.#watchList = options.watchList ?? false;
     this.#gatherMs = options.gatherMs;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -90,7 +95,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
 
   subscribe(handlers: InformerHandlers<T>): void {
     this.#handlers.push(handlers);
-    for (const object of this.#cache.list()) this.#call(() => handlers.added?.(object));
+    for (const object of this.#cache.list()) this.#call(handlers, { added: object });
   }
 
   start(): void {
@@ -101,6 +106,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
 
   stop(): void {
     this.#stop.abort();
+    this.#recorder?.stop();
     this.#reopen.abort();
     for (const { resolve } of this.#waiting) resolve();
   }
@@ -248,7 +254,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     if (change.type === "DELETED") {
       const old = this.#cache.delete(key);
       this.#reached(version);
-      if (old !== undefined) this.#notify((handlers) => handlers.deleted?.(object));
+      if (old !== undefined) this.#notify({ deleted: object });
       return;
     }
     const notify = this.#put(key, object);
@@ -259,8 +265,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   /** Takes a full state: all of the cache is brought up to date first, then handlers hear of the differences. */
   #replace(items: readonly T[], resourceVersion: string): void {
     const gone = new Set(this.#cache.keys());
-    const notifications: ((handlers: InformerHandlers<T>) => void)[] = [];
-    const puts: ((handlers: InformerHandlers<T>) => void)[] = [];
+    const notifications: Notification<T>[] = [];
+    const puts: Notification<T>[] = [];
     for (const item of items) {
       const key = keyOf(item);
       gone.delete(key);
@@ -271,7 +277,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     }
     for (const key of gone) {
       const old = this.#cache.delete(key);
-      if (old !== undefined) notifications.push((handlers) => handlers.deleted?.(old));
+      if (old !== undefined) notifications.push({ deleted: old });
     }
     notifications.push(...puts);
     this.#reached(resourceVersion);
@@ -284,33 +290,51 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   /** Stores `object`; returns what handlers are to hear. Another uid under the same name is another object. */
-  #put(key: string, object: T): ((handlers: InformerHandlers<T>) => void)[] {
+  #put(key: string, object: T): Notification<T>[] {
     const old = this.#cache.get(key);
     this.#cache.set(key, object);
-    if (old === undefined) return [(handlers) => handlers.added?.(object)];
-    if (old.metadata?.uid === object.metadata?.uid) return [(handlers) => handlers.updated?.(old, object)];
-    return [(handlers) => handlers.deleted?.(old), (handlers) => handlers.added?.(object)];
+    if (old === undefined) return [{ added: object }];
+    if (old.metadata?.uid === object.metadata?.uid) return [{ updated: object, old }];
+    return [{ deleted: old }, { added: object }];
   }
 
   #transform(object: T): T {
-    return this.#options.transform === undefined ? object : this.#options.transform(object);
-  }
-
-  #notify(call: (handlers: InformerHandlers<T>) => void): void {
-    for (const handlers of this.#handlers) this.#call(() => call(handlers));
-  }
-
-  /** A handler that throws is a bug of ours; it must crash the component, not look like a failed watch. */
-  #call(fn: () => void): void {
     try {
-      fn();
+      return this.#options.transform === undefined ? object : this.#options.transform(object);
     } catch (error) {
-      queueMicrotask(() => {
-        throw error;
-      });
+      this.#failed(object, error);
+      return object;
     }
   }
+
+  #notify(change: Notification<T>): void {
+    for (const handlers of this.#handlers) this.#call(handlers, change);
+  }
+
+  #call(handlers: InformerHandlers<T>, change: Notification<T>): void {
+    try {
+      if ("updated" in change) handlers.updated?.(change.old, change.updated);
+      else if ("added" in change) handlers.added?.(change.added);
+      else handlers.deleted?.(change.deleted);
+    } catch (error) {
+      this.#failed("updated" in change ? change.updated : "added" in change ? change.added : change.deleted, error);
+    }
+  }
+
+  #failed(object: Readonly<T>, error: unknown): void {
+    if (this.#stop.signal.aborted) return;
+    const recorder = this.#recorder ??= createEventRecorder({ component: "informer" }, {
+      ...this.#deps,
+      client: this.#client,
+    });
+    reportFailure({ log: this.#deps.log, recorder }, this.#info, object, error);
+  }
 }
+
+type Notification<T> =
+  | { readonly added: Readonly<T> }
+  | { readonly updated: Readonly<T>; readonly old: Readonly<T> }
+  | { readonly deleted: Readonly<T> };
 
 function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../api/meta.ts";
-import { configMaps } from "../api/resources.ts";
+import { configMaps, events, pods } from "../api/resources.ts";
 import { createInformer } from "./informer.ts";
 import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 import type { InformerOptions } from "./types.ts";
@@ -184,4 +184,33 @@ Deno.test("createInformer() replays known objects to a late subscriber, indexes 
   assert.deepEqual(informer.byIndex("v", "X").map((object) => object.metadata?.name), ["a", "b"]);
   assert.deepEqual(informer.byIndex("v", "Y"), []);
   informer.stop();
+});
+
+Deno.test("an informer confines an exception in a handler, an indexer or the transform to its object, with an Event", async () => {
+  const time = new VirtualTime();
+  const api = createFakeApi(time);
+  const refuse = (name: string) => (object: KubeObject) => {
+    if (object.metadata?.name === name) throw new TypeError(`cannot read ${name}`);
+    return object;
+  };
+  const informer = createInformer<KubeObject>(api.client, pods, {
+    transform: refuse("transformed"),
+    indexers: { all: (object) => refuse("indexed")(object) && ["all"] },
+  }, { clock: time, timers: time, random: testRandom(1), log: silentLog });
+  const seen: string[] = [];
+  informer.subscribe({ added: refuse("handled") });
+  informer.subscribe({ added: ({ metadata }) => seen.push(metadata?.name ?? "") });
+  informer.start();
+  const names = ["transformed", "indexed", "handled", "good"];
+  for (const name of names) await api.client.create(pods, { metadata: { name, namespace: "n" } });
+  await time.advance(1_000);
+  assert.deepEqual(seen, names);
+  assert.equal(informer.byIndex("all", "all").length, 3);
+  const about = api.objects<KubeObject & { involvedObject: { name: string } }>(events);
+  assert.deepEqual(about.map((event) => event.involvedObject.name).sort(), names.slice(0, 3).sort());
+  await api.client.delete(pods, "indexed", "n");
+  await time.advance(1_000);
+  assert.equal(informer.list().length, 3);
+  informer.stop();
+  await settle();
 });

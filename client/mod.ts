@@ -34,3 +34,4 @@ export { createWorkQueue, runWorkers, type WorkQueue, type WorkQueueOptions } fr
 export async function loadKubeconfig(text: string, context?: string): Promise<ReturnType<typeof readKubeconfig>> {
   return (await import("./read_kubeconfig.ts")).readKubeconfig(text, context);
 }
+export { isUnexpected, reportFailure, stackOf } from "./object_failure.ts";

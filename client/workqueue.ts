@@ -1,7 +1,7 @@
-import { BugError } from "../base/assert.ts";
 import { Deque } from "../base/deque.ts";
 import type { Clock, Log, Timer, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
+import { isUnexpected, stackOf } from "./object_failure.ts";
 import type { WorkQueueMetrics } from "./workqueue_metrics.ts";
 
 /**
@@ -191,8 +191,9 @@ export async function runWorkers<K>(
         await process(key);
         queue.forget(key);
       } catch (error) {
-        if (error instanceof BugError) throw error;
-        log.debug("will try again", { key: String(key), requeues: queue.requeues(key), error: String(error) });
+        const fields = { key: String(key), requeues: queue.requeues(key) };
+        if (isUnexpected(error)) log.error("cannot process a key", { ...fields, error: stackOf(error) });
+        else log.debug("will try again", { ...fields, error: String(error) });
         queue.addRateLimited(key);
       } finally {
         queue.done(key);

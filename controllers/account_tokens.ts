@@ -34,6 +34,7 @@ export function accountTokenController(
   return {
     name: "serviceaccount-token",
     queueName: "serviceaccount_tokens_secret",
+    objects: secrets,
     keys: () => secrets.list().filter(concerns).map(keyOf),
     subscribe(enqueue) {
       const wake = (secret: Readonly<Secret>) => concerns(secret) && enqueue(keyOf(secret));

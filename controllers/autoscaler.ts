@@ -130,6 +130,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
 
   return {
     name: "horizontalpodautoscaler",
+    objects: informers.horizontalPodAutoscalers,
     keys() {
       // What was recommended while another led is not known.
       histories.clear();

@@ -17,6 +17,7 @@ export function tokenCleaner({ secrets }: Informers): Controller {
   return {
     name: "token-cleaner",
     queueName: "token_cleaner",
+    objects: secrets,
     keys: () => secrets.list().filter(isTokenSecret).map(keyOf),
     subscribe(enqueue) {
       const look = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));

@@ -70,6 +70,7 @@ export function certificateRequestController(
   return {
     name: "certificatesigningrequest",
     queueName: "certificate",
+    objects: requests,
     keys: () => requests.list().map(keyOf),
     subscribe(enqueue) {
       requests.subscribe({

@@ -9,6 +9,7 @@ export function clusterRoleAggregationController({ clusterRoles }: Informers): C
   return {
     name: "clusterrole-aggregation",
     queueName: "ClusterRoleAggregator",
+    objects: clusterRoles,
     keys: aggregated,
     subscribe(enqueue) {
       // Roles are few and change seldom: whichever changes, all that are put together are looked at again.

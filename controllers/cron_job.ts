@@ -9,6 +9,7 @@ import type { Controller } from "./runner.ts";
 export function cronJobController({ cronJobs, jobs }: Informers): Controller {
   return {
     name: info.singular,
+    objects: cronJobs,
     keys: () => cronJobs.list().map(keyOf),
     subscribe(enqueue) {
       function enqueueFor(job: Readonly<Job>): void {

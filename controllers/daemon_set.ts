@@ -32,6 +32,7 @@ export function daemonSetController(informers: Informers): Controller {
 
   return {
     name: info.singular,
+    objects: daemonSets,
     keys: () => daemonSets.list().map(keyOf),
     subscribe(enqueue) {
       daemonSets.subscribe({

@@ -16,6 +16,7 @@ export function deploymentController(informers: Informers): Controller {
   return {
     name: "deployment",
     workers: limits.workloadWorkers,
+    objects: deployments,
     keys: () => deployments.list().map(keyOf),
     subscribe(enqueue) {
       const wakeOwner = ownerWaker("Deployment", deployments, enqueue);

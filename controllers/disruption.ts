@@ -26,6 +26,7 @@ export function disruptionController(informers: Informers, client: RestClient): 
 
   return {
     name: "disruption",
+    objects: podDisruptionBudgets,
     keys: () => podDisruptionBudgets.list().map(keyOf),
     subscribe(enqueue) {
       podDisruptionBudgets.subscribe({

@@ -11,6 +11,7 @@ export function endpointSliceMirroringController(informers: Informers): Controll
   return {
     name: "endpointslicemirroring",
     queueName: "endpoint_slice_mirroring",
+    objects: endpoints,
     keys: () => endpoints.list().map(keyOf),
     subscribe(enqueue) {
       const own = (object: Readonly<KubeObject>) => enqueue(keyOf(object));

@@ -19,6 +19,7 @@ export function endpointsController(informers: Informers): Controller {
     name: "endpoints",
     queueName: "endpoint",
     // Those of Services that went while nobody led, too.
+    objects: services,
     keys: () => new Set([...services.list().map(keyOf), ...endpoints.list().map(keyOf)]),
     subscribe(enqueue) {
       function enqueueFor(pod: Readonly<Pod>): void {

@@ -33,6 +33,7 @@ export function jobController(informers: Informers): Controller {
 
   return {
     name: info.singular,
+    objects: jobs,
     *keys() {
       for (const job of jobs.list()) yield keyOf(job);
       for (const pod of pods.list()) if (isStrayNow(pod)) yield strayPrefix + keyOf(pod);

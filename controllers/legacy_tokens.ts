@@ -41,6 +41,7 @@ export function legacyTokenCleaner(
   return {
     name: "legacy-serviceaccount-token-cleaner",
     workers: 1,
+    objects: secrets,
     keys: () => secrets.list().filter(concerns).map(keyOf),
     subscribe: (enqueue) => onAnyChange(secrets, (secret) => concerns(secret) && enqueue(keyOf(secret))),
     async sync(key, turn) {

@@ -22,6 +22,7 @@ export function loadBalancerController({ services }: Informers, cidr: string): C
   return {
     name: "service",
     serial: true,
+    objects: services,
     keys: () => services.list().filter(concerns).sort(byCreation).map(keyOf),
     subscribe(enqueue) {
       function changed(old: Readonly<Service>, service: Readonly<Service>): void {

@@ -82,6 +82,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
 
   return {
     name: "namespace",
+    objects: namespaces,
     keys: () => namespaces.list().filter(isTerminating).map(keyOf),
     subscribe(enqueue) {
       const enqueueTerminating = (namespace: Readonly<Namespace>) => {

@@ -115,6 +115,7 @@ function podSigner(
 
   return {
     name: "podcertificaterequest",
+    objects: requests,
     keys: () => requests.list().map(keyOf),
     subscribe: (enqueue) => onAnyChange(requests, (request) => enqueue(keyOf(request))),
     async sync(key, turn) {

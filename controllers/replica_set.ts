@@ -51,6 +51,7 @@ function replicasController<T extends KubeObject>(
     name: info.singular,
     queueName: info.kind === "ReplicationController" ? "replicationmanager" : "replicaset",
     workers: limits.workloadWorkers,
+    objects: owners,
     keys: () => owners.list().map(nameOf),
     subscribe(enqueue) {
       owners.subscribe({

@@ -14,6 +14,7 @@ import * as limits from "./limits.ts";
 export function podClaimsController({ pods, resourceClaims, resourceClaimTemplates }: Informers): Controller {
   return {
     name: "resourceclaim-template",
+    objects: pods,
     keys: () => pods.list().filter(({ spec }) => spec?.resourceClaims !== undefined).map(keyOf),
     subscribe(enqueue) {
       const wakeUsers = (named: Readonly<KubeObject>) =>
@@ -46,6 +47,7 @@ export function resourceClaimController(
   return {
     name: "resourceclaim",
     queueName: "resource_claim",
+    objects: resourceClaims,
     keys: () => resourceClaims.list().map(keyOf),
     subscribe(enqueue) {
       const wake = (claim: Readonly<ResourceV1ResourceClaim>) => enqueue(keyOf(claim));

@@ -27,6 +27,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
   return {
     name: "resourcequota",
     queueName: "resourcequota_primary",
+    objects: resourceQuotas,
     keys: () => resourceQuotas.list().map(keyOf),
     subscribe(enqueue) {
       resourceQuotas.subscribe({

@@ -1,8 +1,12 @@
+import type { KubeObject } from "../api/meta.ts";
 import type { Clock, Log, Metrics, Timers } from "../platform/mod.ts";
 import {
   createWorkQueue,
   createWorkQueueMetrics,
   type EventRecorder,
+  type Informer,
+  isUnexpected,
+  reportFailure,
   type RestClient,
   runWorkers,
   type WorkQueue,
@@ -35,6 +39,8 @@ export interface Controller {
   readonly workers?: number;
   /** Its keys share something that is given out: one at a time, and none before the writes for all others are seen. */
   readonly serial?: boolean;
+  /** The objects that its keys name: one whose `sync` throws gets an Event. */
+  readonly objects?: Pick<Informer<KubeObject>, "get">;
   /** All keys, for the beginning of a leadership. */
   keys(): Iterable<string>;
   /** Called once, before the informers start. */
@@ -109,6 +115,12 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
               throw error;
             }
           },
+        }).catch((error) => {
+          const object = controller.objects?.get(key);
+          const watched = deps.informers.all.find(({ informer }) => informer === controller.objects);
+          if (!isUnexpected(error) || object === undefined || watched === undefined) throw error;
+          reportFailure({ log, recorder: deps.recorder }, watched.info, object, error);
+          throw new Error("reported as an Event", { cause: error }); // for the back-off
         });
       }, log);
     },

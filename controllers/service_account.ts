@@ -9,6 +9,7 @@ export function serviceAccountController(informers: Informers, clusterCaPem: str
   const { configMaps, namespaces, serviceAccounts } = informers;
   return {
     name: "serviceaccount",
+    objects: namespaces,
     keys: () => namespaces.list().map(keyOf),
     subscribe(enqueue) {
       const enqueueNamespace = (object: Readonly<KubeObject>) => enqueue(object.metadata?.namespace ?? "");

@@ -12,6 +12,7 @@ export function serviceCidrController({ serviceCidrs, services }: Informers, cli
   return {
     name: "service-cidr",
     queueName: "ipaddresses",
+    objects: serviceCidrs,
     keys: () => serviceCidrs.list().map(keyOf),
     subscribe(enqueue) {
       function wakeDeleted(): void {

@@ -13,6 +13,7 @@ export function statefulSetController(informers: Informers): Controller {
   const { persistentVolumeClaims, pods, statefulSets } = informers;
   return {
     name: info.singular,
+    objects: statefulSets,
     keys: () => statefulSets.list().map(keyOf),
     subscribe(enqueue) {
       statefulSets.subscribe({

@@ -76,6 +76,7 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
 
   return {
     name: "storage-version-migrator",
+    objects: migrations,
     keys: () => migrations.list().map(keyOf),
     subscribe: (enqueue) =>
       migrations.subscribe({

@@ -6,6 +6,7 @@ import type { Controller } from "./runner.ts";
 export function ttlAfterFinishedController({ jobs }: Informers): Controller {
   return {
     name: "ttl-after-finished",
+    objects: jobs,
     keys: () => jobs.list().map(keyOf),
     subscribe(enqueue) {
       jobs.subscribe({

@@ -25,6 +25,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
   return {
     name: "persistentvolume-binder",
     queueName: "claims",
+    objects: claims,
     keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
       const wakePending = (className: string) => pendingOf(className).forEach((claim) => enqueue(keyOf(claim)));
@@ -82,6 +83,7 @@ export function volumeController(
   return {
     name: "persistentvolume-reclaimer",
     queueName: "volumes",
+    objects: volumes,
     keys: () => volumes.list().map(keyOf),
     subscribe(enqueue) {
       const wakeFor = (claim: Readonly<PersistentVolumeClaim>) => {
@@ -119,6 +121,7 @@ export function claimProtection({ persistentVolumeClaims: claims, pods }: Inform
   return {
     name: "persistentvolumeclaim-protection",
     queueName: "pvcprotection",
+    objects: claims,
     keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
       const wakeFor = (pod: Readonly<Pod>) => claimKeysOf(pod).forEach((key) => enqueue(key));
@@ -142,6 +145,7 @@ export function volumeProtection({ persistentVolumes: volumes }: Informers): Con
   return {
     name: "persistentvolume-protection",
     queueName: "pvprotection",
+    objects: volumes,
     keys: () => volumes.list().map(keyOf),
     subscribe(enqueue) {
       volumes.subscribe({
@@ -166,6 +170,7 @@ export function attributesClassProtection(informers: Informers, client: RestClie
   return {
     name: "volumeattributesclass-protection",
     queueName: "vacprotection",
+    objects: classes,
     keys: () => classes.list().map(keyOf),
     subscribe(enqueue) {
       const wakeFor = (user: Readonly<KubeObject>) => attributesClassesOf(user).forEach((name) => enqueue(name));
@@ -188,6 +193,7 @@ export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods
   return {
     name: "ephemeral-volume",
     queueName: "ephemeral_volume",
+    objects: pods,
     keys: () => pods.list().filter(isConcerned).map(keyOf),
     subscribe(enqueue) {
       pods.subscribe({

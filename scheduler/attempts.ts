@@ -1,5 +1,5 @@
 import { must } from "../base/assert.ts";
-import { isConflict, isNotFound } from "../client/mod.ts";
+import { isConflict, isNotFound, isUnexpected, stackOf } from "../client/mod.ts";
 import { Binder } from "./binding/binder.ts";
 import { giveUp } from "./binding/devices.ts";
 import type { Decision } from "./core/cycle.ts";
@@ -73,7 +73,11 @@ export class Attempts {
     const fellows = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
     const pods = [info, ...fellows.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
     const { extenders } = turn.lane;
-    if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
+    try {
+      if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
+    } catch (error) {
+      return this.#failed(pods, error);
+    }
     this.#isConsulting = true;
     this.#goOnBeside(pods, this.#consult(pods, extenders, turn).finally(() => this.#isConsulting = false));
   }
@@ -145,19 +149,23 @@ export class Attempts {
 
   /** @param pods which are tried again later if the work fails */
   #goOnBeside(pods: readonly PodInfo[], work: Promise<void>): void {
-    const { view, queue, log, onSettled } = this.#deps;
-    const run = work.catch((error) => {
-      for (const pod of pods.filter(({ uid }) => queue.get(uid) !== undefined)) {
-        log.warn("Cannot schedule a pod", { pod: pod.key, error: messageOf(error) });
-        view.release(pod.uid, this.#now());
-        queue.failed(pod.uid, this.#now());
-        this.#reporter.failed(pod, "SchedulerError", messageOf(error));
-      }
-    }).finally(() => {
+    const run = work.catch((error) => this.#failed(pods, error)).finally(() => {
       this.#beside.delete(run);
-      onSettled();
+      this.#deps.onSettled();
     });
     this.#beside.add(run);
+  }
+
+  /** Confines an exception to the pods that were being tried: they back off, and get a condition and an Event. */
+  #failed(pods: readonly PodInfo[], error: unknown): void {
+    const { view, queue, log } = this.#deps;
+    for (const pod of pods.filter(({ uid }) => queue.get(uid) !== undefined)) {
+      if (isUnexpected(error)) log.error("Cannot schedule a pod", { pod: pod.key, error: stackOf(error) });
+      else log.warn("Cannot schedule a pod", { pod: pod.key, error: messageOf(error) });
+      view.release(pod.uid, this.#now());
+      queue.failed(pod.uid, this.#now());
+      this.#reporter.failed(pod, "SchedulerError", messageOf(error));
+    }
   }
 
   #record({ info, attempts }: QueuedPod, decision: Decision, snapshotVersion: number): void {

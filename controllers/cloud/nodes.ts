@@ -13,6 +13,7 @@ export function cloudNodeController({ nodes }: CloudInformers, provider: CloudPr
   return {
     name: "cloud-node",
     workers: limits.workloadWorkers,
+    objects: nodes,
     keys: () => nodes.list().map(keyOf),
     subscribe: (enqueue) => onAnyChange(nodes, (node) => enqueue(keyOf(node))),
     async sync(key, turn) {

@@ -76,6 +76,7 @@ export function sourceProtection(storage: Storage): Controller {
     storage.ownsSnapshots() && holds(snapshot, finalizers.snapshot) && snapshot.status?.creationTime === undefined;
   return {
     name: "volume-source-protection",
+    objects: claims,
     keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
       const wake = waker(enqueue);

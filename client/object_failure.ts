@@ -1,0 +1,32 @@
+import { SelectorError } from "../api/labels.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { QuantityError } from "../api/quantity.ts";
+import type { ResourceInfo } from "../api/resources.ts";
+import { BugError } from "../base/assert.ts";
+import type { Log } from "../platform/mod.ts";
+import { keyOf } from "./cache.ts";
+import { type EventRecorder, referenceTo } from "./events.ts";
+
+const unexpected = [TypeError, RangeError, SyntaxError, URIError, BugError, SelectorError, QuantityError];
+
+/** True for what an invalid object or a bug causes; false for a failed request, which is retried without a word. */
+export function isUnexpected(error: unknown): boolean {
+  return unexpected.some((type) => error instanceof type);
+}
+
+/** Logs an exception that working on one object has thrown, and records a Warning about that object. */
+export function reportFailure(
+  { log, recorder }: { readonly log: Log; readonly recorder: EventRecorder },
+  info: ResourceInfo,
+  object: Readonly<KubeObject>,
+  error: unknown,
+): void {
+  log.error("cannot process an object", { kind: info.kind, key: keyOf(object), error: stackOf(error) });
+  // An Event about an Event could fail in the same way, without end.
+  if (info.kind === "Event") return;
+  recorder.event(referenceTo(info, object), "Warning", "ProcessingFailed", `The object may be invalid: ${error}`);
+}
+
+export function stackOf(error: unknown): string {
+  return error instanceof Error ? error.stack ?? String(error) : String(error);
+}
