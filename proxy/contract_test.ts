@@ -1,9 +1,9 @@
 /** What clients see of Services, whoever carries their connections. */
 import assert from "node:assert/strict";
-import { nodes, services } from "../api/resources.ts";
+import { endpointSlices, networkPolicies, nodes, pods, services } from "../api/resources.ts";
 import { inOwnNetwork } from "../containers/testing/own_network.ts";
 import { answerOf, type Host } from "./testing/hosts.ts";
-import { serviceAt } from "./testing/objects.ts";
+import { serviceAt, sliceAt } from "./testing/objects.ts";
 import { becomes, endpointOf, World } from "./testing/world.ts";
 
 /** `a` and `b` are pods of the first worker, `c` of the second. */
@@ -179,6 +179,26 @@ inOwnNetwork(import.meta.url, () => {
       for (const [name, run] of Object.entries({ ...everywhere, ...plane === "loopback" ? {} : withPodNetwork })) {
         await t.step(name, () => run({ world, machine: world.machine, a, b, c }));
       }
+      await t.step("a stored Service, slice or policy that is invalid harms only itself", async () => {
+        const ip = world.addService([a]);
+        // To the kernel, each of these would be the address and port of that Service.
+        const ports = [80 + 0x10000, -1].map((port) => ({ name: "TCP", protocol: "TCP", port, nodePort: 2 ** 20 }));
+        world.objects.put(services, { ...serviceAt(ip, { ports }), metadata: { name: "0", namespace: "default" } });
+        world.objects.put(endpointSlices, sliceAt("0", [endpointOf(c)]));
+        const respelled = ip.replace(/\.(\d+)$/, ".0$1");
+        world.objects.put(services, serviceAt(respelled));
+        world.setEndpoints(respelled, [c]);
+        world.addService([c], { externalIPs: ["1.2.3", "999.0.0.1", "0.0.0.0", respelled] });
+        world.addService(JSON.parse('[{}, { "addresses": [] }, { "addresses": ["db.example"] }]'));
+        world.addService(JSON.parse("[null]"));
+        const ingress = [{ from: [{ ipBlock: {} }], ports: [{ port: 70_000 }, { port: 9, endPort: 1 }] }];
+        const spec = { podSelector: { matchExpressions: [{ key: "a" }] }, policyTypes: ["Ingress"], ingress };
+        const policy = { metadata: { name: "invalid", namespace: "other" }, spec };
+        world.objects.put(pods, ...[a, b, c].map(({ ip }) => ({ metadata: { name: ip }, status: { podIP: ip } })));
+        world.objects.put(networkPolicies, policy);
+        await reaches(b, world.addService([c]), c);
+        await reaches(b, ip, a);
+      });
       await t.step("the other proxy goes on when one ends", async () => {
         const ip = world.addService([a]);
         await reaches(b, ip, a);

@@ -184,7 +184,17 @@ class ServiceProxy {
     const all = String([...zones]) !== String([...this.#place.zones]) || holdsPods(before) !== holdsPods(policies);
     this.#place = { ...this.#place, zones };
     this.#enforced = policies;
-    for (const change of this.#services.take({ all })) this.#take(change);
+    for (const change of this.#services.take({ all })) {
+      try {
+        this.#take(change);
+      } catch (error) {
+        this.#deps.log.error("a Service cannot be read, and is not served", {
+          service: change.key,
+          error: String(error),
+        });
+        this.#take({ key: change.key, service: undefined, slices: [] });
+      }
+    }
     this.#permits = policies === null || kernel === undefined
       ? null
       : permitsBy(policies, this.#machine, kernel.ranges);

@@ -48,7 +48,7 @@ export class ServiceView {
     });
     onChange(this.#slices, (slice) => {
       this.#changed.add(serviceOf(slice));
-      if (!this.#watchesNodes && slice.endpoints?.some(({ hints }) => hints?.forZones !== undefined)) {
+      if (!this.#watchesNodes && slice.endpoints?.some((endpoint) => endpoint?.hints?.forZones !== undefined)) {
         this.#watchesNodes = true;
         this.#nodes.start();
       }

@@ -19,6 +19,16 @@ export function addressNumber(address: string): number {
   return byte > 255 ? NaN : value * 256 + byte;
 }
 
+/** An IPv4 address that a host can have, in its one spelling: to the kernel 10.064.0.1 is another object's 10.64.0.1. */
+export function isHostAddress(address: string | undefined): address is string {
+  return address !== undefined && !/^0|\.0\d/.test(address) && !Number.isNaN(addressNumber(address));
+}
+
+/** The kernel would take the low 16 bits of any other number, which may be another object's port. */
+export function isPort(port: number | undefined): port is number {
+  return port !== undefined && Number.isInteger(port) && port >= 1 && port <= 0xffff;
+}
+
 /** Of `10.64.0.0/16`; null for what is no IPv4 range. */
 export function spanOf(cidr: string): Span | null {
   const [, address = "", bits] = /^(.*)\/(\d{1,2})$/.exec(cidr) ?? [];

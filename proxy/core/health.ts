@@ -1,4 +1,5 @@
 import type { EndpointSlice, Service } from "../../api/gen/types.ts";
+import { isPort } from "./addresses.ts";
 
 /** What a load balancer is told at a Service's `healthCheckNodePort`. */
 export interface HealthCheck {
@@ -14,13 +15,13 @@ export function healthCheckOf(
   slices: readonly Readonly<EndpointSlice>[],
   node: string,
 ): HealthCheck | null {
-  const port = spec?.healthCheckNodePort ?? 0;
-  if (port === 0) return null;
+  const port = spec?.healthCheckNodePort;
+  if (!isPort(port)) return null;
   const ready = slices.flatMap((slice) => slice.addressType === "IPv4" ? slice.endpoints ?? [] : [])
     .filter(({ nodeName, conditions }) => nodeName === node && conditions?.ready !== false);
   return {
     port,
     service: { namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" },
-    localEndpoints: new Set(ready.map(({ addresses }) => addresses[0])).size,
+    localEndpoints: new Set(ready.map(({ addresses }) => addresses?.[0])).size,
   };
 }

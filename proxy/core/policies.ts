@@ -6,10 +6,10 @@ import type {
   NetworkPolicyPort,
   Pod,
 } from "../../api/gen/types.ts";
-import { type Labels, matchesSelector, SelectorError, selectorFromObject } from "../../api/labels.ts";
+import { type Labels, matchesSelector, selectorFromObject } from "../../api/labels.ts";
 import { isPodTerminal, isSidecar } from "../../api/pods.ts";
 import type { Protocol } from "../types.ts";
-import { addressNumber, type Span, spanOf, spansWithout } from "./addresses.ts";
+import { addressNumber, isPort, type Span, spanOf, spansWithout } from "./addresses.ts";
 import { protocolOf } from "./table.ts";
 
 export interface PolicyObjects {
@@ -60,7 +60,7 @@ export function compilePolicies(objects: PolicyObjects): Policies | null {
     const group = index.group(namespace, spec.podSelector ?? {});
     const allow = (peers: readonly NetworkPolicyPeer[] = [], ports: readonly NetworkPolicyPort[] = []) => ({
       peers: peers.length === 0 ? null : peers.flatMap((peer) => peersOf(peer, namespace, index)),
-      ports: ports.length === 0 ? null : ports.map((port) => portsOf(port, index)),
+      ports: ports.length === 0 ? null : ports.flatMap((port) => portsOf(port, index) ?? []),
     });
     // The API fills `policyTypes` in.
     if (spec.policyTypes?.includes("Ingress")) {
@@ -77,13 +77,18 @@ function peersOf(peer: NetworkPolicyPeer, namespace: string, index: PodIndex): N
   const { ipBlock, namespaceSelector, podSelector = {} } = peer;
   if (ipBlock === undefined) return [{ group: index.group(namespaceSelector ?? namespace, podSelector) }];
   const whole = spanOf(ipBlock.cidr);
-  return whole === null ? [] : spansWithout(whole, (ipBlock.except ?? []).flatMap((cidr) => spanOf(cidr) ?? []));
+  const holes = (ipBlock.except ?? []).map(spanOf);
+  // An exception that cannot be read must not let in whom it was meant to keep out.
+  return whole === null || !holes.every((hole) => hole !== null) ? [] : spansWithout(whole, holes);
 }
 
-function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: PodIndex): Ports {
+/** Null: they are invalid, and allow nothing. */
+function portsOf({ port, endPort, protocol: given }: NetworkPolicyPort, index: PodIndex): Ports | null {
   const protocol = protocolOf(given);
   if (typeof port === "string") return { protocol, named: index.namedPort(port, protocol) };
-  return { protocol, first: port ?? 0, last: endPort ?? port ?? 0xffff };
+  if (port === undefined) return endPort === undefined ? { protocol, first: 0, last: 0xffff } : null;
+  const last = endPort ?? port;
+  return isPort(port) && isPort(last) && port <= last ? { protocol, first: port, last } : null;
 }
 
 /** Answers each question once, however many policies ask it. */
@@ -156,8 +161,7 @@ function picks(object: LabelSelector): (labels: Labels | undefined) => boolean {
   try {
     const selector = selectorFromObject(object) ?? [];
     return (labels) => matchesSelector(selector, labels);
-  } catch (error) {
-    if (error instanceof SelectorError) return () => false;
-    throw error;
+  } catch {
+    return () => false;
   }
 }

@@ -1,5 +1,6 @@
 import type { EndpointHints, EndpointSlice, Service } from "../../api/gen/types.ts";
 import type { Protocol } from "../types.ts";
+import { isHostAddress, isPort } from "./addresses.ts";
 
 /** Where a connection may go. */
 export interface Endpoint {
@@ -82,13 +83,16 @@ export function tableOf(routes: readonly Route[]): RouteTable {
 
 function isProxied(service: Readonly<Service>): boolean {
   const { spec, metadata } = service;
-  const ip = spec?.clusterIP ?? "";
   const labels = metadata?.labels ?? {};
-  return spec?.type !== "ExternalName" && ip !== "" && ip !== "None" && labels[proxyNameLabel] === undefined &&
+  return spec?.type !== "ExternalName" && isHostAddress(spec?.clusterIP) && labels[proxyNameLabel] === undefined &&
     labels[headlessLabel] === undefined;
 }
 
-/** @param slices its own */
+/**
+ * Earlier releases stored objects that the API now refuses. Their invalid addresses and ports are left out, so that they
+ * cannot collide with those of others.
+ * @param slices its own
+ */
 export function routesOf(
   service: Readonly<Service>,
   slices: readonly Readonly<EndpointSlice>[],
@@ -103,8 +107,8 @@ export function routesOf(
   // A balancer of `ipMode: Proxy` wants to see the connections itself.
   const balancers = ingress.flatMap(({ ip, ipMode }) => ipMode === "Proxy" ? [] : ip ?? []);
   const given = [...spec.externalIPs?.filter((ip) => !place.isGivenOut(ip)) ?? [], ...balancers];
-  const externalIPs = [...new Set(given.filter((ip) => /^[0-9.]+$/.test(ip)))];
-  return (spec.ports ?? []).map((port) => {
+  const externalIPs = [...new Set(given.filter(isHostAddress))];
+  return (spec.ports ?? []).filter(({ port }) => isPort(port)).map((port) => {
     const protocol = protocolOf(port.protocol);
     const candidates = candidatesOf(slices, port.name ?? "", protocol, spec.publishNotReadyAddresses ?? false)
       .filter(({ ip, node }) => node === "" || !place.isSimulated(ip));
@@ -116,7 +120,7 @@ export function routesOf(
       clusterIP: spec.clusterIP ?? "",
       externalIPs,
       port: port.port,
-      nodePort: port.nodePort ?? 0,
+      nodePort: isPort(port.nodePort) ? port.nodePort : 0,
       endpoints,
       internalByNode: spec.internalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
       externalByNode: spec.externalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
@@ -135,12 +139,12 @@ function candidatesOf(
   for (const slice of slices) {
     const port = slice.ports?.find((each) => (each.name ?? "") === portName && (each.protocol ?? "TCP") === protocol)
       ?.port;
-    if (port === undefined || slice.addressType !== "IPv4") continue;
+    if (!isPort(port) || slice.addressType !== "IPv4") continue;
     for (const endpoint of slice.endpoints ?? []) {
       const { ready, serving, terminating } = endpoint.conditions ?? {};
       // All addresses of an endpoint are one backend: the first stands for it.
-      const ip = endpoint.addresses[0];
-      if (ip === undefined) continue;
+      const ip = endpoint.addresses?.[0];
+      if (!isHostAddress(ip)) continue;
       const candidate = {
         ip,
         port,
