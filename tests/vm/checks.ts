@@ -88,7 +88,8 @@ export class Checks {
     await this.step("the cluster survives logout", async () => {
       const readPids = "pgrep -f '[e]ntry/(supervisor|gate)|[h]ttpd -f'";
       const before = await this.run(readPids);
-      await new Promise((resolve) => setTimeout(resolve, afterLogoutSeconds * 1000));
+      // By the guest's clock, and in another user's login.
+      await this.#guest.run(this.#user === "root" ? ordinary.name : "root", `sleep ${afterLogoutSeconds}`);
       assert.equal(await this.run(readPids), before);
       await this.run("kubectl exec web -- true");
     });
@@ -102,7 +103,7 @@ export class Checks {
     await this.step("down leaves nothing", async () => {
       await this.run(command);
       // systemd collects an empty scope a moment later.
-      await this.#guest.until("root", `! { ${leftovers}; } 2>/dev/null | grep .`, 30_000);
+      await this.#guest.until("root", `! { ${leftovers}; } 2>/dev/null | grep .`, 120_000);
     });
   }
 

@@ -8,8 +8,8 @@ export type Accelerator = "kvm" | "tcg";
 
 const kvmBootMs = 10_000;
 /** Generous, for emulation on a busy machine. */
-const commandMs = 900_000;
-const pollMs = 2_000;
+const commandMs = 1_800_000;
+const pollMs = 5_000;
 
 /** /dev/kvm may open and still not run this kernel, as in some nested virtual machines: boot it until it misses its root. */
 export async function chooseAccelerator({ kernel }: BaseImage): Promise<Accelerator> {
@@ -40,7 +40,9 @@ export class Guest implements AsyncDisposable {
     // The last three spare the emulator work.
     const kernelOptions = "root=/dev/vda rw console=ttyS0 quiet cryptomgr.notests mitigations=off no5lvl";
     const args = [
-      ...["-accel", accelerator, "-cpu", "max", "-smp", "2", "-m", "4G", "-device", "virtio-rng-pci"],
+      ...["-accel", accelerator, "-cpu", "max", "-m", "4G", "-device", "virtio-rng-pci"],
+      // Emulated, its clock advances by its instructions: however slow or busy the host is, no time-out in it trips.
+      ...accelerator === "kvm" ? ["-smp", "2"] : ["-icount", "shift=0,sleep=on", "-rtc", "clock=vm"],
       ...["-kernel", base.kernel, "-initrd", base.initrd, "-append", kernelOptions],
       ...[base.disk, payload].flatMap(drive),
       ...["-nic", `user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${this.#port}-:22`],
@@ -72,7 +74,7 @@ export class Guest implements AsyncDisposable {
   }
 
   /** Repeats the script until it succeeds. @return its standard output, trimmed */
-  async until(user: string, script: string, withinMs = 300_000): Promise<string> {
+  async until(user: string, script: string, withinMs = commandMs): Promise<string> {
     for (const deadline = performance.now() + withinMs;;) {
       const output = await this.attempt(user, script);
       if (output.code === 0 || this.#hasEnded || performance.now() > deadline) {
