@@ -19,7 +19,7 @@ import { CliError, exitCode } from "./errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "./kubeconfig_file.ts";
 import { applySpec, askStatus, launchGate, launchSupervisor, removeData, stopProcesses } from "./lifecycle.ts";
 import { dataDirectory, ensureHome, layout } from "./home.ts";
-import { requireContainers, shortcomingsOf } from "./host/notes.ts";
+import { requireContainers, shortcomingsOf } from "./host_notes.ts";
 import { balancerUrl, planOf } from "./plan.ts";
 import { lostMappings } from "./port_mappings.ts";
 import { keepProgram } from "./program.ts";

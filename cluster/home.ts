@@ -76,6 +76,7 @@ export const layout = {
   apiDoor: "run/api.sock",
   registryDoor: "run/registry.sock",
   pulls: "run/pulls.sock",
+  egress: "run/egress.sock",
   /** Of whoever takes connections of pods inside. */
   relay: "run/relay",
   relayPid: "run/relay.pid",

@@ -1,13 +1,15 @@
 /** What `up` and `start` tell about the machine. */
-import type { Platform } from "../../platform/mod.ts";
-import { chooseRuntime } from "../choose_runtime.ts";
-import { findIdsProblem } from "../enclosed/ids.ts";
-import { findWayOutProblem } from "../enclosed/way_out.ts";
-import { CliError, exitCode } from "../errors.ts";
-import type { ClusterSpec } from "../spec.ts";
-import { readClusterCgroup } from "./cluster_cgroup.ts";
-import { controllersOf, judgeDelegated, tryCgroup } from "./limits.ts";
-import { endsAtLogout } from "./systemd.ts";
+import type { Platform } from "../platform/mod.ts";
+import { chooseRuntime } from "./choose_runtime.ts";
+import { findIdsProblem } from "./enclosed/ids.ts";
+import { findWayOutProblem } from "./enclosed/way_out.ts";
+import { CliError, exitCode } from "./errors.ts";
+import { readRoutedCidrs } from "./network.ts";
+import { hiddenRanges } from "./ranges.ts";
+import type { ClusterSpec } from "./spec.ts";
+import { readClusterCgroup } from "./host/cluster_cgroup.ts";
+import { controllersOf, judgeDelegated, tryCgroup } from "./host/limits.ts";
+import { endsAtLogout } from "./host/systemd.ts";
 
 export const logoutProblem = {
   says: "A cluster ends when you log out (start resumes it)",
@@ -16,17 +18,19 @@ export const logoutProblem = {
 
 /** What the containers of a running cluster lack, each a sentence with its cure. */
 export async function shortcomingsOf(
-  { name, runtime, enclosed }: ClusterSpec,
+  spec: ClusterSpec,
   supervisorPid: number,
   platform: Platform,
 ): Promise<string[]> {
+  const { name, runtime, enclosed } = spec;
   if (runtime !== "container") return [];
   const cgroup = await readClusterCgroup(name);
   const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
-  if (enclosed !== true) return [...limits];
+  const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
+  if (enclosed !== true) return common;
   const hasScope = cgroup?.includes("/user@") === true;
   const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;
-  return [...limits, await findIdsProblem(supervisorPid), await findWayOutProblem(name), logout]
+  return [...common, await findIdsProblem(supervisorPid), await findWayOutProblem(name, supervisorPid), logout]
     .filter((line) => line !== null);
 }
 

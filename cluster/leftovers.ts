@@ -69,7 +69,7 @@ export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform)
     await removeLimitsAndMounts(spec, { node, directory }, platform);
     const network = await workerNetworkOf(spec, number - 1, `${directory}/network`, platform);
     // The way out of all other pods may lead over its bridge.
-    if (network?.nodeAddress !== (await relayOf(spec))?.address) await network?.tearDown();
+    if (network?.nodeAddress !== relayOf(spec)?.address) await network?.tearDown();
     const identity = `${own}/${layout.pki}/${node}`;
     for (const path of [directory, `${own}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
       await platform.disk.remove(path, { recursive: true });

@@ -1,6 +1,7 @@
 import type { ClusterNetwork, ClusterNetworkConfig, Launcher, PodNetwork } from "../containers/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { Machine, PodRanges } from "../proxy/types.ts";
+import { clusterDirectories } from "./directory.ts";
 import { relayOf } from "./enclosed/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "./home.ts";
 import {
@@ -14,7 +15,7 @@ import {
   podCidr,
   serviceCidr,
 } from "./plan.ts";
-import type { ClusterSpec } from "./spec.ts";
+import { type ClusterSpec, readSpec } from "./spec.ts";
 
 /**
  * The network of a cluster whose pods have one of their own. It belongs to no process: the supervisor closes the range off
@@ -33,7 +34,7 @@ export async function clusterNetworkOf(
   // Loaded when needed: clusters on the loopback start without it.
   const { createClusterNetwork } = await import("../containers/mod.ts");
   const launcher = await createNetworkLauncher(directory, platform);
-  return createClusterNetwork(await sharedBy(spec), { launcher, disk: platform.disk });
+  return createClusterNetwork(sharedBy(spec), { launcher, disk: platform.disk });
 }
 
 /** @param index of the worker, from 0 */
@@ -46,7 +47,7 @@ export async function workerNetworkOf(
   if (!hasPodNetwork(spec)) return null;
   const { createPodNetwork, createPodPlugins } = await import("../containers/mod.ts");
   const config = {
-    ...await sharedBy(spec),
+    ...sharedBy(spec),
     podCidr: podCidr(spec, index),
     ...(spec.cni === undefined ? {} : { plugins: createPodPlugins(spec.cni, platform) }),
   };
@@ -55,8 +56,8 @@ export async function workerNetworkOf(
 }
 
 /** What everybody says who makes the cluster's rules: each replaces what another has made. */
-async function sharedBy(spec: ClusterSpec): Promise<ClusterNetworkConfig> {
-  const relay = await relayOf(spec);
+function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
+  const relay = relayOf(spec);
   return {
     clusterCidr: clusterCidr(spec),
     serviceCidr: serviceCidr(spec),
@@ -77,7 +78,7 @@ export function hasForeignNetwork({ cni, runtime }: Pick<ClusterSpec, "cni" | "r
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
-  const { relay, clusterCidr, serviceCidr } = await sharedBy(spec);
+  const { relay, clusterCidr, serviceCidr } = sharedBy(spec);
   return { clusterCidr, serviceCidr, balancerCidr: loadBalancerCidr(spec), hasRelay: relay !== undefined };
 }
 
@@ -104,7 +105,7 @@ export async function findFirewallFor(
   const { findFirewall } = await import("../containers/mod.ts");
   const launcher = await createNetworkLauncher(`${directory}/launcher`, platform);
   const sandboxes = { directory: `${directory}/sandboxes`, marks: { SAUROPOD_CONTAINER_OF: owner } };
-  return await findFirewall({ ...await sharedBy(spec), ...sandboxes }, { launcher, disk: platform.disk });
+  return await findFirewall({ ...sharedBy(spec), ...sandboxes }, { launcher, disk: platform.disk });
 }
 
 /** Lets CNI plug-ins take back what they made for pods that still run, while those have their networks. */
@@ -124,14 +125,19 @@ export async function disconnectPods({ cni }: ClusterSpec, dataDirectory: string
   for (const sandbox of sandboxes) await plugins.disconnect(sandbox);
 }
 
-/** Which of the machine's own ranges overlaps that of a slice's pods: `claimSlice` passes over such a slice. */
-export async function readOtherUses(): Promise<(slice: number) => string | null> {
-  const { overlaps, parseRange, readRoutedRanges } = await import("../containers/mod.ts");
-  const ranges = await readRoutedRanges({ readFile: (path) => Deno.readFile(path) });
-  return (slice) => {
-    const pods = parseRange(clusterCidr({ slice }));
-    return ranges.find((range) => overlaps(range, pods))?.text ?? null;
-  };
+/** Every range that the machine routes, but for default routes. */
+export async function readRoutedCidrs(): Promise<string[]> {
+  const { readRoutedRanges } = await import("../containers/mod.ts");
+  return (await readRoutedRanges({ readFile: (path) => Deno.readFile(path) })).map(({ text }) => text);
+}
+
+/** With the ranges of this home's clusters that are on the machine's network: a reboot has taken their routes away. */
+export async function readUsedCidrs(): Promise<string[]> {
+  const specs = await Promise.all((await clusterDirectories()).map((name) => readSpec(name).catch(() => null)));
+  const ranges = specs.flatMap((spec) =>
+    spec !== null && hasPodNetwork(spec) && spec.enclosed !== true ? [clusterCidr(spec), serviceCidr(spec)] : []
+  );
+  return [...await readRoutedCidrs(), ...ranges];
 }
 
 export async function createNetworkLauncher(directory: string, platform: NetworkPlatform): Promise<Launcher> {

@@ -271,25 +271,30 @@ export function cgroupNameOf({ name, clusterId }: Pick<ClusterSpec, "name" | "cl
 }
 
 /** Of nodes, pods and Services on a network of their own. */
-export function clusterCidr({ slice }: Pick<ClusterSpec, "slice">): string {
-  return `10.${slice}.0.0/16`;
+export function clusterCidr(spec: Pick<ClusterSpec, "slice" | "podCidr">): string {
+  return `${podPrefix(spec)}.0.0/16`;
+}
+
+/** The first two bytes of that range: `10.64`. */
+export function podPrefix({ slice, podCidr }: Pick<ClusterSpec, "slice" | "podCidr">): string {
+  return podCidr?.split(".", 2).join(".") ?? `10.${slice}`;
 }
 
 /** @param index of the worker, from 0 */
 export function nodeAddress(spec: ClusterSpec, index: number): string {
-  if (hasPodNetwork(spec)) return `10.${spec.slice}.${firstWorkerHost + index}.1`;
+  if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.1`;
   return `127.${spec.slice}.1.${firstWorkerHost + index}`;
 }
 
 export function podCidr(spec: ClusterSpec, index: number): string {
-  if (hasPodNetwork(spec)) return `10.${spec.slice}.${firstWorkerHost + index}.0/24`;
+  if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.0/24`;
   return `127.${spec.slice}.${firstPodBlock + index}.0/24`;
 }
 
 /** The node that a pod's address belongs to; null: it is no pod's, or all pods share the loopback. */
 export function nodeOfPod(spec: ClusterSpec, address: string): string | null {
-  const [, worker = "", host = ""] = /^10\.\d+\.(\d+)\.(\d+)$/.exec(address) ?? [];
-  const isPod = hasPodNetwork(spec) && address.startsWith(`10.${spec.slice}.`) && Number(worker) < serviceBlock;
+  const [, worker = "", host = ""] = /^\d+\.\d+\.(\d+)\.(\d+)$/.exec(address) ?? [];
+  const isPod = hasPodNetwork(spec) && address.startsWith(`${podPrefix(spec)}.`) && Number(worker) < serviceBlock;
   if (!isPod || host === "1") return null;
   return spec.joined?.number === Number(worker) ? spec.joined.node : `worker-${worker}`;
 }
@@ -307,26 +312,26 @@ export function hollowPodCidr(index: number): string {
 /** For Nodes that users post: the half of 100.64.0.0/10 that simulated nodes never reach. */
 export const bareNodesCidr = "100.96.0.0/11";
 
-/** Everything from 127.S.240.0, or 10.S.240.0: 4,096 addresses. */
+/** Unless another was asked for, everything from 127.S.240.0, or 10.S.240.0: 4,096 addresses. */
 export function serviceCidr(spec: ClusterSpec): string {
-  return `${serviceNetwork(spec)}.0/20`;
+  return spec.serviceCidr ?? `${hasPodNetwork(spec) ? podPrefix(spec) : `127.${spec.slice}`}.${serviceBlock}.0/20`;
 }
 
 /** Of Services of type LoadBalancer. */
 export function loadBalancerCidr(spec: ClusterSpec): string {
-  return hasPodNetwork(spec) ? `10.${spec.slice}.0.0/24` : `127.${spec.slice}.3.0/24`;
+  return hasPodNetwork(spec) ? `${podPrefix(spec)}.0.0/24` : `127.${spec.slice}.3.0/24`;
 }
 
 /** The ClusterIP of default/kubernetes: the first of the range, as upstream. */
 export function kubernetesServiceAddress(spec: ClusterSpec): string {
-  return `${serviceNetwork(spec)}.1`;
+  return serviceAddress(spec, 1);
 }
 
 /** The ClusterIP of kube-system/kube-dns: the tenth, as kubeadm has it. */
 export function dnsServiceAddress(spec: ClusterSpec): string {
-  return `${serviceNetwork(spec)}.10`;
+  return serviceAddress(spec, 10);
 }
 
-function serviceNetwork(spec: ClusterSpec): string {
-  return `${hasPodNetwork(spec) ? 10 : 127}.${spec.slice}.${serviceBlock}`;
+function serviceAddress(spec: ClusterSpec, offset: number): string {
+  return serviceCidr(spec).replace(/(\d+)\/\d+$/, (_, last: string) => String(Number(last) + offset));
 }

@@ -5,11 +5,13 @@ import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "./external_store.ts";
 import { layout } from "./home.ts";
-import { readOtherUses } from "./network.ts";
+import { withBestProxyMode } from "./proxy_mode.ts";
+import { readUsedCidrs } from "./network.ts";
 import { writeIdentities } from "./identities.ts";
 import { apiServerHost, hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
 import { requireMappable } from "./port_mappings.ts";
-import { claimSlice, pickPort } from "./slices.ts";
+import { checkRanges, planRanges, type RangeRequest } from "./ranges.ts";
+import { allSlices, claimSlice, pickPort } from "./slices.ts";
 import {
   type AddOn,
   checkName,
@@ -25,7 +27,7 @@ import { isFree, requireLoopback } from "./taken_addresses.ts";
 import type { TimerProfile } from "./timers.ts";
 
 /** What `up` was asked for, checked for range by {@linkcode provision}. */
-export interface UpRequest extends CloudRequest {
+export interface UpRequest extends CloudRequest, RangeRequest {
   readonly name: string;
   readonly controlPlanes: number;
   readonly workers: number;
@@ -105,6 +107,7 @@ function checkRequest(request: UpRequest): void {
   if (request.listen !== undefined) checkListen(request.listen, request.port);
   if (request.registry !== undefined) between("--registry", request.registry, 1, 65_535);
   requireMappable(request);
+  checkRanges(request);
   if (request.traceSampling !== undefined) between("--trace-sampling", request.traceSampling, 0, 1_000_000);
 }
 
@@ -249,9 +252,15 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   await checkThresholds(request.evictionHard);
   const port = pickPort(request.port);
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
-  const otherUses = hasPodNetwork({ runtime }) ? await readOtherUses() : undefined;
+  if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
+    const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;
+    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
+  const ranges = hasPodNetwork({ runtime })
+    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless: enclosed })
+    : null;
   const directory = await claims.directory();
-  const claim = await claimSlice(request.name, otherUses);
+  const claim = await claimSlice(request.name, ranges?.otherUse);
   claims.hold(claim);
   const spec: ClusterSpec = {
     version: 1,
@@ -287,6 +296,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     ...(request.listen === undefined ? {} : { listen: request.listen }),
     ...(request.ports === undefined || request.ports.length === 0 ? {} : { ports: request.ports }),
     slice: claim.slice,
+    ...ranges?.rangesFor(claim.slice),
     port,
   };
   requireLoopback(apiServerHost(spec, 0));
@@ -299,5 +309,5 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
   }
   await writeSpec(directory, spec);
-  return spec;
+  return await withBestProxyMode(spec, choice.hasNftables);
 }

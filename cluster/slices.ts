@@ -13,6 +13,10 @@ type Register = Record<string, number>;
 /** 127.0 is everyone's; low numbers are popular by hand (127.1.1.1); systemd-resolved sits at 127.0.0.53. */
 const firstSlice = 64;
 const lastSlice = 250;
+export const allSlices: readonly number[] = Array.from(
+  { length: lastSlice - firstSlice + 1 },
+  (_, i) => firstSlice + i,
+);
 
 function registerPath(): string {
   return `${homeDirectory()}/slices.json`;
@@ -75,7 +79,7 @@ export function claimSlice(name: string, otherUse: (slice: number) => string | n
         exitCode.failed,
         `No range from 10.64 to 10.250 is free for pods: this machine uses ${ranges}`,
         {
-          hint: "ip route shows for what (a VPN?); with --runtime process pods stay on the loopback and need no range",
+          hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach",
         },
       );
     }
@@ -95,6 +99,7 @@ export function claimGivenSlice(
   name: string,
   slice: number,
   otherUse: (slice: number) => string | null,
+  podCidr = `10.${slice}.0.0/16`,
 ): Promise<SliceClaim> {
   return withLock(`${homeDirectory()}/slices.lock`, async () => {
     const register = await readRegister();
@@ -104,7 +109,7 @@ export function claimGivenSlice(
     if (claim === null) {
       throw new CliError(
         exitCode.failed,
-        `The cluster's pods have 10.${slice}.0.0/16, which this machine uses already`,
+        `The cluster's pods have ${podCidr}, which this machine uses already`,
         {
           hint: use === null ? "ip route shows for what" : `for ${use}`,
         },

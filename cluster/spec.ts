@@ -47,7 +47,7 @@ export interface ClusterSpec {
   readonly cni?: { readonly configDirectory: string; readonly pluginDirectories: readonly string[] };
   /** An ordinary user's cluster with isolated containers: all of it lives in user and network namespaces of its own (ADR 36). */
   readonly enclosed?: boolean;
-  /** What carries connections to Services; absent: the best that works here. */
+  /** What carries connections to Services; absent: `userspace`. */
   readonly proxyMode?: ProxyMode;
   /** All components in one process. */
   readonly allInOne?: boolean;
@@ -58,6 +58,10 @@ export interface ClusterSpec {
   readonly timers: TimerProfile;
   /** Second octet of the cluster's own 127.x.0.0/16, and of its 10.x.0.0/16 when its containers have a network of their own. */
   readonly slice: number;
+  /** The /16 of nodes, pods and load balancers; absent: that of the slice. */
+  readonly podCidr?: string;
+  /** Absent: the last /20 of that range. */
+  readonly serviceCidr?: string;
   /** False: nobody judges nodes by their heartbeats, so Node objects without a kubelet stay as they were posted. */
   readonly nodeLifecycle?: boolean;
   /** Nodes that come without a range of pod addresses get one. */

@@ -15,11 +15,11 @@ export interface Machine {
 
 /** Of a cluster whose pods are connected by its own network. */
 export interface PodRanges {
-  /** Of nodes, of pods, and of the two below. */
+  /** Of nodes, pods and load balancers, and usually of Services. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly balancerCidr: string;
-  /** What pods begin with other networks is led to a relay on this machine. */
+  /** What pods begin with other networks may be led to a relay on this machine. */
   readonly hasRelay: boolean;
 }
 

@@ -2,7 +2,7 @@ import { type BringUpOptions, createCluster, type CreateOptions, type Progress, 
 import { readManifests } from "../config/furnish.ts";
 import { type Furnishing, type ImageSource, noFurnishing } from "../config/types.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { fallbackNotice } from "../host/notes.ts";
+import { fallbackNotice } from "../host_notes.ts";
 import { toolPlatform } from "../lifecycle.ts";
 import { balancerUrl, hasOtherMachines, hasPodNetwork } from "../plan.ts";
 import type { UpRequest } from "../provision.ts";

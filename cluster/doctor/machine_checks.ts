@@ -1,6 +1,6 @@
 import { kubernetesVersion } from "../../api/version.ts";
 import type { RuntimeChoice } from "../choose_runtime.ts";
-import { logoutProblem } from "../host/notes.ts";
+import { logoutProblem } from "../host_notes.ts";
 import { oldestTestedKernel } from "../host/trial.ts";
 import { hasPodNetwork } from "../plan.ts";
 import { type Check, limited, missing, ok } from "./finding.ts";

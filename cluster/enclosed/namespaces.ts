@@ -1,3 +1,4 @@
+import type { Command } from "../host/command.ts";
 import type { OwnIds } from "./ids.ts";
 
 /**
@@ -5,10 +6,7 @@ import type { OwnIds } from "./ids.ts";
  * util-linux and of busybox, so every Linux has it.
  */
 
-export interface Command {
-  readonly program: string;
-  readonly args: readonly string[];
-}
+export type { Command };
 
 /**
  * The user is root there of its own files, whatever their modes say, and of nothing else; the network is the machine's.

@@ -3,21 +3,20 @@ import { layout, writeTextAtomic } from "../home.ts";
 import { nodeAddress } from "../plan.ts";
 import { identify, killAlone, runningProcess } from "../processes.ts";
 import type { ClusterSpec } from "../spec.ts";
-import { findProgram } from "./way_out.ts";
 
 /** Few programs listen up there, at every address of a node. */
 const port = 15_001;
 const againMs = 1_000;
 
-/** Where connections of pods with the outside are led, in a cluster that has no other way out; undefined: nowhere. */
-export async function relayOf(spec: ClusterSpec): Promise<{ address: string; port: number } | undefined> {
-  if (spec.enclosed !== true || await findProgram() !== null) return undefined;
+/** Where pods' TCP connections to other networks are led while neither pasta nor slirp4netns runs; undefined: not rootless. */
+export function relayOf(spec: ClusterSpec): { address: string; port: number } | undefined {
+  if (spec.enclosed !== true) return undefined;
   return { address: nodeAddress(spec, 0), port };
 }
 
 /** Has somebody take them there, for as long as this process lives. */
 export async function keepRelay(spec: ClusterSpec, dataDirectory: string, platform: Platform): Promise<void> {
-  if (await relayOf(spec) === undefined) return;
+  if (relayOf(spec) === undefined) return;
   const { createLauncher } = await import("../../containers/mod.ts");
   const directory = `${dataDirectory}/${layout.relay}`;
   const launcher = createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });

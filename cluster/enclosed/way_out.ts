@@ -1,7 +1,7 @@
 import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
 import { placeHelper } from "../host/cluster_cgroup.ts";
 import { findOnPath } from "../programs.ts";
-import { identify, runningProcess, spawnDetached } from "../processes.ts";
+import { identify, spawnDetached } from "../processes.ts";
 import { kept } from "./keeper.ts";
 
 /**
@@ -29,14 +29,18 @@ export async function openWayOut(name: string, pid: number): Promise<void> {
   await writeTextAtomic(`${dataDirectory(name)}/${layout.wayOutPid}`, JSON.stringify(identify(child.pid)) + "\n");
 }
 
-/** What of the outside pods do not reach, in a sentence with the way out; null: nothing. */
-export async function findWayOutProblem(name: string): Promise<string | null> {
-  if (await runningProcess(`${dataDirectory(name)}/${layout.wayOutPid}`) !== null) return null;
+/**
+ * What of the outside pods do not reach, in a sentence with the cure; null: nothing.
+ * @param pid of a process in the cluster's network
+ */
+export async function findWayOutProblem(name: string, pid: number): Promise<string | null> {
+  const { hasDefaultRoute } = await import("../../containers/mod.ts");
+  if (await hasDefaultRoute({ readFile: (path) => Deno.readFile(path) }, pid).catch(() => false)) return null;
   const program = await findProgram();
-  if (program === null) {
-    return "Pods reach other networks by TCP alone. For UDP, too: sudo apt install passt, then stop and start the cluster";
-  }
-  return `Pods reach nothing outside the cluster: ${program} has ended, and ${logOf(name)} says why`;
+  const cure = program === null
+    ? "For UDP, too: sudo apt install passt, then stop and start the cluster"
+    : `${program}, which carries UDP too, has set up no route: see ${logOf(name)}`;
+  return `Pods reach other networks by TCP alone. ${cure}`;
 }
 
 function logOf(name: string): string {
@@ -44,7 +48,7 @@ function logOf(name: string): string {
 }
 
 /** Null: none is installed. */
-export async function findProgram(): Promise<string | null> {
+async function findProgram(): Promise<string | null> {
   for (const program of Object.keys(programs)) if (await findOnPath(program) !== null) return program;
   return null;
 }

@@ -13,11 +13,13 @@ export async function openStore(spec: ClusterSpec, index: number, platform: Plat
   }
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
-  const { endpoints } = spec.store;
+  const { etcdSocket } = await import("../enclosed/etcd_egress.ts");
+  const isRootless = spec.enclosed === true;
+  const endpoints = spec.store.endpoints.map((each, i) => isRootless ? `unix:${etcdSocket(i)}` : each);
   const first = index % endpoints.length;
   const store = connectEtcd({
     endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)],
-    ...(spec.store.tls ? { tls: readTls(spec.store) } : {}),
+    ...(spec.store.tls && !isRootless ? { tls: readTls(spec.store) } : {}),
   }, { ...platform, dialHttp2: http2.dial });
   startCompactor({ store, timers: platform.timers, log: platform.log }); // as long as this process runs
   return store;
@@ -27,7 +29,7 @@ export function currentEndpoints(): string[] {
   return storeClientAddresses(readOwnSpec());
 }
 
-function readTls({ clientCertificate }: ExternalStore): Partial<TlsIdentity> {
+export function readTls({ clientCertificate }: ExternalStore): Partial<TlsIdentity> {
   const ca = readPkiFile(externalStorePki.ca);
   if (!clientCertificate) return { ca };
   return { ca, cert: readPkiFile(externalStorePki.cert), key: readPkiFile(externalStorePki.key) };

@@ -1,6 +1,6 @@
 import { kindsWith } from "../../api/kinds/gated.ts";
 import type { Component } from "../../platform/mod.ts";
-import { callHttps, certificates, loadCiphers, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
+import { callHttps, certificates, loadCiphers, upgradeHttps } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { apiServerHost, apiServerPort, serviceCidr } from "../plan.ts";
 import { hasForeignNetwork } from "../network.ts";
@@ -8,6 +8,7 @@ import { clusterInfoPath } from "../machines/welcome.ts";
 import { auditLogPath, loadApiServerOptions } from "../api_server_options.ts";
 import { askWhy } from "../scheduling.ts";
 import { readOwnSpec } from "../spec.ts";
+import { outboundClients } from "./_egress.ts";
 import { type Entry, hasPkiFile, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { openStore } from "./_store.ts";
 import { openTracer } from "./_tracing.ts";
@@ -19,6 +20,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
   const auditFile = auditPolicy === undefined ? null : openAuditFile(auditLogPath(plan.name), platform);
   const { tracer, closing } = openTracer(plan.name, platform);
   const host = apiServerHost(spec, index);
+  const { postHttps, http } = outboundClients(spec, platform);
   const server = await startApiServer(
     {
       name: plan.name,
@@ -50,7 +52,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
         podTolerationSeconds: timers.node.podEvictionMs / 1000,
       },
     },
-    platform,
+    { ...platform, network: { ...platform.network, http } },
     store,
     { postHttps, callHttps, upgradeHttps, certificates, ...ciphers, tracer },
   );

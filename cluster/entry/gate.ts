@@ -1,5 +1,6 @@
-import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { createDenoPlatform, postHttps } from "../../platform/deno/mod.ts";
 import { doorsOf, passOn } from "../enclosed/doors.ts";
+import { serveEgress } from "../enclosed/egress.ts";
 import { answerOutlet, isNeverOutside } from "../enclosed/outlet.ts";
 import { answerPulls } from "../enclosed/pulls.ts";
 import { layout, writeTextAtomic } from "../home.ts";
@@ -10,14 +11,22 @@ import { identify } from "../processes.ts";
 import { readOwnSpec } from "../spec.ts";
 
 // argv: the data directory. The one process of an enclosed cluster that has the machine's network: it lets kubectl in,
-// pulls images, and goes on with what pods send outside. Started detached before the supervisor, and ended after it; who started it does so again when it dies.
+// pulls images, and goes on with what pods and the control plane send outside. Started detached before the supervisor, and ended after it; who started it does so again when it dies.
 Deno.chdir(Deno.args[0] ?? "");
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "gate" });
 const { network } = platform;
-for (const socket of [layout.pulls, layout.outlet]) await Deno.remove(socket).catch(() => {}); // a killed one's
+for (const socket of [layout.pulls, layout.outlet, layout.egress]) await Deno.remove(socket).catch(() => {}); // a killed one's
 await answerPulls(`unix:${layout.pulls}`, await openImageStore(platform), network.frames);
 await answerOutlet(`unix:${layout.outlet}`, (host) => isNeverOutside(host, clusterCidr(spec)), network);
+await serveEgress(`unix:${layout.egress}`, { postHttps, http: network.http }, network.frames);
+if (spec.store !== undefined) {
+  const [{ forwardEtcd }, { readTls }] = await Promise.all([
+    import("../enclosed/etcd_egress.ts"),
+    import("./_store.ts"),
+  ]);
+  await forwardEtcd(spec.store.endpoints, spec.store.tls ? readTls(spec.store) : null, platform);
+}
 for (const { outside, inside } of [...doorsOf(spec), ...mappingDoors(spec)]) {
   await passOn({ from: outside, to: inside }, network);
 }

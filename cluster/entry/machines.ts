@@ -4,18 +4,19 @@ import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { keepMachines, type Ways } from "../machines/keeper.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network.ts";
+import { podPrefix } from "../plan.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
 export function machines(entry: Entry): Component {
   const { spec, platform, reportRole } = entry;
-  const { joined, slice, listen = "" } = spec;
+  const { joined, listen = "" } = spec;
   const tls = readIdentity(joined?.node ?? "admin");
   const transport = apiTransport(entry, { tls });
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-machines" });
   const homeAddress = joined?.server.replace(/:\d+$/, "") ?? listen;
   return keepMachines({
-    place: { slice, homeAddress, joinedAs: joined?.node ?? null },
+    place: { podPrefix: podPrefix(spec), homeAddress, joinedAs: joined?.node ?? null },
     ways: waysOf(entry),
     report: (detail) => reportRole("", detail),
   }, { ...platform, client, certificates });

@@ -6,6 +6,7 @@ import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
 import { schedulingOf } from "../scheduling.ts";
 import { apiTransport } from "./_api.ts";
+import { outboundClients } from "./_egress.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
@@ -35,7 +36,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
     eventClient: clientOver(createBatchingTransport(transport)),
     electionClient: clientOver(apiTransport(entry, { tls, requestTimeoutMs })),
     modules: hasGuests ? await loadUserModules() : undefined,
-    http: platform.network.http,
+    http: outboundClients(entry.spec, platform).http,
     ...platform,
   });
   // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.

@@ -9,7 +9,7 @@
  * A delegated cgroup is recorded in the cluster's directory, so that any login finds it.
  */
 import type { Platform } from "../../platform/mod.ts";
-import type { Command } from "../enclosed/namespaces.ts";
+import type { Command } from "./command.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { cgroupNameOf } from "../plan.ts";
 import type { ClusterSpec } from "../spec.ts";

@@ -1,6 +1,6 @@
 /** What systemd offers this process: transient scopes, delegated cgroups, and a user manager that outlives logins. */
 import { stretched } from "../deadlines.ts";
-import type { Command } from "../enclosed/namespaces.ts";
+import type { Command } from "./command.ts";
 
 export const cgroupMount = "/sys/fs/cgroup";
 const responseMs = 15_000;

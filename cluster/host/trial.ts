@@ -1,7 +1,6 @@
 import type { TrialResult } from "../../containers/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { ProcessError } from "../../platform/mod.ts";
-import { asOwnRoot } from "../enclosed/namespaces.ts";
 import { explainNamespaceFailure, noUnshare } from "./user_namespaces.ts";
 
 /** The oldest kernel that `deno task test:vm` has passed on. */
@@ -18,7 +17,7 @@ export interface HostTrial {
 export async function tryHost(home: string, { isRootless }: { readonly isRootless: boolean }): Promise<HostTrial> {
   const { tryContainers } = await import("../../containers/mod.ts");
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
-  const { program, args } = asOwnRoot({ program: "--", args: [] }, null);
+  const [program, args] = ["unshare", ["--user", "--map-root-user"]];
   const wrapper = isRootless ? { wrapper: { program, args, path: Deno.env.get("PATH") ?? "" } } : {};
   // A home that cannot be written to has its own error, later.
   const directory = await Deno.makeTempDir({ dir: await nearestDirectory(home), prefix: ".sauropod-trial-" })

@@ -5,11 +5,14 @@ import { ApiError, createRestClient, createTransport } from "../../client/mod.ts
 import type { RestClient } from "../../client/types.ts";
 import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
-import { chooseRuntime } from "../choose_runtime.ts";
+import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { readOtherUses } from "../network.ts";
+import { withBestProxyMode } from "../proxy_mode.ts";
+import { readUsedCidrs } from "../network.ts";
+import { clusterCidr } from "../plan.ts";
 import type { Claims } from "../provision.ts";
+import { overlap, rangesOf } from "../ranges.ts";
 import { claimGivenSlice, pickPort } from "../slices.ts";
 import { type ClusterSpec, writeSpec } from "../spec.ts";
 import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
@@ -32,7 +35,7 @@ const farewellMs = 5_000;
 export async function provisionJoined(request: JoinRequest, claims: Claims, platform: Platform): Promise<ClusterSpec> {
   const { name, nodeName, server, token } = request;
   checkNodeName(nodeName);
-  await requireIsolation();
+  const { hasNftables } = await requireIsolation();
   const ca = await discoverAuthority(request, { callHttps, timers: platform.timers });
   const dial = (tls: Partial<TlsIdentity>, bearer?: string): RestClient => {
     const proof = bearer === undefined ? {} : { token: bearer };
@@ -44,7 +47,9 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
   await requireFreeName(guest, nodeName);
 
   const directory = await claims.directory();
-  claims.hold(await claimGivenSlice(name, shared.slice, await readOtherUses()));
+  const wanted = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
+  const other = (await readUsedCidrs()).find((used) => wanted.some((each) => overlap(each, used))) ?? null;
+  claims.hold(await claimGivenSlice(name, shared.slice, () => other, wanted.join(" and ")));
   const pki = `${directory}/${layout.pki}`;
   await Deno.mkdir(pki, { mode: 0o700 });
   const write = (file: string, text: string) => Deno.writeTextFile(`${pki}/${file}`, text, { mode: 0o600 });
@@ -83,11 +88,12 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
     addOns: shared.addOns,
     timers: shared.timers,
     slice: shared.slice,
+    ...rangesOf(shared),
     port: pickPort(undefined),
     joined: { node: nodeName, number, server },
   };
   await writeSpec(directory, spec);
-  return spec;
+  return await withBestProxyMode(spec, hasNftables);
 }
 
 function checkNodeName(name: string): void {
@@ -97,8 +103,9 @@ function checkNodeName(name: string): void {
   });
 }
 
-async function requireIsolation(): Promise<void> {
-  const { obstacles, enclosed } = await chooseRuntime("container");
+async function requireIsolation(): Promise<RuntimeChoice> {
+  const choice = await chooseRuntime("container");
+  const { obstacles, enclosed } = choice;
   if (obstacles.length > 0) {
     throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`);
   }
@@ -107,6 +114,7 @@ async function requireIsolation(): Promise<void> {
       hint: "use sudo",
     });
   }
+  return choice;
 }
 
 async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest): Promise<SharedSpec> {

@@ -8,7 +8,7 @@ import { highestNumber, lookAround, maySpeakFor } from "./neighbours.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
 
-const first = { slice: 64, homeAddress: "192.168.1.1", joinedAs: null };
+const first = { podPrefix: "10.64", homeAddress: "192.168.1.1", joinedAs: null };
 
 function node(name: string, podCIDR?: string, machine?: string, leaves = false) {
   const annotations = {

@@ -3,8 +3,8 @@ import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
 /** Where this machine stands among those of its cluster. */
 export interface Place {
-  /** The second byte of every pod's address. */
-  readonly slice: number;
+  /** The first two bytes of every pod's address: `10.64`. */
+  readonly podPrefix: string;
   /** At which other machines reach the one that the cluster was made on. */
   readonly homeAddress: string;
   /** Of this machine's Node, where it has joined; null: the cluster was made here. */
@@ -30,8 +30,11 @@ export interface Neighbourhood {
 export const highestNumber = 237;
 
 /** What the Nodes say of the cluster's machines, and what is to be done about it. */
-export function lookAround(nodes: readonly Readonly<Node>[], { slice, homeAddress, joinedAs }: Place): Neighbourhood {
-  const rangeOf = (number: number) => `10.${slice}.${number}.0/24`;
+export function lookAround(
+  nodes: readonly Readonly<Node>[],
+  { podPrefix, homeAddress, joinedAs }: Place,
+): Neighbourhood {
+  const rangeOf = (number: number) => `${podPrefix}.${number}.0/24`;
   const taken = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
   const assignments: { node: string; podCidr: string }[] = [];
   const leaving: string[] = [];
@@ -43,7 +46,7 @@ export function lookAround(nodes: readonly Readonly<Node>[], { slice, homeAddres
     if (joinedFrom !== undefined && metadata?.annotations?.[leavingAnnotation] !== undefined) leaving.push(node);
     else if (podCidr !== "") {
       // Simulated nodes' pods have addresses that nobody dials.
-      if (!podCidr.startsWith(`10.${slice}.`) || node === joinedAs) continue;
+      if (!podCidr.startsWith(`${podPrefix}.`) || node === joinedAs) continue;
       if (joinedFrom === undefined && joinedAs === null) continue;
       neighbours.push({ node, podCidr, machine: joinedFrom ?? homeAddress });
     } else if (joinedFrom !== undefined && joinedAs === null) {

@@ -7,6 +7,7 @@ import {
   roleBindings,
   roles,
 } from "../../api/resources.ts";
+import { rangesOf } from "../ranges.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { joinerGroup } from "./token.ts";
 
@@ -23,12 +24,15 @@ export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as
 const nodesGroup = "system:nodes";
 
 /** What a joining machine is told; the rest of its spec is its own. */
-export type SharedSpec = Pick<ClusterSpec, "clusterId" | "controlPlanes" | "timers" | "slice"> & {
-  readonly addOns: NonNullable<ClusterSpec["addOns"]>;
-};
+export type SharedSpec =
+  & Pick<ClusterSpec, "clusterId" | "controlPlanes" | "timers" | "slice" | "podCidr" | "serviceCidr">
+  & {
+    readonly addOns: NonNullable<ClusterSpec["addOns"]>;
+  };
 
-export function sharedSpec({ clusterId, controlPlanes, timers, slice, addOns = [] }: ClusterSpec): SharedSpec {
-  return { clusterId, controlPlanes, timers, slice, addOns };
+export function sharedSpec(spec: ClusterSpec): SharedSpec {
+  const { clusterId, controlPlanes, timers, slice, addOns = [] } = spec;
+  return { clusterId, controlPlanes, timers, slice, addOns, ...rangesOf(spec) };
 }
 
 /** @param kubeconfig of the cluster's address and authority, without a user */

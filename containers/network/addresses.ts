@@ -19,3 +19,11 @@ export function parseRange(text: string): Range {
   if (!/^\d{1,2}$/.test(bits) || Number(bits) > 32) throw new RangeError(`Not an IPv4 range: ${text}`);
   return { address: ipv4Bytes(address), bits: Number(bits) };
 }
+
+export function overlaps(a: Range, b: Range): boolean {
+  const shorter = Math.min(a.bits, b.bits);
+  return a.address.every((byte, i) => {
+    const mask = 0xff00 >> Math.min(8, Math.max(0, shorter - 8 * i)) & 0xff;
+    return (byte & mask) === ((b.address[i] ?? 0) & mask);
+  });
+}

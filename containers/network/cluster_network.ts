@@ -1,5 +1,5 @@
 import { type Launcher, LaunchError, type NetworkCall } from "../launch/types.ts";
-import { ipv4Bytes, parseRange, type Range } from "./addresses.ts";
+import { ipv4Bytes, overlaps, parseRange, type Range } from "./addresses.ts";
 import {
   deleteLinkMessage,
   deleteRouteMessage,
@@ -11,12 +11,12 @@ import {
 import {
   allowForwarding,
   endForwarding,
-  overlaps,
+  hasDefaultRoute,
   type ProcFiles,
   readGatewayRoutes,
   readLinkNames,
 } from "./machine.ts";
-import { linkPrefix, ownLinkIndex } from "./own_links.ts";
+import { linkPrefix, networkName, ownLinkIndex } from "./own_links.ts";
 import {
   accept,
   address,
@@ -36,13 +36,13 @@ import {
 export interface ClusterNetworkConfig {
   /** A /16, of pods, nodes and Services: `10.64.0.0/16`. */
   readonly clusterCidr: string;
-  /** Inside it: `10.64.240.0/20`. */
+  /** Inside it, `10.64.240.0/20`, or apart from it. */
   readonly serviceCidr: string;
-  /** Inside it too: addresses of load balancers, for which the machine answers as for those of Services. */
+  /** Inside the /16: addresses of load balancers, for which the machine answers as for those of Services. */
   readonly balancerCidr?: string;
   /** Pods have addresses of another range and links of somebody else's making, who says what may reach them. */
   readonly podsElsewhere?: boolean;
-  /** Who takes what pods begin with other networks by TCP, where none can be reached from here. */
+  /** Who takes what pods begin with other networks by TCP, while there is no default route. */
   readonly relay?: { readonly address: string; readonly port: number };
   /** Addresses of the cluster's other machines and ranges of their pods, as of now; absent: it has this machine alone. */
   readonly peers?: () => Promise<readonly string[]>;
@@ -89,17 +89,19 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   const services = served.map(parseRange);
   const tables = tablesOf(range);
   const table = tables.shared;
-  const fence: Route = { kind: "unreachable", to: range };
+  const fenced = ownCidrs(config);
+  const fence = (cidr: string): Route => ({ kind: "unreachable", to: parseRange(cidr) });
+  const fences = fenced.map((cidr) => routeCall(`keep ${cidr} inside`, routeMessage(fence(cidr))));
   const local = (cidr: string): Route => ({ kind: "local", to: parseRange(cidr) });
   return {
     fence: () =>
       launcher.changeNetwork([
         routeCall("switch the loopback on", linkUpMessage(loopbackIndex)), // a network namespace begins without it
-        routeCall(`keep ${config.clusterCidr} inside`, routeMessage(fence)),
+        ...fences,
       ]),
     async setUp() {
       await launcher.changeNetwork([
-        routeCall(`keep ${config.clusterCidr} inside`, routeMessage(fence)),
+        ...fences,
         ...served.map((cidr) => routeCall(`answer for ${cidr}`, routeMessage(local(cidr)))),
       ]);
       const isRouter = await allowForwarding(disk).then((found) => found.isRouter, () => null);
@@ -126,7 +128,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkPrefix));
       if (!others) await endForwarding(disk).catch(() => {}); // where it cannot be written to it was never set
     },
-    removeFence: () => launcher.changeNetwork([removal(`forget ${config.clusterCidr}`, deleteRouteMessage(fence))]),
+    removeFence: () =>
+      launcher.changeNetwork(fenced.map((cidr) => removal(`forget ${cidr}`, deleteRouteMessage(fence(cidr))))),
   };
 
   /** Rules that a kernel lacks a part for are left out, the least needed first. */
@@ -134,12 +137,13 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     const outbound = [
       ...outboundRules(range),
       ...services.flatMap(servicePortRules),
-      ...relayRules(range, config.relay),
+      // pasta's route goes with it, so the relay takes over when it fails.
+      ...config.relay === undefined || await hasDefaultRoute(disk) ? [] : [relayRule(range, config.relay)],
     ];
     const peers = (await config.peers?.() ?? []).map(parseRange);
     const inbound = config.podsElsewhere === true
       ? []
-      : [...peerRules(range, peers), ...inboundRules(range, { isRouter })];
+      : [...peerRules(range, peers), ...inboundRules(range, fenced.map(parseRange), { isRouter })];
     const attempts = [
       { rules: [...outbound, ...inbound, ...services.flatMap(serviceRules)], lacking: [] },
       { rules: [...outbound, ...inbound], lacking: [] },
@@ -164,27 +168,33 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   }
 }
 
+/** All addresses of a cluster: its /16, and the range of Services where that lies outside of it. */
+export function ownCidrs(
+  { clusterCidr, serviceCidr }: Pick<ClusterNetworkConfig, "clusterCidr" | "serviceCidr">,
+): string[] {
+  return overlaps(parseRange(clusterCidr), parseRange(serviceCidr)) ? [clusterCidr] : [clusterCidr, serviceCidr];
+}
+
 /** Pods speak to the outside with the machine's address, among themselves with their own. */
 function outboundRules(range: Range): Rule[] {
   const expressions = [...address("from", "in", range), ...address("to", "outside", range), ...masquerade()];
   return [{ hook: "postrouting", expressions }];
 }
 
-function relayRules(range: Range, relay: ClusterNetworkConfig["relay"]): Rule[] {
-  if (relay === undefined) return [];
+function relayRule(range: Range, relay: NonNullable<ClusterNetworkConfig["relay"]>): Rule {
   const leaving = [...address("from", "in", range), ...address("to", "outside", range)];
-  return [redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port)];
+  return redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port);
 }
 
 /** The cluster's tables: the one made here, and two that proxies write and that outlive them. */
 export function tablesOf({ address }: Range): Record<"shared" | "services" | "policies", string> {
-  const shared = `sauropod-${address[1] ?? 0}`;
+  const shared = `sauropod-${networkName(address)}`;
   return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
 }
 
 /** What the names of all the cluster's links begin with. */
 export function linksOf({ address }: Range): string {
-  return `${linkPrefix}${address[1] ?? 0}-`;
+  return `${linkPrefix}${networkName(address)}-`;
 }
 
 /** 80 is served at 32848: few programs listen up there at every address. */
@@ -209,14 +219,13 @@ function peerRules(range: Range, peers: readonly Range[]): Rule[] {
  * them. And where nobody had asked for a router, this is none for anyone but pods,
  * though its links pass packets on.
  */
-function inboundRules(range: Range, { isRouter }: { readonly isRouter: boolean }): Rule[] {
+function inboundRules(range: Range, own: readonly Range[], { isRouter }: { readonly isRouter: boolean }): Rule[] {
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
   const fromElsewhere = [...fromOtherLinks(linksOf(range)), ...fromOtherLinks(loopbackName)];
-  const toOwn = [...address("to", "in", range), ...fromElsewhere];
   const forStrangers = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
   return [
     ...refusals("forward", toPods),
-    ...refusals("input", toOwn),
+    ...own.flatMap((each) => refusals("input", [...address("to", "in", each), ...fromElsewhere])),
     ...(isRouter ? [] : [{ hook: "forward", expressions: [...forStrangers, ...drop()] } as const]),
   ];
 }

@@ -64,7 +64,9 @@ function explain(whom: string, range: string): string {
   return `A firewall of this machine keeps pods from ${whom}. Let ${range} pass: ` +
     `ufw allow from ${range} && ufw route allow from ${range}; ` +
     `or firewall-cmd --zone=trusted --add-source=${range}; ` +
-    `or, with Docker's rules, iptables -I FORWARD -s ${range} -j ACCEPT && iptables -I FORWARD -d ${range} -j ACCEPT`;
+    `or, with Docker's rules, iptables -I FORWARD -s ${range} -j ACCEPT && iptables -I FORWARD -d ${range} -j ACCEPT; ` +
+    `or, in a table of nftables, nft insert rule inet filter forward ip saddr ${range} accept, the same with daddr, ` +
+    `and the first also for the chain input`;
 }
 
 const bareSandbox = {

@@ -12,7 +12,7 @@ export interface KnownRange extends Range {
   readonly text: string;
 }
 
-/** Every range that the machine has a route for or an address in, of all routing tables; without the default route. */
+/** Every range that the machine has a route for or an address in, of all routing tables; without default routes. */
 export async function readRoutedRanges(disk: Pick<Disk, "readFile">): Promise<KnownRange[]> {
   return parseRoutedRanges(fromUtf8(await disk.readFile("/proc/net/fib_trie")));
 }
@@ -25,7 +25,8 @@ export function parseRoutedRanges(text: string): KnownRange[] {
     const [, address] = /^\s*\|-- (\d+\.\d+\.\d+\.\d+)$/.exec(line) ?? [];
     const [, bits] = /^\s*\/(\d+) /.exec(line) ?? [];
     if (address !== undefined) leaf = address;
-    if (bits === undefined || leaf === "" || bits === "0" || Number(bits) > 32) continue;
+    // VPNs write their default route as two halves, 0.0.0.0/1 and 128.0.0.0/1, or as more parts.
+    if (bits === undefined || leaf === "" || Number(bits) < 8 || Number(bits) > 32) continue;
     const key = `${leaf}/${bits}`;
     try {
       found.set(key, { address: ipv4Bytes(leaf), bits: Number(bits), text: key });
@@ -36,17 +37,17 @@ export function parseRoutedRanges(text: string): KnownRange[] {
   return [...found.values()];
 }
 
-export function overlaps(a: Range, b: Range): boolean {
-  const shorter = Math.min(a.bits, b.bits);
-  return a.address.every((byte, i) => {
-    const mask = 0xff00 >> Math.min(8, Math.max(0, shorter - 8 * i)) & 0xff;
-    return (byte & mask) === ((b.address[i] ?? 0) & mask);
-  });
-}
-
 export async function readLinkNames(disk: Pick<Disk, "readFile">): Promise<string[]> {
   const lines = fromUtf8(await disk.readFile("/proc/net/dev")).split("\n");
   return lines.flatMap((line) => /^\s*([^\s:]+):/.exec(line)?.[1] ?? []);
+}
+
+/** @param process whose network is meant: a pid */
+export async function hasDefaultRoute(
+  disk: Pick<Disk, "readFile">,
+  process: number | "self" = "self",
+): Promise<boolean> {
+  return /^\S+\t00000000(\t\S+){5}\t00000000\t/m.test(fromUtf8(await disk.readFile(`/proc/${process}/net/route`)));
 }
 
 /** The main table's routes by a gateway; without the default route. */

@@ -1,21 +1,17 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
-import { parseRange } from "./addresses.ts";
-import {
-  allowForwarding,
-  endForwarding,
-  overlaps,
-  parseGatewayRoutes,
-  parseRoutedRanges,
-  type ProcFiles,
-} from "./machine.ts";
+import { overlaps, parseRange } from "./addresses.ts";
+import { allowForwarding, endForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./machine.ts";
 
 /** As the kernel writes it: a tree whose leaves are addresses, below each the routes that begin there. */
 const trie = `Main:
   +-- 0.0.0.0/0 3 0 5
      |-- 0.0.0.0
         /0 universe UNICAST
+        /1 universe UNICAST
+     |-- 128.0.0.0
+        /1 universe UNICAST
      +-- 10.0.0.0/8 2 0 2
         |-- 10.0.0.0
            /8 universe UNICAST
@@ -27,7 +23,7 @@ Id 52:
         /10 universe UNICAST
 `;
 
-Deno.test("parseRoutedRanges() reads every table's routes but the default one", () => {
+Deno.test("parseRoutedRanges() reads every table's routes but the default one, also as a VPN writes it", () => {
   const found = parseRoutedRanges(trie).map((each) => each.text);
   assert.deepEqual(found, ["10.0.0.0/8", "10.0.0.0/16", "10.0.0.7/32", "100.100.0.0/10"]);
   fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void parseRoutedRanges(text)), { seed: 1 });

@@ -1,4 +1,4 @@
-export { parseRange, type Range } from "./addresses.ts";
+export { overlaps, parseRange, type Range } from "./addresses.ts";
 export * from "./cni/mod.ts";
 export {
   type ClusterNetwork,
@@ -8,6 +8,6 @@ export {
   type NetworkFacts,
 } from "./cluster_network.ts";
 export { findFirewall } from "./firewall.ts";
-export { type KnownRange, overlaps, readRoutedRanges } from "./machine.ts";
+export { hasDefaultRoute, type KnownRange, readRoutedRanges } from "./machine.ts";
 export { createPodNetwork, type PodNetwork, type PodNetworkConfig } from "./pod_network.ts";
 export { closeWay, openWay, type Way } from "./ways.ts";

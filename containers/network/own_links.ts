@@ -8,26 +8,40 @@ import type { Link } from "./links.ts";
 /** Of no other links, as far as it is ours to say. */
 export const linkPrefix = "sp-";
 
+/**
+ * Names a cluster's /16 in its links and tables. The usual ranges, from 10.64, go by their second byte; others by both bytes
+ * in hexadecimal, for a link's name holds 15 characters: 172.30.1.7 is at sp-ac1e-1-7.
+ */
+export function networkName([first = 0, second = 0]: Uint8Array): string {
+  return isUsual(first, second) ? String(second) : Uint8Array.of(first, second).toHex();
+}
+
+function isUsual(first: number, second: number): boolean {
+  return first === 10 && second >= 64;
+}
+
 export function ownLink(address: Uint8Array): Link {
-  const [, slice = 0, worker = 0, host = 0] = address;
+  const [, , worker = 0, host = 0] = address;
   return {
-    index: indexOf(slice, worker, host),
-    name: `${linkPrefix}${slice}-${worker}${host === bridgeHost ? "" : `-${host}`}`,
+    index: indexOf(address),
+    name: `${linkPrefix}${networkName(address)}-${worker}${host === bridgeHost ? "" : `-${host}`}`,
     hardwareAddress: hardwareAddress("machine", address),
   };
 }
 
 /** Null for a link that is not a cluster's. */
 export function ownLinkIndex(name: string): number | null {
-  const [, slice, worker, host] = /^sp-(\d{1,3})-(\d{1,3})(?:-(\d{1,3}))?$/.exec(name) ?? [];
-  return slice === undefined ? null : indexOf(Number(slice), Number(worker), Number(host ?? bridgeHost));
+  const [, network, worker, host] = /^sp-(\d{1,3}|[\da-f]{4})-(\d{1,3})(?:-(\d{1,3}))?$/.exec(name) ?? [];
+  if (network === undefined) return null;
+  const prefix = network.length === 4 ? Uint8Array.fromHex(network) : [10, Number(network)];
+  return indexOf(Uint8Array.of(...prefix, Number(worker), Number(host ?? bridgeHost)));
 }
 
 const bridgeHost = 1;
 
-/** The last three bytes of the address: far above the indexes that the kernel gives by itself. */
-function indexOf(slice: number, worker: number, host: number): number {
-  return slice << 16 | worker << 8 | host;
+/** The address in 31 bits: far above the indexes that the kernel gives by itself. */
+function indexOf([first = 0, second = 0, worker = 0, host = 0]: Uint8Array): number {
+  return (isUsual(first, second) ? 0 : first % 127 + 1) << 24 | second << 16 | worker << 8 | host;
 }
 
 /**

@@ -20,6 +20,7 @@ import { createStreams } from "./streams.ts";
 
 export type { LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
+export { byteConnection } from "./streams.ts";
 export { forgetStart } from "./process_memory.ts";
 
 export interface DenoPlatformOptions {

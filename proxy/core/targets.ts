@@ -28,7 +28,7 @@ export interface Shares {
 export function sharing(
   ranges: PodRanges,
 ): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => Shares {
-  const [isInside, isBalancer] = [inRanges([ranges.clusterCidr]), inRanges([ranges.balancerCidr])];
+  const [isInside, isBalancer] = [inRanges([ranges.clusterCidr, ranges.serviceCidr]), inRanges([ranges.balancerCidr])];
   return (routes, nodes, holdsPods) => {
     const targets: Target[] = [];
     const carried: Route[] = [];

@@ -110,7 +110,8 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
   }
   if (policies.rules.egress !== null) {
     // The machine's addresses inside the cluster are nodes, which pods always reach, and proxies, which judge by themselves.
-    const leaving = [...fromPod, ...nft.address("to", "outside", cluster), ...nft.jump("egress")];
+    const toOutside = nft.ownCidrs(ranges).flatMap((cidr) => nft.address("to", "outside", nft.parseRange(cidr)));
+    const leaving = [...fromPod, ...toOutside, ...nft.jump("egress")];
     hook("to-machine", "input", -10, leaving);
     // Before the relay's address takes the place of the one that was dialled.
     if (ranges.hasRelay) hook("to-relay", "prerouting", -150, leaving);

@@ -148,26 +148,28 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
     sets.set(name, { key, value: [receiver, nft.port] });
     return [...clients === "all" ? [] : fromPod(clients === "pods" ? "in" : "outside"), ...nft.redirectBy(key, name)];
   });
-  const toCluster = [...nft.address("to", "in", cluster), ...nft.jump("pick")];
+  const own = nft.ownCidrs(ranges);
+  const toCluster = own.map((cidr) => [...nft.address("to", "in", nft.parseRange(cidr)), ...nft.jump("pick")]);
   const toOutside = nft.address("to", "outside", cluster);
-  const ours = [...nft.wasRedirected(), ...nft.inSpan(nft.dialled, "in", spanOf(ranges.clusterCidr) ?? nowhere)];
+  /** A rule for each range of the cluster, for connections that were redirected from there. */
+  const ifOurs = (...rest: nft.Attribute[]) =>
+    own.map((cidr) => [...nft.wasRedirected(), ...nft.inSpan(nft.dialled, "in", spanOf(cidr) ?? nowhere), ...rest]);
   const chains = new Map<string, nft.Chain>([
     ["pick", { rules: picks }],
     ["prerouting", {
       at: { hook: "prerouting", type: "nat", priority },
-      rules: [toCluster, [...toOutside, ...nft.byLinks("from", links), ...nft.jump("pick")]],
+      rules: [...toCluster, [...toOutside, ...nft.byLinks("from", links), ...nft.jump("pick")]],
     }],
-    ["output", { at: { hook: "output", type: "nat", priority }, rules: [toCluster] }],
+    ["output", { at: { hook: "output", type: "nat", priority }, rules: toCluster }],
     // The shared table keeps strangers from pods. This keeps them from endpoints that are none.
     ["forward", {
       at: { hook: "forward", type: "filter", priority: 0 },
-      rules: [[
+      rules: ifOurs(
         ...nft.beginsConnection(),
-        ...ours,
-        ...nft.address("from", "outside", cluster),
+        ...own.flatMap((cidr) => nft.address("from", "outside", nft.parseRange(cidr))),
         ...toOutside,
         ...nft.drop(),
-      ]],
+      ),
     }],
     // Clients keep their address, unless answers to it would not come back this way.
     ["postrouting", {
@@ -176,9 +178,9 @@ function layoutOf(maps: ReadonlyMap<string, MapUse>, ranges: PodRanges): nft.Lay
         [...nft.inSet([sender, receiver], "in", "pods"), ...nft.masquerade()],
         [...nft.byLinks("to", "lo\0"), ...nft.accept()],
         ...[ranges.serviceCidr, ranges.balancerCidr].map(nft.parseRange)
-          .map((own) => [...ours, ...nft.address("from", "in", own), ...nft.masquerade()]),
+          .flatMap((served) => ifOurs(...nft.address("from", "in", served), ...nft.masquerade())),
         [...nft.byLinks("to", links), ...nft.accept()],
-        [...ours, ...fromPod("outside"), ...nft.masquerade()],
+        ...ifOurs(...fromPod("outside"), ...nft.masquerade()),
       ],
     }],
   ]);

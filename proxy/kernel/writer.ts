@@ -78,7 +78,7 @@ export class KernelWriter {
   #elect(): boolean {
     const { socket } = this.#deps;
     if (socket instanceof Error) return true; // so that it says what is lacking
-    // The kernel gives sockets their process's id, which is far below any 10.x.0.0.
+    // The kernel gives sockets their process's id, which is far below the number of any range.
     this.#isElected ||= socket.claim(spanOf(this.#ranges.clusterCidr)?.first ?? 0);
     this.#writes.set(Number(this.#isElected));
     return this.#isElected;

@@ -3,6 +3,7 @@ import { push } from "../../containers/images/test_registry.ts";
 import { busybox, makeBusyboxRoot, until } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
+import { selfSigned } from "../../platform/deno/mod.ts";
 import { findKubectl, type Ran, root, run, succeeded } from "./harness.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
@@ -69,7 +70,10 @@ inOwnNetwork(import.meta.url, () => {
     const copy = await readableCopy(home);
     const kubectl = `${home}/bin/kubectl`;
     await Deno.copyFile(await findKubectl(), kubectl);
+    // Installed, and stopped by a security policy.
+    await Deno.writeTextFile(`${home}/bin/pasta`, "#!/bin/sh\nexit 1\n", { mode: 0o755 });
     const env = {
+      PATH: `${home}/bin:${Deno.env.get("PATH")}`,
       HOME: home,
       TMPDIR: home,
       DENO_DIR: `${home}/deno`,
@@ -87,9 +91,12 @@ inOwnNetwork(import.meta.url, () => {
     const cluster = (...args: string[]) => as(copy.deno, [...deno, ...args]).then(succeeded);
     const ok = (...args: string[]) => as(kubectl, args).then(succeeded);
     assert.equal((await run("ip", ["address", "add", `${elsewhere}/32`, "dev", "lo"])).code, 0);
+    // As a company's VPN does.
+    assert.equal((await run("ip", ["route", "add", "10.0.0.0/8", "dev", "lo"])).code, 0);
     try {
       const up = ["up", "--runtime", "container", "-f", await writeKindFile(home), "--registry", "5000"];
-      const said = await cluster(...up, "--wait", "90s");
+      const said = await cluster(...up, "--service-cidr", "10.96.0.0/16", "--wait", "90s");
+      assert.match(said, /by TCP alone. pasta, .* has set up no route/);
       assert.equal(/More users: /.test(said), !hasRanges, said);
 
       await t.step("images are pushed from the machine, pulled, and run", async () => {
@@ -192,6 +199,31 @@ inOwnNetwork(import.meta.url, () => {
         } finally {
           await server.shutdown();
         }
+      });
+
+      await t.step("the apiserver calls a webhook on the host's loopback, which pods do not reach", async () => {
+        const tls = await selfSigned("localhost", 1);
+        await using _ = Deno.serve({ hostname: "127.0.0.1", port: 9443, ...tls, onListen() {} }, async (request) => {
+          const { request: { uid }, ...review } = await request.json();
+          return Response.json({ ...review, response: { uid, allowed: false, status: { message: "said the host" } } });
+        });
+        const webhook = {
+          name: "host.example.com",
+          clientConfig: { url: "https://localhost:9443/", caBundle: btoa(tls.cert) },
+          rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["secrets"] }],
+          sideEffects: "None",
+          admissionReviewVersions: ["v1"],
+        };
+        const kind = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration" };
+        const file = `${home}/webhook.json`;
+        await Deno.writeTextFile(file, JSON.stringify({ ...kind, metadata: { name: "host" }, webhooks: [webhook] }));
+        await ok("create", "-f", file);
+        const create = ["create", "secret", "generic", "one", "--dry-run=server"];
+        await until(async () => (await as(kubectl, create)).stderr.includes("said the host"));
+        await ok("delete", "-f", file);
+        const node = await ok("get", "pod", "web", "-o", "jsonpath={.status.hostIP}");
+        assert.match(node, /^172\.30\./, "a range beside the VPN's");
+        assert.match((await as(kubectl, ["exec", "web", "--", "nc", node, "9443", "-e", "true"])).stderr, /refused/);
       });
 
       await t.step(

@@ -77,6 +77,16 @@ export const configurable = withVariables({
     parse: addOnNames,
     defaultWords: "storage, and dns with --runtime container",
   },
+  podCidr: {
+    value: "<range>",
+    help: "the /16 of nodes and pods, such as 10.244.0.0/16 (default: one that this machine does not route)",
+    parse: unwrapped,
+  },
+  serviceCidr: {
+    value: "<range>",
+    help: "of Services, such as 10.96.0.0/16 (default: the last /20 of the pods' range)",
+    parse: unwrapped,
+  },
   proxyMode: {
     value: "<mode>",
     help: "what carries connections to Services: the kernel, or the proxies themselves",
@@ -208,6 +218,8 @@ function requestOf(given: Flags): UpRequest {
     addOns: given.addons?.includes("none") ? [] : undefined,
     moreAddOns: given.addons?.filter((name) => name !== "none"),
     proxyMode: given.proxyMode === "auto" ? undefined : given.proxyMode,
+    podCidr: given.podCidr,
+    serviceCidr: given.serviceCidr,
     hollowNodes,
     timers,
     port,

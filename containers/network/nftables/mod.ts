@@ -1,6 +1,6 @@
 /** For whoever keeps tables of their own beside the cluster's, through one socket that stays open. */
 export { parseRange } from "../addresses.ts";
-export { linksOf, tablesOf } from "../cluster_network.ts";
+export { linksOf, ownCidrs, tablesOf } from "../cluster_network.ts";
 export { type Attribute, NetlinkError } from "../netlink.ts";
 export {
   accept,

@@ -1,0 +1,17 @@
+import { postHttps } from "../../platform/deno/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { type Clients, withEgress } from "../enclosed/egress.ts";
+import { layout } from "../home.ts";
+import { isClusterAddress } from "../ranges.ts";
+import type { ClusterSpec } from "../spec.ts";
+
+/** For servers that the cluster's users name: webhooks, OIDC issuers, scheduler extenders. */
+export function outboundClients(spec: ClusterSpec, { network }: Platform): Clients {
+  const clients = { postHttps, http: network.http };
+  if (spec.enclosed !== true) return clients;
+  const options = {
+    address: `unix:${layout.egress}`,
+    isClusterAddress: (host: string) => isClusterAddress(spec, host),
+  };
+  return withEgress(clients, options, network.frames);
+}

@@ -1,0 +1,4 @@
+export interface Command {
+  readonly program: string;
+  readonly args: readonly string[];
+}
