@@ -35,7 +35,7 @@ const warmUpPods = 6;
 const settleMs = 3_000;
 const idleMs = 20_000;
 /** What is ours beside a pod's own programs; with containerd its shims and what holds its pods. */
-const ownPrograms = { container: /\/boot$/, cri: /\/containerd-shim[^/]*$/ } as const;
+const ownPrograms = { container: /\/boot$|sauropod-shim|[:/]pause\b/, cri: /\/containerd-shim[^/]*$/ } as const;
 
 export async function benchLive(runtime: WorkerOptions["runtime"], options: LiveOptions): Promise<LiveResult> {
   const { log, profile } = options;

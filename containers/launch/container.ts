@@ -3,7 +3,8 @@
  * needed of the machine; a helper enters the sandbox, because who does so cannot come back; its child is the shim's, builds
  * the container's world around itself (world.ts), and becomes its program.
  */
-import { AT_FDCWD, AT_REMOVEDIR, CLONE, O, SIGKILL } from "../syscalls/constants.ts";
+import { AT_FDCWD, AT_REMOVEDIR, CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
+import type { Processor } from "../syscalls/numbers.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { restrictDevices } from "./device_cgroup.ts";
@@ -11,6 +12,8 @@ import { closeFrom, openFile } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { becomeProgram, bytesOf } from "./program.ts";
 import { makeRootDirectories, mountMappedLayers } from "./root.ts";
+import { takeSharedMemory } from "./sandbox.ts";
+import { restartSealed } from "./sealed_program.ts";
 import { beginList, note, stateFd } from "./state.ts";
 import { openStreams } from "./streams.ts";
 import type { ContainerSpec } from "./types.ts";
@@ -20,8 +23,13 @@ import { buildWorld, takeForWorld } from "./world.ts";
 const launcherFd = stateFd + 1;
 
 /** @param owners what ids of the sandbox are on the machine */
-export function containerList(spec: ContainerSpec, machine: MachineFacts, owners: Owners): Call[] {
-  const steps = beginList();
+export function containerList(
+  spec: ContainerSpec,
+  machine: MachineFacts,
+  owners: Owners,
+  processor: Processor,
+): Call[] {
+  const steps = beginList((steps) => restartSealed(steps, processor, spec.marks));
   setOomScore(steps, spec.oomScoreAdj);
   // The launcher's pipe ends when the program runs: until then somebody holds it, through all that may fail.
   steps.must("keep the launcher's pipe", "dup3", 1, launcherFd, O.CLOEXEC);
@@ -38,6 +46,7 @@ export function containerList(spec: ContainerSpec, machine: MachineFacts, owners
   const layers = isMapped ? mountMappedLayers(steps, spec) : null;
   // Who is not root may take files only where the container's process is root.
   const taken = machine.isRoot ? takeForWorld(steps, spec, machine) : null;
+  const shm = takeSharedMemory(steps, spec, machine);
   const sandbox = openNamespaces(steps, spec);
 
   const pid = steps.aside("start the helper", () => {
@@ -50,10 +59,13 @@ export function containerList(spec: ContainerSpec, machine: MachineFacts, owners
       buildWorld(steps, spec, {
         machine,
         layers,
+        shm,
         taken: taken ?? takeForWorld(steps, spec, machine),
         connectStreams: () => streams.connect(steps),
       });
       closeFrom(steps, launcherFd + 1);
+      // Its descriptors are not for the other processes of a shared PID namespace.
+      if (spec.pidNamespace !== "own" && !machine.hasOneId) steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       becomeProgram(steps, spec, { machine });
     });
   });
@@ -62,7 +74,7 @@ export function containerList(spec: ContainerSpec, machine: MachineFacts, owners
   note(steps, "pid", pid);
   const trees = Object.values(taken ?? {}).flat().map(({ tree }) => tree);
   const namespaces = sandbox.map(({ file }) => file);
-  const files = [0, 1, 2, launcherFd, ...namespaces, ...cgroups, ...trees, ...(layers === null ? [] : [layers])];
+  const files = [0, 1, 2, launcherFd, shm, ...namespaces, ...cgroups, ...trees, ...(layers === null ? [] : [layers])];
   for (const file of files) steps.may("close", file);
   if (isMapped) letUsersGo(steps);
   steps.may("chdir", "/");

@@ -1,11 +1,13 @@
 /** The list that starts a command in a running container, and waits for it outside. */
 import { CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
+import type { Processor } from "../syscalls/numbers.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { reopenNullInput } from "./devices.ts";
 import { closeFrom, openFile } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { becomeProgram } from "./program.ts";
+import { restartSealed } from "./sealed_program.ts";
 import { beginList, note, stateFd } from "./state.ts";
 import { lastOutputSeconds } from "./streams.ts";
 import { openTerminal, resizeTerminal, takeTerminal, terminalFd } from "./terminal.ts";
@@ -13,8 +15,8 @@ import type { ExecSpec } from "./types.ts";
 import type { Owners } from "./users.ts";
 
 /** @param owners what ids of the container are on the machine */
-export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners): Call[] {
-  const steps = beginList();
+export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, processor: Processor): Call[] {
+  const steps = beginList((steps) => restartSealed(steps, processor, {}));
   // A container that an earlier release started is in fewer hierarchies of cgroup v1.
   const cgroups = spec.cgroups.map((path) => {
     const file = openFile(steps, path, O.WRONLY);

@@ -42,14 +42,16 @@ export function createLauncher(
     ...createMachineMounter(lists, platform.disk),
     ...createRelayStarter(lists),
     async runSandbox(spec) {
-      const child = await lists.start(sandboxList(spec, await machine()), spec.directory, { env: spec.marks });
+      const child = await lists.start(sandboxList(spec, await machine(), processor), spec.directory, {
+        env: spec.marks,
+      });
       const { pid } = await begun(child, spec.directory);
       return { pid, ended: child.exited.then(() => {}) };
     },
     async start(asked) {
       const spec = await withRoot(asked);
       const owners = await ownersOf(spec.hasOwnUsers, spec.sandboxPid);
-      const child = await lists.start(containerList(spec, await machine(), owners), spec.directory, {
+      const child = await lists.start(containerList(spec, await machine(), owners, processor), spec.directory, {
         env: spec.marks,
       });
       const { pid } = await begun(child, spec.directory);
@@ -63,7 +65,7 @@ export function createLauncher(
       await lists.carryOut(signalList(pids, signal));
     },
     async exec(spec) {
-      const list = execList(spec, await machine(), await ownersOf(spec.hasOwnUsers, spec.pid));
+      const list = execList(spec, await machine(), await ownersOf(spec.hasOwnUsers, spec.pid), processor);
       return startCommand(lists, list, spec);
     },
     attachStdin: (directory) => openInput(lists, directory),

@@ -1,5 +1,7 @@
 import { fromUtf8 } from "../../base/bytes.ts";
+import { mountPoint } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
+import { MS } from "../syscalls/constants.ts";
 
 /** What lists must know of the machine, and of who runs them. */
 export interface MachineFacts {
@@ -11,6 +13,8 @@ export interface MachineFacts {
   readonly isMachineRoot: boolean;
   /** An ordinary user may give a container the one id that is the user's own. */
   readonly hasOneId: boolean;
+  /** MS flags for access times. In a user namespace a new /proc or /sys must have those of the host's. */
+  readonly atime: { readonly proc: number; readonly sys: number };
 }
 
 export async function readMachineFacts(disk: Disk): Promise<MachineFacts> {
@@ -23,5 +27,13 @@ export async function readMachineFacts(disk: Disk): Promise<MachineFacts> {
     isRoot,
     isMachineRoot: isRoot && /^\s*0\s+0\s+4294967295$/m.test(ids),
     hasOneId: !isRoot || /^\s*0\s+\d+\s+1\s*$/.test(ids),
+    atime: { proc: atimeFlags(mounts ?? "", "/proc"), sys: atimeFlags(mounts ?? "", "/sys") },
   };
+}
+
+function atimeFlags(mountinfo: string, path: string): number {
+  const options = mountinfo.split("\n").findLast((line) => mountPoint(line) === path)?.split(" ")[5]?.split(",");
+  if (options === undefined) return 0;
+  const files = options.includes("noatime") ? MS.NOATIME : options.includes("relatime") ? 0 : MS.STRICTATIME;
+  return files | (options.includes("nodiratime") ? MS.NODIRATIME : 0);
 }

@@ -1,5 +1,6 @@
 /** Mounts on the machine itself, which volumes need before any container is there. */
 import { fromUtf8 } from "../../base/bytes.ts";
+import { mountPoint, mountsBelow } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { MNT_DETACH, MS } from "../syscalls/constants.ts";
 import type { Lists } from "./lists.ts";
@@ -41,8 +42,7 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       await lists.carryOut(steps.finish());
     },
     async below(directory) {
-      const paths = fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n").map(mountPoint);
-      return paths.filter((path) => `${path}/`.startsWith(`${directory}/`)).reverse();
+      return mountsBelow(fromUtf8(await disk.readFile("/proc/self/mountinfo")), directory);
     },
     async unmount(path) {
       const steps = beginList();
@@ -51,10 +51,4 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       await lists.carryOut(steps.finish());
     },
   };
-}
-
-/** Field 5 of a line, in which spaces and their like are octal numbers. */
-function mountPoint(line: string): string {
-  const [, , , , path = ""] = line.split(" ");
-  return path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }

@@ -64,7 +64,7 @@ function loadFilter(steps: Steps, filter: Uint8Array | null): void {
 }
 
 /** Effective and permitted; none is inherited, so that what is no root's cannot gain any (CVE-2022-24769). */
-function setCapabilities(steps: Steps, kept: ReadonlySet<number>): void {
+export function setCapabilities(steps: Steps, kept: ReadonlySet<number>): void {
   let mask = 0n;
   for (const number of kept) mask |= 1n << BigInt(number);
   const [low, high] = [Number(mask & 0xffff_ffffn), Number(mask >> 32n)];

@@ -3,18 +3,23 @@
  * it by itself, because who has entered a namespace has left another: a helper stays outside, on the machine, until the
  * ids of its users and its network are arranged.
  */
-import { CLONE, MS, O, PR, SIGCHLD, SIGKILL } from "../syscalls/constants.ts";
+import { AT_EMPTY_PATH, AT_FDCWD, CLONE, MS, O, OPEN_TREE_CLONE, PR, SIGCHLD, SIGKILL } from "../syscalls/constants.ts";
+import { executable } from "../syscalls/executable.ts";
+import type { Processor } from "../syscalls/numbers.ts";
 import { type Argument, type Call, words } from "../syscalls/program.ts";
-import type { Steps } from "../syscalls/steps.ts";
+import { Steps } from "../syscalls/steps.ts";
 import { openFile, socketPair, writeFile } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { carryOutCalls, openSockets } from "./network.ts";
+import { setCapabilities } from "./program.ts";
 import { enterRoot } from "./root.ts";
+import { execSealed } from "./sealed_program.ts";
 import { beginList, note } from "./state.ts";
-import { LaunchError, sandboxNetworkFd, type SandboxSpec, type UserMapping } from "./types.ts";
+import { mountSharedMemory } from "./system_files.ts";
+import { type ContainerSpec, LaunchError, sandboxNetworkFd, type SandboxSpec, type UserMapping } from "./types.ts";
 import { becomeRoot } from "./users.ts";
 
-export function sandboxList(spec: SandboxSpec, machine: MachineFacts): Call[] {
+export function sandboxList(spec: SandboxSpec, machine: MachineFacts, processor: Processor): Call[] {
   const steps = beginList();
   for (const path of spec.cgroups) writeFile(steps, path, "0");
   const self = openFile(steps, "/proc/self", O.PATH);
@@ -36,15 +41,16 @@ export function sandboxList(spec: SandboxSpec, machine: MachineFacts): Call[] {
   waitForWord(steps, here);
   steps.may("wait4", helper, 0, 0, 0);
 
-  const nothing = mountNothing(steps, spec.directory);
+  const root = mountRoot(steps, spec.directory);
   if (spec.users !== null) becomeRoot(steps);
   steps.must(`set the hostname ${spec.hostname}`, "sethostname", spec.hostname, spec.hostname.length);
+  if (!spec.hostNetwork) openPortsAndPing(steps);
   for (const [name, value] of Object.entries(spec.sysctls)) writeFile(steps, sysctlPath(name), value);
-  steps.must("enter nothing", "fchdir", nothing);
+  steps.must("enter the root", "fchdir", root);
   enterRoot(steps, machine).leaveMachine();
   if (spec.endsWithLauncher) steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   if (spec.sharePid) {
-    const pid = steps.fork("make a pid namespace", CLONE.NEWPID, () => rest(steps));
+    const pid = steps.fork("make a pid namespace", CLONE.NEWPID, () => becomePause(steps, spec, processor));
     note(steps, "pid", pid);
     steps.may("close_range", 0, 0xffff_ffff, 0);
     steps.may("wait4", pid, 0, 0, 0);
@@ -91,14 +97,56 @@ function sysctlPath(name: string): string {
 }
 
 /**
- * The sandbox's root: a container that shares its processes, and may trace them, could reach the machine's files through
- * /proc/1/root otherwise.
+ * The sandbox's root is the /dev/shm that its containers share. So it needs no mount on the host, and a container that may
+ * trace the sandbox finds nothing else through /proc/1/root.
  */
-function mountNothing(steps: Steps, directory: string): Call {
+function mountRoot(steps: Steps, directory: string): Call {
   steps.must("make a mount namespace", "unshare", CLONE.NEWNS);
   steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
-  steps.must("mount nothing", "mount", "nothing", directory, "tmpfs", MS.RDONLY, "size=4k,mode=555");
+  mountSharedMemory(steps, directory);
   return openFile(steps, directory, O.PATH);
+}
+
+/** @return a detached mount of it; no descriptor for a sandbox of an earlier release, whose root is read-only */
+export function takeSharedMemory(steps: Steps, spec: ContainerSpec, { isRoot }: MachineFacts): Call {
+  const kinds = isRoot ? ["mnt"] : ["user", "mnt"];
+  const namespaces = kinds.map((kind) => openFile(steps, `/proc/${spec.sandboxPid}/ns/${kind}`, O.RDONLY));
+  const tree = steps.aside("start a helper for /dev/shm", () => {
+    for (const file of namespaces) steps.must("enter the sandbox for its /dev/shm", "setns", file, 0);
+    const mayWrite = 2; // W_OK
+    const check = steps.may("faccessat", AT_FDCWD, "/", mayWrite);
+    // It gets the check's result as its flags: 0 for a writable root, else an error number, which it refuses.
+    const root = steps.may("open_tree", AT_FDCWD, "/", check);
+    const tree = steps.may("open_tree", root, "", OPEN_TREE_CLONE | O.CLOEXEC | AT_EMPTY_PATH);
+    steps.may("close", root);
+    return tree;
+  });
+  for (const file of namespaces) steps.may("close", file);
+  return tree;
+}
+
+/** As containerd 2 and Docker: any user may listen on any port, and ping. */
+function openPortsAndPing(steps: Steps): void {
+  const write = (name: string, ...values: string[]) => {
+    const file = steps.may("openat", AT_FDCWD, `/proc/sys/net/ipv4/${name}`, O.WRONLY | O.CLOEXEC, 0);
+    for (const value of values) steps.may("pwrite64", file, value, value.length, 0);
+    steps.may("close", file);
+  };
+  write("ip_unprivileged_port_start", "0");
+  // The kernel refuses a range that the user namespace does not map: the widest that it takes stays.
+  write("ping_group_range", "0 0", "0 65535", "0 2147483647");
+}
+
+/** Process 1 of containers that share a PID namespace. With SYS_PTRACE they may trace it, so it keeps no privilege. */
+function becomePause(steps: Steps, { marks }: SandboxSpec, processor: Processor): void {
+  steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  setCapabilities(steps, new Set());
+  const pause = new Steps(-1);
+  pause.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0); // it is outside their cgroups and seccomp filters
+  pause.may("prctl", PR.SET_NAME, "pause", 0, 0, 0);
+  rest(pause);
+  execSealed(steps, { name: "/pause", program: executable(pause.finish(), processor), env: marks });
+  rest(steps);
 }
 
 /** Does nothing, for ever. Whoever is orphaned in its pid namespace goes without a trace. */

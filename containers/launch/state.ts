@@ -17,8 +17,9 @@ const places = { shimPid: 0, pid: 8, waitStatus: 16, failure: 24 } as const;
 export const stateFd = 3;
 
 /** What every list begins with: nothing inherited but its three pipes, a session of its own, and its state. */
-export function beginList(): Steps {
+export function beginList(first?: (steps: Steps) => void): Steps {
   const steps = new Steps(stateFd);
+  first?.(steps);
   steps.may("setsid");
   steps.may("umask", 0);
   steps.may("close_range", stateFd, 0xffff_ffff, 0);

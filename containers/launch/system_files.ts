@@ -1,5 +1,5 @@
 /** /proc, /sys and /dev of a container, and what of them it may not see or change. */
-import { AT_FDCWD, MS } from "../syscalls/constants.ts";
+import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
 import { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { procStep } from "./failures.ts";
@@ -31,14 +31,14 @@ export const readOnlyPaths: readonly string[] = [
   "/proc/sysrq-trigger",
 ];
 
-export function mountProc(steps: Steps): void {
+export function mountProc(steps: Steps, atime: number): void {
   makeDirectories(steps, "/proc");
-  steps.must(procStep, "mount", "proc", "/proc", "proc", closed, 0);
+  steps.must(procStep, "mount", "proc", "/proc", "proc", closed | atime, 0);
 }
 
-export function mountSys(steps: Steps, { writable }: { writable: boolean }): void {
+export function mountSys(steps: Steps, { writable, atime }: { writable: boolean; atime: number }): void {
   makeDirectories(steps, "/sys");
-  steps.must("mount /sys", "mount", "sysfs", "/sys", "sysfs", closed | (writable ? 0 : MS.RDONLY), 0);
+  steps.must("mount /sys", "mount", "sysfs", "/sys", "sysfs", closed | atime | (writable ? 0 : MS.RDONLY), 0);
 }
 
 /**
@@ -58,13 +58,19 @@ export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () 
   steps.must(`protect ${directory}`, "mount", 0, directory, 0, MS.REMOUNT | MS.RDONLY | closed, "mode=755,size=64k");
 }
 
-export function fillDev(steps: Steps, { oneGroup }: { oneGroup: boolean }): void {
+export function mountSharedMemory(steps: Steps, path: string): void {
+  const options = "mode=1777,uid=0,gid=0,size=65536k,nr_inodes=65536";
+  steps.must("mount /dev/shm", "mount", "shm", path, "tmpfs", closed, options);
+}
+
+export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; shm: Call }): void {
   for (const name of ["pts", "shm", "mqueue"]) makeDirectories(steps, `/dev/${name}`);
   const ttyGroup = oneGroup ? "" : ",gid=5"; // Debian's, and everybody's
   const terminals = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
   steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);
-  steps.must("mount /dev/shm", "mount", "shm", "/dev/shm", "tmpfs", closed, "mode=1777,size=65536k");
-  steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", closed, 0);
+  const shared = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
+  mountSharedMemory(steps, "/dev/shm"); // in a sandbox of an earlier release, which has none
+  shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", closed, 0);
   steps.unless("ENODEV"); // a kernel without message queues
   for (const [name, target] of Object.entries(links)) {
     steps.must(`make /dev/${name}`, "symlinkat", target, AT_FDCWD, `/dev/${name}`);

@@ -22,6 +22,8 @@ if (import.meta.main) {
     Deno.writeTextFileSync(`${world.directory}/gosu/usr/bin/gosu`, "");
     match((await world.run(`echo daemon:x:1:1::/:/bin/sh >/etc/passwd; ${gives}`, again)).stderr, /su: can't set/);
     await showLayers(world, change);
+    await world.run("echo shared >/dev/shm/file", change);
+    equal((await world.run("httpd -p 80 && cat /dev/shm/file", { ...change, uid: 7, gid: 8 })).stdout, "shared\n");
     const ofMachine = { ...change, root: { kind: "machine" } } as const;
     deepEqual(await world.run(["/bin/sh", "-c", "echo ran >/tmp-x; cat /tmp-x; ls /home"], ofMachine), {
       exitCode: 2,

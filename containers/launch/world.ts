@@ -43,12 +43,14 @@ interface Surroundings {
   readonly taken: TakenFiles;
   /** All layers as one mount, where only the machine's root can make it. */
   readonly layers: Call | null;
+  /** The /dev/shm of the sandbox, as a detached mount. */
+  readonly shm: Call;
   /** Called as soon as there are terminals. */
   readonly connectStreams: () => void;
 }
 
 export function buildWorld(steps: Steps, spec: ContainerSpec, surroundings: Surroundings): void {
-  const { machine, taken, layers, connectStreams } = surroundings;
+  const { machine, taken, layers, shm, connectStreams } = surroundings;
   const hangUpAll = (files: readonly Taken[]) => files.forEach(({ file, tree }) => hangUp(steps, file, tree));
   const root = `${spec.directory}/merged`;
   steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
@@ -57,15 +59,15 @@ export function buildWorld(steps: Steps, spec: ContainerSpec, surroundings: Surr
   steps.must(`enter ${root}`, "chdir", root);
   const { leaveMachine } = enterRoot(steps, machine);
   if (spec.hasOwnUsers) becomeRoot(steps);
-  mountProc(steps);
-  if (taken.system.length === 0) mountSys(steps, { writable: spec.privileged });
+  mountProc(steps, machine.atime.proc);
+  if (taken.system.length === 0) mountSys(steps, { writable: spec.privileged, atime: machine.atime.sys });
   leaveMachine();
   hangUpAll(taken.system);
 
   fillCgroupDirectory(steps, spec, () => hangUpAll(taken.cgroups));
   if (!seesAllDevices(spec, machine)) mountDev(steps, spec, machine);
   hangUpAll(taken.devices);
-  fillDev(steps, { oneGroup: machine.hasOneId });
+  fillDev(steps, { oneGroup: machine.hasOneId, shm });
   if (!spec.stdin) reopenNullInput(steps);
   connectStreams();
   hangUpAll(taken.volumes);

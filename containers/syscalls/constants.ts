@@ -30,6 +30,8 @@ export const MS = {
   NODEV: 4,
   NOEXEC: 8,
   REMOUNT: 32,
+  NOATIME: 1024,
+  NODIRATIME: 2048,
   BIND: 4096,
   MOVE: 8192,
   REC: 16384,
@@ -65,11 +67,12 @@ export const CLONE = {
 export const SIGKILL = 9;
 export const SIGCHLD = 17;
 
-export const F = { SETFL: 4 } as const;
+export const F = { GETFD: 1, SETFL: 4, ADD_SEALS: 1033 } as const;
 
 export const PR = {
   SET_PDEATHSIG: 1,
   SET_DUMPABLE: 4,
+  SET_NAME: 15,
   SET_SECCOMP: 22,
   CAPBSET_DROP: 24,
   SET_NO_NEW_PRIVS: 38,

@@ -20,7 +20,8 @@ membarrier memfd_create memfd_secret mincore mkdir mkdirat mknod mknodat mlock m
 mq_getsetattr mq_notify mq_open mq_timedreceive mq_timedreceive_time64 mq_timedsend mq_timedsend_time64 mq_unlink
 mremap mseal msgctl msgget msgrcv msgsnd msync munlock munlockall munmap name_to_handle_at nanosleep newfstatat open
 openat openat2 pause pidfd_open pidfd_send_signal pipe pipe2 pkey_alloc pkey_free pkey_mprotect poll ppoll
-ppoll_time64 prctl pread64 preadv preadv2 prlimit64 process_mrelease pselect6 pselect6_time64 ptrace pwrite64 pwritev
+ppoll_time64 prctl pread64 preadv preadv2 prlimit64 process_mrelease process_vm_readv process_vm_writev pselect6
+pselect6_time64 ptrace pwrite64 pwritev
 pwritev2 read readahead readlink readlinkat readv recv recvfrom recvmmsg recvmmsg_time64 recvmsg remap_file_pages
 removexattr removexattrat rename renameat renameat2 restart_syscall rmdir rseq rt_sigaction rt_sigpending
 rt_sigprocmask rt_sigqueueinfo rt_sigreturn rt_sigsuspend rt_sigtimedwait rt_sigtimedwait_time64 rt_tgsigqueueinfo
@@ -56,7 +57,7 @@ const byCapability: Readonly<Record<string, string>> = {
   SYS_MODULE: "delete_module finit_module init_module",
   SYS_NICE: "get_mempolicy mbind set_mempolicy set_mempolicy_home_node",
   SYS_PACCT: "acct",
-  SYS_PTRACE: "kcmp pidfd_getfd process_madvise process_vm_readv process_vm_writev",
+  SYS_PTRACE: "kcmp pidfd_getfd process_madvise",
   SYS_RAWIO: "ioperm iopl",
   SYS_TIME: "clock_settime clock_settime64 settimeofday stime",
   SYS_TTY_CONFIG: "vhangup",

@@ -8,13 +8,20 @@ import { type Mount, RuntimeError } from "../types.ts";
 const propagations = { None: "private", HostToContainer: "slave", Bidirectional: "shared" } as const;
 
 /** The volumes of a container, and the files that every container of its pod has. @param shared the sandbox's directory */
-export async function mountsOf({ config, directory }: Place, shared: string, parts: MountParts): Promise<MountSpec[]> {
+export async function mountsOf(
+  { config, directory, sandbox }: Place,
+  shared: string,
+  parts: MountParts,
+): Promise<MountSpec[]> {
   const { disk } = parts;
   const mounts = await Promise.all(config.mounts.map((mount) => {
     const { image } = mount;
     return image === undefined ? volume(mount, disk) : imageVolume({ ...mount, image }, directory, parts);
   }));
   const taken = new Set(mounts.map(({ target }) => target));
+  if (sandbox.config?.isolation?.hostIpc === true && !taken.has("/dev/shm")) {
+    mounts.push(await volume({ hostPath: "/dev/shm", containerPath: "/dev/shm", readOnly: false }, disk));
+  }
   for (const name of ["hostname", "resolv.conf"]) {
     const source = `${shared}/${name}`;
     if (taken.has(`/etc/${name}`) || await disk.stat(source) === null) continue;

@@ -1,0 +1,40 @@
+/**
+ * Runs a program from a sealed memfd. A container can reach the executable of a process that enters it, through
+ * /proc/self/exe (CVE-2019-5736): that must not be a file of the host.
+ */
+import { AT_EMPTY_PATH, F, PR } from "../syscalls/constants.ts";
+import { bootProgram } from "../syscalls/executable.ts";
+import type { Processor } from "../syscalls/numbers.ts";
+import { words } from "../syscalls/program.ts";
+import type { Steps } from "../syscalls/steps.ts";
+
+const allowSealing = 2; // MFD_ALLOW_SEALING
+const allSeals = 15; // F_SEAL_SEAL, SHRINK, GROW and WRITE
+/** Stays open over the exec: that is how the list knows that it runs for the second time. */
+const sealedFd = 199;
+
+interface Launch {
+  readonly name: string;
+  readonly program: Uint8Array;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** The list goes on where a kernel forbids it (vm.memfd_noexec=2). */
+export function execSealed(steps: Steps, { name, program, env }: Launch): void {
+  const file = steps.may("memfd_create", name.slice(name.lastIndexOf("/") + 1), allowSealing);
+  steps.may("write", file, program, program.length);
+  steps.may("fcntl", file, F.ADD_SEALS, allSeals);
+  steps.may("dup3", file, sealedFd, 0);
+  steps.may("close", file);
+  const environment = words(...Object.entries(env).map(([key, value]) => `${key}=${value}`), 0);
+  steps.may("execveat", sealedFd, "", words(name, 0), environment, AT_EMPTY_PATH);
+}
+
+const bootPrograms: Partial<Record<Processor, Uint8Array>> = {};
+
+/** At the very start of a list: starts it again under a sealed copy of the boot program. */
+export function restartSealed(steps: Steps, processor: Processor, env: Launch["env"]): void {
+  const probe = steps.may("fcntl", sealedFd, F.GETFD);
+  execSealed(steps, { name: "sauropod-shim", program: bootPrograms[processor] ??= bootProgram(processor), env });
+  probe.next.zero = steps.may("prctl", PR.SET_NAME, "sauropod-shim", 0, 0, 0);
+}
