@@ -3,7 +3,7 @@
 /** The CRI log of one container instance is begun anew at this size; as many old ones are kept. Upstream's defaults. */
 export const maxLogFileBytes = 10 * 1024 * 1024;
 export const maxLogFiles = 5;
-/** A raw output file is emptied beyond this size; the container is stopped for the moment that takes. */
+/** A raw output file is emptied at this size. Meanwhile a container's shim waits; a plain process is paused. */
 export const maxRawOutputBytes = 8 * 1024 * 1024;
 /** Longer lines are written in parts, as containerd does. */
 export const maxLogLineBytes = 16 * 1024;
@@ -85,6 +85,9 @@ export const awaitedPollMs = 50;
 export const killWaitMs = 5_000;
 /** How often a node looks what it has left, and whether pods keep to their limits of the disk. Upstream's. */
 export const evictionPeriodMs = 10_000;
+/** In between, free space is checked as often as a writer of this speed could use it up, but no more often than this. */
+export const fastestWriteBytesPerMs = 1024 * 1024;
+export const minDiskCheckMs = 500;
 /** How long a condition of the node stays after it was last observed. Upstream's default. */
 export const pressureTransitionMs = 300_000;
 /** How long an evicted pod is waited for before the next may go, and how often is looked. Upstream's. */
@@ -115,6 +118,8 @@ export const startingStatusMs = 150;
 /** Waits between tries to write a status, to register the node, or to renew its lease. */
 export const apiRetryMs = 200;
 export const apiRetryMaxMs = 5_000;
+/** The longest pause after an unexpected exception in the sync of a pod. */
+export const syncBackoffMaxMs = 30_000;
 /** Pod workers that may wait for a lost API write: one per pod, so bounded by the pods. */
 export const maxStatusTries = 1_000_000;
 /** A heartbeat that is later than this, and than its period, is logged. */

@@ -8,6 +8,7 @@ import type { Clock, Disk, DiskSpace, Log, Random, Timers } from "../platform/mo
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
+import { whyUnreadable } from "./core/readable.ts";
 import { refuseResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
 import type { LifecycleTimings, ObservedPod } from "./core/types.ts";
@@ -215,7 +216,9 @@ export class NodeAgent {
     });
     const rejection = this.#isNew(pod) ? this.#refuse(pod) : null;
     this.#workers.set(worker.uid, worker);
+    const unreadable = whyUnreadable(pod);
     if (rejection !== null) worker.reject(rejection.reason, rejection.message);
+    else if (unreadable !== null) this.say(pod, "Warning", "FailedValidation", `cannot read the pod: ${unreadable}`);
     worker.poke();
     return worker;
   }
@@ -230,14 +233,16 @@ export class NodeAgent {
     for (const sandbox of await this.runtime.listPodSandboxes()) {
       if (this.#workers.has(sandbox.podUid)) continue;
       this.#context.log.info("removing what is left of a deleted pod", { pod: sandbox.name, uid: sandbox.podUid });
-      await removePod(sandbox.podUid, this.#context);
+      await removePod(sandbox.podUid, this.#context).catch((error) => {
+        this.warn("FailedKillPod", `cannot remove what is left of pod ${sandbox.namespace}/${sandbox.name}: ${error}`);
+      });
     }
   }
 
   /** Begins to bring volumes up to date, for each pod apart: one driver that hangs must not let others' tokens expire. */
   refreshVolumes(): void {
     const { volumes, nodeName, hostIP, allocatable, log } = this.#context;
-    for (const { pod, uid, apiUid } of this.#workers.values()) {
+    for (const { pod, uid, apiUid } of this.#readable()) {
       const ends = apiUid === null || isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
       if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;
       this.#refreshing.add(uid);
@@ -260,17 +265,31 @@ export class NodeAgent {
   }
 
   #refuse(pod: Readonly<PodObject>): Rejection | null {
-    return receivePod(pod, {
-      node: this.#keeper.node,
-      pressures: this.#eviction?.pressures ?? [],
-      others: this.#admitted(),
-      evict: (victim, failure) => void this.#workers.get(victim.metadata?.uid ?? "")?.evict(failure),
+    const unexpected = (why: unknown) => ({
+      reason: "UnexpectedAdmissionError",
+      message: `cannot read the pod: ${why}`,
     });
+    if (whyUnreadable(pod) !== null) return unexpected(whyUnreadable(pod));
+    try {
+      return receivePod(pod, {
+        node: this.#keeper.node,
+        pressures: this.#eviction?.pressures ?? [],
+        others: this.#admitted(),
+        evict: (victim, failure) => void this.#workers.get(victim.metadata?.uid ?? "")?.evict(failure),
+      });
+    } catch (error) {
+      return unexpected(error);
+    }
+  }
+
+  /** For what goes over all pods at once. */
+  #readable(): PodWorker[] {
+    return [...this.#workers.values()].filter(({ pod }) => whyUnreadable(pod) === null);
   }
 
   #evictable(): EvictablePod[] {
     const isRunning = ({ containers }: ObservedPod) => containers.some(({ state }) => state === "running");
-    const left = [...this.#workers.values()].filter(({ pod, observed }) =>
+    const left = this.#readable().filter(({ pod, observed }) =>
       !isPodTerminal(pod) && pod.metadata?.deletionTimestamp === undefined && isRunning(observed)
     );
     return left.map((worker) => ({
@@ -282,7 +301,11 @@ export class NodeAgent {
 
   /** What pods left that have ended goes first, then images that nobody uses. */
   async #reclaimDisk(isEnough: () => Promise<boolean>): Promise<void> {
-    for (const worker of [...this.#workers.values()]) await worker.clear();
+    for (const worker of [...this.#workers.values()]) {
+      await worker.clear().catch((error) => {
+        this.#context.log.warn("cannot remove what an ended pod left", { pod: worker.uid, error: String(error) });
+      });
+    }
     await this.#images?.reclaim(isEnough);
   }
 
@@ -305,7 +328,7 @@ export class NodeAgent {
 
   /** Pods that have a sandbox now. */
   running(): PodOnNode[] {
-    return [...this.#workers.values()].flatMap(({ pod, observed }) => {
+    return this.#readable().flatMap(({ pod, observed }) => {
       const sandbox = currentSandbox(observed);
       return sandbox === undefined ? [] : [{ pod, sandbox, containers: observed.containers }];
     });
@@ -330,6 +353,6 @@ export class NodeAgent {
   }
 
   #admitted(): Readonly<PodObject>[] {
-    return this.pods().filter((pod) => !isPodTerminal(pod));
+    return this.#readable().map(({ pod }) => pod).filter((pod) => !isPodTerminal(pod));
   }
 }

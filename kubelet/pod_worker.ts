@@ -52,6 +52,8 @@ export class PodWorker {
   #again = false;
   #stopped = false;
   #wake: Timer | null = null;
+  #failure = { atMs: -Infinity, pauseMs: 0 };
+  #retry: Timer | null = null;
   readonly #status: StatusWriter;
   #finished = false;
   #released: Promise<void> | null = null;
@@ -158,6 +160,7 @@ export class PodWorker {
   stop(): void {
     this.#stopped = true;
     this.#wake?.cancel();
+    this.#retry?.cancel();
     this.#status.stop();
     this.#prober.stop();
     this.#abort.abort(new Error("the kubelet stops"));
@@ -175,8 +178,12 @@ export class PodWorker {
         await this.#stepOnce();
       } while (this.#again && !this.#stopped);
     } catch (error) {
-      this.#node.log.error("pod step failed", { pod: this.uid, error: String(error) });
-      this.#wakeAfter(limits.apiRetryMaxMs);
+      this.#failed(error);
+      // A pod that cannot even be stepped must still be deletable.
+      if (!this.#finished && (this.#gone || this.#pod.metadata?.deletionTimestamp !== undefined)) {
+        this.#finished = true;
+        this.#task(() => this.#finish(!this.#gone), false);
+      }
     } finally {
       this.#stepping = false;
     }
@@ -279,11 +286,23 @@ export class PodWorker {
 
   /** @param poke step again afterwards */
   #task(work: () => Promise<void>, poke = true): void {
-    work().catch((error) => {
-      if (!this.#stopped) this.#node.log.warn("pod effect failed", { pod: this.uid, error: String(error) });
-    }).finally(() => {
+    work().then(() => {
       if (poke) this.poke();
-    });
+    }, (error) => this.#failed(error));
+  }
+
+  /** An exception that nothing expected: it concerns this pod alone, which is stepped again after a growing pause. */
+  #failed(error: unknown): void {
+    if (this.#stopped) return;
+    const { log, events, clock, timers } = this.#node;
+    const now = clock.monotonic();
+    const isRepeated = now - this.#failure.atMs < 2 * limits.syncBackoffMaxMs;
+    const pauseMs = isRepeated ? Math.min(2 * this.#failure.pauseMs, limits.syncBackoffMaxMs) : limits.apiRetryMs;
+    this.#failure = { atMs: now, pauseMs };
+    log.error("cannot sync a pod", { pod: this.uid, retryInMs: pauseMs, error: String(error) });
+    events.event(referenceTo(pods, this.#pod), "Warning", "FailedSync", `error syncing pod: ${error}`);
+    this.#retry?.cancel();
+    this.#retry = timers.schedule(pauseMs, () => this.poke());
   }
 
   #say(container: string, type: "Normal" | "Warning", reason: string, message: string): void {
@@ -346,9 +365,14 @@ export class PodWorker {
     const { id, graceSeconds, message } = effect;
     const { clock, runtime } = this.#node;
     const deadline = clock.monotonic() + graceSeconds * 1000;
-    if (message !== null) await this.#sayEnd({ ...effect, message });
-    // Even after a hook that took all the time, SIGTERM gets a moment.
-    await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
+    try {
+      if (message !== null) await this.#sayEnd({ ...effect, message });
+      // Even after a hook that took all the time, SIGTERM gets a moment.
+      await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
+    } catch (error) {
+      this.#memory.kills.delete(id); // so that the next step asks again
+      throw error;
+    }
   }
 
   async #prepareStop(effect: Extract<Effect, { kind: "prepareStop" }>): Promise<void> {

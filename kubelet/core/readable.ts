@@ -1,0 +1,34 @@
+import type { Pod } from "../../api/gen/types.ts";
+import { podLimits, podRequests } from "../../api/pods.ts";
+import { podQosClass } from "../../api/qos.ts";
+import { allContainers } from "./containers.ts";
+import { storageExcess } from "./eviction/storage_limits.ts";
+import { hostPortsOf } from "./isolation.ts";
+
+const known = new WeakMap<object, string | null>();
+
+/**
+ * Why the node cannot count with a pod; null: it can. Admission, eviction and statistics go over all pods at once, so one that
+ * was stored past validation must be left out of them, or it would fail them for every pod.
+ */
+export function whyUnreadable(pod: Readonly<Pod>): string | null {
+  let reason = known.get(pod);
+  if (reason === undefined) known.set(pod, reason = tryReading(pod));
+  return reason;
+}
+
+function tryReading(pod: Readonly<Pod>): string | null {
+  try {
+    podRequests(pod);
+    podLimits(pod);
+    podQosClass(pod);
+    hostPortsOf(pod);
+    storageExcess(pod, {
+      volumes: new Map(),
+      containers: allContainers(pod.spec).map(({ name }) => ({ name, bytes: 0 })),
+    });
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
