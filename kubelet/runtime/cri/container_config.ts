@@ -27,7 +27,7 @@ export function criContainer(config: ContainerConfig, place: ContainerPlace): Cr
   const { owner, sandbox, logPath } = place;
   return {
     metadata: { name, attempt },
-    image: { image },
+    image: { image, user_specified_image: image },
     command,
     args,
     working_dir: workingDir,
@@ -102,7 +102,7 @@ function criMount(mount: Mount): CriInput<"Mount"> {
 
 function signalOf(name: string): number {
   const known: Readonly<Record<string, number>> = signals;
-  const number = known[name.replace(/^SIG/, "")];
+  const number = known[name.replace("+", "PLUS").replace("-", "MINUS")];
   if (number !== undefined) return number;
   throw new RuntimeError("unsupported", `The container runtime interface has no signal ${name}`);
 }

@@ -140,7 +140,7 @@ const schema = {
     pinned: [8, "bool"],
   },
   ImageFilter: { image: [1, "ImageSpec"] },
-  ImageSpec: { image: [1, "string"] },
+  ImageSpec: { image: [1, "string"], user_specified_image: [18, "string"] },
   ImageStatusRequest: { image: [1, "ImageSpec"] },
   ImageStatusResponse: { image: [1, "Image"] },
   Int64Value: { value: [1, "int64"] },

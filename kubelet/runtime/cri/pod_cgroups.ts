@@ -24,13 +24,19 @@ export const noPodCgroups: PodCgroups = {
   remove: () => Promise.resolve(),
 };
 
-/** A runtime that leaves cgroups to systemd has them where systemd wants them, and limits containers alone. */
+/**
+ * The parent for a runtime with systemd's cgroup driver, which refuses anything but a slice. systemd makes it. All pods share
+ * one, because a slice that nobody stops stays until the next boot.
+ */
+export const systemdParent = "/sauropod.slice";
+
+/** With systemd's cgroup driver only containers are limited, not their pod as a whole. */
 export async function openPodCgroups(
   { cluster, node }: { readonly cluster: string; readonly node: string },
   client: CriClient,
   deps: { readonly disk: Disk; readonly timers: Timers; readonly log: Log },
 ): Promise<PodCgroups> {
-  if (await usesSystemd(client)) return noPodCgroups;
+  if (await usesSystemd(client)) return { ...noPodCgroups, parentOf: () => systemdParent };
   // Whoever runs there is the runtime's to end.
   const cgroups: Cgroups = await openCgroups({ ...deps, signal: () => Promise.resolve() });
   for (const note of cgroups.notes) deps.log.info(note);
