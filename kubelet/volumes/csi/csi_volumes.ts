@@ -51,14 +51,14 @@ export class CsiVolumes {
   /** @return where the volume is on the machine @throws VolumeError */
   async setUp(wanted: WantedVolume): Promise<string> {
     const { pod, name, spec: { csi: { driver, volumeHandle }, claimRef } } = wanted;
-    const publication = {
+    const publication = this.#deps.records.placed({
       podUid: pod.metadata?.uid ?? "",
       name,
       driver,
       volumeHandle,
       isInline: claimRef === undefined,
       isAttached: false,
-    };
+    });
     if (!this.#published.has(idOf(publication))) {
       await this.#turn(uniqueVolumeName(publication), () => this.#bring(wanted, publication)).catch(
         failing(name, "SetUp"),

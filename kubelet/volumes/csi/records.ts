@@ -12,11 +12,16 @@ export interface Publication {
   readonly volumeHandle: string;
   readonly isInline: boolean;
   readonly isAttached: boolean;
+  /**
+   * Before the name in its path. Drivers compare that part with the pod's spec, so it is "" unless an inline volume and a
+   * PersistentVolume of one pod have the same name. Absent in records up to 9da5d0b: `inline~` for inline volumes.
+   */
+  readonly prefix?: string;
 }
 
 /** Below the worker's directory for drivers, as upstream names them: some drivers read these paths. */
-export function pathsOf({ podUid, name, driver, volumeHandle, isInline }: Publication) {
-  const home = `/pods/${podUid}/volumes/kubernetes.io~csi/${isInline ? "inline~" : ""}${name}`;
+export function pathsOf({ podUid, name, driver, volumeHandle, isInline, prefix }: Publication) {
+  const home = `/pods/${podUid}/volumes/kubernetes.io~csi/${prefix ?? (isInline ? "inline~" : "")}${name}`;
   return {
     home,
     target: `${home}/mount`,
@@ -56,6 +61,14 @@ export class Records {
 
   all(): Publication[] {
     return [...this.#byId.values()];
+  }
+
+  /** `publication` with the path that it has been given, or a free one. */
+  placed(publication: Publication): Publication {
+    const known = this.#byId.get(idOf(publication));
+    if (known !== undefined) return known.prefix === undefined ? publication : { ...publication, prefix: known.prefix };
+    const isTaken = this.#byId.has(idOf({ ...publication, isInline: !publication.isInline }));
+    return { ...publication, prefix: isTaken ? "other~" : "" };
   }
 
   async add(publication: Publication): Promise<void> {
