@@ -6,11 +6,12 @@ import { createDelegatedAuth, createInformer, type Informer, type RestClient } f
 import type { Certificates, Component, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import type { NodeDescription } from "./core/node.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
+import { whyUnreadable } from "./core/readable.ts";
 import type { LifecycleTimings } from "./core/types.ts";
 import { type ConnectCsi, openCsi } from "./volumes/csi/mod.ts";
 import type { EvictionConfig } from "./eviction/eviction_manager.ts";
 import { measureStorage } from "./eviction/pod_storage.ts";
-import { readSignals } from "./eviction/signals.ts";
+import { defaultPidsLimit, readSignals } from "./eviction/signals.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { allocatableOf, readHostFacts } from "./host_facts.ts";
 import * as limits from "./limits.ts";
@@ -55,7 +56,7 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly clusterDns?: readonly string[];
   /** Default: `cluster.local`. */
   readonly clusterDomain?: string;
-  /** Processes that one pod may have, where it is isolated; absent: no bound. */
+  /** Processes that one pod may have, where it is isolated; absent: a quarter of the host's. */
   readonly podPidsLimit?: number;
   /** All files belong to one user, whom containers know by any name: volumes are given to nobody. */
   readonly hasOneUser?: boolean;
@@ -121,8 +122,10 @@ class Kubelet {
     const runtime = await openRuntime(this.#config, this.#deps);
     await runtime.start();
     this.#closers.push(() => runtime.stop());
-    const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local", podPidsLimit } = this.#config;
+    const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local" } = this.#config;
     const { isolates, mounts } = runtime;
+    const podPidsLimit = this.#config.podPidsLimit ??
+      (isolates ? await defaultPidsLimit(disk, dataDirectory) : undefined);
     const hasOwners = isolates && this.#config.hasOneUser !== true;
     const agents: NodeAgent[] = [];
     const { connectCsi, certificates } = this.#deps;
@@ -135,16 +138,11 @@ class Kubelet {
       say: (...event) => agents[0]?.say(...event),
     });
     this.#closers.push(() => csi?.stop());
+    const warn = (pod: Readonly<Pod>, reason: string, text: string) => agents[0]?.say(pod, "Warning", reason, text);
     const podCertificates = certificates &&
-      new PodCertificates({
-        client,
-        clock,
-        timers,
-        certificates,
-        warn: (pod, ...what) => agents[0]?.say(pod, "Warning", ...what),
-      });
+      new PodCertificates({ client, clock, timers, certificates, warn });
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates })
+      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const server = await network.http.serve({
@@ -324,7 +322,9 @@ export function podHandlers(agentOf: (pod: Readonly<PodObject>) => NodeAgent | u
   function changed(pod: Readonly<PodObject>): void {
     const agent = agentOf(pod);
     if (agent === undefined) return;
-    if (agent.runtime instanceof HollowRuntime && !isMirrorPod(pod)) agent.runtime.restore(pod);
+    if (agent.runtime instanceof HollowRuntime && !isMirrorPod(pod) && whyUnreadable(pod) === null) {
+      agent.runtime.restore(pod);
+    }
     agent.podChanged(pod);
   }
   return {

@@ -3,6 +3,7 @@ import { errorName } from "../syscalls/errors.ts";
 import { bootProgram, listAddress, maxListBytes } from "../syscalls/executable.ts";
 import type { Processor } from "../syscalls/numbers.ts";
 import { type Call, encode } from "../syscalls/program.ts";
+import { failedStepCode } from "../syscalls/steps.ts";
 import {
   type ChildProcess,
   type Disk,
@@ -54,18 +55,31 @@ export class Lists {
     const path = `${directory}/list`;
     await disk.remove(path); // a process that was started from it still reads it: that file must not change
     const file = await disk.open(path, { create: true });
-    await file.writeAt(0, bytes);
-    file.close();
+    await file.writeAt(0, bytes).finally(() => file.close());
     return await this.#spawn(program, directory, options);
   }
 
   /** Carries the list out to its end, in a directory that goes with it. @throws {LaunchError} */
   async carryOut(list: readonly Call[]): Promise<void> {
-    const directory = this.newDirectory();
-    const child = await this.start(list, directory);
-    await Promise.all([child.stdout.cancel(), child.stderr.cancel(), child.exited]);
-    const { failure } = await this.finish(directory);
-    if (failure !== null) throw failure;
+    try {
+      await this.#carryOutIn(list, this.newDirectory());
+    } catch (error) {
+      if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
+      // The container that has filled the disk must still be killed, and its network and mounts removed.
+      await this.#carryOutIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
+    }
+  }
+
+  async #carryOutIn(list: readonly Call[], directory: string): Promise<void> {
+    try {
+      const child = await this.start(list, directory);
+      const [{ code }] = await Promise.all([child.exited, child.stdout.cancel(), child.stderr.cancel()]);
+      const { failure } = await this.state(directory);
+      if (failure !== null) throw failure;
+      if (code === failedStepCode) throw new DiskError("noSpace", `Cannot write ${directory}/state`);
+    } finally {
+      await this.#platform.disk.remove(directory, { recursive: true });
+    }
   }
 
   newDirectory(): string {

@@ -11,6 +11,8 @@ export interface MachineMounter {
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
   /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
   share(directory: string): Promise<void>;
+  /** Whether mounts propagate from the mount that `path` lies on: it is shared, or the slave of one that is. */
+  isShared(path: string): Promise<boolean>;
   /** Where something is mounted at or below `directory`, the deepest first. */
   below(directory: string): Promise<string[]>;
   /** Detaches it at once, though files of it may still be open. What is not mounted is not an error. */
@@ -27,11 +29,7 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
     },
     async share(directory) {
       const lines = fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n");
-      const around = lines.filter((line) =>
-        line !== "" && `${directory}/`.startsWith(mountPoint(line).replace(/\/?$/, "/"))
-      );
-      const nearest = around.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";
-      if (/ shared:\d/.test(nearest)) return;
+      if (/ shared:\d/.test(mountOf(lines, directory))) return;
       // What is mounted there already would stay hidden under the new mount, where nobody could remove it.
       if (lines.some((line) => mountPoint(line).startsWith(`${directory}/`))) {
         throw new Error(`Cannot share ${directory} with a container while volumes are mounted in it`);
@@ -40,6 +38,11 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       steps.must(`mount ${directory} on itself`, "mount", directory, directory, 0, MS.BIND, 0);
       steps.must(`share ${directory}`, "mount", 0, directory, 0, MS.SHARED, 0);
       await lists.carryOut(steps.finish());
+    },
+    async isShared(path) {
+      return / (shared|master):\d/.test(
+        mountOf(fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n"), path),
+      );
     },
     async below(directory) {
       return mountsBelow(fromUtf8(await disk.readFile("/proc/self/mountinfo")), directory);
@@ -51,4 +54,10 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       await lists.carryOut(steps.finish());
     },
   };
+}
+
+/** The line of mountinfo for the mount that `path` lies on. */
+function mountOf(lines: readonly string[], path: string): string {
+  const around = lines.filter((line) => line !== "" && `${path}/`.startsWith(mountPoint(line).replace(/\/?$/, "/")));
+  return around.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";
 }

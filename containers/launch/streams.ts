@@ -7,6 +7,7 @@ import { AT_FDCWD, O, S } from "../syscalls/constants.ts";
 import { type Call, valueAt } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { socketPair } from "./files.ts";
+import { OutputLimit } from "./output_limit.ts";
 import { openTerminal, receiveTerminal, sendTerminal, showConsole, takeTerminal, terminalFd } from "./terminal.ts";
 import type { ContainerSpec } from "./types.ts";
 import type { Owners } from "./users.ts";
@@ -47,7 +48,7 @@ function openInput(steps: Steps, { directory }: ContainerSpec): Input {
 }
 
 function openOutput(steps: Steps, name: string): Call {
-  return steps.must(`open ${name}`, "openat", AT_FDCWD, name, O.WRONLY | O.CREAT | O.APPEND | O.CLOEXEC, 0o600);
+  return steps.must(`open ${name}`, "openat", AT_FDCWD, name, O.RDWR | O.CREAT | O.APPEND | O.CLOEXEC, 0o600);
 }
 
 function pipeStreams(steps: Steps, spec: ContainerSpec, owners: Owners, input: Input | null): Streams {
@@ -60,6 +61,7 @@ function pipeStreams(steps: Steps, spec: ContainerSpec, owners: Owners, input: I
     steps.may("fchown", valueAt(ends, 4), uid, gid); // who is not root opens /dev/stdout, too
     return { fd: index + 1, file, reader: valueAt(ends, 0), writer: valueAt(ends, 4) };
   });
+  const limit = new OutputLimit(spec.maxOutputBytes);
   let copies: Call[] = [];
   return {
     connect(steps) {
@@ -69,7 +71,7 @@ function pipeStreams(steps: Steps, spec: ContainerSpec, owners: Owners, input: I
     copy(steps) {
       for (const { writer } of outputs) steps.may("close", writer);
       copies = outputs.map(({ reader, file }) => {
-        return steps.thread("copy output", () => steps.relay(reader, file, { lossy: true }));
+        return steps.thread("copy output", () => limit.copy(steps, reader, file));
       });
       if (input === null) return;
       steps.may("close", input.reader);
@@ -79,14 +81,16 @@ function pipeStreams(steps: Steps, spec: ContainerSpec, owners: Owners, input: I
       });
     },
     finish(steps) {
+      limit.admitRest(steps);
       for (const copy of copies) steps.join(copy, lastOutputSeconds);
     },
   };
 }
 
-function terminalStreams(steps: Steps, { uid }: ContainerSpec, input: Input | null): Streams {
+function terminalStreams(steps: Steps, { uid, maxOutputBytes }: ContainerSpec, input: Input | null): Streams {
   const file = openOutput(steps, "stdout");
   const [here, there] = socketPair(steps);
+  const limit = new OutputLimit(maxOutputBytes);
   let copy: Call | null = null;
   return {
     connect(steps) {
@@ -100,10 +104,11 @@ function terminalStreams(steps: Steps, { uid }: ContainerSpec, input: Input | nu
       steps.may("close", there);
       receiveTerminal(steps, here);
       steps.may("close", here);
-      copy = steps.thread("copy output", () => steps.relay(terminalFd, file, { lossy: true }));
+      copy = steps.thread("copy output", () => limit.copy(steps, terminalFd, file));
       if (input !== null) steps.thread("copy input", () => steps.relay(input.reader, terminalFd));
     },
     finish(steps) {
+      limit.admitRest(steps);
       if (copy !== null) steps.join(copy, lastOutputSeconds);
     },
   };

@@ -136,6 +136,11 @@ export interface ContainerSpec extends ProgramSpec {
   readonly terminal: boolean;
   /** Its input stays open, for whoever attaches. */
   readonly stdin: boolean;
+  /**
+   * The files `stdout` and `stderr` stop growing once they have this size, until their reader truncates them. Absent: no
+   * limit.
+   */
+  readonly maxOutputBytes?: number;
   /** It is killed, and its cgroups are removed, when the launcher's process ends. */
   readonly endsWithLauncher?: boolean;
   readonly marks: Readonly<Record<string, string>>;

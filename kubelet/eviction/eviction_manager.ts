@@ -12,6 +12,7 @@ import {
   signals,
   type Starved,
   type Threshold,
+  thresholdAmount,
 } from "../core/eviction/thresholds.ts";
 import type { PodFailure } from "../core/types.ts";
 import * as limits from "../limits.ts";
@@ -62,6 +63,8 @@ export class EvictionManager {
   readonly #seenAtMs = new Map<Pressure, number>();
   #pressures: readonly Pressure[] = [];
   #timer: Timer | null = null;
+  #diskLastsMs = Infinity;
+  #isDiskShort = false;
   #stopped = false;
 
   constructor(config: EvictionConfig, deps: EvictionDeps) {
@@ -84,11 +87,33 @@ export class EvictionManager {
     return this.#pressures;
   }
 
-  #schedule(): void {
+  /** @param dueAtMs of the next full look; monotonic */
+  #schedule(dueAtMs = this.#deps.clock.monotonic() + limits.evictionPeriodMs): void {
     if (this.#stopped) return;
-    this.#timer = this.#deps.timers.schedule(limits.evictionPeriodMs, () => {
-      void this.#look().catch((error) => this.#warn(error)).finally(() => this.#schedule());
+    const { clock, timers } = this.#deps;
+    const delayMs = Math.min(this.#diskLastsMs, dueAtMs - clock.monotonic());
+    this.#timer = timers.schedule(Math.max(0, delayMs), () => {
+      const wasShort = this.#isDiskShort;
+      const look = async () => {
+        if (clock.monotonic() < dueAtMs) {
+          await this.#observe();
+          if (wasShort || !this.#isDiskShort) return dueAtMs;
+        }
+        await this.#look();
+        return undefined;
+      };
+      void look().catch((error) => this.#warn(error)).then((next) => this.#schedule(next ?? undefined));
     });
+  }
+
+  /** A fast writer could fill the disk, which the store's log shares, between two looks: a fuller disk is checked sooner. */
+  #noteDisk(observations: Observations): void {
+    const threshold = this.#config.thresholds.find(({ signal }) => signal === "nodefs.available");
+    const disk = observations.get("nodefs.available");
+    if (threshold === undefined || disk === undefined) return;
+    const spareBytes = disk.available - thresholdAmount(threshold, disk);
+    this.#isDiskShort = spareBytes < 0;
+    this.#diskLastsMs = Math.max(limits.minDiskCheckMs, spareBytes / limits.fastestWriteBytesPerMs);
   }
 
   #warn(error: unknown): void {
@@ -99,6 +124,7 @@ export class EvictionManager {
     const { observe, clock, onPressures } = this.#deps;
     const { thresholds, transitionMs } = this.#config;
     const observations = await observe();
+    this.#noteDisk(observations);
     const met = crossed(thresholds, observations);
     const pressures = pressuresOf(met, this.#seenAtMs, clock.monotonic(), transitionMs);
     if (pressures.join() !== this.#pressures.join()) {
@@ -127,7 +153,7 @@ export class EvictionManager {
   async #enforceLimits(): Promise<boolean> {
     let any = false;
     for (const { pod, evict } of this.#candidates()) {
-      const storage = await this.#deps.storageOf(pod);
+      const storage = await this.#deps.storageOf(pod).catch((error) => void this.#warn(error)) ?? null;
       const message = storage === null ? null : storageExcess(pod, storage);
       if (message !== null && evict({ reason, message, graceSeconds })) any = true;
     }

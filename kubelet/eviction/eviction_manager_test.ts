@@ -158,3 +158,16 @@ Deno.test("EvictionManager ends a pod that outgrows its limit of the disk, thoug
   assert.equal(pods[1]?.message, 'Usage of EmptyDir volume "v" exceeds the limit "1k". ');
   assert.deepEqual(machine.conditions, []);
 });
+
+Deno.test("EvictionManager notices a disk that fills up within a second, not at its next full look", async () => {
+  const machine = new Machine();
+  const manager = machine.manager([podOf("writer", mebi, { diskBytes: 45 * mebi })]);
+  await machine.world.complete((async () => {
+    await manager.start();
+    await machine.platform.timers.sleep(2_000);
+    machine.diskFree = 5 * mebi;
+    await machine.platform.timers.sleep(1_000);
+    manager.stop();
+  })());
+  assert.deepEqual(machine.evicted(), ["writer"]);
+});

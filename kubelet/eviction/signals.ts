@@ -42,3 +42,9 @@ function ofDisk({ totalBytes, freeBytes, totalFiles, freeFiles }: DiskSpace): [S
       : [["nodefs.inodesFree", files], ["imagefs.inodesFree", files]] as [Signal, Observation][]),
   ];
 }
+
+/** A fork bomb must leave process ids for the cluster and the host's other programs. */
+export async function defaultPidsLimit(disk: Disk, storage: string): Promise<number | undefined> {
+  const capacity = (await readSignals(disk, storage)).get("pid.available")?.capacity;
+  return capacity === undefined ? undefined : Math.floor(capacity / 4);
+}

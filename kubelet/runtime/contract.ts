@@ -66,6 +66,12 @@ export function runtimeContract(name: string, make: () => Promise<RuntimeUnderTe
     assert.deepEqual(await runtime.listPodSandboxes(uid), []);
   });
 
+  contract("a sandbox may be stopped by several callers at once", async ({ runtime }) => {
+    const { id } = await runtime.runPodSandbox(sandboxConfig());
+    await Promise.all([1, 2, 3, 4].map(() => runtime.stopPodSandbox(id)));
+    assert.equal((await runtime.listPodSandboxes(uid))[0]?.state, "notReady");
+  });
+
   contract("hostNetwork uses the node's address and does not free it", async ({ runtime }) => {
     const first = await runtime.runPodSandbox(sandboxConfig({ hostNetwork: true }));
     await runtime.removePodSandbox(first.id);

@@ -1,3 +1,4 @@
+import { fromUtf8 } from "../../base/bytes.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import type { Disk, FileInfo } from "../../platform/mod.ts";
 
@@ -47,4 +48,16 @@ async function isOfGroup(disk: Disk, path: string, gid: number): Promise<boolean
   if (info === null || info.gid !== gid) return false;
   const needed = neededMode(info, false);
   return (info.mode & needed) === needed;
+}
+
+/** What to add to the message of a chown that failed for an id which a rootless cluster does not have; "" for others. */
+export async function idsHint(disk: Disk, message: string): Promise<string> {
+  if (!/set the owner of .*(invalid argument|EINVAL)/i.test(message)) return "";
+  const rangesIn = async (name: string) => {
+    const lines = fromUtf8(await disk.readFile(`/proc/self/${name}`)).trim().split("\n");
+    const ranges = lines.map((line) => line.trim().split(/\s+/).map(Number));
+    return `0 to ${Math.max(...ranges.map(([first = 0, , count = 1]) => first + count - 1))}`;
+  };
+  return `. This rootless cluster has the user ids ${await rangesIn("uid_map")} and the group ids ` +
+    `${await rangesIn("gid_map")}: choose runAsUser and fsGroup among them, or widen /etc/subuid and /etc/subgid`;
 }

@@ -4,17 +4,20 @@ import { integerValue, parseInteger } from "../../api/quantity.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
+import { allContainers } from "../core/containers.ts";
 import { onMachine } from "../core/csi_paths.ts";
 import type { NodeCsi } from "./csi/mod.ts";
 import { inlineVolume, type WantedVolume } from "./csi/publish.ts";
 import { createDiskMeter } from "../disk_meter.ts";
+import { resolveLinks } from "../files.ts";
 import * as limits from "../limits.ts";
 import type { MachineMounts } from "../runtime/machine_types.ts";
+import { varLogOf } from "../runtime/pod_logs.ts";
 import { createTurns } from "../turns.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
-import { giveToGroup, giveToPod } from "./ownership.ts";
+import { giveToGroup, giveToPod, idsHint } from "./ownership.ts";
 import type { PodCertificates } from "./pod_certificates.ts";
 import { filesOf } from "./sources.ts";
 import { resolveSubPath } from "./sub_path.ts";
@@ -29,6 +32,8 @@ export interface VolumesDeps {
   readonly mounts?: MachineMounts | undefined;
   /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
   readonly hasOwners: boolean;
+  /** A Warning event of the pod. */
+  readonly warn?: (pod: Readonly<Pod>, reason: string, message: string) => void;
   readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
 }
@@ -65,6 +70,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (volume.emptyDir !== undefined) {
       const inMemory = volume.emptyDir.medium === "Memory";
       await makeEmpty(directory, inMemory ? memorySize(pod, volume.emptyDir.sizeLimit, context) : null, group);
+      // Mounts propagate only below a shared mount, which the host's disk is only under systemd.
+      if (propagates(pod, volume.name)) await mounts?.share(directory);
       return { kind: "path", path: directory, readOnly: false };
     }
     const { configMap, secret, downwardAPI, projected } = volume;
@@ -135,6 +142,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   /** What a driver's pod mounts below the worker's directory must reach the machine, and other pods from there. */
   async function ofHost(name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
+    const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
+    if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
     const path = csi === undefined ? source.path : onMachine(source.path, csi.root);
     if (csi !== undefined && path !== source.path) await turn(csi.root, async () => await mounts?.share(csi.root));
     return await onHost(name, { ...source, path });
@@ -170,15 +179,30 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     let failure: VolumeError | undefined;
     for (const volume of pod.spec?.volumes ?? []) {
       try {
-        found.set(volume.name, await ready(pod, volume, context));
+        const made = await ready(pod, volume, context);
+        found.set(volume.name, made);
+        if (made.kind === "path" && !known.has(pod.metadata?.uid ?? "")) {
+          await checkPropagation(pod, volume.name, made.path);
+        }
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);
-        failure ??= error instanceof VolumeError ? error : new VolumeError(volume.name, message, { cause: error });
+        failure ??= error instanceof VolumeError
+          ? error
+          : new VolumeError(volume.name, message + await idsHint(disk, message), { cause: error });
       }
     }
     if (failure !== undefined) throw failure;
     known.set(pod.metadata?.uid ?? "", { at: clock.monotonic(), marks: marksOf(pod), volumes: found });
     return found;
+  }
+
+  /** The mounts of the host are not the kubelet's to change. */
+  async function checkPropagation(pod: Readonly<Pod>, name: string, path: string): Promise<void> {
+    if (mounts?.isShared === undefined || !propagates(pod, name)) return;
+    if (await mounts.isShared(await resolveLinks(disk, path) ?? path)) return;
+    const message = `mountPropagation of volume "${name}" has no effect: ${path} is not on a shared mount. ` +
+      "As root, mount --make-rshared / changes that; an emptyDir always propagates";
+    deps.warn?.(pod, "MountPropagationIgnored", message);
   }
 
   async function unmount(podUid: string): Promise<void> {
@@ -217,6 +241,12 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       await disk.remove(directoryOf(podUid), { recursive: true });
     },
   };
+}
+
+function propagates(pod: Readonly<Pod>, volume: string): boolean {
+  return allContainers(pod.spec).some(({ volumeMounts = [] }) =>
+    volumeMounts.some(({ name, mountPropagation = "None" }) => name === volume && mountPropagation !== "None")
+  );
 }
 
 /** Files may show them; and to change one is the known way to have a changed ConfigMap mounted at once. */

@@ -286,3 +286,26 @@ Deno.test("volumes are due at once when their pod gets another annotation", () =
       true,
     ]);
   }));
+
+Deno.test("a hostPath of /var/log, or of its pods and containers, is the worker's own; other logs are the host's", () =>
+  withVolumes({}, { inMemory: false }, async ({ setUp }) => {
+    const paths = ["/var/log", "/var/log/pods/", "/var/log/containers", "/var/log/journal", "/var/log/podsy"];
+    const found = await setUp(podOf(paths.map((path, index) => ({ name: `v${index}`, hostPath: { path } }))));
+    assert.deepEqual(
+      [...found.values()].map((volume) => volume.kind === "path" && volume.path),
+      ["/k/var-log", "/k/var-log/pods/", "/k/var-log/containers", "/var/log/journal", "/var/log/podsy"],
+    );
+  }));
+
+Deno.test("an emptyDir becomes a shared mount when a container asks for propagation", () =>
+  withVolumes({}, { inMemory: true }, async ({ setUp, mounts }) => {
+    const shared: string[] = [];
+    mounts.share = async (directory) => void shared.push(directory);
+    const volumeMounts = [{ name: "a", mountPath: "/a", mountPropagation: "Bidirectional" }, {
+      name: "b",
+      mountPath: "/b",
+    }];
+    const volumes = ["a", "b"].map((name) => ({ name, emptyDir: {} }));
+    await setUp(podOf(volumes, { containers: [{ name: "c", volumeMounts }] }));
+    assert.deepEqual(shared, [`${root}/a`]);
+  }));

@@ -13,6 +13,7 @@ import {
 import { utf8 } from "../../../base/bytes.ts";
 import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
+import * as limits from "../../limits.ts";
 import type { ContainerEnd, ContainerProcess, Driver, Handle, Place, SandboxRecord } from "../local/driver.ts";
 import { identify, isAlive, type ProcessId } from "../local/proc.ts";
 import { LocalRuntime } from "../local/runtime.ts";
@@ -237,9 +238,10 @@ class ContainerDriver implements Driver {
         devices: await devicesOf(place, this.#deps),
         terminal: config.tty,
         stdin: config.stdin,
+        maxOutputBytes: limits.maxRawOutputBytes,
         marks: { ...this.#marks(sandbox.id), SAUROPOD_CONTAINER_ID: place.id },
       });
-      const process = { ...await identify(disk, shimPid), first: pid };
+      const process = { ...await identify(disk, shimPid), first: pid, boundsOutput: true };
       return this.#handle(place, process, ended.then(() => killedCode), group, { ...program, image });
     } catch (error) {
       await group.kill();
@@ -344,7 +346,7 @@ class ContainerDriver implements Driver {
         // A program that only lost a child to it goes on, and ends as it likes.
         const isOutOfMemory = exitCode === killedCode && await group.oomKills() > 0;
         if (isOutOfMemory) return { exitCode, reason: "OOMKilled" };
-        const cause = hasOneUser && exitCode !== 0 ? await oneUserProblem(program.image, disk) : null;
+        const cause = hasOneUser && exitCode !== 0 ? await oneUserProblem(program.image, place.directory, disk) : null;
         return { exitCode, ...(cause === null ? {} : { cause }) };
       },
       sweep: () => group.kill(),

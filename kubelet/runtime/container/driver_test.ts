@@ -11,7 +11,7 @@ import {
 import { makeBusyboxRoot } from "../../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
 import { createDenoPlatform, loadArchives } from "../../../platform/deno/mod.ts";
-import { runtimeContract, sandboxConfig } from "../contract.ts";
+import { containerConfig, runtimeContract, sandboxConfig } from "../contract.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import { createContainerRuntime } from "./driver.ts";
 
@@ -91,6 +91,38 @@ inOwnNetwork(import.meta.url, () => {
     const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
     await makeBusyboxRoot(`${directory}/busybox`);
     return { ...await make(directory), ...under };
+  });
+
+  Deno.test("a container's log is in the worker's /var/log while it exists; what it writes to /etc counts", async () => {
+    const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
+    await makeBusyboxRoot(`${directory}/busybox`);
+    const { runtime, cleanUp } = await make(directory);
+    const logs = `${directory}/node/var-log`;
+    const list = (name: string) => [...Deno.readDirSync(`${logs}/${name}`)].map((entry) => entry.name);
+    try {
+      await runtime.start();
+      const ended = Promise.withResolvers<string>();
+      runtime.onChange = ended.resolve;
+      const sandbox = await runtime.runPodSandbox(sandboxConfig({ name: "p".repeat(253) }));
+      const command = ["sh", "-c", "echo said; head -c 1000000 /dev/zero >/etc/hostname"];
+      const id = await runtime.createContainer(sandbox.id, containerConfig(under, { command }));
+      await runtime.startContainer(id);
+      await ended.promise;
+      const [link = ""] = list("containers");
+      assert.match(link, new RegExp(`^p+_${sandbox.namespace}_main-${id}\\.log$`));
+      assert.match(await Deno.readTextFile(`${logs}/containers/${link}`), / stdout F said\n$/);
+      assert.match(
+        await Deno.realPath(`${logs}/containers/${link}`),
+        new RegExp(`/pods/.*_${sandbox.podUid}/main/0.log$`),
+      );
+      const [storage] = await runtime.containerStorage(sandbox.podUid);
+      assert.ok((storage?.writableBytes ?? 0) >= 1_000_000);
+      await runtime.removePodSandbox(sandbox.id);
+      assert.deepEqual([list("containers"), list("pods")], [[], []]);
+    } finally {
+      await runtime.stop();
+      await cleanUp();
+    }
   });
 
   Deno.test("a pod has the address that plug-ins gave it, and a new sandbox once they find a fault", async () => {

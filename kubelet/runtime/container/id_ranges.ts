@@ -1,6 +1,7 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { UserMapping } from "../../../containers/mod.ts";
 import type { Disk } from "../../../platform/mod.ts";
+import { readEnd } from "../../files.ts";
 import { RuntimeError } from "../types.ts";
 import type { Found } from "./images.ts";
 
@@ -50,14 +51,26 @@ const stepsDown = ["gosu", "su-exec"].flatMap((name) => {
   return ["usr/local/bin", "usr/bin", "usr/sbin", "sbin", "bin"].map((directory) => `${directory}/${name}`);
 });
 
-/** Why a container that began as root may have failed where there is one user, and the way out; null: not for that. */
-export async function oneUserProblem({ root }: Found, disk: Pick<Disk, "inspect">): Promise<string | null> {
+const moreIds = "give the cluster more (apt install uidmap, a line in /etc/subuid and /etc/subgid, stop and start)";
+
+/**
+ * Why a container that began as root may have failed where there is one user, and the remedy; null: not for that.
+ * @param directory the container's, with its raw output
+ */
+export async function oneUserProblem({ root }: Found, directory: string, disk: Disk): Promise<string | null> {
+  const tails = await Promise.all(["stdout", "stderr"].map((name) => readEnd(disk, `${directory}/${name}`, 4096)));
+  const output = tails.map((bytes) => fromUtf8(bytes)).join("\n");
+  if (/^E: set(groups|e[ug]id) \d+ failed/m.test(output)) {
+    return `apt switches to the user _apt, and this cluster has one user: add -o APT::Sandbox::User=root, or ${moreIds}`;
+  }
+  const because = (how: string) =>
+    `its image steps down from root by ${how}, and this cluster has one user: set runAsUser, or ${moreIds}`;
+  // Every Debian has setpriv: only the container's output tells whether it was used.
+  if (/setpriv: setres[ug]id failed/.test(output)) return because("setpriv");
   for (const layer of root.kind === "layers" ? root.lower : []) {
     for (const path of stepsDown) {
       if (await disk.inspect(`${layer}/${path}`).catch(() => null) === null) continue;
-      const program = path.slice(path.lastIndexOf("/") + 1);
-      return `its image steps down from root by ${program}, and this cluster has one user: set runAsUser, ` +
-        "or give the cluster more (apt install uidmap, a line in /etc/subuid and /etc/subgid, stop and start)";
+      return because(path.slice(path.lastIndexOf("/") + 1));
     }
   }
   return null;

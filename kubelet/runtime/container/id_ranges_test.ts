@@ -1,4 +1,6 @@
 import { deepEqual, equal, match, throws } from "node:assert/strict";
+import { utf8 } from "../../../base/bytes.ts";
+import { createWorld } from "../../../platform/sim/mod.ts";
 import type { Found } from "./images.ts";
 import { oneUserProblem, sameIds, usersOf } from "./id_ranges.ts";
 
@@ -16,10 +18,19 @@ Deno.test("usersOf() gives pods of root's clusters ids that no other has", async
   deepEqual([await firstOf("10.64.1.2"), await firstOf("10.64.1.3")], [258 * 65_536, 259 * 65_536]);
 });
 
-Deno.test("oneUserProblem() names the program by which an image steps down, and the way out", async () => {
+Deno.test("oneUserProblem() knows gosu by the image, and setpriv and apt by the container's output", async () => {
+  const world = createWorld({ seed: 1 });
+  const { disk } = world.host("node").platform;
   const image = (...lower: string[]) => ({ root: { kind: "layers", lower } }) as unknown as Found;
-  const file = { kind: "file", size: 1, mode: 0o755, uid: 0, gid: 0 } as const;
-  const disk = { inspect: (path: string) => Promise.resolve(path === "/l/2/usr/local/bin/gosu" ? file : null) };
-  match(await oneUserProblem(image("/l/1", "/l/2"), disk) ?? "", /steps down from root by gosu.*runAsUser.*uidmap/);
-  equal(await oneUserProblem(image("/l/1"), disk), null);
+  const write = (path: string, text: string) => disk.writeFileAtomic(path, utf8(text));
+  await world.complete((async () => {
+    for (const path of ["/c", "/l/2/usr/local/bin"]) await disk.mkdir(path);
+    await write("/l/2/usr/local/bin/gosu", "");
+    match(await oneUserProblem(image("/l/1", "/l/2"), "/c", disk) ?? "", /from root by gosu.*runAsUser.*uidmap/);
+    equal(await oneUserProblem(image("/l/1"), "/c", disk), null);
+    await write("/c/stderr", "setpriv: setresuid failed: Invalid argument\n");
+    match(await oneUserProblem(image("/l/1"), "/c", disk) ?? "", /from root by setpriv/);
+    await write("/c/stderr", "E: setegid 65534 failed - setegid (22: Invalid argument)\n");
+    match(await oneUserProblem(image("/l/1"), "/c", disk) ?? "", /APT::Sandbox::User=root/);
+  })());
 });

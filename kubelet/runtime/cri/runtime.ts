@@ -19,6 +19,7 @@ import {
   type TerminalSize,
 } from "../types.ts";
 import { createCriClient, type CriClient, isNotFound, refusal } from "./client.ts";
+import { PodLogs, varLogOf } from "../pod_logs.ts";
 import { criContainer } from "./container_config.ts";
 import { ContainerWatch } from "./container_watch.ts";
 import { imageStatus, listImages, pullImage, removeImage } from "./images.ts";
@@ -92,6 +93,7 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async start(): Promise<void> {
+    await this.#openPodLogs();
     const { podCidr, node } = this.#config;
     const { address, cluster } = this.#parts;
     const { runtime_name: name, runtime_version: version } = await this.#client.call("Version", {}).catch((error) => {
@@ -156,6 +158,7 @@ export class CriRuntime implements ContainerRuntime {
       config: criContainer(config, place),
       sandbox_config: this.#sandboxes.criConfig(sandbox),
     }));
+    await this.#podLogs().link(sandbox, { id, name, attempt });
     return id;
   }
 
@@ -175,6 +178,7 @@ export class CriRuntime implements ContainerRuntime {
     this.#logs.delete(id);
     this.#attached.delete(id);
     await logs?.remove();
+    await this.#podLogs().unlink(id);
   }
 
   listContainers(podUid?: string): Promise<RuntimeContainer[]> {
@@ -259,9 +263,25 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   #sandboxesIn(cgroups: PodCgroups): Sandboxes {
-    const { nodeAddress, dataDirectory } = this.#config;
-    const config = { owner: this.#owner, nodeAddress, logsDirectory: `${dataDirectory}/pod-logs`, cgroups };
+    const config = { owner: this.#owner, nodeAddress: this.#config.nodeAddress, logs: this.#podLogs(), cgroups };
     return new Sandboxes(config, this.#client, this.#deps.disk);
+  }
+
+  #podLogs(): PodLogs {
+    return new PodLogs(this.#config.dataDirectory, this.#deps.disk);
+  }
+
+  /** Up to 9da5d0b logs were in `pod-logs`, which the runtime still knows for the pods of that time. */
+  async #openPodLogs(): Promise<void> {
+    const { disk } = this.#deps;
+    const { dataDirectory } = this.#config;
+    const [earlier, root] = [`${dataDirectory}/pod-logs`, varLogOf(dataDirectory)];
+    if ((await disk.inspect(earlier))?.kind === "directory" && await disk.inspect(`${root}/pods`) === null) {
+      await disk.mkdir(root);
+      await disk.rename(earlier, `${root}/pods`);
+    }
+    await this.#podLogs().open();
+    if (await disk.inspect(earlier) === null) await disk.link("var-log/pods", earlier);
   }
 
   async #logsOf(id: string): Promise<LogFiles | null> {

@@ -1,4 +1,5 @@
 import type { Disk } from "../../../platform/mod.ts";
+import type { PodLogs } from "../pod_logs.ts";
 import { type Sandbox, type SandboxConfig } from "../types.ts";
 import { type CriClient, isNotFound, refusal } from "./client.ts";
 import { configAnnotation, type PodOwner, selectorOf, valueOf } from "./labels.ts";
@@ -9,7 +10,7 @@ import { criSandbox } from "./sandbox_config.ts";
 export interface SandboxesConfig {
   readonly owner: PodOwner;
   /** Absolute; a directory for each pod is made there. */
-  readonly logsDirectory: string;
+  readonly logs: PodLogs;
   readonly nodeAddress: string;
   readonly cgroups: PodCgroups;
 }
@@ -82,9 +83,8 @@ export class Sandboxes {
     await this.#disk.remove(this.logDirectory(config), { recursive: true });
   }
 
-  /** Named as upstream names them, for whoever collects logs. */
-  logDirectory({ namespace, name, podUid }: SandboxConfig): string {
-    return `${this.#config.logsDirectory}/${namespace}_${name}_${podUid}`;
+  logDirectory(config: SandboxConfig): string {
+    return this.#config.logs.directoryOf(config);
   }
 
   async #sandboxOf(

@@ -36,6 +36,8 @@ export interface Place {
 export interface ContainerProcess extends ProcessId {
   /** The container's own first process, when another one waits for it. */
   readonly first?: number;
+  /** Nothing is added to a raw output file that has `maxRawOutputBytes`: it can be emptied while the container runs. */
+  readonly boundsOutput?: boolean;
 }
 
 export interface ContainerEnd {

@@ -29,6 +29,7 @@ const lineFeed = 10;
  */
 export class LogPump {
   readonly #directory: string;
+  readonly #logPath: string;
   readonly #deps: LogPumpDeps;
   readonly #pausing: Pausing;
   readonly #interactive: boolean;
@@ -45,10 +46,16 @@ export class LogPump {
 
   /**
    * @param options.directory the container's own
+   * @param options.logPath of the CRI log, in a directory that exists; default: `log` in the container's
    * @param options.interactive unfinished lines are not held back: somebody may be attached, waiting for a prompt
    */
-  constructor(options: { directory: string; interactive: boolean }, pausing: Pausing, deps: LogPumpDeps) {
+  constructor(
+    options: { directory: string; logPath?: string; interactive: boolean },
+    pausing: Pausing,
+    deps: LogPumpDeps,
+  ) {
     this.#directory = options.directory;
+    this.#logPath = options.logPath ?? `${options.directory}/log`;
     this.#interactive = options.interactive;
     this.#pausing = pausing;
     this.#deps = deps;
@@ -65,7 +72,7 @@ export class LogPump {
       this.#generation = generation ?? 0;
     }
     for (const stream of streams) this.#raw[stream] = await disk.open(`${this.#directory}/${stream}`, { create: true });
-    this.#log = await disk.open(`${this.#directory}/log`, { create: true });
+    this.#log = await disk.open(this.#logPath, { create: true, truncate: known === null });
     this.#logBytes = await this.#log.size();
     this.#state = await disk.open(`${this.#directory}/log.state`, { create: true });
     this.#schedule();
@@ -98,7 +105,7 @@ export class LogPump {
     let { generation, offset } = cursor ?? { generation: this.#generation, offset: 0 };
     for (;;) {
       const current = generation >= this.#generation;
-      const bytes = await readPart(disk, `${this.#directory}/${current ? "log" : `log.${generation}`}`, offset);
+      const bytes = await readPart(disk, current ? this.#logPath : `${this.#logPath}.${generation}`, offset);
       // The file was renamed while it was read: read it again under its new name.
       if (current && generation < this.#generation) continue;
       const whole = bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
@@ -107,6 +114,26 @@ export class LogPump {
       generation++;
       offset = 0;
     }
+  }
+
+  /** Of the log, its rotated files, and the raw output. */
+  async size(): Promise<number> {
+    const paths = [...this.#logFiles(), ...streams.map((stream) => `${this.#directory}/${stream}`)];
+    const found = await Promise.all(paths.map((path) => this.#deps.disk.stat(path)));
+    return found.reduce((sum, info) => sum + (info?.size ?? 0), 0);
+  }
+
+  /** After {@linkcode stop}. */
+  async removeLog(): Promise<void> {
+    await Promise.all(this.#logFiles().map((path) => this.#deps.disk.remove(path)));
+  }
+
+  #logFiles(): string[] {
+    const rotated = Math.min(this.#generation, limits.maxLogFiles - 1);
+    return [
+      this.#logPath,
+      ...Array.from({ length: rotated }, (_, age) => `${this.#logPath}.${this.#generation - 1 - age}`),
+    ];
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
@@ -132,25 +159,29 @@ export class LogPump {
     for (const stream of streams) {
       const file = this.#raw[stream];
       if (file === undefined) continue;
-      busy = await this.#drain(file, stream, final) || busy;
-      if (final || this.#offsets[stream] < limits.maxRawOutputBytes) continue;
-      await this.#pausing.pause();
+      const size = await file.size();
+      if (size < limits.maxRawOutputBytes) {
+        busy = await this.#drain(file, stream, size, final) || busy;
+        continue;
+      }
+      busy = true;
+      // Paused first: a container writes faster than its output is taken in.
+      if (!final) await this.#pausing.pause();
       try {
-        await this.#drain(file, stream, true);
+        await this.#drain(file, stream, await file.size(), true);
         await file.truncate(0);
         this.#offsets[stream] = 0;
         await this.#saveState();
       } finally {
-        await this.#pausing.resume();
+        if (!final) await this.#pausing.resume();
       }
     }
     this.#quietMs = busy ? limits.logPollBusyMs : Math.min(limits.logPollQuietMs, this.#quietMs * 2);
   }
 
-  async #drain(file: DiskFile, stream: LogStream, final: boolean): Promise<boolean> {
+  /** @param end the file's size at the beginning: a container that never stops writing must not hold us here */
+  async #drain(file: DiskFile, stream: LogStream, end: number, final: boolean): Promise<boolean> {
     let any = false;
-    // Bounded by what was there at the beginning: a container that never stops writing must not hold us here.
-    const end = await file.size();
     if (end < this.#offsets[stream]) this.#offsets[stream] = 0; // somebody emptied it
     while (this.#offsets[stream] < end) {
       const raw = await file.readAt(this.#offsets[stream], Math.min(limits.logChunkBytes, end - this.#offsets[stream]));
@@ -172,10 +203,10 @@ export class LogPump {
     const { disk } = this.#deps;
     if (this.#log !== null && this.#logBytes > 0 && this.#logBytes + bytes.length > limits.maxLogFileBytes) {
       this.#log.close();
-      await disk.rename(`${this.#directory}/log`, `${this.#directory}/log.${this.#generation}`);
-      await disk.remove(`${this.#directory}/log.${this.#generation - (limits.maxLogFiles - 1)}`);
+      await disk.rename(this.#logPath, `${this.#logPath}.${this.#generation}`);
+      await disk.remove(`${this.#logPath}.${this.#generation - (limits.maxLogFiles - 1)}`);
       this.#generation++;
-      this.#log = await disk.open(`${this.#directory}/log`, { create: true, truncate: true });
+      this.#log = await disk.open(this.#logPath, { create: true, truncate: true });
       this.#logBytes = 0;
     }
     await this.#log?.writeAt(this.#logBytes, bytes);

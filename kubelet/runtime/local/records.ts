@@ -11,7 +11,8 @@ import type { ContainerProcess, SandboxRecord } from "./driver.ts";
  *     pods/UID/containers/NAME/ATTEMPT/
  *       container.json                               a RuntimeContainer, and its config
  *       process.json                                 {pid, startTime}: the process whose end is the container's
- *       stdout, stderr                               raw output; log, log.N, log.state: the CRI log made of it
+ *       stdout, stderr                               raw output; log.state: how much of it is in the CRI log (../pod_logs.ts)
+ *       log, log.N                                   that log, for containers started by 9da5d0b or earlier
  *
  * What else lies there is the driver's.
  */
@@ -70,9 +71,14 @@ function isSandbox(value: Record<string, unknown> | null): value is Record<strin
 
 function processOf(value: unknown): ContainerProcess | null {
   if (typeof value !== "object" || value === null) return null;
-  const { pid, startTime, first } = value as Record<string, unknown>;
+  const { pid, startTime, first, boundsOutput } = value as Record<string, unknown>;
   if (typeof pid !== "number" || typeof startTime !== "string") return null;
-  return { pid, startTime, ...(typeof first === "number" ? { first } : {}) };
+  return {
+    pid,
+    startTime,
+    ...(typeof first === "number" ? { first } : {}),
+    ...(boundsOutput === true ? { boundsOutput } : {}),
+  };
 }
 
 function isStoredContainer(

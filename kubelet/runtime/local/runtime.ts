@@ -2,8 +2,9 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Clock, Disk, Log, Random, Timer, Timers } from "../../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
-import { listIfPresent, readEnd } from "../../files.ts";
+import { readEnd } from "../../files.ts";
 import * as limits from "../../limits.ts";
+import { createTurns } from "../../turns.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -22,6 +23,7 @@ import {
   type TerminalSize,
 } from "../types.ts";
 import type { MachineMounts, RuntimeStats } from "../machine_types.ts";
+import { PodLogs } from "../pod_logs.ts";
 import type { ContainerEnd, ContainerProcess, Driver, Handle, Place, SandboxRecord } from "./driver.ts";
 import { LogPump } from "./log_pump.ts";
 import { isAlive } from "./proc.ts";
@@ -88,6 +90,9 @@ export class LocalRuntime implements ContainerRuntime {
   readonly #deps: LocalRuntimeDeps;
   readonly #addresses: AddressPool;
   readonly #meter: DiskMeter;
+  readonly #logs: PodLogs;
+  /** By sandbox: two that stop it at once would both free its address. */
+  readonly #turn = createTurns();
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
   readonly #containers = new Map<string, Live>();
   /** Ends being written down. */
@@ -104,15 +109,21 @@ export class LocalRuntime implements ContainerRuntime {
     this.#driver = driver;
     this.#deps = deps;
     this.#addresses = createAddressPool(config.podCidr);
+    this.#logs = new PodLogs(config.dataDirectory, deps.disk);
     this.#meter = createDiskMeter(deps.disk, deps.clock);
   }
 
   async start(): Promise<void> {
     const { disk } = this.#deps;
     await disk.mkdir(`${this.#config.dataDirectory}/pods`);
+    await this.#logs.open();
     await this.#driver.start();
     const found = await readPods(disk, this.#config.dataDirectory);
-    for (const sandbox of found.sandboxes) await this.#adoptSandbox({ ...sandbox });
+    // What is wrong with one pod must not keep the kubelet from starting.
+    const report = (pod: Sandbox) => (error: unknown) => {
+      this.#deps.log.error("cannot take over a pod", { pod: `${pod.namespace}/${pod.name}`, error: String(error) });
+    };
+    for (const sandbox of found.sandboxes) await this.#adoptSandbox({ ...sandbox }).catch(report(sandbox));
     for (const { stored, process, directory } of found.containers) {
       const sandbox = this.#sandboxes.get(stored.container.sandboxId);
       // Its sandbox was removed while an earlier kubelet died.
@@ -121,7 +132,7 @@ export class LocalRuntime implements ContainerRuntime {
         { ...stored.container },
         { id: stored.container.id, directory, config: stored.config, sandbox },
         process,
-      );
+      ).catch(report(sandbox));
     }
   }
 
@@ -172,7 +183,11 @@ export class LocalRuntime implements ContainerRuntime {
     return { ...sandbox, ip: record.ip };
   }
 
-  async stopPodSandbox(id: string): Promise<void> {
+  stopPodSandbox(id: string): Promise<void> {
+    return this.#turn(id, () => this.#stopSandbox(id));
+  }
+
+  async #stopSandbox(id: string): Promise<void> {
     const sandbox = this.#sandboxes.get(id);
     if (sandbox === undefined || sandbox.state === "notReady") return;
     for (const live of this.#containersOf(id)) {
@@ -195,6 +210,7 @@ export class LocalRuntime implements ContainerRuntime {
     const { disk } = this.#deps;
     const last = ![...this.#sandboxes.values()].some((each) => each.podUid === sandbox.podUid);
     const directory = podDirectory(this.#config.dataDirectory, sandbox.podUid);
+    if (last) await disk.remove(this.#logs.directoryOf(sandbox), { recursive: true });
     if (last) await disk.remove(directory, { recursive: true });
     else await disk.remove(`${directory}/sandbox-${sandbox.attempt}.json`);
   }
@@ -231,10 +247,14 @@ export class LocalRuntime implements ContainerRuntime {
       imageId,
     };
     // An earlier kubelet may have died on the way: what it left under this attempt is not ours to go on with.
-    await disk.remove(directory, { recursive: true });
-    await disk.mkdir(directory);
-    await saveContainer(disk, directory, { container, config });
-    this.#hold({ ...container }, { id: container.id, directory, config, sandbox });
+    const record = async () => {
+      await disk.remove(directory, { recursive: true });
+      await disk.mkdir(directory);
+      await saveContainer(disk, directory, { container, config });
+    };
+    const logs = `${this.#logs.directoryOf(sandbox)}/${config.name}`;
+    await Promise.all([record(), disk.mkdir(logs).then(() => this.#logs.link(sandbox, container))]);
+    this.#hold({ ...container }, { id: container.id, directory, config, sandbox }, this.#logs.fileOf(sandbox, config));
     return container.id;
   }
 
@@ -277,7 +297,14 @@ export class LocalRuntime implements ContainerRuntime {
     const live = this.#containers.get(id);
     if (live === undefined || live.container.state !== "running") return;
     await live.handle?.askToEnd();
-    const timer = this.#deps.timers.schedule(graceMs, () => void live.handle?.signal("SIGKILL"));
+    const { timers, log } = this.#deps;
+    const kill = () => {
+      live.handle?.signal("SIGKILL").catch((error) => {
+        log.warn("cannot kill a container", { id, error: String(error) });
+        if (live.container.state === "running" && !this.#stopped) timer = timers.schedule(limits.killWaitMs, kill);
+      });
+    };
+    let timer = timers.schedule(graceMs, kill);
     await this.#end(live);
     timer.cancel();
   }
@@ -293,7 +320,7 @@ export class LocalRuntime implements ContainerRuntime {
     await live.pump.stop();
     if (live.readers.size > 0) await this.#readersDone(live);
     this.#containers.delete(id);
-    await this.#driver.removeContainer(live.place);
+    await Promise.all([this.#driver.removeContainer(live.place), this.#logs.unlink(id), live.pump.removeLog()]);
     await this.#deps.disk.remove(live.place.directory, { recursive: true });
   }
 
@@ -386,11 +413,25 @@ export class LocalRuntime implements ContainerRuntime {
 
   async containerStorage(podUid: string): Promise<ContainerStorage[]> {
     const all = [...this.#containers.values()].filter(({ container }) => container.podUid === podUid);
-    return await Promise.all(all.map(async ({ container, place }) => {
+    return await Promise.all(all.map(async ({ container, place, pump }) => {
       const written = await this.#meter.measure(this.#driver.writableDirectory(place));
-      const logBytes = await logSize(this.#deps.disk, place.directory);
-      return { name: container.name, writableBytes: written.bytes, writableFiles: written.files, logBytes };
+      const writableBytes = written.bytes + await this.#grownFiles(place);
+      return { name: container.name, writableBytes, writableFiles: written.files, logBytes: await pump.size() };
     }));
+  }
+
+  /** The files that the kubelet mounts into a container, such as /etc/hosts, lie on its disk and can be written to. */
+  async #grownFiles({ config, sandbox }: Place): Promise<number> {
+    const pod = podDirectory(this.#config.dataDirectory, sandbox.podUid);
+    const paths = [
+      ...config.mounts.map(({ hostPath }) => hostPath).filter((path) =>
+        path.startsWith(`${pod}/`) && !path.startsWith(`${pod}/volumes/`)
+      ),
+      ...["hostname", "resolv.conf"].map((name) => `${pod}/sandbox-${sandbox.attempt}/${name}`),
+    ];
+    const sizes = await Promise.all(paths.map(async (path) => (await this.#deps.disk.stat(path))?.size ?? 0));
+    // What the kubelet itself writes is far less, and is not the pod's doing.
+    return sizes.filter((size) => size > limits.maxTerminationMessageBytes).reduce((sum, size) => sum + size, 0);
   }
 
   /** Of what runs. Pods that end meanwhile are left out. */
@@ -401,10 +442,10 @@ export class LocalRuntime implements ContainerRuntime {
       const stats = await this.#driver.sandboxStats?.(sandbox);
       return stats === undefined ? [] : [{ id: sandbox.id, ...stats }];
     });
-    const ofContainers = running.map(async ({ container, handle, place }) => {
+    const ofContainers = running.map(async ({ container, handle, pump }) => {
       const stats = await handle?.stats?.();
       if (stats === undefined) return [];
-      return [{ id: container.id, ...stats, logBytes: await logSize(this.#deps.disk, place.directory) }];
+      return [{ id: container.id, ...stats, logBytes: await pump.size() }];
     });
     return {
       takenAtMs: this.#deps.clock.now(),
@@ -427,16 +468,16 @@ export class LocalRuntime implements ContainerRuntime {
     return [...this.#containers.values()].filter((live) => live.container.sandboxId === sandboxId);
   }
 
-  #hold(container: Mutable<RuntimeContainer>, place: Place): Live {
+  #hold(container: Mutable<RuntimeContainer>, place: Place, logPath: string): Live {
     const { directory, config } = place;
-    const pausing = {
-      pause: async () => await live.handle?.signal("SIGSTOP"),
-      resume: async () => await live.handle?.signal("SIGCONT"),
+    const send = async (signal: "SIGSTOP" | "SIGCONT") => {
+      if (live.handle?.process.boundsOutput !== true) await live.handle?.signal(signal);
     };
+    const pausing = { pause: () => send("SIGSTOP"), resume: () => send("SIGCONT") };
     const live: Live = {
       container,
       place,
-      pump: new LogPump({ directory, interactive: config.stdin || config.tty }, pausing, this.#deps),
+      pump: new LogPump({ directory, logPath, interactive: config.stdin || config.tty }, pausing, this.#deps),
       handle: null,
       poll: null,
       isAwaited: false,
@@ -478,7 +519,11 @@ export class LocalRuntime implements ContainerRuntime {
     place: Place,
     process: ContainerProcess | null,
   ): Promise<void> {
-    const live = this.#hold(container, place);
+    const { disk, log } = this.#deps;
+    const earlier = `${place.directory}/log`;
+    const logPath = await disk.stat(earlier) === null ? this.#logs.fileOf(place.sandbox, container) : earlier;
+    await disk.mkdir(logPath.slice(0, logPath.lastIndexOf("/")));
+    const live = this.#hold(container, place, logPath);
     if (container.state === "exited") {
       live.ended.resolve();
       // Opened and closed, so that the log's place is known to readers.
@@ -490,9 +535,16 @@ export class LocalRuntime implements ContainerRuntime {
       await this.#driver.sweepUnstarted(place);
       await this.#driver.removeContainer(place);
       this.#containers.delete(container.id);
+      await this.#logs.unlink(container.id);
       return await this.#deps.disk.remove(place.directory, { recursive: true });
     }
-    if (process !== null) live.handle = await this.#driver.adopt(place, process);
+    try {
+      if (process !== null) live.handle = await this.#driver.adopt(place, process);
+    } catch (error) {
+      // Its image has gone, say. Without a handle it counts as killed, and its restart policy decides.
+      log.warn("cannot take over a container: killing it", { id: container.id, error: String(error) });
+      await this.#driver.sweepUnstarted(place);
+    }
     await live.pump.open();
     void this.#watchAdopted(live);
   }
@@ -555,13 +607,6 @@ export class LocalRuntime implements ContainerRuntime {
     if (path === null) return "";
     return fromUtf8(await readEnd(this.#deps.disk, path, limits.maxTerminationMessageBytes));
   }
-}
-
-/** Of the log, what was put aside of it, and the output that is not in it yet. */
-async function logSize(disk: Disk, directory: string): Promise<number> {
-  const names = (await listIfPresent(disk, directory)).filter((name) => /^(log(\.\d+)?|stdout|stderr)$/.test(name));
-  const sizes = await Promise.all(names.map(async (name) => (await disk.stat(`${directory}/${name}`))?.size ?? 0));
-  return sizes.reduce((sum, size) => sum + size, 0);
 }
 
 async function settled<T>(work: readonly Promise<T>[]): Promise<T[]> {
