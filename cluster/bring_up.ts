@@ -100,7 +100,7 @@ async function create(
     spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
     await options.seed?.(spec);
     await writeCreation(name, { step: "start", nodes, objects });
-    await fetchDependencies(await keepProgram(name));
+    await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
     await waitReady(spec, startedAt, options, platform);
     await tellShortcomings(spec, options, platform);
@@ -112,6 +112,17 @@ async function create(
   }
   await finishCreation(spec, { nodes, objects }, platform);
   return spec;
+}
+
+/** Instant, except at the first start of a version: then it says what takes the time. */
+async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
+  const line = "Preparing the components: this version has not run here before";
+  const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
+  try {
+    await fetchDependencies(await keepProgram(name));
+  } finally {
+    timer.cancel();
+  }
 }
 
 /** Installs the add-ons of a new cluster, and writes its kubeconfig. A machine that has joined has neither. */
@@ -167,7 +178,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     }
     for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
     if (spec.joined === undefined) await requireMergeable(name, spec);
-    await fetchDependencies(await keepProgram(spec.name));
+    await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
   } else {
     if (spec.enclosed === true) await launchGate(name, platform);

@@ -6,6 +6,7 @@
 import { crc32c } from "../base/crc32c.ts";
 import { utf8 } from "../base/bytes.ts";
 import { isCompiled } from "../platform/program/mod.ts";
+import { downloadMs, outputWithin } from "./deadlines.ts";
 import type { Program } from "./program.ts";
 
 /** Each is bundled by itself: beside `all_in_one`, which imports them, the others would be chunks and start nothing. */
@@ -47,7 +48,8 @@ export async function makeBundle(program: Program): Promise<boolean> {
 async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
   const flags = ["--quiet", "--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`];
   const args = ["bundle", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
-  return (await new Deno.Command(program.deno, { args, cwd: program.file(""), stdin: "null" }).output()).success;
+  return (await outputWithin("the bundler", downloadMs, program.deno, { args, cwd: program.file(""), stdin: "null" }))
+    .success;
 }
 
 /** Says which file starts `cluster/entry/NAME.ts`. Bundles that it has named are not removed until it is disposed of. */

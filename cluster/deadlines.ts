@@ -39,3 +39,22 @@ export async function withDeadline<T>(what: string, ms: number, work: Promise<T>
     clearTimeout(timer);
   }
 }
+
+/** For a program that may have to download npm packages first. */
+export const downloadMs = 600_000;
+
+/** Runs a program to its end, and kills it at the deadline. @param ms before stretching @throws DeadlineError */
+export async function outputWithin(
+  what: string,
+  ms: number,
+  program: string,
+  options: Deno.CommandOptions,
+): Promise<Deno.CommandOutput> {
+  const expiry = new AbortController();
+  const output = new Deno.Command(program, { stdout: "piped", stderr: "piped", ...options, signal: expiry.signal })
+    .spawn().output();
+  return await withDeadline(what, ms, output).catch((error) => {
+    expiry.abort();
+    throw error;
+  });
+}

@@ -1,5 +1,6 @@
 import { isCompiled } from "../platform/program/mod.ts";
 import { makeBundle } from "./bundle.ts";
+import { downloadMs, outputWithin } from "./deadlines.ts";
 import { CliError, exitCode } from "./errors.ts";
 import type { ComponentKind } from "./plan.ts";
 import type { Program } from "./program.ts";
@@ -23,21 +24,22 @@ const kinds: readonly ComponentKind[] = [
  * they are there already.
  */
 export async function fetchDependencies(program: Program): Promise<void> {
-  if (await makeBundle(program)) return;
-  const { code, stderr } = await new Deno.Command(program.deno, {
+  // The npm package has them inside.
+  if (isCompiled() || await makeBundle(program)) return;
+  const { code, stderr } = await outputWithin("npm packages to be downloaded", downloadMs, program.deno, {
     args: [
       "cache",
       "--quiet",
       `--config=${program.file("deno.json")}`,
       program.file("cluster/entry/supervisor.ts"),
-      // No one imports it: its comments are what kubectl explain shows. The npm package has them.
-      ...isCompiled() ? [] : ["npm:@kubernetes/client-node@2.0.1"],
+      // No one imports it: its comments are what kubectl explain shows.
+      "npm:@kubernetes/client-node@2.0.1",
       ...kinds.map((kind) => program.file(`cluster/entry/${kind.replaceAll("-", "_")}.ts`)),
     ],
     stdin: "null",
     stdout: "null",
     stderr: "piped",
-  }).output();
+  });
   if (code !== 0) {
     throw new CliError(exitCode.failed, `Cannot fetch the dependencies:\n${new TextDecoder().decode(stderr).trim()}`, {
       hint: "the npm registry must be reachable the first time",

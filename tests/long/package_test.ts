@@ -48,7 +48,10 @@ Deno.test({
     await inside(project, "npm", "install", "--no-audit", "--no-fund", "--prefer-offline", source);
     return project;
   }
-  const sauropod = (project: string, ...args: string[]) => inside(project, "npx", "--no", "--", "sauropod", ...args);
+  // As for a user who has never run Deno, and has no network: an empty cache, and a registry that refuses.
+  const offline = { ...env, DENO_DIR: `${test.home}/deno`, NPM_CONFIG_REGISTRY: "http://127.0.0.1:1" };
+  const sauropod = async (cwd: string, ...args: string[]) =>
+    succeeded(await run("npx", ["--no", "--", "sauropod", ...args], { cwd, env: offline, timeoutMs: 300_000 }));
   async function runPod(name: string): Promise<void> {
     await test.ok("run", name, "--image=sauropod.dev/echo:1");
     await test.ok("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=50s");
@@ -56,14 +59,14 @@ Deno.test({
   const [file] = /sauropod-[\d.]+\.tgz/.exec(await inside(repository, "npm", "pack")) ?? [];
   const project = await install("from a file", `${repository}/${file}`);
 
-  await t.step("from its file", async () => {
+  await t.step("from its file, without a download", async () => {
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
     await runPod("first");
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
-  await t.step("its dashboard builds its page", async () => {
-    await using dashboard = await serveDashboard([], env, [`${project}/node_modules/.bin/sauropod`]);
+  await t.step("its dashboard has its page", async () => {
+    await using dashboard = await serveDashboard([], offline, [`${project}/node_modules/.bin/sauropod`]);
     assert.match(await (await fetch(new URL("main.js", dashboard.link))).text(), /Live map/);
   });
 

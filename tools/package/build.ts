@@ -6,13 +6,14 @@ import { addOnList } from "../../cluster/addon_list.ts";
 import { manualPage } from "../../cluster/cli/man.ts";
 import { manualWords } from "../../cluster/cli/man_words.ts";
 import { verbs } from "../../cluster/cli/verbs/mod.ts";
+import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
 import { buildFile } from "../../cluster/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { compiled, filesOf, rewritten } from "./compile.ts";
 import { declarationsOf } from "./declarations.ts";
-import { packedPage } from "./page.ts";
-import { packageProblems, runtimeSettings, writeExplanations } from "./manifest.ts";
+import { packageProblems, runtimeImports, writeExplanations } from "./manifest.ts";
+import { deno, licencesOf, vendor } from "./vendor.ts";
 
 /** What programs import; package.json has a name for each. */
 const libraries = [
@@ -30,8 +31,7 @@ async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
   const edges = edgesOf(await readGraph(root), root);
   const started = sourceFiles(root).filter((path) => programs.test(path));
-  const page = packedPage(root);
-  const files = filesOf([...libraries, ...started, ...page.imported], edges);
+  const files = filesOf([...libraries, ...started], edges);
   const settings = JSON.parse(read("deno.json"));
   const from = (paths: readonly string[]) => edges.filter((edge) => paths.includes(edge.from));
   const problems = packageProblems(JSON.parse(read("package.json")), settings, from(filesOf(libraries, edges)));
@@ -49,11 +49,29 @@ async function build(root: string): Promise<string> {
     else await write(path, await Deno.readFile(`${root}/${path}`));
   }
   for (const [path, text] of declarationsOf(libraries, read)) await write(path.replace(/ts$/, "d.ts"), rewritten(text));
-  for (const [path, text] of page.files) await write(path, text);
+  for (const [name, gzipped] of await buildPage()) await write(`${builtPageDirectory}/${name}.gz`, gzipped);
   await writeExplanations(write);
-  await write("deno.json", JSON.stringify(runtimeSettings(settings, from(files)), null, 2));
-  await write("deno.lock", read("deno.lock"));
-  await settleLock(target, started);
+  const imports = runtimeImports(settings, from(files));
+  const vendored = {
+    version: settings.version,
+    nodeModulesDir: "none",
+    lock: false,
+    imports: await vendor(root, target, imports),
+  };
+  await write("deno.json", JSON.stringify(vendored, null, 2));
+  const pageImports = JSON.parse(read(`${pageDirectory}/deno.json`)).imports;
+  await write("vendor/LICENSES.txt", await licencesOf(root, imports));
+  await write(`${builtPageDirectory}.LICENSES.txt`, await licencesOf(`${root}/${pageDirectory}`, pageImports));
+  // Fails if anything that is started would need a download.
+  await deno(
+    target,
+    "cache",
+    "--quiet",
+    "--no-npm",
+    "--no-remote",
+    "--config=deno.json",
+    ...started.map((path) => path.replace(/ts$/, "js")),
+  );
   await bundleAddOns(root, target);
   await write("sauropod.1", manualPage(verbs, { ...manualWords, version: settings.version }));
   const id = `${settings.version}-${await digestOf(target)}`;
@@ -66,21 +84,8 @@ async function bundleAddOns(root: string, target: string): Promise<void> {
   for (const [name, { program }] of Object.entries(addOnList)) {
     if (program === undefined) continue;
     const entry = `cluster/entry/${name}`;
-    const args = ["bundle", "--quiet", `--output=${target}/${entry}.bundle.js`, `${entry}.ts`];
-    const { success, stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
-    if (!success) throw new Error(`Cannot bundle ${entry}.ts:\n${new TextDecoder().decode(stderr)}`);
+    await deno(root, "bundle", "--quiet", `--output=${target}/${entry}.bundle.js`, `${entry}.ts`);
   }
-}
-
-/** Leaves in the lock what `dist/deno.json` asks for: where the package is installed nothing may want to write to it. */
-async function settleLock(target: string, started: readonly string[]): Promise<void> {
-  const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["cache", "--quiet", "--config=deno.json", ...started.map((path) => path.replace(/ts$/, "js"))],
-    cwd: target,
-    stdout: "null",
-    stderr: "piped",
-  }).output();
-  if (!success) throw new Error(`What is compiled cannot be loaded:\n${new TextDecoder().decode(stderr)}`);
 }
 
 /** Two packages with the same files have the same one. */

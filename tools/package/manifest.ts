@@ -41,19 +41,11 @@ function nameOf(specifier: string): string {
 /** Kubernetes's own words on its types, which `kubectl explain` shows: a hundredth of the package that they are in. */
 const explained = "@kubernetes/client-node/dist/gen/models/";
 
-/** deno.json of the package: without what only tests and tools import. @param edges of all that it holds */
-export function runtimeSettings(
-  { version = "", imports = {} }: Settings,
-  edges: readonly Edge[],
-): Settings & Record<string, unknown> {
+/** The imports of deno.json without what only tests and tools need. @param edges of all that the package holds */
+export function runtimeImports({ imports = {} }: Settings, edges: readonly Edge[]): Record<string, string> {
   const needed = packagesOf(edges);
   const kept = Object.entries(imports).filter(([, target]) => needed.has(nameOf(target)));
-  return {
-    version,
-    nodeModulesDir: "none",
-    lock: true,
-    imports: { ...Object.fromEntries(kept), [explained]: "./explained/" },
-  };
+  return { ...Object.fromEntries(kept), [explained]: "./explained/" };
 }
 
 export async function writeExplanations(write: (path: string, text: string) => Promise<void>): Promise<void> {
