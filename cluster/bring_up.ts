@@ -17,7 +17,15 @@ import {
 } from "./directory.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "./kubeconfig_file.ts";
-import { applySpec, askStatus, launchGate, launchSupervisor, removeData, stopProcesses } from "./lifecycle.ts";
+import {
+  applySpec,
+  askStatus,
+  launchGate,
+  launchSupervisor,
+  removeData,
+  removeRoutes,
+  stopProcesses,
+} from "./lifecycle.ts";
 import { dataDirectory, ensureHome, layout } from "./home.ts";
 import { requireContainers, shortcomingsOf } from "./host_notes.ts";
 import { balancerUrl, planOf } from "./plan.ts";
@@ -90,7 +98,8 @@ async function create(
   async function directory(): Promise<string> {
     await requireUnusedName(name);
     await ensureHome();
-    lock = held.use(await claimDirectory(name, platform));
+    const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+    lock = held.use(await claimDirectory(name, tidy, platform));
     options.onClaimed?.(undo);
     return dataDirectory(name);
   }

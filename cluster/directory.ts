@@ -42,7 +42,8 @@ export async function directoryState(name: string): Promise<DirectoryState> {
   if (entries === null) return "absent";
   const has = (entry: string) => entries.includes(entry);
   if (has(layout.removedSpec) || entries.every((entry) => isScratch(entry))) return "discardable";
-  if (!has(layout.run) && (await readCreation(name))?.step === "prepare") return "discardable";
+  // An earlier release knows nothing of the marker, and may have started the cluster since.
+  if (!has(layout.logs) && (await readCreation(name))?.step === "prepare") return "discardable";
   const hasAuthority = await entriesOf(`${dataDirectory(name)}/${layout.pki}`).then((files) =>
     files?.includes("sa.key")
   );
@@ -112,9 +113,14 @@ export function foreignDirectory(name: string): CliError {
 
 /**
  * Takes the directory for a new cluster. Whoever holds the result has made all that is in it, and may remove it again.
+ * @param tidy removes what an interrupted command has left outside the directory
  * @throws CliError when the name is taken
  */
-export async function claimDirectory(name: string, platform: Platform): Promise<LifecycleLock> {
+export async function claimDirectory(
+  name: string,
+  tidy: () => Promise<void>,
+  platform: Platform,
+): Promise<LifecycleLock> {
   await requireUnusedName(name);
   const directory = dataDirectory(name);
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause) => {
@@ -125,11 +131,12 @@ export async function claimDirectory(name: string, platform: Platform): Promise<
   // The command that held the lock may have made a cluster meanwhile, or removed the directory.
   if (!await lock.isCurrent()) {
     lock[Symbol.dispose]();
-    return await claimDirectory(name, platform);
+    return await claimDirectory(name, tidy, platform);
   }
   try {
     await requireUnusedName(name);
     await Deno.chmod(directory, 0o700);
+    if ((await entriesOf(directory))?.includes(layout.spec)) await tidy();
     await emptyDirectory(directory, platform);
     await writeCreation(name, { step: "prepare" });
     await platform.disk.remove(`${directory}/${layout.removedSpec}`);

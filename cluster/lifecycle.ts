@@ -320,9 +320,14 @@ async function networkOf(name: string, platform: Platform): Promise<ClusterNetwo
     : await clusterNetworkOf(spec, `${dataDirectory(name)}/${layout.network}`, platform);
 }
 
+/** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
+export async function removeRoutes(name: string, platform: Platform): Promise<void> {
+  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeFence(), platform);
+}
+
 /** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
 export async function removeData(name: string, platform: Platform): Promise<void> {
-  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeFence(), platform);
+  await removeRoutes(name, platform);
   await markRemoved(name);
   await releaseSlice(name);
   await removeDirectory(name, platform);
