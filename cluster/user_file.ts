@@ -60,3 +60,15 @@ export async function writeUserFile(path: string, content: ReadableStream<Uint8A
     throw error;
   }
 }
+
+/** For a file that is written only after long work. Changes nothing. @throws CliError when it could not be written */
+export async function requireWritableFile(path: string): Promise<void> {
+  try {
+    const present = await Deno.stat(path).catch(() => null);
+    if (present === null) {
+      await Deno.writeFile(path, new Uint8Array(), { createNew: true }).then(() => Deno.remove(path));
+    } else if (present.isFile || present.isDirectory) (await Deno.open(path, { append: true })).close();
+  } catch (cause) {
+    throw new CliError(exitCode.usage, `Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
+  }
+}

@@ -91,6 +91,10 @@ export async function history(name: string, output: Output): Promise<void> {
 export async function rm(names: readonly string[]): Promise<void> {
   await withImages(async (store) => {
     for (const name of names) {
+      if (await store.find(name) !== null) continue;
+      throw new CliError(exitCode.notReady, `there is no image ${JSON.stringify(name)} here: nothing was removed`);
+    }
+    for (const name of new Set(names)) {
       await store.remove(name);
       ok(`Removed ${name}`);
     }

@@ -1,6 +1,7 @@
 import { rateMax, repeatMax } from "../../../../experiments/limits.ts";
 import { scenarios } from "../../../../experiments/scenarios.ts";
 import { storeBugs } from "../../../spec.ts";
+import { requireWritableFile } from "../../../user_file.ts";
 import { atMost, duration, outputFlag, path, wholeNumber } from "../../flags.ts";
 import { verb } from "../../verb.ts";
 
@@ -41,6 +42,7 @@ export const chaosRun = verb({
   notes:
     "Exit code 4: an acknowledged write was lost, a watch skipped, repeated or disordered an event, or no order explains the history.",
   async run({ scenario, load, for: forMs, ...given }) {
+    for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
     if (scenario === "nemesis") {
       return (await import("../../../../experiments/nemesis/verb.ts")).chaosNemesis({ ...given, forMs, rate: load });
     }
