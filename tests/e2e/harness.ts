@@ -100,8 +100,9 @@ export class TestHome {
     return this.#env.KUBECONFIG ?? "";
   }
 
-  cluster(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
-    const [program = "", ...rest] = [...this.#network, Deno.execPath(), ...cliFlags, ...args];
+  cluster(args: readonly string[], options: RunOptions & { denoFlags?: readonly string[] } = {}): Promise<Ran> {
+    const flags = cliFlags.toSpliced(1, 0, ...options.denoFlags ?? []);
+    const [program = "", ...rest] = [...this.#network, Deno.execPath(), ...flags, ...args];
     return run(program, rest, { ...options, env: { ...this.#env, ...options.env } });
   }
 
