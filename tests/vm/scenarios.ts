@@ -34,7 +34,7 @@ async function rootless(guest: Guest): Promise<void> {
 
 const cgroupOfWeb = "cat /proc/$(pgrep -of '[h]ttpd -f')/cgroup";
 
-/** As docs/rootless.md has it. */
+/** That of docs/rootless.md without its ExecStop, so that systemd alone ends the cluster. */
 const unit = `[Service]
 Type=oneshot
 RemainAfterExit=yes
