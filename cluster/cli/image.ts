@@ -89,16 +89,8 @@ export async function history(name: string, output: Output): Promise<void> {
 }
 
 export async function rm(names: readonly string[]): Promise<void> {
-  await withImages(async (store) => {
-    for (const name of names) {
-      if (await store.find(name) !== null) continue;
-      throw new CliError(exitCode.notReady, `there is no image ${JSON.stringify(name)} here: nothing was removed`);
-    }
-    for (const name of new Set(names)) {
-      await store.remove(name);
-      ok(`Removed ${name}`);
-    }
-  });
+  await withImages((store) => store.remove(...names));
+  for (const name of names) ok(`Removed ${name}`);
 }
 
 export async function save(file: string, names: readonly string[]): Promise<void> {

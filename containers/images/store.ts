@@ -136,8 +136,10 @@ export async function createImageStore(
       const record = await existing(asked);
       return await locks.shared("content", () => pushImage(shelf, parts, registries, { record, name, options }));
     },
-    async remove(nameOrId) {
-      await change(nameOrId, (image) => withoutName(image, nameInFull(nameOrId)));
+    async remove(...namesOrIds) {
+      const known = await catalog.read();
+      for (const each of namesOrIds) if (lookUp(known, each) === null) missing(each);
+      for (const each of new Set(namesOrIds)) await change(each, (image) => withoutName(image, nameInFull(each)));
       await sweep(shelf, { disk, locks });
     },
     async tag(nameOrId, name) {

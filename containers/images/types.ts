@@ -91,8 +91,8 @@ export interface ImageStore {
   /**
    * By name: the name goes, and with its last tag the image. By id: the image and all its names. Layers that somebody holds
    * stay until they are let go.
-   */
-  remove(nameOrId: string): Promise<void>;
+   If one is unknown, none is removed. */
+  remove(...namesOrIds: string[]): Promise<void>;
   /** Gives an image another name, which whoever has it loses. */
   tag(nameOrId: string, name: string): Promise<StoredImage>;
   /** A `docker save` archive or an OCI layout: a tar stream, compressed or not, or a layout's directory. */
