@@ -1,5 +1,5 @@
-import type { Deployment } from "../../api/gen/types.ts";
-import { deployments } from "../../api/resources.ts";
+import type { DaemonSet, Deployment } from "../../api/gen/types.ts";
+import { daemonSets, deployments } from "../../api/resources.ts";
 import type { ComponentStatus } from "../control.ts";
 import { fetchDependencies } from "../dependencies.ts";
 import { CliError, exitCode } from "../errors.ts";
@@ -99,13 +99,12 @@ async function replaceSupervisor({ spec, platform }: Reshaping): Promise<readonl
 async function rollAddOns({ client, platform, tell }: Reshaping): Promise<void> {
   const namespace = "kube-system";
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
-  for (
-    const { metadata: { name = "" } = {}, spec } of (await client.list<Deployment>(deployments, { namespace })).items
-  ) {
-    if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
-    await client.patch(deployments, { name, namespace }, "merge", {
-      spec: { template: { metadata: { annotations } } },
-    });
-    tell(`deployment/${name} rolls out`);
+  for (const info of [deployments, daemonSets]) {
+    for (const { metadata, spec } of (await client.list<Deployment | DaemonSet>(info, { namespace })).items) {
+      const name = metadata?.name ?? "";
+      if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
+      await client.patch(info, { name, namespace }, "merge", { spec: { template: { metadata: { annotations } } } });
+      tell(`${info.kind.toLowerCase()}/${name} rolls out`);
+    }
   }
 }
