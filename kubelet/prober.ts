@@ -1,7 +1,8 @@
 import type { Container, Pod, Probe } from "../api/gen/types.ts";
 import { isSidecar } from "../api/pods.ts";
+import { quietStartupAnnotation } from "../api/quiet_startup.ts";
 import type { Clock, Log, Timer, Timers } from "../platform/mod.ts";
-import { createProbe, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
+import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import type { Gate } from "./gate.ts";
 import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
@@ -30,6 +31,7 @@ export class Prober {
   readonly #onFailure: (container: string, kind: ProbeKind, output: string) => void;
   readonly #probed = new Map<string, Probed>();
   #podIP = "";
+  #isQuiet = false;
   #stopped = false;
 
   /** @param onFailure each failed try, for the Unhealthy event */
@@ -46,6 +48,7 @@ export class Prober {
   /** Probes what runs, and nothing else. */
   sync(pod: Readonly<Pod>, containers: readonly ObservedContainer[], podIP: string): void {
     this.#podIP = podIP;
+    this.#isQuiet = pod.metadata?.annotations?.[quietStartupAnnotation] === "true";
     if (this.#deps.handlers === null) return;
     const running = new Map(containers.filter((each) => each.state === "running").map((each) => [each.id, each]));
     for (const [id, probed] of this.#probed) {
@@ -113,7 +116,9 @@ export class Prober {
     }
     const outcome = await gate.run(() => this.#execute(probed, probe));
     if (this.#stopped || this.#probed.get(probed.container.id) !== probed) return;
-    if (!outcome.ok) this.#onFailure(probed.spec.name, probe.kind, outcome.output);
+    if (!outcome.ok && isWorthAnEvent(probe, this.#isQuiet)) {
+      this.#onFailure(probed.spec.name, probe.kind, outcome.output);
+    }
     const changed = recordProbe(probe, outcome.ok, clock.now());
     this.#arm(probed, probe);
     if (changed) this.#onChange();

@@ -1,6 +1,7 @@
 import { encodeBase64 } from "../../api/base64.ts";
 import type { Container, Deployment, PodTemplateSpec, PolicyRule, Volume } from "../../api/gen/types.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
+import { quietStartupAnnotation } from "../../api/quiet_startup.ts";
 import * as kinds from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -12,6 +13,9 @@ export type Manifest = readonly [kinds.ResourceInfo, KubeObject];
 export const namespace = "kube-system";
 /** Tells an add-on's objects from others' of the same name. */
 export const managedByLabel = "app.kubernetes.io/managed-by";
+
+/** Annotations of every add-on's pods: a healthy cluster shows no Warning Events. */
+export const quietStartup = { [quietStartupAnnotation]: "true" };
 
 const rbac = "rbac.authorization.k8s.io";
 
@@ -89,7 +93,7 @@ export function podTemplate(container: Container, volumes: Volume[]): PodTemplat
   const labels = labelsOf(name);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: hollowNodeLabel, operator: "DoesNotExist" }] }];
   return {
-    metadata: { labels },
+    metadata: { labels, annotations: quietStartup },
     spec: {
       serviceAccountName: name,
       priorityClassName: "system-cluster-critical",
@@ -98,7 +102,7 @@ export function podTemplate(container: Container, volumes: Volume[]): PodTemplat
         ...container,
         securityContext: {
           allowPrivilegeEscalation: false,
-          // The program lies where the user who made the cluster has it.
+          // Without a bundler the sources are mounted, which belong to whoever made the cluster.
           capabilities: { add: ["DAC_OVERRIDE"], drop: ["ALL"] },
           readOnlyRootFilesystem: true,
         },
@@ -127,11 +131,11 @@ export function apiService(
   });
 }
 
-/** `/livez` and `/readyz`. A first start compiles the program, which takes long on a busy machine. */
+/** `/livez` and `/readyz`. Patient, because on a busy machine a restart makes nothing faster. */
 export function probes(port: string, scheme: "HTTP" | "HTTPS"): Partial<Container> {
-  const ask = (path: string) => ({ httpGet: { path, port, scheme }, timeoutSeconds: 5 });
+  const ask = (path: string) => ({ httpGet: { path, port, scheme }, timeoutSeconds: 30 });
   return {
     startupProbe: { ...ask("/readyz"), periodSeconds: 1, failureThreshold: 300 },
-    livenessProbe: { ...ask("/livez"), periodSeconds: 10, failureThreshold: 5 },
+    livenessProbe: { ...ask("/livez"), periodSeconds: 10, failureThreshold: 6 },
   };
 }

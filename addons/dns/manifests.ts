@@ -11,6 +11,7 @@ import {
   services,
 } from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
+import { quietStartup } from "../common/manifests.ts";
 
 /** Names within the cluster are never kept: an answer follows a change at once. */
 export const defaultCorefile = `.:53 {
@@ -134,7 +135,7 @@ function deployment({ replicas }: DnsPlace): KubeObject {
       strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
       selector: { matchLabels: labels },
       template: {
-        metadata: { labels },
+        metadata: { labels, annotations: quietStartup },
         spec: {
           serviceAccountName: "coredns",
           priorityClassName: "system-cluster-critical",
@@ -168,11 +169,12 @@ function deployment({ replicas }: DnsPlace): KubeObject {
               { containerPort: 9153, name: "metrics", protocol: "TCP" },
             ],
             volumeMounts: [{ name: "config-volume", mountPath: "/etc/coredns", readOnly: true }],
-            livenessProbe: { ...http("/health", 8080), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 5 },
-            readinessProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 1, failureThreshold: 3 },
+            startupProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
+            livenessProbe: { ...http("/health", 8080), periodSeconds: 10, timeoutSeconds: 30, failureThreshold: 6 },
+            readinessProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 3 },
             securityContext: {
               allowPrivilegeEscalation: false,
-              // DAC_OVERRIDE: the program lies where the user who made the cluster has it.
+              // DAC_OVERRIDE: without a bundler the sources are mounted, which belong to whoever made the cluster.
               capabilities: { add: ["NET_BIND_SERVICE", "DAC_OVERRIDE"], drop: ["ALL"] },
               readOnlyRootFilesystem: true,
             },

@@ -69,11 +69,11 @@ function collectorObjects(): common.Manifest[] {
     resources,
     ports: [{ name: "forward", containerPort: port }],
     volumeMounts: [dataMount],
-    startupProbe: { tcpSocket: { port: "forward" }, periodSeconds: 1, failureThreshold: 300 },
+    startupProbe: { tcpSocket: { port: "forward" }, periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
   }, [{ name: "data", emptyDir: {} }]);
   const template = {
     // Its complaint about a line would be another line.
-    metadata: { labels, annotations: { [excludeAnnotation]: "true" } },
+    metadata: { labels, annotations: { ...common.quietStartup, [excludeAnnotation]: "true" } },
     spec: { ...spec, priorityClassName: "system-node-critical", tolerations: [{ operator: "Exists" }] },
   };
   return [

@@ -64,6 +64,11 @@ export function recordProbe(probe: ProbeState, outcome: boolean, nowMs: number):
   return before !== outcome;
 }
 
+/** Whether the failure that is about to be recorded deserves an Event. @param isQuiet the pod has `quietStartupAnnotation` */
+export function isWorthAnEvent(probe: ProbeState, isQuiet: boolean): boolean {
+  return !isQuiet || probe.kind !== "startup" || probe.run + 1 >= probe.failureThreshold / 2;
+}
+
 /** Startup first; the others wait for it. */
 export function mayRun(probe: ProbeState, started: boolean): boolean {
   return !probe.done && (probe.kind === "startup" ? !started : started);

@@ -1,0 +1,16 @@
+import { deepEqual } from "node:assert/strict";
+import { createProbe, isWorthAnEvent, type ProbeKind, recordProbe } from "./probes.ts";
+
+Deno.test("isWorthAnEvent() holds back only the first half of a quiet pod's startup failures", () => {
+  const events = (kind: ProbeKind, isQuiet: boolean) => {
+    const probe = createProbe(kind, { failureThreshold: 6 }, 0);
+    return [1, 2, 3, 4].filter(() => {
+      const isWorth = isWorthAnEvent(probe, isQuiet);
+      recordProbe(probe, false, 0);
+      return isWorth;
+    });
+  };
+  deepEqual(events("startup", true), [3, 4]);
+  deepEqual(events("startup", false), [1, 2, 3, 4]);
+  deepEqual(events("liveness", true), [1, 2, 3, 4]);
+});
