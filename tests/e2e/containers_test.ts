@@ -3,6 +3,7 @@ import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { run, TestHome } from "./harness.ts";
+import { isolationSteps } from "./isolation_steps.ts";
 
 /** What people do with images first, as they do it: real kubectl, real programs, pods that reach each other. */
 
@@ -87,6 +88,8 @@ inOwnNetwork(import.meta.url, () => {
     const field = (pod: string, path: string) => test.ok("get", "pod", pod, "-o", `jsonpath={${path}}`);
     const phase = (pod: string) => field(pod, ".status.phase");
     await test.apply(pods);
+
+    await isolationSteps(t, test, image);
 
     await t.step("kubectl run, and the pod answers at its address, by its Service, and forwarded", async () => {
       // It is to outlast its kubelet, however long a busy machine takes to start the next.
