@@ -34,7 +34,8 @@ export async function waitReady(
   options: BringUpOptions,
   platform: Platform,
 ): Promise<void> {
-  const deadline = startedAt + options.waitMs;
+  // From now: a first start may have spent long on downloads, which have a deadline of their own.
+  const deadline = performance.now() + options.waitMs;
   await waitForComponents(spec, startedAt, deadline, options, platform);
   if (spec.storeOnly === true) return;
   const client = adminClient(spec, platform);
