@@ -1,6 +1,6 @@
 import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { type Message, query, type Question } from "./core/message.ts";
-import { withinZone } from "./core/names.ts";
+import { nameKey, withinZone } from "./core/names.ts";
 import type { ForwardSettings } from "./core/settings.ts";
 import { type DnsServer, exchange, type Exchanged, type ExchangeDeps } from "./exchange.ts";
 import * as limits from "./limits.ts";
@@ -21,6 +21,8 @@ export class Forwarder {
   readonly #deps: ForwarderDeps;
   /** Until when each server that did not answer is asked last. */
   readonly #restUntil = new Map<DnsServer, number>();
+  /** Until when each name that no server answered for fails at once; the oldest first. */
+  readonly #failedUntil = new Map<string, number>();
   #turn = 0;
   #underWay = 0;
 
@@ -44,6 +46,10 @@ export class Forwarder {
     const { clock, random } = this.#deps;
     if (this.#servers.length === 0) throw new NetworkError("there is no server to ask");
     if (this.#underWay >= this.#settings.maxConcurrent) throw new NetworkError("too many questions are under way");
+    const key = nameKey(question.name);
+    if ((this.#failedUntil.get(key) ?? -Infinity) > clock.monotonic()) {
+      throw new NetworkError("no server answered for this name a moment ago");
+    }
     this.#underWay++;
     try {
       const deadline = clock.monotonic() + limits.forwardTimeoutMs;
@@ -74,9 +80,20 @@ export class Forwarder {
           if (i + 1 >= Math.max(order.length, 3)) throw error;
         }
       }
+    } catch (error) {
+      this.#noteFailure(key);
+      throw error;
     } finally {
       this.#underWay--;
     }
+  }
+
+  /** RFC 9520: a client's retries get SERVFAIL at once, in place of waiting for every time-out again. */
+  #noteFailure(key: string): void {
+    this.#failedUntil.delete(key);
+    this.#failedUntil.set(key, this.#deps.clock.monotonic() + limits.failureCacheMs);
+    const [oldest = ""] = this.#failedUntil.keys();
+    if (this.#failedUntil.size > limits.maxCachedFailures) this.#failedUntil.delete(oldest);
   }
 
   #order(): readonly DnsServer[] {

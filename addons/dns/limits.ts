@@ -20,6 +20,9 @@ export const forwardTimeoutMs = 5_000;
 export const forwardTryMs = 1_500;
 /** A server that did not answer is asked last for so long. */
 export const forwardRestMs = 2_000;
+/** A name that no server answered for fails at once for so long. */
+export const failureCacheMs = 2_000;
+export const maxCachedFailures = 1_000;
 export const maxForwards = 1_000;
 export const maxUpstreams = 15;
 

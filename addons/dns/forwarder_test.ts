@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { NetworkError } from "../../platform/mod.ts";
+import { recordTypes } from "./core/message.ts";
+import { Forwarder } from "./forwarder.ts";
+import { failureCacheMs } from "./limits.ts";
+
+Deno.test("Forwarder fails at once for a name that has just failed, and asks again later", async () => {
+  const platform = createDenoPlatform({ component: "dns", logSink: () => {} });
+  let [now, dials] = [0, 0];
+  const dial = () => {
+    dials++;
+    return Promise.reject(new NetworkError("unreachable"));
+  };
+  const forwarder = new Forwarder(
+    { zone: [], except: [], to: [], policy: "sequential", forceTcp: true, maxConcurrent: 10 },
+    [{ host: "127.0.0.1", port: 1 }],
+    {
+      ...platform,
+      clock: { ...platform.clock, monotonic: () => now },
+      network: { ...platform.network, streams: { ...platform.network.streams, dial } },
+    },
+  );
+  async function dialsFor(name: string): Promise<number> {
+    const before = dials;
+    const question = { name: [name], type: recordTypes.A, class: 1 };
+    await assert.rejects(forwarder.ask(question, { overTcp: true, dnssecOk: false, checkingDisabled: false }));
+    return dials - before;
+  }
+  assert.deepEqual([await dialsFor("a"), await dialsFor("a"), await dialsFor("b")], [3, 0, 3]);
+  now += failureCacheMs;
+  assert.equal(await dialsFor("a"), 3);
+});
