@@ -73,7 +73,10 @@ export async function ls(output: Output, all: boolean): Promise<void> {
   const images = (await withImages((store) => store.list())).filter(({ names }) => all || names.length > 0);
   images.sort((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);
   if (output === "json") return print(JSON.stringify(images, null, 2));
-  const rows = images.map((image) => [nameOf(image), short(image.id), size(image.sizeBytes), age(image.lastUsedAtMs)]);
+  // A row for each name, as `docker images` has it.
+  const rows = images.flatMap((image) =>
+    namesOf(image).map((name) => [name, short(image.id), size(image.sizeBytes), age(image.lastUsedAtMs)])
+  );
   print(table(["IMAGE", "ID", "SIZE", "LAST USED"], rows));
 }
 
@@ -108,10 +111,14 @@ export async function tag(image: string, name: string): Promise<void> {
 }
 
 /** As people write it: docker.io goes without saying, a digest only where there is no tag. */
-function nameOf({ id, names }: StoredImage): string {
+function nameOf(image: StoredImage): string {
+  return namesOf(image).join(", ");
+}
+
+function namesOf({ id, names }: StoredImage): string[] {
   const tags = names.filter((name) => !name.includes("@"));
   const shown = (tags.length > 0 ? tags : names).map((name) => name.replace(/^docker\.io\/(library\/)?/, ""));
-  return shown.length === 0 ? short(id) : shown.join(", ");
+  return shown.length === 0 ? [short(id)] : shown;
 }
 
 function short(id: string): string {
