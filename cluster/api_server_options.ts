@@ -15,6 +15,7 @@ import {
   type ServerConfig,
 } from "../apiserver/mod.ts";
 import { unpastedYaml } from "../base/values/mod.ts";
+import { textOfFile } from "../base/text_file.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { layout } from "./home.ts";
 import { readUserFile } from "./user_file.ts";
@@ -200,7 +201,7 @@ export function loadApiServerOptions(options: ApiServerOptions): LoadedOptions {
     authentication: {
       ...(options.authentication === true ? load(files.authentication, parseAuthenticationConfiguration) : {}),
       ...(options.tokens === true
-        ? { tokens: parseTokenFile(Deno.readTextFileSync(`${layout.config}/${files.tokens}`)) }
+        ? { tokens: parseTokenFile(textOfFile(Deno.readFileSync(`${layout.config}/${files.tokens}`))) }
         : {}),
       ...(options.tokenWebhook === true ? { webhook: load(files.tokenWebhook, parseTokenWebhook) } : {}),
     },
@@ -215,7 +216,7 @@ export function auditLogPath(component: string): string {
 function load<T>(file: string, parse: (value: unknown) => T): T {
   const path = `${layout.config}/${file}`;
   try {
-    return parse(parseYaml(Deno.readTextFileSync(path)).value);
+    return parse(parseYaml(textOfFile(Deno.readFileSync(path))).value);
   } catch (cause) {
     throw new Error(`Cannot use ${path}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
   }

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { TextFileError, textOfFile } from "../../../base/text_file.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 import { addressIn, CniError, configFiles, type NetworkConfig, parseNetworkConfig, programsOf } from "./config.ts";
 import { type Attachment, callPlugin, type Command, findPlugin, type PluginDeps } from "./plugins.ts";
@@ -60,7 +61,7 @@ export async function readNetworkConfig(
     throw new CniError(`There is no CNI configuration in ${configDirectory}: no .conflist, .conf or .json file`);
   }
   const file = `${configDirectory}/${first}`;
-  const network = parseNetworkConfig(fromUtf8(await disk.readFile(file)), file);
+  const network = parseNetworkConfig(configText(await disk.readFile(file), file), file);
   for (const type of programsOf(network)) {
     await findPlugin(type, pluginDirectories, disk).catch((cause) => {
       throw new CniError(`${cause.message}, which ${file} asks for`, { cause });
@@ -140,4 +141,13 @@ export function createPodPlugins(config: CniConfig, deps: CniDeps): PodPlugins {
       await disk.remove(`${directory}/${recordName}`);
     },
   };
+}
+
+function configText(bytes: Uint8Array, file: string): string {
+  try {
+    return textOfFile(bytes);
+  } catch (cause) {
+    if (!(cause instanceof TextFileError)) throw cause;
+    throw new CniError(`The CNI configuration ${file} is refused: ${cause.message}`, { cause });
+  }
 }

@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { readNetworkConfig } from "./network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { busybox, openLauncher, sandboxSpec } from "../../launch/testing.ts";
 import { inOwnNetwork } from "../../testing/own_network.ts";
@@ -68,4 +69,17 @@ inOwnNetwork(import.meta.url, () => {
       }
     },
   });
+});
+
+Deno.test("readNetworkConfig() reads UTF-16 with Windows line ends, and names another encoding as the cause", async () => {
+  const text = '\ufeff{\r\n"cniVersion": "1.0.0", "name": "net", "type": "bridge"\r\n}';
+  const read = (bytes: Uint8Array) =>
+    readNetworkConfig({ configDirectory: "/net.d", pluginDirectories: ["/bin"] }, {
+      list: () => Promise.resolve(["10-net.conf"]),
+      readFile: () => Promise.resolve(bytes),
+      stat: () => Promise.resolve({ size: 1, isDirectory: false }),
+    });
+  const utf16 = new Uint8Array(Uint16Array.from(text, (each) => each.charCodeAt(0)).buffer);
+  assert.equal((await read(utf16)).name, "net");
+  await assert.rejects(read(Uint8Array.of(0x7b, 0xe9, 0x7d)), /10-net.conf is refused: line 1: not in UTF-8/);
 });
