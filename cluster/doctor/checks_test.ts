@@ -88,7 +88,7 @@ const machineCases: readonly Case<MachineFacts>[] = [
     check: "way out",
     lacks: { programs: new Set(["apt-get"]) },
     state: "limited",
-    says: /sudo apt-get install -y passt/,
+    says: /sudo apt-get install -y slirp4netns/,
   },
   {
     check: "users",

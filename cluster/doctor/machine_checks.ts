@@ -128,8 +128,8 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     judge({ choice, programs, isRoot }) {
       if (choice.runtime !== "container" || !choice.enclosed) return [];
       const found = ["pasta", "slirp4netns"].find((each) => programs.has(each));
-      if (found !== undefined) return ok(`${found} leads pods to other networks`);
-      const way = installCommand("pasta", { found: programs, isRoot });
+      if (found !== undefined) return ok(`${found} is installed, for UDP; up says if it does not work`);
+      const way = installCommand("slirp4netns", { found: programs, isRoot });
       return limited("Pods reach other networks by TCP alone, not by UDP", way);
     },
   },

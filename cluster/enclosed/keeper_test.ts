@@ -33,3 +33,10 @@ Deno.test("kept() starts a program again that was killed, and what ends at once 
     await Deno.remove(directory, { recursive: true });
   }
 });
+
+Deno.test("kept() goes on to the next program when one cannot run, and passes arguments as they are", async () => {
+  const echo = (word: string) => ({ program: "echo", args: [word] });
+  const { program, args } = kept(echo("first"), echo('$HOME "second"'));
+  const { stdout } = await new Deno.Command(program, { args: [...args] }).output();
+  assert.equal(new TextDecoder().decode(stdout), "first\n".repeat(5) + '$HOME "second"\n'.repeat(5));
+});

@@ -19,12 +19,17 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
   ],
 };
 
-/** Starts the first that is installed, for the namespaces of this process; it outlives the caller, and comes back when it ends. */
+/**
+ * Starts the first that is installed and works, for the namespaces of this process: Debian 12's AppArmor profile keeps pasta
+ * from joining them. It outlives the caller, and comes back when it ends.
+ */
 export async function openWayOut(name: string, pid: number): Promise<void> {
-  const found = await findProgram();
-  if (found === null) return;
-  const command = kept({ program: found, args: programs[found]?.(pid) ?? [] });
-  const child = spawnDetached(await placeHelper(name, found, command), logOf(name));
+  const [first, ...others] = (await findPrograms()).map((program) => ({
+    program,
+    args: programs[program]?.(pid) ?? [],
+  }));
+  if (first === undefined) return;
+  const child = spawnDetached(await placeHelper(name, "network", kept(first, ...others)), logOf(name));
   child.unref();
   await writeTextAtomic(`${dataDirectory(name)}/${layout.wayOutPid}`, JSON.stringify(identify(child.pid)) + "\n");
 }
@@ -36,19 +41,22 @@ export async function openWayOut(name: string, pid: number): Promise<void> {
 export async function findWayOutProblem(name: string, pid: number): Promise<string | null> {
   const { hasDefaultRoute } = await import("../../containers/mod.ts");
   if (await hasDefaultRoute({ readFile: (path) => Deno.readFile(path) }, pid).catch(() => false)) return null;
-  const program = await findProgram();
-  const cure = program === null
-    ? "For UDP, too: sudo apt install passt, then stop and start the cluster"
-    : `${program}, which carries UDP too, has set up no route: see ${logOf(name)}`;
-  return `Pods reach other networks by TCP alone. ${cure}`;
+  const found = await findPrograms();
+  const failed = found.length === 0 ? "" : ` ${found.join(" and ")} set up no route: see ${logOf(name)}.`;
+  const cure = found.includes("slirp4netns")
+    ? ""
+    : " For UDP, too: install slirp4netns, then stop and start the cluster";
+  return `Pods reach other networks by TCP alone.${failed}${cure}`;
 }
 
 function logOf(name: string): string {
   return `${dataDirectory(name)}/${layout.logs}/way-out.log`;
 }
 
-/** Null: none is installed. */
-async function findProgram(): Promise<string | null> {
-  for (const program of Object.keys(programs)) if (await findOnPath(program) !== null) return program;
-  return null;
+/** Those that are installed, the preferred one first. */
+async function findPrograms(): Promise<string[]> {
+  const found = await Promise.all(
+    Object.keys(programs).map(async (each) => await findOnPath(each) === null ? [] : each),
+  );
+  return found.flat();
 }

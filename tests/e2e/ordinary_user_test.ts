@@ -71,7 +71,9 @@ inOwnNetwork(import.meta.url, () => {
     const kubectl = `${home}/bin/kubectl`;
     await Deno.copyFile(await findKubectl(), kubectl);
     // Installed, and stopped by a security policy.
-    await Deno.writeTextFile(`${home}/bin/pasta`, "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    for (const program of ["pasta", "slirp4netns"]) {
+      await Deno.writeTextFile(`${home}/bin/${program}`, "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    }
     const env = {
       PATH: `${home}/bin:${Deno.env.get("PATH")}`,
       HOME: home,
@@ -96,7 +98,7 @@ inOwnNetwork(import.meta.url, () => {
     try {
       const up = ["up", "--runtime", "container", "-f", await writeKindFile(home), "--registry", "5000"];
       const said = await cluster(...up, "--service-cidr", "10.96.0.0/16", "--wait", "90s");
-      assert.match(said, /by TCP alone. pasta, .* has set up no route/);
+      assert.match(said, /by TCP alone. pasta and slirp4netns set up no route/);
       assert.equal(/More users: /.test(said), !hasRanges, said);
 
       await t.step("images are pushed from the machine, pulled, and run", async () => {

@@ -14,7 +14,7 @@ export interface BaseImage {
 }
 
 const packages = "systemd systemd-sysv udev dbus dbus-user-session libpam-systemd openssh-server sudo apparmor " +
-  "uidmap passt kmod linux-image-amd64 initramfs-tools zstd iproute2 nftables iptables procps curl busybox-static";
+  "uidmap passt slirp4netns kmod linux-image-amd64 initramfs-tools zstd iproute2 nftables iptables procps curl busybox-static";
 
 /** Runs inside the new root. The second disk holds what is under test (payload.ts). */
 const installScript = `

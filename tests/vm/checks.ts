@@ -8,6 +8,8 @@ import { image } from "./payload.ts";
 export const wait = "--wait 900s";
 export const up = `sauropod up --all-in-one --workers 1 --timers upstream ${wait}`;
 
+export const clusterProcesses = "deno|pasta|passt|slirp|httpd|boot|sleep|sauropod-shim|pause";
+
 /** logind stops a user's manager 10 s after the last session. */
 const afterLogoutSeconds = 15;
 
@@ -48,7 +50,7 @@ export class Checks {
     await this.step("up", async () => {
       const output = await this.run(`${up} 2>&1`);
       assert.match(output, /Runtime container: pods run any image/);
-      assert.doesNotMatch(output, /limits|log out|one user/);
+      assert.doesNotMatch(output, /limits|log out|one user|TCP alone/);
     });
     await this.step("a pod of an image", async () => {
       const server = "mkdir -p /www/cgi-bin; cd /www; printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >cgi-bin/who; " +
@@ -81,6 +83,15 @@ export class Checks {
       await this.apply(pod("hog", "exec dd if=/dev/zero of=/dev/null bs=200M count=1", limited, "Never"));
       const reason = "kubectl get pod hog -o jsonpath={.status.containerStatuses[0].state.terminated.reason} | grep .";
       assert.equal(await this.#guest.until(this.#user, reason), "OOMKilled");
+    });
+  }
+
+  async isolation(): Promise<void> {
+    await this.step("the isolation test", async () => {
+      const report = await this.run(
+        `cd /opt/sauropod; deno run -A --no-check tests/isolation/main.ts ${image.name} 900`,
+      );
+      assert.match(report, /^ok +restricted /m);
     });
   }
 
@@ -117,7 +128,7 @@ export class Checks {
 /** Prints every process, cgroup, unit, mount, link, route, table and file that a cluster has left. Images may stay. */
 const leftovers = [
   "set +e",
-  "pgrep -a 'deno|pasta|passt|httpd|boot|sleep'",
+  `pgrep -a '${clusterProcesses}'`,
   "find /sys/fs/cgroup -name 'sauropod*'",
   "systemctl list-units --no-legend 'sauropod-*.scope'",
   "grep sauropod /proc/mounts",

@@ -37,10 +37,12 @@ export class Guest implements AsyncDisposable {
   constructor(options: GuestOptions) {
     const { base, payload, accelerator, directory } = options;
     const drive = (file: string) => ["-drive", `file=${file},format=raw,if=virtio,snapshot=on,cache=unsafe`];
+    // A newer model would invite AVX and bytewise string instructions, which are slow to emulate.
+    const cpu = accelerator === "kvm" ? "max" : "Nehalem";
     // The last three spare the emulator work.
-    const kernelOptions = "root=/dev/vda rw console=ttyS0 quiet cryptomgr.notests mitigations=off no5lvl";
+    const kernelOptions = "root=/dev/vda rw console=ttyS0 quiet cryptomgr.notests mitigations=off init_on_alloc=0";
     const args = [
-      ...["-accel", accelerator, "-cpu", "max", "-m", "4G", "-device", "virtio-rng-pci"],
+      ...["-accel", accelerator, "-cpu", cpu, "-m", "4G", "-device", "virtio-rng-pci"],
       // Emulated, its clock advances by its instructions: however slow or busy the host is, no time-out in it trips.
       ...accelerator === "kvm" ? ["-smp", "2"] : ["-icount", "shift=0,sleep=on", "-rtc", "clock=vm"],
       ...["-kernel", base.kernel, "-initrd", base.initrd, "-append", kernelOptions],

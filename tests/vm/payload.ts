@@ -6,6 +6,9 @@ import { exists, run } from "./commands.ts";
 
 export const image = { name: "box:1", archive: "/opt/box.tar" } as const;
 
+/** Tests of the checkout whose result depends on the kernel. */
+export const kernelTests = ["containers/launch/devices_test.ts", "containers/launch/sandbox_test.ts"];
+
 const checkout = new URL("../..", import.meta.url).pathname;
 
 const denoWrapper = `#!/bin/sh
@@ -30,7 +33,8 @@ unset DENO_DIR
   import { fetchDependencies } from "./cluster/dependencies.ts";
   import { ownProgram } from "./cluster/program.ts";
   await fetchDependencies(ownProgram);'
-/opt/bin/deno cache --quiet --no-check cluster/main.ts $(find cluster/cli cluster/entry -name '*.ts' ! -name '*_test.ts')
+/opt/bin/deno cache --quiet --no-check cluster/main.ts tests/isolation/main.ts ${kernelTests.join(" ")} \\
+  $(find cluster/cli cluster/entry -name '*.ts' ! -name '*_test.ts')
 /opt/bin/sauropod image build /opt/scratch/image -t ${image.name}
 /opt/bin/sauropod image save ${image.archive} ${image.name}
 chmod 644 ${image.archive}

@@ -1,10 +1,10 @@
 /** Each scenario begins on a freshly booted guest without a cluster, and ends without one. */
 import assert from "node:assert/strict";
 import { user } from "./base_image.ts";
-import { Checks, up, wait } from "./checks.ts";
+import { Checks, clusterProcesses, up, wait } from "./checks.ts";
 import { step } from "./commands.ts";
 import type { Guest } from "./guest.ts";
-import { image } from "./payload.ts";
+import { image, kernelTests } from "./payload.ts";
 
 export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = { rootless, root, fix };
 
@@ -12,6 +12,7 @@ async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
   await checks.firstUse();
   await checks.serviceByName();
   await checks.memoryLimit();
+  await checks.isolation();
   await checks.survivesLogout();
   await step("reboot", () => guest.reboot());
 }
@@ -49,7 +50,7 @@ async function root(guest: Guest): Promise<void> {
     await checks.run(`echo '${unit}' >/run/systemd/system/cluster.service; systemctl start cluster`);
     await checks.webAnswers();
     assert.match(await checks.run(cgroupOfWeb), /\/cluster\.service\/sauropod\//);
-    await checks.run("systemctl stop cluster; ! pgrep -a 'deno|httpd|boot'");
+    await checks.run(`systemctl stop cluster; ! pgrep -a '${clusterProcesses}'`);
   });
   const caller = new Checks(guest, user.name);
   await caller.step("sudo start writes the context to the caller's kubeconfig", async () => {
@@ -58,6 +59,9 @@ async function root(guest: Guest): Promise<void> {
     await caller.webAnswers();
   });
   await caller.down("sudo sauropod down");
+  await checks.step("the launcher's tests of devices and sandboxes, on this kernel", async () => {
+    await checks.run(`cd /opt/sauropod; deno test -A --no-check ${kernelTests.join(" ")}`);
+  });
 }
 
 /** Debian's own switch stands in for Ubuntu's AppArmor restriction, which its kernel does not have. */
