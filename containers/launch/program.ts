@@ -21,6 +21,9 @@ export function becomeProgram(steps: Steps, spec: ProgramSpec, { machine, before
   }
   enterDirectory(steps, spec.cwd);
   steps.may("umask", 0o022);
+  // The launcher's session keyring may hold its user's credentials.
+  const joinSessionKeyring = 1;
+  steps.may("keyctl", joinSessionKeyring, 0);
 
   if (machine.hasOneId) liveWithOneId(steps, spec, (filter) => loadFilter(steps, filter));
   // Without no_new_privs only who may administer the system may load a filter, which ends with the next lines.

@@ -28,6 +28,7 @@ const numbers = {
   getppid: { x86_64: 110, aarch64: 173 },
   getsockopt: { x86_64: 55, aarch64: 209 },
   ioctl: { x86_64: 16, aarch64: 29 },
+  keyctl: { x86_64: 250, aarch64: 219 },
   kill: { x86_64: 62, aarch64: 129 },
   listen: { x86_64: 50, aarch64: 201 },
   lseek: { x86_64: 8, aarch64: 62 },
