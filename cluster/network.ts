@@ -84,12 +84,16 @@ export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
 
 /** The workers that share this machine's kernel, and who else belongs to the cluster. */
 export async function readMachine(spec: ClusterSpec): Promise<Machine> {
+  const isolated = spec.isolateNodes === true ? { isIsolated: true } : {};
   const nodes = componentsOf(spec).filter(({ kind }) => kind === "proxy").map(({ name, node }) => {
     const index = indexOf(name) - 1;
-    return { name: node ?? "", address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
+    return { name: node ?? "", address: nodeAddress(spec, index), podCidr: podCidr(spec, index), ...isolated };
   });
   const peers = hasOtherMachines(spec) ? await readPeers(spec) : [];
-  return { nodes, others: peers.map((range) => range.replace(/\/32$/, "").replace(/0\/24$/, "1")) };
+  const others = peers.map((range) => range.replace(/\/32$/, "").replace(/0\/24$/, "1"));
+  // The hostNetwork pods of an isolated node send from the first address of its range.
+  const namespaces = spec.isolateNodes === true ? nodes.map((node) => node.podCidr.replace("/24", "")) : [];
+  return { nodes, others: [...others, ...namespaces] };
 }
 
 /**

@@ -36,7 +36,7 @@ export const etcdPort = 2379;
 const schedulerPort = 10259;
 const controllerManagerPort = 10257;
 const cloudPort = 10258;
-const proxyMetricsPort = 10249;
+export const proxyMetricsPort = 10249;
 export const storeMetricsPort = 2381;
 /** Upstream has no such processes. */
 const gatewayMetricsPort = 2382;

@@ -52,6 +52,7 @@ export interface UpRequest extends CloudRequest, RangeRequest {
   readonly allocateNodeCidrs?: boolean;
   /** All components in one process. */
   readonly allInOne?: boolean;
+  readonly isolateNodes?: boolean;
   /** Absent: those that clusters of its runtime usually have. */
   readonly addOns?: readonly AddOn[] | undefined;
   /** Beside those. */
@@ -243,6 +244,10 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
       "--proxy-mode nft needs the cluster's own network of pods: --runtime container, without CNI",
     );
   }
+  if (request.isolateNodes === true && (runtime !== "container" || cni !== undefined)) {
+    const message = "--isolate-nodes needs the cluster's own network of pods: --runtime container, without CNI";
+    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
   const external = request.store === undefined ? null : await readExternalStore(request.store);
   const storeOptions = readStoreRequest(request.storeOptions ?? {});
   if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
@@ -282,6 +287,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     ...(cloud === undefined ? {} : { cloud }),
     ...(request.allocateNodeCidrs === true ? { allocateNodeCidrs: true } : {}),
     ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
+    ...(request.isolateNodes === true ? { isolateNodes: true } : {}),
     ...(request.allInOne === true ? { allInOne: true } : {}),
     ...(Object.keys(apiServer.options).length === 0 ? {} : { apiServer: apiServer.options }),
     ...(external === null ? {} : { store: external.store }),

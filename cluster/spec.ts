@@ -49,6 +49,8 @@ export interface ClusterSpec {
   readonly enclosed?: boolean;
   /** What carries connections to Services; absent: `userspace`. */
   readonly proxyMode?: ProxyMode;
+  /** Each worker has a network namespace for its hostNetwork pods, and a root for its hostPath volumes. */
+  readonly isolateNodes?: boolean;
   /** All components in one process. */
   readonly allInOne?: boolean;
   /** Simulated nodes, all in one process. */

@@ -57,8 +57,16 @@ export function innerPath(path: string): string | null {
 /** As many as Linux follows on one way. */
 const maxLinks = 40;
 
-/** The path without symbolic links, `.` and `..`; null when it leads nowhere. */
-export async function resolveLinks(disk: Disk, path: string): Promise<string | null> {
+/**
+ * The path without symbolic links, `.` and `..`; null when it leads nowhere.
+ * @param options.root the directory that counts as `/`, for the path, its links and the result
+ * @param options.mayBeMissing what does not exist is kept as it is named
+ */
+export async function resolveLinks(
+  disk: Disk,
+  path: string,
+  { root = "", mayBeMissing = false }: { readonly root?: string; readonly mayBeMissing?: boolean } = {},
+): Promise<string | null> {
   const left = path.split("/");
   const way: string[] = [];
   let links = 0;
@@ -68,10 +76,10 @@ export async function resolveLinks(disk: Disk, path: string): Promise<string | n
       way.pop();
       continue;
     }
-    const here = `/${[...way, part].join("/")}`;
+    const here = `${root}/${[...way, part].join("/")}`;
     const info = await disk.inspect(here);
-    if (info === null) return null;
-    if (info.kind !== "link") {
+    if (info === null && !mayBeMissing) return null;
+    if (info?.kind !== "link") {
       way.push(part);
       continue;
     }

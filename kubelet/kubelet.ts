@@ -24,6 +24,7 @@ import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import { Manifests } from "./static_pods/manifests.ts";
 import { createUsage } from "./usage.ts";
+import { createNodeRoot } from "./volumes/node_root.ts";
 import { PodCertificates } from "./volumes/pod_certificates.ts";
 import { createSimulatedVolumes } from "./volumes/simulated.ts";
 import { createVolumes } from "./volumes/volumes.ts";
@@ -60,6 +61,8 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly podPidsLimit?: number;
   /** All files belong to one user, whom containers know by any name: volumes are given to nobody. */
   readonly hasOneUser?: boolean;
+  /** hostPath volumes lie in `root/` of its directory, not in the host's `/`. */
+  readonly hasOwnRoot?: boolean;
   /** Put on the node when it is registered. */
   readonly taints?: readonly Taint[];
   /** Absolute. Pods described by the files in it run without being asked for. Absent: there are none. */
@@ -141,8 +144,10 @@ class Kubelet {
     const warn = (pod: Readonly<Pod>, reason: string, text: string) => agents[0]?.say(pod, "Warning", reason, text);
     const podCertificates = certificates &&
       new PodCertificates({ client, clock, timers, certificates, warn });
+    const nodeRoot = this.#config.hasOwnRoot === true ? `${dataDirectory}/root` : undefined;
+    if (nodeRoot !== undefined) await createNodeRoot(disk, nodeRoot, this.#config.nodeName);
     const volumes = runtime.reachable
-      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn })
+      ? createVolumes(dataDirectory, { client, disk, clock, mounts, hasOwners, csi, podCertificates, warn, nodeRoot })
       : createSimulatedVolumes(client);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const server = await network.http.serve({

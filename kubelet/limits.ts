@@ -53,6 +53,9 @@ export const maxStartsAtOnce = 16;
 /** How long bundling a built-in image may take. */
 export const bundleTimeoutMs = 120_000;
 
+/** How often the nftables rules of an isolated node are written again. */
+export const nodeRulesRenewMs = 10_000;
+
 /** Of images, by what containers ask for: whom they run as. */
 export const maxKnownUsers = 256;
 /** Seccomp filters, one for each set of capabilities that containers have. */

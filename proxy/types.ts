@@ -4,6 +4,8 @@ export interface LocalNode {
   readonly address: string;
   /** A /24, whose first two addresses are no pod's. */
   readonly podCidr: string;
+  /** Its hostNetwork pods are behind an address translation, and the kernel translates a connection only once. */
+  readonly isIsolated?: boolean;
 }
 
 /** What changes as workers and machines come and go. */

@@ -9,7 +9,7 @@ import { addOnPrograms, hasDns } from "../addons.ts";
 import { criOf } from "../cri.ts";
 import { hasManyIds } from "../enclosed/ids.ts";
 import { layout } from "../home.ts";
-import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr } from "../plan.ts";
+import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr, proxyMetricsPort } from "../plan.ts";
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
@@ -20,6 +20,9 @@ import { keepWorkerNetwork } from "./_network.ts";
  * pods took none of it. These amounts are what the cluster itself needs to go on.
  */
 const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<1%";
+
+/** At a node's address: the proxy's metrics, the kubelet beside them, and node ports. */
+const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
 export async function kubelet(entry: Entry): Promise<Component> {
   const { spec, plan, index, timers, platform, dataDirectory } = entry;
@@ -41,6 +44,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     programs: addOnPrograms,
+    hasOwnRoot: spec.isolateNodes === true,
     hasOneUser: idsOf(spec) === "one",
     dataDirectory: `${dataDirectory}/data/${plan.name}`,
     podCidr: podCidr(spec, worker),
@@ -83,6 +87,7 @@ async function containersOf({ spec, platform }: Entry, network: PodNetwork): Pro
     processor: Deno.build.arch,
     programs: addOnPrograms,
     denoEnv: Deno.env.toObject(),
+    servedPorts: spec.isolateNodes === true ? servedPorts : undefined,
     ids: idsOf(spec),
   };
 }

@@ -34,6 +34,10 @@ export function sandboxList(spec: SandboxSpec, machine: MachineFacts, processor:
   });
   steps.may("close", there);
 
+  if (spec.networkOf !== undefined) {
+    const network = openFile(steps, `/proc/${spec.networkOf}/ns/net`, O.RDONLY);
+    steps.must("join the node's network", "setns", network, CLONE.NEWNET);
+  }
   const users = spec.users === null ? 0 : CLONE.NEWUSER;
   const shared = CLONE.NEWUTS | (spec.hostIpc ? 0 : CLONE.NEWIPC) | (spec.hostNetwork ? 0 : CLONE.NEWNET);
   steps.must("make the sandbox's namespaces", "unshare", users | shared);

@@ -50,6 +50,8 @@ export interface SandboxSpec {
   readonly directory: string;
   readonly hostname: string;
   readonly hostNetwork: boolean;
+  /** With `hostNetwork`: a process whose network namespace it joins, in the place of the launcher's. */
+  readonly networkOf?: number;
   readonly hostIpc: boolean;
   /** Containers see each other's processes; the sandbox's is the first and reaps them. */
   readonly sharePid: boolean;

@@ -112,6 +112,9 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       return { ...made, lacking: [...lacking, ...made.lacking] };
     },
     async tearDown() {
+      const bridges = (await readLinkNames(disk)).filter((name) => name.startsWith(linksOf(range)));
+      const workers = bridges.map((name) => Number(name.slice(linksOf(range).length))).filter(Number.isInteger);
+      const names = [...Object.values(tables), ...workers.map((worker) => nodeTableOf(range, worker))];
       await launcher.changeNetwork([
         ...await linkRemovals(linksOf(range), { disk }),
         ...served.map((cidr) => removal(`no longer answer for ${cidr}`, deleteRouteMessage(local(cidr)))),
@@ -120,7 +123,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       ]);
       try {
         await launcher.changeNetwork([
-          tableCall(`remove table ${table}`, deleteTableMessage(...Object.values(tables))),
+          tableCall(`remove table ${table}`, deleteTableMessage(...names)),
         ]);
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
@@ -190,6 +193,11 @@ function relayRule(range: Range, relay: NonNullable<ClusterNetworkConfig["relay"
 export function tablesOf({ address }: Range): Record<"shared" | "services" | "policies", string> {
   const shared = `sauropod-${networkName(address)}`;
   return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
+}
+
+/** Of a worker that has a network namespace of its own. */
+export function nodeTableOf(range: Range, worker: number): string {
+  return `${tablesOf(range).shared}-node-${worker}`;
 }
 
 /** What the names of all the cluster's links begin with. */

@@ -1,4 +1,4 @@
-import type { NetworkCall } from "../launch/types.ts";
+import { LaunchError, type NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
 import {
   type ClusterNetworkConfig,
@@ -6,8 +6,10 @@ import {
   linkRemovals,
   type NetworkDeps,
   type NetworkFacts,
+  nodeTableOf,
   removal,
   routeCall,
+  tableCall,
 } from "./cluster_network.ts";
 import {
   addressMessage,
@@ -26,6 +28,7 @@ import {
 import type { PodPlugins } from "./cni/mod.ts";
 import { neighbourRetryMs } from "./limits.ts";
 import { hardwareAddress, ownLink } from "./own_links.ts";
+import { deleteTableMessage } from "./rules.ts";
 
 export interface PodNetworkConfig extends ClusterNetworkConfig {
   /** A /24 of the cluster's: `10.64.1.0/24`. The first address is the node's own. */
@@ -119,6 +122,10 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
         ...await linkRemovals(`${bridge.name}-`, deps),
         removal(`remove ${bridge.name}`, deleteLinkMessage(bridge.index)),
       ]);
+      const table = nodeTableOf(range, range.address[2] ?? 0);
+      await launcher.changeNetwork([tableCall(`remove table ${table}`, deleteTableMessage(table))]).catch((error) => {
+        if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
+      });
     },
   };
 }

@@ -244,6 +244,15 @@ export function redirect(hook: Rule["hook"], conditions: readonly Attribute[], t
   return { hook, expressions: [...conditions, ...ofProtocol("TCP"), ...target] };
 }
 
+/** Connections go to this address instead, at the same port. */
+export function translateTo(to: Uint8Array): Attribute[] {
+  const toReceiver = 1;
+  return [
+    expression("immediate", [[1, register], [2, [[1, to]]]]),
+    expression("nat", [[1, toReceiver], [2, internet], [3, register]]),
+  ];
+}
+
 /** The packet leaves with the machine's own address. */
 export function masquerade(): Attribute[] {
   return [expression("masq", [])];

@@ -17,6 +17,7 @@ import { createTurns } from "../turns.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
+import { inNodeRoot } from "./node_root.ts";
 import { giveToGroup, giveToPod, idsHint } from "./ownership.ts";
 import type { PodCertificates } from "./pod_certificates.ts";
 import { filesOf } from "./sources.ts";
@@ -32,6 +33,8 @@ export interface VolumesDeps {
   readonly mounts?: MachineMounts | undefined;
   /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
   readonly hasOwners: boolean;
+  /** The directory below which hostPath volumes lie; absent: they name the host's own files. */
+  readonly nodeRoot?: string | undefined;
   /** A Warning event of the pod. */
   readonly warn?: (pod: Readonly<Pod>, reason: string, message: string) => void;
   readonly podCertificates?: PodCertificates | undefined;
@@ -121,7 +124,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   async function ready(pod: Readonly<Pod>, volume: Volume, context: VolumeContext): Promise<ReadyVolume> {
     const { hostPath, image } = volume;
-    if (hostPath !== undefined) return await ofHost(volume.name, hostPath);
+    if (hostPath !== undefined) return await ofHost(pod, volume.name, hostPath);
     if (volume.csi !== undefined) return await ofDriver(inlineVolume(pod, volume.name, volume.csi));
     if (image !== undefined) {
       const { reference = "", pullPolicy } = image;
@@ -141,12 +144,15 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   /** What a driver's pod mounts below the worker's directory must reach the machine, and other pods from there. */
-  async function ofHost(name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
+  async function ofHost(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
     const path = csi === undefined ? source.path : onMachine(source.path, csi.root);
     if (csi !== undefined && path !== source.path) await turn(csi.root, async () => await mounts?.share(csi.root));
-    return await onHost(name, { ...source, path });
+    const { nodeRoot } = deps;
+    if (nodeRoot === undefined || path !== source.path) return await onHost(name, { ...source, path });
+    if (propagates(pod, name)) await turn(nodeRoot, async () => await mounts?.share(nodeRoot));
+    return await onHost(name, { ...source, path: await inNodeRoot(disk, nodeRoot, path) });
   }
 
   async function ofDriver(wanted: Omit<WantedVolume, "tokens">): Promise<ReadyVolume> {

@@ -30,12 +30,14 @@ export function sharing(
 ): (routes: readonly Route[], nodes: readonly LocalNode[], holdsPods: boolean) => Shares {
   const [isInside, isBalancer] = [inRanges([ranges.clusterCidr, ranges.serviceCidr]), inRanges([ranges.balancerCidr])];
   return (routes, nodes, holdsPods) => {
+    const needsProxy = (ip: string) =>
+      ip.startsWith("127.") || nodes.some(({ address, isIsolated }) => isIsolated === true && address === ip);
     const targets: Target[] = [];
     const carried: Route[] = [];
     for (const route of routes) {
       const { port, protocol, endpoints } = route;
       const mayWait = holdsPods && protocol === "UDP" && port === dnsPort;
-      if (mayWait || route.affinityMs > 0 || endpoints.some(({ ip }) => ip.startsWith("127."))) {
+      if (mayWait || route.affinityMs > 0 || endpoints.some(({ ip }) => needsProxy(ip))) {
         carried.push(route);
         continue;
       }

@@ -1,6 +1,7 @@
 import {
   type Cgroup,
   type Cgroups,
+  createNodeNetwork,
   ImageError,
   type ImageStore,
   type Launcher,
@@ -8,6 +9,7 @@ import {
   type MachineMounter,
   podCgroup,
   type PodNetwork,
+  type PortRange,
   type ProgramSpec,
 } from "../../../containers/mod.ts";
 import { utf8 } from "../../../base/bytes.ts";
@@ -37,6 +39,7 @@ import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
 import type { MachineMounts, SandboxStats } from "../machine_types.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 import { devicesOf, mountsOf } from "./mounts.ts";
+import { NodeNamespace } from "./node_namespace.ts";
 import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
 import { createUserFinder } from "./users.ts";
@@ -61,6 +64,8 @@ export interface ContainerRuntimeConfig {
   readonly programs?: readonly Program[];
   /** Absent: the machine's. */
   readonly ids?: IdRange;
+  /** Present: hostNetwork pods get a network namespace of the node's own, and these ports of its address stay the host's. */
+  readonly servedPorts?: readonly PortRange[] | undefined;
 }
 
 export interface ContainerRuntimeDeps {
@@ -95,6 +100,7 @@ class ContainerDriver implements Driver {
   readonly #deps: ContainerRuntimeDeps;
   readonly #imageHost: ImageHost;
   readonly #builtIn: BuiltInRoots;
+  readonly #node: NodeNamespace | null;
   readonly #programDeps: ProgramDeps;
   readonly #usage: ProcessUsage;
   readonly #levels: QosLevels;
@@ -106,15 +112,26 @@ class ContainerDriver implements Driver {
     const { denoPath, dataDirectory, programs = [], denoEnv = {} } = config;
     this.#imageHost = { denoPath, cacheDirectory: `${dataDirectory}/deno`, programs };
     this.#builtIn = new BuiltInRoots({ directory: `${dataDirectory}/built-in`, denoPath, denoEnv }, deps);
+    const { podCidr, servedPorts } = config;
+    this.#node = servedPorts === undefined ? null : new NodeNamespace(
+      `${dataDirectory}/node-network`,
+      this.#marks("node"),
+      createNodeNetwork({ podCidr, servedPorts }, deps),
+      deps,
+    );
     this.#usage = new ProcessUsage(deps.disk);
     this.#levels = new QosLevels(config, deps.cgroups, deps.log);
     const filters = createFilterFinder(deps.disk, config.processor);
     this.#programDeps = { ...deps, users: createUserFinder(deps.archives), filters, node: config.node };
   }
 
-  async start(): Promise<void> {}
+  async start(): Promise<void> {
+    await this.#node?.start();
+  }
 
-  async stop(): Promise<void> {}
+  async stop(): Promise<void> {
+    await this.#node?.stop();
+  }
 
   async runSandbox(
     sandbox: Sandbox,
@@ -132,11 +149,14 @@ class ContainerDriver implements Driver {
     const ids = this.#config.ids ?? "machine";
     const users = isolation?.hostUsers === false ? await usersOf(sandbox.ip, ids, disk) : null;
     if (isolation !== undefined) await this.#levels.set(config.podUid, isolation);
+    await this.#node?.setHostPorts(sandbox.id, config);
+    const networkOf = config.hostNetwork ? await this.#node?.open() : undefined;
     const run = () =>
       launcher.runSandbox({
         directory,
         hostname: config.hostname,
         hostNetwork: config.hostNetwork,
+        ...(networkOf === undefined ? {} : { networkOf }),
         hostIpc: isolation?.hostIpc ?? false,
         sharePid: isolation?.sharePid ?? false,
         sysctls: isolation?.sysctls ?? {},
@@ -168,6 +188,7 @@ class ContainerDriver implements Driver {
   }
 
   async findFault(sandbox: Readonly<SandboxRecord>, podDirectory: string): Promise<string | null> {
+    await this.#node?.setHostPorts(sandbox.id, sandbox.config);
     return await this.#deps.network.plugins?.findFault(sandboxDirectory(podDirectory, sandbox)) ?? null;
   }
 
@@ -177,6 +198,7 @@ class ContainerDriver implements Driver {
     if (sandbox.holder !== undefined && await isAlive(disk, sandbox.holder)) {
       await launcher.signal([sandbox.holder.pid], "SIGKILL");
     }
+    await this.#node?.setHostPorts(sandbox.id);
     const isConnected = sandbox.ip !== this.#config.nodeAddress && network.plugins === undefined;
     if (isConnected) await network.release(sandbox.ip);
     const group = cgroups.open(this.#cgroupOf(sandbox, sandbox.config));

@@ -1,4 +1,10 @@
-import { createLauncher, type ImageStore, openCgroups, type PodNetwork } from "../../../containers/mod.ts";
+import {
+  createLauncher,
+  type ImageStore,
+  openCgroups,
+  type PodNetwork,
+  type PortRange,
+} from "../../../containers/mod.ts";
 import type { Archives, Platform } from "../../../platform/mod.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
 import type { Program } from "../process/images.ts";
@@ -20,6 +26,8 @@ export interface ContainerParts {
   readonly denoEnv?: Readonly<Record<string, string>>;
   /** Absent: the machine's. */
   readonly ids?: IdRange;
+  /** Of an isolated node: the ports of its address that the kubelet and the proxy serve. */
+  readonly servedPorts?: readonly PortRange[] | undefined;
 }
 
 type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;
@@ -27,13 +35,13 @@ type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" 
 /** The container runtime with all that it stands on, as this machine has it. */
 export async function openContainerRuntime(
   config: Omit<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "ids" | "denoEnv">,
-  { cluster, processor, programs = [], ids = "machine", denoEnv = {}, ...parts }: ContainerParts,
+  { cluster, processor, programs = [], ids = "machine", denoEnv = {}, servedPorts, ...parts }: ContainerParts,
   deps: Deps,
 ): Promise<LocalRuntime> {
   const launcher = createLauncher(deps, { directory: `${config.dataDirectory}/launcher`, processor });
   const cgroups = await openCgroups({ ...deps, signal: (pids, signal) => launcher.signal(pids, signal) });
   for (const note of cgroups.notes) deps.log.warn(note);
-  return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv }, {
+  return createContainerRuntime({ ...config, cluster, processor, programs, ids, denoEnv, servedPorts }, {
     ...deps,
     ...parts,
     launcher,

@@ -1,0 +1,128 @@
+/**
+ * A network namespace of a worker's own, for its hostNetwork pods. The kubelet and the proxy stay on the host, which keeps the
+ * node's address, 10.S.W.1. The namespace has that address too, and a veth pair with 10.S.W.0. Connections to the node are
+ * translated to 10.S.W.0 on the host and back to 10.S.W.1 inside, except for the ports that the host's processes serve.
+ */
+import type { NetworkCall } from "../launch/types.ts";
+import { parseRange } from "./addresses.ts";
+import { type NetworkDeps, nodeTableOf, removal, routeCall, tableCall } from "./cluster_network.ts";
+import {
+  addressMessage,
+  cableMessage,
+  deleteLinkMessage,
+  forwardingMessage,
+  linkUpMessage,
+  loopbackIndex,
+  noIpv6Message,
+  routeMessage,
+  startSendingMessage,
+} from "./links.ts";
+import { inSpan, port } from "./nftables/fields.ts";
+import { hardwareAddress, ownLink } from "./own_links.ts";
+import { accept, address, masquerade, ofProtocol, replaceTableMessage, type Rule, translateTo } from "./rules.ts";
+
+export interface PortRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+export interface NodeNetworkConfig {
+  /** The worker's /24. */
+  readonly podCidr: string;
+  /** What the kubelet and the proxy always serve at the node's address. */
+  readonly servedPorts: readonly PortRange[];
+}
+
+export interface NodeNetwork {
+  /** For the sandbox that holds the namespace. Fails with EEXIST while the link of an earlier one is there. */
+  readonly calls: readonly NetworkCall[];
+  removeLink(): Promise<void>;
+  /** Leads the node's address into the namespace. Idempotent. @param hostPorts which the proxy serves now, as well */
+  forward(hostPorts: readonly number[]): Promise<void>;
+}
+
+const innerIndex = 100;
+
+export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, { launcher }: NetworkDeps): NodeNetwork {
+  const range = parseRange(podCidr);
+  const single = (bytes: Uint8Array<ArrayBuffer>) => ({ address: bytes, bits: 32 });
+  const [inner, node] = [single(range.address.with(3, 0)), single(range.address.with(3, 1))];
+  /** How the namespace names the host's side of the node's address. No pod has it. */
+  const alias = single(range.address.with(3, 255));
+  /** The first address of the cluster, for which the host answers anyway: the node's own is local on both sides. */
+  const gateway = single(inner.address.with(2, 0));
+  const link = ownLink(inner.address);
+  const eth0 = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", inner.address) };
+  const protocols = ["TCP", "UDP"] as const;
+  const toNode = address("to", "in", node);
+  const toPorts = (ranges: readonly PortRange[]) =>
+    protocols.flatMap((protocol) =>
+      ranges.map((each) => [...toNode, ...ofProtocol(protocol), ...inSpan(port, "in", each)])
+    );
+
+  const insideRules: Rule[] = [
+    { hook: "prerouting", expressions: [...address("to", "in", inner), ...translateTo(node.address)] },
+    ...toPorts(servedPorts).map((test): Rule => ({
+      hook: "output",
+      expressions: [...test, ...translateTo(alias.address)],
+    })),
+    {
+      hook: "postrouting",
+      expressions: [
+        ...address("from", "in", node),
+        ...address("to", "outside", node),
+        ...address("to", "outside", parseRange("127.0.0.0/8")),
+        ...masquerade(),
+      ],
+    },
+  ];
+
+  function hostRules(hostPorts: readonly number[]): Rule[] {
+    const kept = toPorts([...servedPorts, ...hostPorts.map((each) => ({ first: each, last: each }))]);
+    return [
+      { hook: "prerouting", expressions: [...address("to", "in", alias), ...translateTo(node.address)] },
+      ...(["prerouting", "output"] as const).flatMap((hook): Rule[] => [
+        ...kept.map((test) => ({ hook, expressions: [...test, ...accept()] })),
+        ...protocols.map((protocol) => (
+          { hook, expressions: [...toNode, ...ofProtocol(protocol), ...translateTo(inner.address)] }
+        )),
+      ]),
+      // The namespace would drop a packet that comes from one of its own addresses.
+      ...[node, inner].map((from): Rule => (
+        {
+          hook: "postrouting",
+          expressions: [...address("from", "in", from), ...address("to", "in", inner), ...masquerade()],
+        }
+      )),
+    ];
+  }
+
+  const inside = (label: string, message: Uint8Array) => routeCall(label, message, "sandbox");
+  return {
+    calls: [
+      routeCall(`connect the node's eth0 to ${link.name}`, cableMessage(link, eth0)),
+      routeCall(`forward what comes by ${link.name}`, forwardingMessage(link.index)),
+      { ...routeCall(`keep ${link.name} to IPv4`, noIpv6Message(link.index)), unless: ["EAFNOSUPPORT"] },
+      inside("switch lo on", linkUpMessage(loopbackIndex)),
+      inside("switch eth0 on", linkUpMessage(innerIndex)),
+      routeCall(`switch ${link.name} on`, linkUpMessage(link.index)),
+      routeCall("route to the node", addressMessage(link.index, gateway, inner.address)),
+      inside("let eth0 send", startSendingMessage(innerIndex)),
+      // The first is the source of what the namespace sends.
+      ...[inner, node].map((each) => inside(`give eth0 ${each.address.join(".")}`, addressMessage(innerIndex, each))),
+      inside("find the host at eth0", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
+      inside("route by eth0", routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address })),
+      {
+        ...tableCall("translate the node's address", replaceTableMessage("sauropod-node", insideRules)),
+        side: "sandbox",
+      },
+    ],
+    removeLink: () => launcher.changeNetwork([removal(`remove ${link.name}`, deleteLinkMessage(link.index))]),
+    forward(hostPorts) {
+      const table = nodeTableOf(range, range.address[2] ?? 0);
+      return launcher.changeNetwork([
+        tableCall(`make table ${table}`, replaceTableMessage(table, hostRules(hostPorts))),
+      ]);
+    },
+  };
+}

@@ -1,0 +1,111 @@
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { type Launcher, LaunchError, type NodeNetwork } from "../../../containers/mod.ts";
+import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
+import { readIfPresent, replaceFile } from "../../files.ts";
+import * as limits from "../../limits.ts";
+import { createTurns } from "../../turns.ts";
+import { identify, isAlive, type ProcessId } from "../local/proc.ts";
+import type { SandboxConfig } from "../types.ts";
+
+interface Deps {
+  readonly disk: Disk;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly launcher: Launcher;
+}
+
+/**
+ * The network namespace of an isolated node. A sandbox without containers holds it, from the first hostNetwork pod on; like
+ * those of pods it outlives the kubelet.
+ */
+export class NodeNamespace {
+  readonly #directory: string;
+  readonly #marks: Readonly<Record<string, string>>;
+  readonly #network: NodeNetwork;
+  readonly #deps: Deps;
+  readonly #turn = createTurns();
+  /** By sandbox. */
+  readonly #hostPorts = new Map<string, readonly number[]>();
+  #holder: ProcessId | null = null;
+  #timer: Timer | null = null;
+
+  constructor(directory: string, marks: Readonly<Record<string, string>>, network: NodeNetwork, deps: Deps) {
+    this.#directory = directory;
+    this.#marks = marks;
+    this.#network = network;
+    this.#deps = deps;
+  }
+
+  async start(): Promise<void> {
+    const { disk } = this.#deps;
+    const text = fromUtf8(await readIfPresent(disk, `${this.#directory}/holder`) ?? new Uint8Array(0));
+    const [pid = "0", startTime = ""] = text.split(" ");
+    const holder = { pid: Number(pid), startTime };
+    if (holder.pid > 0 && await isAlive(disk, holder)) this.#holder = holder;
+    this.#renewLater();
+  }
+
+  async stop(): Promise<void> {
+    this.#timer?.cancel();
+    this.#timer = null;
+    await this.#turn("", () => Promise.resolve());
+  }
+
+  /** @return a process in it */
+  async open(): Promise<number> {
+    const { pid } = await this.#turn("", async () => {
+      const isThere = this.#holder !== null && await isAlive(this.#deps.disk, this.#holder);
+      return isThere && this.#holder !== null ? this.#holder : this.#holder = await this.#create();
+    });
+    await this.#forward();
+    return pid;
+  }
+
+  /** The proxy serves a pod's host ports on the host. @param config absent: the sandbox has ended */
+  async setHostPorts(sandboxId: string, config?: SandboxConfig): Promise<void> {
+    const ports = (config?.isolation?.hostPorts ?? []).map(({ hostPort }) => hostPort);
+    if (ports.length > 0) this.#hostPorts.set(sandboxId, ports);
+    else if (!this.#hostPorts.delete(sandboxId)) return;
+    await this.#forward();
+  }
+
+  #forward(): Promise<void> {
+    return this.#turn("", async () => {
+      if (this.#holder !== null) await this.#network.forward([...this.#hostPorts.values()].flat());
+    });
+  }
+
+  /** A firewall that is reloaded removes foreign rules. */
+  #renewLater(): void {
+    const { timers, log } = this.#deps;
+    this.#timer = timers.schedule(limits.nodeRulesRenewMs, () => {
+      this.#renewLater();
+      this.#forward().catch((error) => log.warn("cannot renew the node's rules", { error: String(error) }));
+    });
+  }
+
+  async #create(): Promise<ProcessId> {
+    const { disk, launcher } = this.#deps;
+    const run = () =>
+      launcher.runSandbox({
+        directory: this.#directory,
+        hostname: "node",
+        hostNetwork: false,
+        hostIpc: false,
+        sharePid: false,
+        sysctls: {},
+        network: this.#network.calls,
+        users: null,
+        cgroups: [],
+        marks: this.#marks,
+      });
+    const { pid } = await run().catch(async (error) => {
+      if (!(error instanceof LaunchError && error.code === "EEXIST")) throw error;
+      await this.#network.removeLink();
+      return await run();
+    });
+    const holder = await identify(disk, pid);
+    await replaceFile(disk, `${this.#directory}/holder`, utf8(`${holder.pid} ${holder.startTime}`));
+    return holder;
+  }
+}
