@@ -295,7 +295,7 @@ export function selectorFromObject(object: LabelSelector | undefined): Selector 
       throw new SelectorError(`"${expression.operator}" is not a valid label selector operator`);
     }
     const values = [...new Set(expression.values ?? [])].sort(compareStrings);
-    const requirement = { key: expression.key, operator, values };
+    const requirement = { key: expression.key ?? "", operator, values };
     if (isVacuous(requirement)) {
       throw new SelectorError(`${expression.operator} needs a valid key, and NotIn at least one value`);
     }

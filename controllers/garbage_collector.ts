@@ -73,6 +73,8 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
   }
 
   async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>, turn: Turn): Promise<OwnerState> {
+    // An incomplete reference proves no absence.
+    if (!reference.apiVersion || !reference.name || !reference.uid) return "unresolvable";
     const watched = watchedOf(reference);
     if (watched === undefined) return await wentWithItsKind(reference) ? "absent" : "unresolvable";
     const { info, informer } = watched;

@@ -9,6 +9,7 @@ import {
   reportFailure,
   type RestClient,
   runWorkers,
+  stackOf,
   type WorkQueue,
 } from "../client/mod.ts";
 import type { Decision } from "./core/action.ts";
@@ -82,7 +83,12 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         if (queue === own) queue = null;
       }, { once: true });
       if (leadership.aborted) return;
-      for (const key of controller.keys()) own.add(key);
+      try {
+        for (const key of controller.keys()) own.add(key);
+      } catch (error) {
+        // The other controllers go on, and so does this one with the keys that change.
+        log.error("cannot list the keys", { error: stackOf(error) });
+      }
       const { serial = false, workers = limits.workersPerController } = controller;
       await runWorkers(own, serial ? 1 : workers, async (key) => {
         if (leadership.aborted) return;
@@ -101,6 +107,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           const running = informers.filter((each) => executeDeps.watched.some(({ informer }) => informer === each));
           return catchUp(deps.client, running);
         });
+        const object = controller.objects?.get(key);
         await controller.sync(key, {
           signal: leadership,
           now: deps.clock.now(),
@@ -116,7 +123,6 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
             }
           },
         }).catch((error) => {
-          const object = controller.objects?.get(key);
           const watched = deps.informers.all.find(({ informer }) => informer === controller.objects);
           if (!isUnexpected(error) || object === undefined || watched === undefined) throw error;
           reportFailure({ log, recorder: deps.recorder }, watched.info, object, error);

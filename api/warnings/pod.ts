@@ -202,7 +202,7 @@ function podAffinity(affinity: Affinity | undefined, path: string): string[] {
         labelSelector === undefined ? [`${at("required", i)}.labelSelector: ${noSelector}`] : []
       ),
       ...preferred.flatMap(({ podAffinityTerm }, i) =>
-        podAffinityTerm.labelSelector === undefined
+        podAffinityTerm?.labelSelector === undefined
           ? [`${at("preferred", i)}.podAffinityTerm.labelSelector: ${noSelector}`]
           : []
       ),

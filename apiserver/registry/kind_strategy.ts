@@ -30,6 +30,14 @@ export function kindStrategy(
   },
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
+  /** What a laxer release has stored must still be able to change, and to lose its finalizers. */
+  function newErrors(object: KubeObject, old: KubeObject): FieldError[] {
+    const errors = rules.validateUpdate(object, old, context());
+    if (errors.length === 0) return errors;
+    const known = new Set(rules.validate(old, context()).map(fieldErrorText));
+    const unchanged = new Set(rules.validateUpdate(old, old, context()).map(fieldErrorText)).intersection(known);
+    return errors.filter((error) => !unchanged.has(fieldErrorText(error)));
+  }
   /** The kind's own rules come first: they overlap with those by type. What `old` already had wrong is let through. */
   function orByType(own: FieldError[], object: KubeObject, part: "status" | "rest", old?: KubeObject): FieldError[] {
     if (own.length > 0) return own;
@@ -62,14 +70,7 @@ export function kindStrategy(
     },
     prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
     validateCreate: (object) => orByType(rules.validate(object, context()), object, "rest"),
-    validateUpdate(object, old) {
-      const errors = rules.validateUpdate(object, old, context());
-      if (errors.length === 0) return orByType(errors, object, "rest", old);
-      // What a laxer release has stored must still be able to change, and to lose its finalizers.
-      const known = new Set(rules.validate(old, context()).map(fieldErrorText));
-      const unchanged = new Set(rules.validateUpdate(old, old, context()).map(fieldErrorText)).intersection(known);
-      return orByType(errors.filter((error) => !unchanged.has(fieldErrorText(error))), object, "rest", old);
-    },
+    validateUpdate: (object, old) => orByType(newErrors(object, old), object, "rest", old),
     validateStatusUpdate: (object, old) =>
       orByType(rules.validateStatusUpdate(object, old, context()), object, "status", old),
     ...(prepareForApproval === undefined || validateApproval === undefined ? {} : {

@@ -1,5 +1,6 @@
 import type { KubeObject, OwnerReference } from "../../api/meta.ts";
-import { matchesSelector, type Selector } from "../../api/labels.ts";
+import type { LabelSelector, PodTemplateSpec } from "../../api/gen/types.ts";
+import { matchesSelector, type Selector, SelectorError, selectorFromObject } from "../../api/labels.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
 
@@ -13,6 +14,19 @@ export function controllerReference(info: ResourceInfo, owner: Readonly<KubeObje
     controller: true,
     blockOwnerDeletion: true,
   };
+}
+
+/**
+ * A workload's selector; undefined for an absent or empty one.
+ * @throws SelectorError for one that does not select its own template: pods would be created and released without end
+ */
+export function workloadSelector(
+  spec: { readonly selector?: LabelSelector; readonly template?: PodTemplateSpec } | undefined,
+): Selector | undefined {
+  const selector = selectorFromObject(spec?.selector);
+  if (selector === undefined || selector.length === 0) return undefined;
+  if (matchesSelector(selector, spec?.template?.metadata?.labels)) return selector;
+  throw new SelectorError("the selector does not match the labels of the template");
 }
 
 /**

@@ -12,17 +12,26 @@ import { decide, type Decision } from "./action.ts";
  * @see kubernetes pkg/controller/clusterroleaggregation
  */
 export function reconcileAggregation(role: Readonly<ClusterRole>, all: readonly Readonly<ClusterRole>[]): Decision {
-  const selectors = role.aggregationRule?.clusterRoleSelectors ?? [];
-  if (role.aggregationRule === undefined || role.metadata?.deletionTimestamp !== undefined) return decide([]);
-  const name = role.metadata?.name ?? "";
-  const sources = all
-    .filter((it) => it.metadata?.name !== name)
-    .filter((it) => selectors.some((selector) => matchesLabelSelector(selector, it.metadata?.labels)))
-    .sort((a, b) => compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? ""));
+  if (!isAggregated(role)) return decide([]);
+  const sorted = all.toSorted((a, b) => compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? ""));
+  const visited = new Set([role.metadata?.name]);
   const rules: NonNullable<ClusterRole["rules"]> = [];
-  for (const rule of sources.flatMap((it) => it.rules ?? [])) {
-    if (!rules.some((known) => equalJson(known, rule))) rules.push(rule);
+  // An aggregated source stands for its own sources. By its stored rules, two roles that select each other would swap for ever.
+  function gather({ aggregationRule }: Readonly<ClusterRole>): void {
+    const selectors = aggregationRule?.clusterRoleSelectors ?? [];
+    for (const source of sorted) {
+      const { name, labels } = source.metadata ?? {};
+      if (visited.has(name) || !selectors.some((selector) => matchesLabelSelector(selector, labels))) continue;
+      visited.add(name);
+      if (isAggregated(source)) gather(source);
+      else for (const rule of source.rules ?? []) if (!rules.some((known) => equalJson(known, rule))) rules.push(rule);
+    }
   }
+  gather(role);
   if (equalJson(rules, role.rules ?? [])) return decide([]);
   return decide([{ kind: "patch", info: clusterRoles, object: role, patch: { rules } }]);
+}
+
+function isAggregated({ aggregationRule, metadata }: Readonly<ClusterRole>): boolean {
+  return aggregationRule !== undefined && metadata?.deletionTimestamp === undefined;
 }

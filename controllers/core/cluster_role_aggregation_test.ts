@@ -33,3 +33,12 @@ Deno.test("reconcileAggregation() empties a role whose sources are gone, and lea
   assert.deepEqual(wanted(stale, [stale]), []);
   assert.equal(wanted(role("plain", [["get"]]), [stale]), undefined);
 });
+
+Deno.test("reconcileAggregation() gives roles that select each other the same rules whatever they hold now", () => {
+  const source = role("c", [["get"]], { both: "true" });
+  const [a, b] = [
+    aggregate("a", "both", role("", [["list"]]).rules),
+    aggregate("b", "both", role("", [["watch"]]).rules),
+  ];
+  for (const each of [a, b]) assert.deepEqual(wanted(each, [a, b, source]), source.rules);
+});

@@ -1,10 +1,9 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { ControllerRevision, DaemonSet, DaemonSetStatus, Node, Pod } from "../../api/gen/types.ts";
-import { selectorFromObject } from "../../api/labels.ts";
 import { isPodAvailable, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { controllerRevisions, daemonSets, pods } from "../../api/resources.ts";
 import { type Action, byCreation, decide, type Decision, sooner, withoutZeros } from "./action.ts";
-import { claim } from "./claim.ts";
+import { claim, workloadSelector } from "./claim.ts";
 import {
   claimRevisions,
   type History,
@@ -53,8 +52,8 @@ export interface DaemonSetDecision extends Decision {
 export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetDecision {
   const { daemonSet } = view;
   const { spec, metadata, status } = daemonSet;
-  const selector = selectorFromObject(spec?.selector);
-  if (spec === undefined || selector === undefined || selector.length === 0) return step([]);
+  const selector = workloadSelector(spec);
+  if (spec === undefined || selector === undefined) return step([]);
   if (metadata?.deletionTimestamp !== undefined) return step([]);
   const owner = { info: daemonSets, object: daemonSet };
   const claimed = claim(owner, selector, pods, view.pods);

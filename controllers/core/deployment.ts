@@ -1,11 +1,10 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { Deployment, DeploymentCondition, DeploymentStatus, Pod, ReplicaSet } from "../../api/gen/types.ts";
 import { quote } from "../../api/go_text.ts";
-import { selectorFromObject } from "../../api/labels.ts";
 import { controllerOf, isPodTerminal } from "../../api/pods.ts";
 import { deployments, replicaSets } from "../../api/resources.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
-import { claim } from "./claim.ts";
+import { claim, workloadSelector } from "./claim.ts";
 import {
   annotateCurrent,
   announceScaling,
@@ -44,8 +43,8 @@ export interface DeploymentView {
  */
 export function reconcileDeployment(view: DeploymentView, now: number): Decision {
   const { deployment } = view;
-  const selector = selectorFromObject(deployment.spec?.selector);
-  if (deployment.spec === undefined || selector === undefined || selector.length === 0) return decide([]);
+  const selector = workloadSelector(deployment.spec);
+  if (deployment.spec === undefined || selector === undefined) return decide([]);
   const { owned, actions } = claim(
     { info: deployments, object: deployment },
     selector,

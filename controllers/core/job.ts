@@ -1,10 +1,9 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
-import { selectorFromObject } from "../../api/labels.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import { type Action, announcer, decide, type Decision, sooner, withoutZeros } from "./action.ts";
-import { claim } from "./claim.ts";
+import { claim, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, recordFinished } from "./job_failures.ts";
 import { settle } from "./job_accounting.ts";
 import { formatIndexes } from "./job_indexes.ts";
@@ -46,10 +45,10 @@ export interface JobDecision extends Decision {
  */
 export function reconcileJob(view: JobView, now: number): JobDecision {
   const { job, backoff } = view;
-  const selector = selectorFromObject(job.spec?.selector);
+  const selector = workloadSelector(job.spec);
   const manager = job.spec?.managedBy ?? ownManager;
   const idle = isJobFinished(job) || manager !== ownManager;
-  if (selector === undefined || selector.length === 0 || idle) return { ...decide([]), backoff };
+  if (selector === undefined || idle) return { ...decide([]), backoff };
 
   const { owned, actions: claims } = claim(
     { info: jobs, object: job, finalizer: trackingFinalizer },

@@ -1,11 +1,11 @@
 import { equalJson } from "../../api/json_value.ts";
 import type { Pod, ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from "../../api/gen/types.ts";
-import { matchesSelector, selectorFromLabels, selectorFromObject } from "../../api/labels.ts";
+import { matchesSelector, selectorFromLabels } from "../../api/labels.ts";
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { pods, replicaSets, type ResourceInfo } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import { type Action, decide, type Decision, withoutZeros } from "./action.ts";
-import { claim } from "./claim.ts";
+import { claim, workloadSelector } from "./claim.ts";
 import { podsToDelete } from "./pod_ranking.ts";
 import { nextAvailable, podCreation, podDeletion, podFromTemplate } from "./replica_pods.ts";
 
@@ -27,8 +27,8 @@ export interface ReplicaSetView {
 export function reconcileReplicaSet(view: ReplicaSetView, now: number): Decision {
   const { replicaSet, info = replicaSets } = view;
   const spec = replicaSet.spec;
-  const selector = selectorFromObject(spec?.selector);
-  if (spec === undefined || selector === undefined || selector.length === 0) return decide([]);
+  const selector = workloadSelector(spec);
+  if (spec === undefined || selector === undefined) return decide([]);
   const candidates = view.pods.filter((pod) => !isPodTerminal(pod));
   const { owned, actions } = claim({ info, object: replicaSet }, selector, pods, candidates);
   const active = owned.filter(isPodActive);

@@ -6,11 +6,10 @@ import type {
   StatefulSet,
   StatefulSetStatus,
 } from "../../api/gen/types.ts";
-import { selectorFromObject } from "../../api/labels.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
 import { pods, statefulSets } from "../../api/resources.ts";
 import { type Action, decide, type Decision, withoutZeros } from "./action.ts";
-import { claim } from "./claim.ts";
+import { claim, workloadSelector } from "./claim.ts";
 import {
   byRevision,
   claimRevisions,
@@ -44,8 +43,8 @@ export interface StatefulSetView {
 export function reconcileStatefulSet(view: StatefulSetView, now: number): Decision {
   const { statefulSet } = view;
   const { spec, metadata, status } = statefulSet;
-  const selector = selectorFromObject(spec?.selector);
-  if (spec === undefined || selector === undefined || selector.length === 0) return decide([]);
+  const selector = workloadSelector(spec);
+  if (spec === undefined || selector === undefined) return decide([]);
   const owner = { info: statefulSets, object: statefulSet };
   const isMember = (pod: Readonly<Pod>) => ordinalOf(statefulSet, pod) !== undefined;
   const claimed = claim(owner, selector, pods, view.pods, isMember);

@@ -26,8 +26,10 @@ export function attachDetachController({ informers, client }: Storage): Controll
   const unwantedSince = new Map<string, Map<string, number>>();
   const ofClaim = (key: string) => volumes.byIndex(index.claimed, key).flatMap(uniqueNamesOf);
   const ofPod = (pod: Readonly<Pod>) => claimKeysOf(pod).flatMap(ofClaim);
-  const ofAttachment = ({ spec: { source: { persistentVolumeName: name = "" } } }: Readonly<VolumeAttachment>) =>
-    volumes.get(name) === undefined ? [name] : uniqueNamesOf(volumes.get(name));
+  const ofAttachment = ({ spec }: Readonly<VolumeAttachment>) => {
+    const name = spec?.source?.persistentVolumeName ?? "";
+    return volumes.get(name) === undefined ? [name] : uniqueNamesOf(volumes.get(name));
+  };
   const keys = () => [
     ...volumes.list().flatMap(uniqueNamesOf),
     ...nodes.list().flatMap(attachedTo),
@@ -38,7 +40,7 @@ export function attachDetachController({ informers, client }: Storage): Controll
     const { claimRef, csi } = volume.spec ?? {};
     const claim = claims.get(`${claimRef?.namespace}/${claimRef?.name}`);
     if (claim?.spec?.volumeName !== keyOf(volume) || !areBound(claim, volume)) return [];
-    if (csiDrivers.get(csi?.driver ?? "")?.spec.attachRequired === false) return [];
+    if (csiDrivers.get(csi?.driver ?? "")?.spec?.attachRequired === false) return [];
     return pods.byIndex(index.claim, keyOf(claim)).filter((pod) =>
       !isPodTerminal(pod) && isManaged(nodes.get(pod.spec?.nodeName ?? ""))
     );

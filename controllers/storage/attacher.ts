@@ -71,7 +71,7 @@ async function attach(
   if (!driver.can("publish")) return [patchStatus(volumeAttachments, attachment, done)];
   if (isDeleted(volume)) throw new Error(`PersistentVolume "${keyOf(volume)}" is marked for deletion`);
   if (!holds(attachment, finalizerOf(name))) {
-    const id = informers.csiNodes.get(nodeName)?.spec.drivers?.find((each) => each.name === name)?.nodeID;
+    const id = informers.csiNodes.get(nodeName)?.spec?.drivers?.find((each) => each.name === name)?.nodeID;
     if (id === undefined) throw new Error(`CSINode ${nodeName} does not contain driver ${name}`);
     const metadata = {
       finalizers: [...attachment.metadata?.finalizers ?? [], finalizerOf(name)],

@@ -1,7 +1,8 @@
 /**
  * `deno task sim --cluster --seeds N [--from S]` runs N seeds of the whole cluster, `--controllers` of the controllers under
- * faults; `--seed S` runs one with its log.
+ * faults, `--bad-objects` of a cluster that holds invalid objects; `--seed S` runs one with its log.
  */
+import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
 import { ControllersFailure, runControllersSeed } from "./controllers/run.ts";
 
@@ -16,7 +17,7 @@ function parse(args: readonly string[]): Arguments {
   const named = new Map<string, number>();
   for (let i = 0; i < args.length; i++) {
     const [name = "", inline] = (args[i] ?? "").split("=");
-    if (name === "--cluster" || name === "--controllers") continue;
+    if (["--cluster", "--controllers", "--bad-objects"].includes(name)) continue;
     if (!["--seeds", "--from", "--seed"].includes(name)) throw new RangeError(`Unknown argument: ${args[i]}`);
     const text = inline ?? args[++i] ?? "";
     const value = Number(text);
@@ -24,11 +25,19 @@ function parse(args: readonly string[]): Arguments {
     named.set(name, value);
   }
   return {
-    run: args.includes("--controllers") ? runControllersSeed : runClusterSeed,
+    run: args.includes("--controllers")
+      ? runControllersSeed
+      : args.includes("--bad-objects")
+      ? runBadObjectsSeed
+      : runClusterSeed,
     seeds: named.get("--seeds") ?? 20,
     from: named.get("--from") ?? 1,
     single: named.get("--seed") ?? null,
   };
+}
+
+function isFailure(error: unknown): error is Error {
+  return [ClusterFailure, ControllersFailure, BadObjectsFailure].some((type) => error instanceof type);
 }
 
 async function runOne({ run }: Arguments, seed: number): Promise<number> {
@@ -37,7 +46,7 @@ async function runOne({ run }: Arguments, seed: number): Promise<number> {
     console.log(JSON.stringify(await run(seed, { onLog: print })));
     return 0;
   } catch (error) {
-    if (!(error instanceof ClusterFailure || error instanceof ControllersFailure)) throw error;
+    if (!isFailure(error)) throw error;
     console.error(error.message);
     return 1;
   }
@@ -49,7 +58,7 @@ async function runMany({ run, seeds, from }: Arguments): Promise<number> {
     try {
       console.log(JSON.stringify(await run(seed)));
     } catch (error) {
-      if (!(error instanceof ClusterFailure || error instanceof ControllersFailure)) throw error;
+      if (!isFailure(error)) throw error;
       failed++;
       console.error(error.message);
     }

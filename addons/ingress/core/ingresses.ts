@@ -7,6 +7,7 @@ import { readAnnotations } from "./annotations.ts";
 import { escaped, pathMatch } from "./paths.ts";
 import {
   compile,
+  confined,
   controllerName,
   findPort,
   type Lookup,
@@ -60,8 +61,10 @@ export function planIngresses(objects: IngressObjects, lookup: Lookup, plan: Pla
     const itsClass = named === undefined ? usual : classes.get(named);
     if (itsClass?.spec?.controller === controllerName) {
       plan.statuses.set(source.uid, () => served);
-      addRules(ingress, { source, lookup, warn }, gathered);
-      addCertificates(ingress, { source, lookup, warn }, gathered);
+      confined(plan, source, () => {
+        addRules(ingress, { source, lookup, warn }, gathered);
+        addCertificates(ingress, { source, lookup, warn }, gathered);
+      });
       continue;
     }
     plan.statuses.set(source.uid, (status) => equalJson(status, served) ? { loadBalancer: {} } : status);

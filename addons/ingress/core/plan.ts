@@ -53,6 +53,15 @@ export function sourceOf(info: ResourceInfo, { metadata }: KubeObject): Source {
   return { apiVersion: apiVersionOf(info), kind: info.kind, namespace, name, uid };
 }
 
+/** Plans one object. An exception becomes a warning about it: the plan is for all, and must not fail for one. */
+export function confined(plan: Plan, about: Source, work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    plan.warnings.push({ about, reason: "ProcessingFailed", message: `The object may be invalid: ${error}` });
+  }
+}
+
 /** The order in which objects win conflicts: by age, then by `namespace/name`. */
 export function oldestFirst<T extends KubeObject>(objects: readonly T[]): T[] {
   const keyOf = ({ metadata }: T) => `${metadata?.creationTimestamp} ${metadata?.namespace}/${metadata?.name}`;

@@ -11,7 +11,7 @@ export function placesOf(
   const places = new Map<string, Texts>();
   for (const { metadata, spec } of csiNodes) {
     const name = metadata?.name ?? "";
-    const keys = spec.drivers?.find((each) => each.name === driver)?.topologyKeys ?? [];
+    const keys = spec?.drivers?.find((each) => each.name === driver)?.topologyKeys ?? [];
     const labels = nodeOf(name)?.metadata?.labels ?? {};
     if (keys.length === 0 || keys.some((key) => labels[key] === undefined)) continue;
     places.set(name, Object.fromEntries(keys.toSorted().map((key) => [key, labels[key] ?? ""])));

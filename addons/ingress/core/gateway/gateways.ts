@@ -1,6 +1,6 @@
 import type { Service } from "../../../../api/gen/types.ts";
 import { dig, items } from "../../../../api/json_value.ts";
-import { controllerName, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
+import { confined, controllerName, oldestFirst, type Plan, sourceOf, tablesOf } from "../plan.ts";
 import type { Source } from "../rule.ts";
 import type { Site } from "../site.ts";
 import { type Fault, stamped, type Verdict, verdict } from "./conditions.ts";
@@ -62,7 +62,7 @@ interface Ours {
 /** Adds a site for each port of each Gateway of our classes, their Services, and the statuses of all that belongs to them. */
 export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, plan: Plan): void {
   const classes = new Map(objects.classes.map((each) => [each.metadata?.name, each]));
-  for (const each of objects.classes.filter(({ spec }) => spec.controllerName === controllerName)) {
+  for (const each of objects.classes.filter(({ spec }) => spec?.controllerName === controllerName)) {
     const accepted = verdict("Accepted", each.spec.parametersRef && noParameters);
     plan.statuses.set(each.metadata?.uid ?? "", (status, nowMs) => {
       return { conditions: stamped([accepted], each, status, nowMs), supportedFeatures };
@@ -72,24 +72,29 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
   const parents = new Map<string, ListenerState[] | null>();
   for (const gateway of oldestFirst(objects.gateways)) {
     const source = sourceOf(api.gateways, gateway);
-    const itsClass = classes.get(gateway.spec.gatewayClassName);
-    const isOurs = itsClass?.spec.controllerName === controllerName;
-    const listeners = isOurs ? judgeListeners(gateway.spec.listeners, source, lookup) : null;
-    parents.set(`${source.namespace}/${source.name}`, listeners);
-    if (itsClass === undefined) {
-      const there = [...classes.keys()].sort().join(", ") || "none";
-      const message = `GatewayClass "${gateway.spec.gatewayClassName}" not found; there are: ${there}`;
-      plan.warnings.push({ about: source, reason: "GatewayClassNotFound", message });
-    } else if (listeners !== null) ours.push({ gateway, source, listeners, refusal: refusalOf(gateway, itsClass) });
+    confined(plan, source, () => {
+      const itsClass = classes.get(gateway.spec.gatewayClassName);
+      const isOurs = itsClass?.spec.controllerName === controllerName;
+      const listeners = isOurs ? judgeListeners(gateway.spec.listeners, source, lookup) : null;
+      parents.set(`${source.namespace}/${source.name}`, listeners);
+      if (itsClass === undefined) {
+        const there = [...classes.keys()].sort().join(", ") || "none";
+        const message = `GatewayClass "${gateway.spec.gatewayClassName}" not found; there are: ${there}`;
+        plan.warnings.push({ about: source, reason: "GatewayClassNotFound", message });
+      } else if (listeners !== null) ours.push({ gateway, source, listeners, refusal: refusalOf(gateway, itsClass) });
+    });
   }
   const grpc = new Set(objects.grpcRoutes);
   for (const route of oldestFirst([...objects.httpRoutes, ...grpc])) {
-    attachRoute(route, sourceOf(grpc.has(route) ? api.grpcRoutes : api.httpRoutes, route), parents, lookup, plan);
+    const source = sourceOf(grpc.has(route) ? api.grpcRoutes : api.httpRoutes, route);
+    confined(plan, source, () => attachRoute(route, source, parents, lookup, plan));
   }
   const services = new GatewayServices(objects.services);
   for (const each of ours) {
-    planSites(each, services, lookup.own, plan);
-    planStatus(each, services, plan);
+    confined(plan, each.source, () => {
+      planSites(each, services, lookup.own, plan);
+      planStatus(each, services, plan);
+    });
   }
 }
 
