@@ -66,7 +66,7 @@ async function registrySettings(home: string): Promise<RegistrySettings> {
   }
   return {
     hosts: [`${home}/certs.d`, "/etc/containerd/certs.d", "/etc/docker/certs.d"],
-    dockerConfig: { path: `${DOCKER_CONFIG}/config.json`, env: given("HOME", "PATH", "DOCKER_CONFIG") },
+    dockerConfig: { path: `${DOCKER_CONFIG}/config.json`, env: Deno.env.toObject() },
     roots,
   };
 }

@@ -10,10 +10,7 @@ export type Compression = "none" | "gzip" | "zstd";
 
 export interface Archives {
   sha256(): Hash;
-  /**
-   * Any number of gzip members or zstd frames, one after the other. Fails when they are damaged; that zstd broke off shows
-   * in the hash of the result alone.
-   */
+  /** Any number of gzip members or zstd frames, one after the other. Fails when they are damaged or break off. */
   decompress(bytes: AsyncIterable<Uint8Array>, compression: Compression): AsyncIterable<Uint8Array>;
   compress(bytes: AsyncIterable<Uint8Array>, compression: Compression): AsyncIterable<Uint8Array>;
   /** @param directory absolute, is there */

@@ -1,4 +1,4 @@
-import { createRegistry } from "../../containers/mod.ts";
+import { createRegistry, localOnly } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import type { Component, HttpListener } from "../../platform/mod.ts";
 import { passOn } from "../enclosed/doors.ts";
@@ -16,7 +16,7 @@ export async function registry(entry: Entry): Promise<Component> {
     ? passOn({ from: `unix:${layout.registryDoor}`, to: address }, platform.network)
     : null;
   const serving: Promise<HttpListener> = createRegistry(parts, { directory })
-    .then((handler) => platform.network.http.serve({ address, handler }));
+    .then((handler) => platform.network.http.serve({ address, handler: localOnly(handler) }));
   return await withMetrics(entry, {
     ready: Promise.all([serving, door]).then(() => {}),
     async stop() {

@@ -148,6 +148,7 @@ export class Content {
       const scratch = this.#scratchPath();
       await disk.mkdir(scratch);
       try {
+        await disk.setMode(scratch, 0o755); // of a layer without an entry for its root, as containerd has it
         const found = await unpackers.unpack({ blob: this.blobPath(blob), directory: scratch }, signal);
         if (found.diffId !== diffId) {
           throw new ImageError("damaged", `wrong diff id calculated on extraction: ${found.diffId}, not ${diffId}`);

@@ -31,3 +31,5 @@ export const maxStalledDownloads = 4;
 
 /** When an image was used last is known as exactly as this: writing it down is a write to what all share. */
 export const useNoteMs = 30_000;
+/** A credential helper may wait for a locked keyring; after this long the pull goes on without it. */
+export const credentialHelperTimeoutMs = 15_000;

@@ -36,6 +36,8 @@ export interface ImageParts {
   /** @param below what it lies on, the lowest first */
   addLayer(tar: Iterable<Uint8Array> | AsyncIterable<Uint8Array>, below: readonly MadeLayer[]): Promise<MadeLayer>;
   has(layer: MadeLayer): Promise<boolean>;
+  /** Runs `work` while no other build, in any process, holds the lock of that name. */
+  exclusive<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
   /**
    * A file of the web, fetched as pulls are, by the same proxies and authorities.
    * @return a directory below `scratch`, in which it is alone @throws {ImageError}
@@ -81,7 +83,7 @@ function partsOf(
   shelf: Shelf,
   unpackers: Unpackers,
   scratch: string,
-  { existing, roots, disk, random, ...fetching }: MakerParts,
+  { existing, roots, disk, random, locks, ...fetching }: MakerParts,
 ): Omit<ImageParts, "scratch"> {
   const { content } = shelf;
   return {
@@ -106,6 +108,7 @@ function partsOf(
     async has({ blob, diffId }) {
       return await content.blobSize(blob) !== null && await content.hasLayer(diffId);
     },
+    exclusive: (name, work, signal) => locks.exclusive(`build-${name}`, work, signal),
     async fetch(url, signal) {
       const directory = `${scratch}/${random.uuid()}`;
       await disk.mkdir(directory);

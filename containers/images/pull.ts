@@ -109,21 +109,26 @@ class Pull {
     return await admit(this.#shelf, { manifest, names, what, signal: this.#options.signal });
   }
 
-  /** Each server that may know, until one does. The last one's reason counts: it is the registry itself. */
+  /** Each server that may know, until one does. The kind of error is the last one's, the registry's; its text has the mirrors' too. */
   async #ask(request: RemoteRequest, servers: readonly Repository[] = this.#servers): Promise<Response> {
     const { signal } = this.#options;
     let reason: unknown = new ImageError("notFound", "no server is configured for this registry");
+    const mirrors: string[] = [];
     for (const server of servers) {
       try {
         return await server.ask({ signal, ...request });
       } catch (error) {
         signal?.throwIfAborted();
         reason = error;
+        if (error instanceof ImageError && server !== servers.at(-1)) {
+          mirrors.push(`mirror ${server.endpoint.url}: ${error.message}`);
+        }
         const isDown = error instanceof ImageError && error.kind === "unreachable" && server.endpoint.isMirror;
         if (isDown) this.#servers = this.#servers.filter((each) => each !== server);
       }
     }
-    throw reason;
+    if (!(reason instanceof ImageError) || mirrors.length === 0) throw reason;
+    throw new ImageError(reason.kind, [reason.message, ...mirrors].join("; "), { cause: reason });
   }
 
   /** What the tag means now. Asking without a body is not counted by registries that count pulls. */

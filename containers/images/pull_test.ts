@@ -151,9 +151,7 @@ simulated("ImageStore.pull takes what a mirror has, and the rest from the regist
   assert.equal((await store.pull("fresh")).layers.length, 2);
   await assert.rejects(store.pull("none"), {
     kind: "notFound",
-    message:
-      `failed to pull and unpack image "docker.io/library/none:latest": not found: hub:5000 has no such image; ` +
-      "check its name and tag",
+    message: /^failed to pull .*none:latest": not found: hub:5000 has no such .*; mirror http:..mirror:5000: not found/,
   });
 });
 

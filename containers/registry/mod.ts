@@ -1,1 +1,2 @@
 export { createRegistry } from "./registry.ts";
+export { localOnly } from "./local_only.ts";

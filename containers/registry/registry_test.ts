@@ -5,7 +5,7 @@ import { createSimArchives } from "../../platform/sim/archives.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
 import { push } from "../images/test_registry.ts";
 import { digestOfBytes, tarOf } from "../images/testing.ts";
-import { createRegistry } from "./mod.ts";
+import { createRegistry, localOnly } from "./mod.ts";
 
 type Send = (method: string, path: string, options?: { body?: string; headers?: HeadersInit }) => Promise<Response>;
 
@@ -71,4 +71,16 @@ tested("the registry refuses a manifest whose parts it does not have, and names 
   assert.equal(await codeOf(await send("GET", "/v2/%2e%2e/%2e%2e/manifests/1")), "NAME_INVALID");
   assert.equal(await codeOf(await send("GET", "/v2/app/manifests/constructor")), "NAME_UNKNOWN");
   assert.equal(await codeOf(await send("GET", "/v2/app/blobs/sha256:1")), "DIGEST_INVALID");
+});
+
+tested("localOnly() refuses other hosts' names and every Origin", async (_send, handler) => {
+  const status = async (host: string, headers: Record<string, string> = {}) =>
+    (await localOnly(handler)(new Request(`http://${host}/v2/`, { headers }), {} as RequestContext)).status;
+  for (const host of ["localhost:5000", "127.0.0.1:5000", "[::1]", "kind.localhost:5000"]) {
+    assert.equal(await status(host), 200);
+  }
+  for (const host of ["other.example:5000", "127.0.0.1.example", "localhost.example"]) {
+    assert.equal(await status(host), 403);
+  }
+  for (const origin of ["http://other.example", "null"]) assert.equal(await status("localhost", { origin }), 403);
 });

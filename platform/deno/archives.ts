@@ -3,6 +3,7 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import zlib from "node:zlib";
 import type { Archives } from "../archives.ts";
 import { openFileTree } from "./file_tree.ts";
+import { zstdFrames } from "./zstd_frames.ts";
 
 /** Larger steps spend less on the way between zlib and us: 0.8 s for 275 MB, where 16 KB take twice as long. */
 const chunkSize = 256 * 1024;
@@ -13,6 +14,11 @@ function piped(bytes: AsyncIterable<Uint8Array>, through: Transform): AsyncItera
   return through;
 }
 
+/** Deno's decompressor ends with the first frame, and zstd:chunked has one for each file. */
+async function* unzstd(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const frame of zstdFrames(bytes)) yield* piped(frame, zlib.createZstdDecompress({ chunkSize }));
+}
+
 export const archives: Archives = {
   sha256() {
     const hash = createHash("sha256");
@@ -20,10 +26,7 @@ export const archives: Archives = {
   },
   decompress(bytes, compression) {
     if (compression === "none") return bytes;
-    return piped(
-      bytes,
-      compression === "gzip" ? zlib.createGunzip({ chunkSize }) : zlib.createZstdDecompress({ chunkSize }),
-    );
+    return compression === "gzip" ? piped(bytes, zlib.createGunzip({ chunkSize })) : unzstd(bytes);
   },
   compress(bytes, compression) {
     if (compression === "none") return bytes;

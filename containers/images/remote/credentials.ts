@@ -1,7 +1,8 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
-import type { Disk, Processes } from "../../../platform/mod.ts";
+import { type Disk, DiskError, type Processes, type Timers } from "../../../platform/mod.ts";
 import { isRecord, parseJsonRecord, textOf, textOfUserFile } from "../documents.ts";
-import type { RegistryCredentials } from "../types.ts";
+import { credentialHelperTimeoutMs } from "../limits.ts";
+import { ImageError, type RegistryCredentials } from "../types.ts";
 
 /** Where docker, podman and skopeo keep what a user has logged in with. */
 export interface DockerConfig {
@@ -17,19 +18,41 @@ function isFor(key: string, registry: string): boolean {
   return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
 }
 
-/** What a user of this machine has logged in with; null: nothing, or nothing that can be read. */
+interface Parts {
+  readonly disk: Disk;
+  readonly processes: Processes;
+  readonly timers: Timers;
+}
+
+/**
+ * What a user of this machine has logged in with; null: nothing, or nothing that can be read.
+ * @param note told what went wrong, which matters only if the registry then refuses
+ */
 export async function savedCredentials(
-  { disk, processes }: { readonly disk: Disk; readonly processes: Processes },
+  parts: Parts,
   { path, env }: DockerConfig,
   registry: string,
+  note: (text: string) => void,
 ): Promise<RegistryCredentials | null> {
-  if (await disk.stat(path) === null) return null;
-  const config = parseJsonRecord(textOfUserFile(await disk.readFile(path), path), path);
+  let config: Readonly<Record<string, unknown>>;
+  try {
+    const text = await parts.disk.stat(path) === null ? "" : textOfUserFile(await parts.disk.readFile(path), path);
+    if (text.trim() === "") return null;
+    config = parseJsonRecord(text, path);
+  } catch (error) {
+    if (!(error instanceof DiskError || error instanceof ImageError)) throw error;
+    note(error.message);
+    return null;
+  }
   const helpers = isRecord(config.credHelpers) ? config.credHelpers : {};
   const helper = textOf(Object.entries(helpers).find(([key]) => isFor(key, registry))?.[1]) ||
     textOf(config.credsStore);
   if (/^[A-Za-z0-9_.-]+$/.test(helper)) {
-    const found = await askHelper(processes, `docker-credential-${helper}`, env, registry);
+    const program = `docker-credential-${helper}`;
+    const found = await askHelper(parts, program, env, registry).catch((error) => {
+      note(`${program}: ${error instanceof Error ? error.message : error}`);
+      return null;
+    });
     if (found !== null) return found;
   }
   const auths = isRecord(config.auths) ? config.auths : {};
@@ -54,28 +77,31 @@ export function credentialsOf(entry: Readonly<Record<string, unknown>>): Registr
   return username === "" ? null : { username, password };
 }
 
-/** docker's protocol: the server's name in, JSON out. A helper that fails has nothing to say. */
+/** docker's protocol: the server's name in, JSON out. @throws with what a helper that fails has said */
 async function askHelper(
-  processes: Processes,
+  { processes, timers }: Parts,
   program: string,
   env: Readonly<Record<string, string>>,
   registry: string,
-): Promise<RegistryCredentials | null> {
-  try {
-    const child = processes.spawn(program, { args: ["get"], env, cwd: "/", stdin: "piped" });
-    const writer = child.stdin?.getWriter();
-    await writer?.write(utf8(registry === "docker.io" ? "https://index.docker.io/v1/" : registry));
-    await writer?.close();
-    const [output, , { code }] = await Promise.all([
-      new Response(child.stdout).bytes(),
-      new Response(child.stderr).bytes(),
-      child.exited,
-    ]);
-    if (code !== 0) return null;
-    const answer = parseJsonRecord(output, program);
-    const [username, password] = [textOf(answer.Username), textOf(answer.Secret)];
-    return username === "<token>" ? { username: "", password: "", identityToken: password } : { username, password };
-  } catch {
-    return null;
-  }
+): Promise<RegistryCredentials> {
+  const child = processes.spawn(program, { args: ["get"], env, cwd: "/", stdin: "piped" });
+  const late = Promise.withResolvers<never>();
+  const timer = timers.schedule(credentialHelperTimeoutMs, () => {
+    child.kill("SIGKILL");
+    late.reject(new Error(`no answer within ${credentialHelperTimeoutMs / 1000} s`));
+  });
+  const writer = child.stdin?.getWriter();
+  // A helper that ends without reading says why in its output.
+  void writer?.write(utf8(registry === "docker.io" ? "https://index.docker.io/v1/" : registry))
+    .then(() => writer.close()).catch(() => {});
+  const ended = Promise.all([
+    new Response(child.stdout).text(),
+    new Response(child.stderr).text(),
+    child.exited,
+  ]);
+  const [output, errors, { code }] = await Promise.race([ended, late.promise]).finally(() => timer.cancel());
+  if (code !== 0) throw new Error(`${output} ${errors}`.trim().split("\n")[0]?.slice(0, 200) || `exit code ${code}`);
+  const answer = parseJsonRecord(output, "its answer");
+  const [username, password] = [textOf(answer.Username), textOf(answer.Secret)];
+  return username === "<token>" ? { username: "", password: "", identityToken: password } : { username, password };
 }

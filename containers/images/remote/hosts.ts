@@ -1,5 +1,6 @@
-import type { Disk } from "../../../platform/mod.ts";
-import { textOfUserFile } from "../documents.ts";
+import { parse as parseToml, TomlError } from "smol-toml";
+import { type Disk, DiskError } from "../../../platform/mod.ts";
+import { isRecord, textOfUserFile } from "../documents.ts";
 import { ImageError } from "../types.ts";
 
 /** A server that may have a registry's images: the registry itself, or a mirror of it. */
@@ -27,12 +28,23 @@ function serverOf(registry: string, hasAuthority: boolean): string {
 /**
  * Reads `DIRECTORY/REGISTRY/hosts.toml`, which containerd and everything around it uses for mirrors, and `*.crt` beside
  * it, docker's place for authorities. The first directory that has the registry counts. @return the registry itself last
+ * @param note told of a directory that this user may not read, such as a leftover /etc/docker; it is passed over
  */
-export async function endpointsOf(disk: Disk, directories: readonly string[], registry: string): Promise<Endpoint[]> {
+export async function endpointsOf(
+  disk: Disk,
+  directories: readonly string[],
+  registry: string,
+  note: (text: string) => void = () => {},
+): Promise<Endpoint[]> {
   for (const name of [registry, "_default"]) {
     for (const parent of directories) {
       const directory = `${parent}/${name}`;
-      if ((await disk.stat(directory))?.isDirectory) return await readHosts(disk, directory, registry);
+      try {
+        if ((await disk.stat(directory))?.isDirectory) return await readHosts(disk, directory, registry);
+      } catch (error) {
+        if (!(error instanceof DiskError && error.kind === "permission")) throw error;
+        note(`${parent} was passed over: permission denied`);
+      }
     }
   }
   return [{ url: serverOf(registry, false), isMirror: false, resolves: true, ca: "" }];
@@ -55,11 +67,14 @@ async function readHosts(disk: Disk, directory: string, registry: string): Promi
   const server = file?.server ?? serverOf(registry, ca !== "");
   const itself = endpoints.find(({ url }) => url === server);
   if (itself !== undefined) return endpoints.map((each) => each === itself ? { ...each, isMirror: false } : each);
-  return [...endpoints, { url: server, isMirror: false, resolves: true, ca }];
+  const own = await Promise.all((file?.authorities ?? []).map(read));
+  return [...endpoints, { url: server, isMirror: false, resolves: true, ca: [ca, ...own].join("\n").trim() }];
 }
 
 interface HostsFile {
   readonly server: string | null;
+  /** Of the server. */
+  readonly authorities: readonly string[];
   readonly hosts: readonly {
     readonly url: string;
     readonly capabilities: readonly string[];
@@ -67,33 +82,40 @@ interface HostsFile {
   }[];
 }
 
-/** As much of TOML as such files use: tables, strings, lists of strings on one line. @throws {ImageError} */
+/** Keys that mean nothing here, such as `header`, are passed over. @throws {ImageError} */
 export function parseHosts(text: string, path: string): HostsFile {
-  let server: string | null = null;
-  const hosts: { url: string; capabilities: string[]; authorities: string[] }[] = [];
-  let current: (typeof hosts)[number] | "server" | "passed over" = "server";
-  for (const [index, line] of text.split("\n").entries()) {
-    const where = `${path}, line ${index + 1}`;
-    const table = /^\s*\[\s*host\s*\.\s*["']([^"']+)["']\s*\]\s*(?:#.*)?$/.exec(line);
-    const pair = /^\s*([A-Za-z0-9_-]+)\s*=\s*(.*)$/.exec(line);
-    if (table !== null) {
-      current = { url: urlOf(table[1] ?? "", where), capabilities: ["pull", "resolve", "push"], authorities: [] };
-      hosts.push(current);
-    } else if (/^\s*\[/.test(line)) {
-      current = "passed over"; // headers of a host, say
-    } else if (pair !== null && current !== "passed over") {
-      const [, key, value = ""] = pair;
-      const texts = [...value.replace(/^([^"'#]*)#.*$/, "$1").matchAll(/"([^"]*)"|'([^']*)'/g)]
-        .map((match) => match[1] ?? match[2] ?? "");
-      if (key === "skip_verify" && value.startsWith("true")) {
-        throw new ImageError("failed", `${where}: skip_verify is not supported: name the server's authority in "ca"`);
-      }
-      if (current === "server") server = key === "server" ? urlOf(texts[0] ?? "", where) : server;
-      else if (key === "capabilities") current.capabilities = texts;
-      else if (key === "ca") current.authorities = texts;
-    }
+  const file = tomlOf(text, path);
+  /** A string or a list of them; undefined when the key is absent. */
+  function strings(table: Readonly<Record<string, unknown>>, key: string): string[] | undefined {
+    const values = [table[key]].flat();
+    if (table[key] === undefined) return undefined;
+    if (values.every((value) => typeof value === "string")) return values;
+    throw new ImageError("failed", `${path}: ${key} must be a string or a list of strings`);
   }
-  return { server, hosts };
+  function checked(table: unknown, name: string): Readonly<Record<string, unknown>> {
+    if (!isRecord(table)) throw new ImageError("failed", `${path}: ${name} must be a table`);
+    if (table.skip_verify !== true) return table;
+    throw new ImageError("failed", `${path}: skip_verify is not supported: name the server's authority in "ca"`);
+  }
+  const [server] = strings(checked(file, "the file"), "server") ?? [];
+  return {
+    server: server === undefined ? null : urlOf(server, path),
+    authorities: strings(file, "ca") ?? [],
+    hosts: Object.entries(checked(file.host ?? {}, "host")).map(([url, value]) => {
+      const table = checked(value, `host."${url}"`);
+      const capabilities = strings(table, "capabilities") ?? ["pull", "resolve", "push"];
+      return { url: urlOf(url, path), capabilities, authorities: strings(table, "ca") ?? [] };
+    }),
+  };
+}
+
+function tomlOf(text: string, path: string): Readonly<Record<string, unknown>> {
+  try {
+    return parseToml(text.replaceAll(/\r\n?/g, "\n"));
+  } catch (cause) {
+    if (!(cause instanceof TomlError)) throw cause;
+    throw new ImageError("failed", `${path}, line ${cause.line}: ${cause.message.split("\n")[0]}`, { cause });
+  }
 }
 
 function urlOf(text: string, where: string): string {

@@ -32,17 +32,22 @@ export async function openRepositories(
 ): Promise<Repository[]> {
   const { disk, timers, network: { http } } = parts;
   const { registry, path } = placeOf(name);
-  const saved = dockerConfig === null ? null : await savedCredentials(parts, dockerConfig, registry);
-  const known = [...credentials, ...(saved === null ? [] : [saved])];
+  const notes = new Set<string>();
+  const note = (text: string) => void notes.add(text);
+  const known = async () => {
+    const saved = dockerConfig === null ? null : await savedCredentials(parts, dockerConfig, registry, note);
+    return [...credentials, ...(saved === null ? [] : [saved])];
+  };
   const trusted = roots === null ? "" : fromUtf8(await disk.readFile(roots));
-  return (await endpointsOf(disk, hosts, registry)).map((endpoint) =>
+  return (await endpointsOf(disk, hosts, registry, note)).map((endpoint) =>
     new Repository({ http, timers }, {
       endpoint,
       registry,
       path,
       actions,
       // What somebody has logged in to a registry with is not for its mirrors.
-      credentials: endpoint.isMirror ? [] : known,
+      credentials: endpoint.isMirror ? () => Promise.resolve([]) : known,
+      notes,
       roots: endpoint.url.startsWith("https:") ? trusted : "",
     })
   );

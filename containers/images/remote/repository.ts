@@ -41,19 +41,25 @@ export class Repository {
   readonly #actions: Actions;
   readonly #client: HttpClient;
   /** To be tried, the next one first; null: nobody in particular. */
-  readonly #credentials: (RegistryCredentials | null)[];
+  readonly #credentials: (RegistryCredentials | null)[] = [];
+  readonly #findCredentials: () => Promise<readonly RegistryCredentials[]>;
+  #found: Promise<unknown> | undefined;
+  readonly #notes: ReadonlySet<string>;
   #authorization: string | null = null;
   /** The server has taken it: when it is refused, it has grown old. */
   #isProven = false;
 
   constructor(
     parts: RemoteParts,
-    { endpoint, registry, path, actions, credentials, roots }: {
+    { endpoint, registry, path, actions, credentials, notes, roots }: {
       readonly endpoint: Endpoint;
       readonly registry: string;
       readonly path: string;
       readonly actions: Actions;
-      readonly credentials: readonly RegistryCredentials[];
+      /** Called at the server's first challenge, if there is one. */
+      readonly credentials: () => Promise<readonly RegistryCredentials[]>;
+      /** Settings that could not be used: a refusal, or a server that cannot be reached, mentions them. */
+      readonly notes: ReadonlySet<string>;
       /** Authorities that the machine trusts, PEM. */
       readonly roots: string;
     },
@@ -63,7 +69,8 @@ export class Repository {
     this.#registry = registry;
     this.#path = path;
     this.#actions = actions;
-    this.#credentials = [...credentials, null];
+    this.#findCredentials = credentials;
+    this.#notes = notes;
     const ca = `${roots}\n${endpoint.ca}`.trim();
     this.#client = parts.http.client(ca === "" ? {} : { tls: { ca } });
   }
@@ -79,6 +86,16 @@ export class Repository {
 
   /** Resolves with a good answer alone. @throws {ImageError} */
   async ask(request: RemoteRequest): Promise<Response> {
+    try {
+      return await this.#ask(request);
+    } catch (cause) {
+      const mayMatter = cause instanceof ImageError && (cause.kind === "unauthorized" || cause.kind === "unreachable");
+      if (!mayMatter || this.#notes.size === 0 || this.endpoint.isMirror) throw cause;
+      throw new ImageError(cause.kind, `${cause.message} (${[...this.#notes].join("; ")})`, { cause });
+    }
+  }
+
+  async #ask(request: RemoteRequest): Promise<Response> {
     const url = new URL(request.at ?? `${this.endpoint.url}/v2/${this.#path}/${request.path}`, this.endpoint.url);
     if (this.endpoint.isMirror) url.searchParams.set("ns", this.#registry);
     for (let attempt = 1;; attempt++) {
@@ -169,6 +186,7 @@ export class Repository {
 
   /** Finds the next thing to show that the server's challenge asks for. False: there is none left. */
   async #authorize(response: Response, signal?: AbortSignal): Promise<boolean> {
+    await (this.#found ??= this.#findCredentials().then((found) => this.#credentials.push(...found, null)));
     const challenges = parseChallenges(response.headers.get("www-authenticate") ?? "");
     const isOld = this.#isProven && response.status === 401;
     if (!isOld && this.#authorization !== null) this.#credentials.shift();

@@ -1,0 +1,17 @@
+import type { HttpHandler } from "../../platform/mod.ts";
+import { isLoopback } from "../images/remote/hosts.ts";
+import { RegistryError } from "./errors.ts";
+
+/**
+ * Keeps web pages away from a registry without authentication. A page can send a POST to 127.0.0.1, which carries an Origin,
+ * or point its own name there (DNS rebinding), which shows in the Host. docker, skopeo and containerd send no Origin.
+ */
+export function localOnly(handler: HttpHandler): HttpHandler {
+  return async (request, context) => {
+    const host = request.headers.get("host") ?? new URL(request.url).host;
+    if (isLoopback(host.toLowerCase()) && !request.headers.has("origin")) return await handler(request, context);
+    await request.body?.cancel().catch(() => {});
+    return new RegistryError("DENIED", "this registry answers only as localhost or 127.0.0.1, and to no web page")
+      .response();
+  };
+}
