@@ -30,8 +30,13 @@ export async function readBounded(source: ReadableStream<Uint8Array>, name: stri
 
 /** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
 export async function readUserFile(path: string): Promise<string> {
+  return userText(await readUserBytes(path), path);
+}
+
+/** The same of bytes that have been read. @param path of the source, for the error */
+export function userText(bytes: Uint8Array, path: string): string {
   try {
-    return textOfFile(await readUserBytes(path));
+    return textOfFile(bytes);
   } catch (cause) {
     if (!(cause instanceof TextFileError)) throw cause;
     throw new CliError(exitCode.usage, `Cannot use ${path}, ${cause.message}`, { cause });

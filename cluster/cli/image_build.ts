@@ -1,9 +1,10 @@
+import { utf8 } from "../../base/bytes.ts";
 import { BuildError, buildImage, type BuildReport, createLauncher } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { imageDirectory } from "../home.ts";
 import { toolPlatform } from "../lifecycle.ts";
-import { readUserFileIfPresent } from "../user_file.ts";
+import { readBounded, readUserBytes, readUserFileIfPresent, userText } from "../user_file.ts";
 import { withImages } from "./image.ts";
 import { note, ok, print, programOutput, progress } from "./output.ts";
 
@@ -12,6 +13,8 @@ export interface BuildFlags {
   readonly file: string | undefined;
   readonly buildArg: readonly string[] | undefined;
   readonly target: string | undefined;
+  readonly secret?: readonly string[] | undefined;
+  readonly platform?: string | undefined;
   readonly noCache: boolean;
 }
 
@@ -20,8 +23,11 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   const root = await Deno.realPath(directory).catch((cause) => {
     throw new CliError(exitCode.usage, `There is no directory ${directory}`, { cause });
   });
-  const file = flags.file ?? `${root}/Dockerfile`;
-  const dockerfile = await readUserFileIfPresent(file);
+  const secrets = new Map(await Promise.all((flags.secret ?? []).map(secretOf)));
+  const file = flags.file === "-" ? "standard input" : flags.file ?? `${root}/Dockerfile`;
+  const dockerfile = flags.file === "-"
+    ? userText(await readBounded(Deno.stdin.readable, file), file)
+    : await readUserFileIfPresent(file);
   if (dockerfile === null) {
     throw new CliError(exitCode.usage, `There is no ${file}`, { hint: "say where it is: --file PATH" });
   }
@@ -55,6 +61,8 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
         args: new Map((flags.buildArg ?? []).map(argumentOf)),
         target: flags.target ?? "",
         noCache: flags.noCache,
+        secrets,
+        platform: flags.platform ?? "",
         signal: interrupt.signal,
       });
       ok(`Built ${flags.tag?.join(", ") ?? "an image without a name"}`);
@@ -74,6 +82,27 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
 function argumentOf(text: string): [string, string] {
   const at = text.indexOf("=");
   return at < 0 ? [text, Deno.env.get(text) ?? ""] : [text.slice(0, at), text.slice(at + 1)];
+}
+
+/** As docker: with an id alone, it is the variable of that name, or else the file. */
+async function secretOf(text: string): Promise<[string, Uint8Array]> {
+  const { id = "", type, source, src = source, env, ...unknown } = Object.fromEntries(
+    text.split(",").map((option) => [option.split("=", 1)[0] ?? "", option.slice(option.indexOf("=") + 1)]),
+  );
+  if (id === "" || Object.keys(unknown).length > 0 || ![undefined, "file", "env"].includes(type)) {
+    throw new CliError(exitCode.usage, `Invalid --secret ${text}`, {
+      hint: "write id=NAME,src=FILE or id=NAME,env=VARIABLE",
+    });
+  }
+  const variable = env ??
+    (type === "env" ? src ?? id : type === undefined && src === undefined && isSet(id) ? id : null);
+  if (variable === null) return [id, await readUserBytes(src ?? id)];
+  if (isSet(variable)) return [id, utf8(Deno.env.get(variable) ?? "")];
+  throw new CliError(exitCode.usage, `Invalid --secret ${text}: the variable ${variable} is not set`);
+}
+
+function isSet(variable: string): boolean {
+  return Object.hasOwn(Deno.env.toObject(), variable);
 }
 
 function reportOf(): BuildReport {

@@ -31,6 +31,10 @@ export interface BuildRequest {
   /** A stage's name or number; "": the last one. */
   readonly target: string;
   readonly noCache: boolean;
+  /** For `RUN --mount=type=secret`, by id. */
+  readonly secrets?: ReadonlyMap<string, Uint8Array>;
+  /** `linux/amd64`: it must be this machine's. */
+  readonly platform?: string;
   readonly signal?: AbortSignal;
 }
 
@@ -79,10 +83,11 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
       const workshop: Workshop = {
         archives: parts.archives,
         parts: made,
-        cache: openStepCache(parts.disk, `${parts.directory}/steps.json`, made.has),
+        cache: openStepCache(parts.disk, `${parts.directory}/steps.json`, made),
         noCache: request.noCache,
         escape: dockerfile.escape,
         args,
+        secrets: request.secrets ?? new Map(),
         globalArgs: globalArgsOf(dockerfile, args),
         latest: latestOf(request.args),
         openLayer,
@@ -126,6 +131,7 @@ class Build {
   }
 
   async run(names: readonly string[]): Promise<StoredImage> {
+    this.#checkPlatform(this.#request.platform ?? "", 0);
     const target = this.#target();
     const needed = this.#neededFor(target);
     for (const { instructions } of needed) this.#total += 1 + instructions.length;
@@ -187,7 +193,13 @@ class Build {
       if (needed.has(stage)) continue;
       needed.add(stage);
       const index = this.#dockerfile.stages.indexOf(stage);
-      const copied = stage.instructions.flatMap((each) => each.kind === "copy" ? [each.from] : []);
+      const copied = stage.instructions.flatMap((each) =>
+        each.kind === "copy"
+          ? [each.from]
+          : each.kind === "run"
+          ? each.mounts.map(({ options }) => options.from ?? "")
+          : []
+      );
       for (const name of [this.#globalValue(stage.from, stage.line), ...copied]) {
         const found = name === "" ? undefined : this.#stageNamed(name, index);
         if (found !== undefined) left.push(found);
@@ -227,8 +239,9 @@ class Build {
 
   #checkPlatform(platform: string, line: number): void {
     const { os, architecture } = this.#parts.platform;
-    const [theirs = "", kind = ""] = platform.split("/");
-    if (platform === "" || (theirs === os && kind === architecture)) return;
+    const spellings = [architecture, architecture === "arm64" ? "aarch64" : "x86_64"];
+    const own = ["", "local", os, ...spellings.flatMap((name) => [name, `${os}/${name}`])];
+    if (own.includes(platform.toLowerCase().replace(/\/v\d+$/, ""))) return;
     throw new BuildError(line, `--platform=${platform}: this machine builds for ${os}/${architecture} alone`);
   }
 
@@ -251,11 +264,10 @@ class Build {
 
   async #carryOut(stage: Stage, state: StageState, instruction: Instruction): Promise<"cached" | "made"> {
     const { machine, report, disk, directory } = this.#parts;
+    const filesOf = async (from: string) =>
+      from === "" ? this.#context : await this.#filesOf(stage, from, instruction.line);
     if (instruction.kind === "copy" || instruction.kind === "add") {
-      const files = instruction.from === ""
-        ? this.#context
-        : await this.#filesOf(stage, instruction.from, instruction.line);
-      return await copyStep(this.#workshop, state, instruction, files, this.#request.signal);
+      return await copyStep(this.#workshop, state, instruction, await filesOf(instruction.from), this.#request.signal);
     }
     if (instruction.kind !== "run") {
       await state.configure(instruction);
@@ -268,7 +280,7 @@ class Build {
       );
     }
     const all = { ...machine, disk, directory, onOutput: (bytes: Uint8Array) => report.output(bytes) };
-    return await runStep(this.#workshop, state, instruction, all, this.#request.signal);
+    return await runStep(this.#workshop, state, instruction, all, filesOf, this.#request.signal);
   }
 
   async #filesOf(stage: Stage, name: string, line: number): Promise<SourceFiles> {

@@ -190,7 +190,7 @@ Deno.test("errors of a build name the line, and what to do", () =>
       "COPY a .wh.a /x": /line 2: COPY: several files need a directory to go to: write \/x\//,
       "COPY .wh.a /x/": /line 2: COPY: .wh.a: names that begin with .wh. mean/,
       "COPY --chown=nobody a /": /line 2: unable to find user nobody/,
-      "COPY --chmod=u+x a /": /line 2: --chmod=u\+x is not understood: write it in digits/,
+      "COPY --chmod=u+q a /": /line 2: --chmod=u\+q is not understood/,
       "COPY http://127.0.0.1/a /": /line 2: COPY takes files: write ADD/,
       "ADD git@127.0.0.1:a /": /line 2: ADD fetches files, not repositories: RUN git clone/,
       "ADD --checksum=sha256:1 http://127.0.0.1/a /": /line 2: --checksum=sha256:1: it is sha256: and 64 digits/,
@@ -202,5 +202,46 @@ Deno.test("errors of a build name the line, and what to do", () =>
     for (const [line, message] of Object.entries(cases)) {
       const error = await builds.build(`FROM scratch\n${line}`, { ignore: "hidden" }).then(() => "", String);
       match(error, message, line);
+    }
+  }));
+
+Deno.test("COPY takes wildcards that match nothing, --parents, symbolic modes, and exclusions below its source", () =>
+  withBuilds(async (builds) => {
+    await builds.write({ "p/a/package.json": "a", "p/b/c/package.json": "c", "p/a/notes.md": "n", "lock.json": "l" });
+    await Deno.chmod(`${builds.directory}/lock.json`, 0o644);
+    const { image } = await builds.build(
+      `FROM scratch
+COPY lock.json* yarn.lock* /optional/
+COPY nothing* /none/
+COPY --parents p/*/package.json /one
+COPY --parents p/./**/package.json /deep/
+COPY --chmod=u+x,go-r lock.json /run
+COPY --exclude=*.md p/a /lean
+EXPOSE 80-81
+`,
+      { platform: "linux/" + Deno.build.arch },
+    );
+    const files = await filesOf(image);
+    deepEqual(Object.keys(files).filter((name) => !name.endsWith("/")), [
+      "deep/a/package.json",
+      "deep/b/c/package.json",
+      "lean/package.json",
+      "one/p/a/package.json",
+      "optional/lock.json",
+      "run",
+    ]);
+    deepEqual(files["run"], "700 0:0 l");
+    await rejects(builds.build("FROM scratch", { platform: "linux/s390x" }), /this machine builds for linux/);
+  }));
+
+Deno.test("builds side by side keep the steps of all in the cache, and their layers' roots are readable", () =>
+  withBuilds(async (builds) => {
+    const names = ["a", "b", "c", "d"];
+    for (const name of names) await builds.write({ [name]: name });
+    const all = () => Promise.all(names.map((name) => builds.build(`FROM scratch\nCOPY ${name} /1\nCOPY ${name} /2`)));
+    await all();
+    for (const { steps, image } of await all()) {
+      deepEqual(steps.filter((step) => !step.endsWith("cached")), []);
+      deepEqual((await Deno.stat(image.layers[0] ?? "")).mode, 0o40755);
     }
   }));

@@ -77,7 +77,10 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
       const ports = instruction.words.flatMap((word) => expand(word).split(/\s+/)).filter((port) => port !== "");
       return {
         ...config,
-        ExposedPorts: added(config.ExposedPorts, ports.map((port) => [portIn(port, instruction.line), {}])),
+        ExposedPorts: added(
+          config.ExposedPorts,
+          ports.flatMap((port) => portsIn(port, instruction.line)).map((port) => [port, {}]),
+        ),
       };
     }
     case "volume":
@@ -98,13 +101,20 @@ function added(before: unknown, pairs: readonly (readonly unknown[])[]): Record<
   return Object.fromEntries([...all].sort(([a], [b]) => a < b ? -1 : 1));
 }
 
-function portIn(text: string, line: number): string {
+/** A range is written out, as docker does. */
+function portsIn(text: string, line: number): string[] {
   const [, first = "", last = first, protocol = "tcp"] = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? [];
   const isPort = (port: string) => port !== "" && Number(port) > 0 && Number(port) < 65_536;
-  if (!isPort(first) || !isPort(last) || !["tcp", "udp", "sctp"].includes(protocol.toLowerCase())) {
+  if (
+    !isPort(first) || !isPort(last) || Number(last) < Number(first) ||
+    !["tcp", "udp", "sctp"].includes(protocol.toLowerCase())
+  ) {
     throw new BuildError(line, `EXPOSE ${text}: a port is 80, 53/udp or 8000-8010`);
   }
-  return `${first === last ? first : `${first}-${last}`}/${protocol.toLowerCase()}`;
+  return Array.from(
+    { length: Number(last) - Number(first) + 1 },
+    (_, i) => `${Number(first) + i}/${protocol.toLowerCase()}`,
+  );
 }
 
 function signalIn(text: string, line: number): string {

@@ -8,10 +8,11 @@ import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
 import type { CopyInstruction, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { Ignored } from "./files/ignore.ts";
-import { resolve, type SourceFiles } from "./files/source.ts";
+import { cleaned, partsOf, resolve, type SourceFiles } from "./files/source.ts";
 import { isArchive, unpackedInto } from "./layers/archive.ts";
 import { CopyError, copyItems, type CopyPlan, type CopySource, sourcesOf } from "./layers/copy.ts";
 import { encodeItems, hashItems } from "./layers/item.ts";
+import { type ModeChange, parseMode } from "./layers/mode.ts";
 import { isRemote, remoteFilesOf } from "./remote_files.ts";
 import type { StageState, Workshop } from "./stage.ts";
 
@@ -37,12 +38,19 @@ export async function copyStep(
     const found = sourcesIn(stage, instruction, files);
     const remote = await remoteFilesOf(workshop, stage, instruction, signal);
     const local = await sorted(archives, found, unpack ?? kind === "add");
+    if (found.length + remote.length === 0) return await stage.step(text, ["nothing"], () => Promise.resolve(null));
     if (found.length + remote.length > 1 && !plan.target.endsWith("/")) {
       throw new CopyError(`several files need a directory to go to: write ${instruction.target}/`);
     }
     const hash = archives.sha256();
     hashItems(copyItems(found, plan), hash);
-    const fetched = remote.length === 0 ? [] : [remote.map(({ name, digest }) => [name, digest]), unpack, keyOf(plan)];
+    const fetched = remote.length === 0 ? [] : [
+      remote.map(({ name, digest }) => [name, digest]),
+      unpack,
+      plan.target,
+      plan.owner,
+      stage.expand(instruction.chmod, line),
+    ];
     const key = ["copy", kind, local.packed.length, digestOf(hash), ...fetched];
     return await stage.step(text, key, async () => {
       const added = await sorted(archives, await Promise.all(remote.map((file) => file.open())), unpack ?? false);
@@ -81,16 +89,14 @@ async function sorted(
   return { packed, plain };
 }
 
-/** Of what has not been read yet. */
-function keyOf({ target, owner, mode }: CopyPlan): unknown {
-  return [target, owner, mode];
-}
-
-function planOf(stage: StageState, { line, target, chown, chmod, exclude }: Copy): CopyPlan {
+function planOf(stage: StageState, { line, target, chown, chmod, exclude, parents }: Copy): CopyPlan {
   const path = stage.expand(target, line);
   const full = absolute(path, workingDirectoryOf(stage.config));
-  const isDirectory = /(^|\/)\.?$/.test(path) && full !== "/";
-  const ignored = new Ignored(exclude.join("\n"), "--exclude");
+  const isDirectory = (parents || /(^|\/)\.?$/.test(path)) && full !== "/";
+  const ignored = new Ignored(
+    exclude.map((pattern) => pattern.includes("$") ? stage.expand(pattern, line) : pattern).join("\n"),
+    "--exclude",
+  );
   const owner = stage.expand(chown, line);
   return {
     target: tarText(isDirectory ? `${full}/` : full),
@@ -101,13 +107,17 @@ function planOf(stage: StageState, { line, target, chown, chmod, exclude }: Copy
   };
 }
 
-function modeIn(text: string, line: number): number | null {
-  if (text === "") return null;
-  if (/^[0-7]{3,5}$/.test(text)) return parseInt(text, 8) & 0o7777;
-  throw new BuildError(line, `--chmod=${text} is not understood: write it in digits, such as --chmod=755`);
+function modeIn(text: string, line: number): ModeChange | null {
+  const change = text === "" ? null : parseMode(text);
+  if (text === "" || change !== null) return change;
+  throw new BuildError(line, `--chmod=${text} is not understood: write it as for chmod, such as 755 or u+x,go-w`);
 }
 
-function sourcesIn(stage: StageState, { line, kind, sources, heredocs }: Copy, files: SourceFiles): CopySource[] {
+function sourcesIn(
+  stage: StageState,
+  { line, kind, sources, heredocs, parents }: Copy,
+  files: SourceFiles,
+): CopySource[] {
   return sources.flatMap((word): CopySource[] => {
     const name = heredocOf(word, "\\")?.name;
     const heredoc = heredocs.find((each) => each.name === name);
@@ -120,6 +130,10 @@ function sourcesIn(stage: StageState, { line, kind, sources, heredocs }: Copy, f
       if (kind === "add") return [];
       throw new BuildError(line, `COPY takes files: write ADD ${pattern}`);
     }
-    return sourcesOf(files, tarText(pattern)).map((path) => ({ files, path }));
+    const paths = sourcesOf(files, tarText(pattern), { deep: parents });
+    if (!parents) return paths.map((path) => ({ files, path }));
+    // What stands before a `/./` is not kept.
+    const dropped = pattern.includes("/./") ? cleaned(pattern.slice(0, pattern.indexOf("/./"))).length : 0;
+    return paths.map((path) => ({ files, path, kept: partsOf(path).length - dropped }));
   });
 }

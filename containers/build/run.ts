@@ -34,7 +34,12 @@ export interface CommandSpec {
   readonly user: string;
   /** The uppermost first, not empty. */
   readonly layers: readonly { readonly directory: string; readonly tree: FileTree }[];
-  readonly mounts: readonly { readonly source: string; readonly target: string; readonly isFile: boolean }[];
+  readonly mounts: readonly {
+    readonly source: string;
+    readonly target: string;
+    readonly isFile: boolean;
+    readonly readOnly?: boolean;
+  }[];
   /** Without the machine's network. */
   readonly isAlone: boolean;
   readonly signal: AbortSignal | undefined;
@@ -64,7 +69,7 @@ async function textAt(disk: Disk, path: string): Promise<string> {
 }
 
 function mountOf(mount: CommandSpec["mounts"][number]): MountSpec {
-  return { ...mount, readOnly: false, recursiveReadOnly: false, propagation: "private" };
+  return { readOnly: false, ...mount, recursiveReadOnly: false, propagation: "private" };
 }
 
 /**

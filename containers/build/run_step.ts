@@ -1,6 +1,5 @@
 import type { Disk, Timers } from "../../platform/mod.ts";
 import type { Launcher } from "../launch/types.ts";
-import { digestOf } from "../images/digest.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { workingDirectoryOf } from "./config.ts";
@@ -11,6 +10,7 @@ import { placeOf } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems } from "./layers/item.ts";
 import { type CommandSpec, runCommand } from "./run.ts";
+import { type MountContext, type PreparedMount, prepareMount } from "./run_mounts.ts";
 import type { StageState, Workshop } from "./stage.ts";
 import { systemPaths } from "./written.ts";
 
@@ -35,37 +35,49 @@ export async function runStep(
   stage: StageState,
   instruction: Run,
   machine: Machine,
+  filesOf: MountContext["filesOf"],
   signal: AbortSignal | undefined,
 ): Promise<"cached" | "made"> {
-  const { line, text, mounts, isAlone } = instruction;
+  const { line, text, isAlone } = instruction;
+  const { disk } = machine;
+  const context = { workshop, stage, line, disk, cachesDirectory: `${machine.directory}/caches`, filesOf };
+  const mounts: PreparedMount[] = [];
+  for (const mount of instruction.mounts) mounts.push(await prepareMount(mount, context));
   const { command, script } = commandOf(instruction);
   const argv = stage.argv(command);
   const user = String(stage.config.User ?? "");
   const cwd = workingDirectoryOf(stage.config);
-  const key = ["run", argv, script, stage.keyOfEnvironment(), user, cwd, mounts, isAlone];
+  const key = ["run", argv, script, stage.keyOfEnvironment(), user, cwd, mounts.map(({ key }) => key), isAlone];
   return await stage.step(text, key, async () => {
-    const { disk } = machine;
     const directory = `${workshop.parts.scratch}/run-${line}-${stage.plan.layers.length}`;
     await disk.mkdir(directory);
-    const extra = await mountsOf(workshop, machine, instruction, directory);
+    const extra: CommandSpec["mounts"][number][] = [];
+    for (const [i, { create }] of mounts.entries()) if (create) extra.push(await create(`${directory}/mount-${i}`));
+    extra.sort((a, b) => a.target.length - b.target.length); // one may lie inside another
     if (script !== null) {
       await disk.writeFileAtomic(`${directory}/script`, utf8(script), { isProgram: true });
       await disk.setMode(`${directory}/script`, 0o755);
       extra.push({ source: `${directory}/script`, target: scriptPath, isFile: true });
     }
     const files = stage.files();
-    const code = await runCommand(machine, {
+    const spec: CommandSpec = {
       line,
       directory,
       argv,
-      env: stage.environment(),
+      env: Object.assign(stage.environment(), ...mounts.map(({ env }) => env)),
       cwd,
       user,
       layers: await layersOf(workshop, stage, disk),
       mounts: extra,
       isAlone,
       signal,
-    });
+    };
+    const code = await withLocks(
+      workshop,
+      mounts.flatMap(({ lock }) => lock ?? []),
+      () => runCommand(machine, spec),
+      signal,
+    );
     if (code !== 0) throw new BuildError(line, `${text.split("\n")[0]}: exited with ${code}`);
     const mounted = new Set([...systemPaths, ...extra.map(({ target }) => target)].map((path) => placeOf(files, path)));
     const upper = workshop.archives.openTree(`${directory}/upper`);
@@ -95,20 +107,14 @@ async function layersOf(workshop: Workshop, stage: StageState, disk: Disk): Prom
   return [{ directory, tree: workshop.openLayer(directory) }];
 }
 
-async function mountsOf(
-  { archives }: Workshop,
-  { disk, directory: own }: Machine,
-  { mounts }: Run,
-  directory: string,
-): Promise<{ source: string; target: string; isFile: boolean }[]> {
-  return await Promise.all(mounts.map(async ({ kind, target, id }, index) => {
-    const hash = archives.sha256();
-    hash.update(utf8(id));
-    const source = kind === "cache" ? `${own}/caches/${digestOf(hash).slice(7, 31)}` : `${directory}/memory-${index}`;
-    await disk.mkdir(source);
-    await disk.setMode(source, kind === "cache" ? 0o755 : 0o1777);
-    return { source, target, isFile: false };
-  }));
+/** Locks are taken in the order of their names, so that two builds never wait for each other. */
+function withLocks<T>(
+  { parts }: Workshop,
+  names: readonly string[],
+  work: () => Promise<T>,
+  signal?: AbortSignal,
+): Promise<T> {
+  return [...new Set(names)].sort().reduceRight((inner, name) => () => parts.exclusive(name, inner, signal), work)();
 }
 
 /** A heredoc alone is the script; one among other words is for the shell to read. */

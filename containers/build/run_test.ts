@@ -87,4 +87,39 @@ RUN id -u; touch mine; echo $HOME
       });
       match(await build.then(() => "", String), /called off/);
     }));
+
+  Deno.test("RUN mounts the context, stages and secrets, and keeps nothing of them", () =>
+    withBuilds(async (builds) => {
+      await prepare(builds);
+      await builds.write({ "src/a": "1\n", "src/hidden": "h" });
+      const dockerfile = `${base}RUN echo staged >/staged
+FROM base AS other
+RUN echo other >/other
+FROM base
+WORKDIR /work
+ARG FILE=src/a
+RUN --mount=source=$FILE,target=/in/a cat /in/a; ! echo x 2>/dev/null >/in/a
+RUN --mount=type=bind,source=src,target=.,rw --mount=type=tmpfs,target=/work/tmp echo x >new; ls
+RUN --mount=from=other,source=/other,target=/o cat /o
+USER web
+RUN --mount=type=secret,id=key,uid=7 --mount=type=secret,id=key,env=KEY --mount=type=secret,id=absent \\
+    --mount=type=cache,target=/c,uid=7,sharing=locked touch /c/x; cat /run/secrets/*; echo $KEY
+`;
+      const secrets = new Map([["key", new TextEncoder().encode("s3cret\n")]]);
+      const request = { run: true, ignore: "src/hidden", secrets };
+      const { image, output } = await builds.build(dockerfile, request);
+      equal(output, "1\na\nnew\ntmp\nother\ns3cret\ns3cret\n");
+      deepEqual(Object.keys(await filesOf(image)).filter(isOwn), ["staged", "work/"]);
+      equal((await builds.build(dockerfile, request)).output, "");
+      await builds.write({ "src/a": "2\n" });
+      match((await builds.build(dockerfile, request)).output, /^2\n/);
+      await rejects(builds.build(`${base}RUN --mount=type=secret,id=x,required true`, request), /secret x is required/);
+      await rejects(builds.build(`${base}RUN --mount=source=none,target=/x true`, request), /there is no none/);
+    }));
+
+  Deno.test("a file that RUN names .wh.NAME is refused, and never deletes NAME", () =>
+    withBuilds(async (builds) => {
+      await prepare(builds);
+      await rejects(builds.build(`${base}RUN touch /bin/.wh.ls`, { run: true }), /bin\/.wh.ls cannot be kept/);
+    }));
 });

@@ -24,6 +24,8 @@ export interface Workshop {
   readonly escape: string;
   /** `--build-arg`, and what is known of the machine. */
   readonly args: ReadonlyMap<string, string>;
+  /** `--secret`, by id. */
+  readonly secrets: ReadonlyMap<string, Uint8Array>;
   /** `ARG` before the first `FROM`, with their values. */
   readonly globalArgs: ReadonlyMap<string, string>;
   /** Of files: seconds since 1970; null: as they are. */

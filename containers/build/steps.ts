@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { isDigest } from "../images/digest.ts";
 import { isRecord } from "../images/documents.ts";
-import type { MadeLayer } from "../images/maker.ts";
+import type { ImageParts, MadeLayer } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
 /** What a step made, by a digest of all that it depends on. Null: it changed no file. */
@@ -11,8 +11,12 @@ export interface StepCache {
   keep(key: string, layer: MadeLayer | null): Promise<void>;
 }
 
-/** One small file, replaced as a whole. Of two builds that write at once one forgets what the other has found. */
-export function openStepCache(disk: Disk, path: string, has: (layer: MadeLayer) => Promise<boolean>): StepCache {
+/** One small file, replaced as a whole under a lock, so that builds side by side keep each other's steps. */
+export function openStepCache(
+  disk: Disk,
+  path: string,
+  { has, exclusive }: Pick<ImageParts, "has" | "exclusive">,
+): StepCache {
   async function read(): Promise<Map<string, MadeLayer | null>> {
     if (await disk.stat(path) === null) return new Map();
     try {
@@ -33,12 +37,13 @@ export function openStepCache(disk: Disk, path: string, has: (layer: MadeLayer) 
       const layer = (await read()).get(key);
       return layer === undefined || layer === null || await has(layer) ? layer : undefined;
     },
-    async keep(key, layer) {
-      const steps = await read();
-      steps.delete(key);
-      steps.set(key, layer);
-      const kept = [...steps].slice(-maxCachedSteps);
-      await disk.writeFileAtomic(path, utf8(JSON.stringify(Object.fromEntries(kept))));
-    },
+    keep: (key, layer) =>
+      exclusive("steps", async () => {
+        const steps = await read();
+        steps.delete(key);
+        steps.set(key, layer);
+        const kept = [...steps].slice(-maxCachedSteps);
+        await disk.writeFileAtomic(path, utf8(JSON.stringify(Object.fromEntries(kept))));
+      }),
   };
 }

@@ -1,7 +1,8 @@
 import type { Archives } from "../../platform/archives.ts";
 import type { ImageMaker } from "../images/maker.ts";
 import { tarEnd, textOfTar } from "../images/tar/writer.ts";
-import type { StoredImage } from "../images/types.ts";
+import { ImageError, type StoredImage } from "../images/types.ts";
+import { BuildError } from "./errors.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import { placeOf, type SourceFiles } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
@@ -59,6 +60,8 @@ export async function commitWritten(
     const created = new Date(now).toISOString();
     const history = [...Array.isArray(document.history) ? document.history : [], { created, created_by: createdBy }];
     return await finish({ document: { ...document, created, history }, layers: [...layers, layer] }, [name]);
+  }).catch((cause) => {
+    throw cause instanceof BuildError ? new ImageError("invalid", cause.message, { cause }) : cause;
   });
 }
 
@@ -81,13 +84,13 @@ async function withChanges<T>(
   }
 }
 
-function changeOf({ entry }: LayerItem, below: SourceFiles): Change {
+function changeOf({ entry, isWhiteout }: LayerItem, below: SourceFiles): Change {
   const path = entry.path.replace(/\/$/, "");
   const slash = path.lastIndexOf("/");
   const name = path.slice(slash + 1);
   const shown = (text: string) => `/${textOfTar(text)}`;
-  if (name === opaqueName) return { kind: "D", path: `${shown(path.slice(0, Math.max(0, slash)))}/*` };
-  if (name.startsWith(whiteoutPrefix)) {
+  if (isWhiteout && name === opaqueName) return { kind: "D", path: `${shown(path.slice(0, Math.max(0, slash)))}/*` };
+  if (isWhiteout) {
     return { kind: "D", path: shown(path.slice(0, slash + 1) + name.slice(whiteoutPrefix.length)) };
   }
   return { kind: below.stat(path) === null ? "A" : "C", path: shown(path) };

@@ -1,5 +1,6 @@
 import { goDurationMs } from "../../../base/go_duration.ts";
 import { BuildError } from "../errors.ts";
+import { parseMount } from "./mounts.ts";
 import { readStatements, readTexts, type Statement } from "./statements.ts";
 import type {
   Argument,
@@ -41,8 +42,6 @@ export function parseDockerfile(text: string): Dockerfile {
 }
 
 const refusedFlags: Readonly<Record<string, string>> = {
-  "RUN --security": "containers of a build have the usual rights: leave it out",
-  "COPY --parents": "copy each directory to its place",
   "ADD --keep-git-dir": "RUN git clone",
 };
 const keywords = [
@@ -126,6 +125,9 @@ class Reader {
       case "LABEL":
         return { kind: "label", pairs: this.#pairs() };
       case "RUN":
+        if (!["", "sandbox"].includes(this.#flag("security"))) {
+          this.fail("RUN --security is not supported: containers of a build have the usual rights: leave it out");
+        }
         return { kind: "run", command: this.#command(), heredocs, mounts: this.#mounts(), isAlone: this.#isAlone() };
       case "COPY":
         return { kind: "copy", ...this.#copy() };
@@ -239,6 +241,7 @@ class Reader {
       from: keyword === "COPY" ? this.#flag("from") : "",
       chown: this.#flag("chown"),
       chmod: this.#flag("chmod"),
+      parents: keyword === "COPY" && this.#choice("parents") === true,
       exclude: this.#allOf("exclude"),
       checksum: keyword === "ADD" ? this.#flag("checksum") : "",
       unpack: keyword === "ADD" ? this.#choice("unpack") : false,
@@ -263,21 +266,7 @@ class Reader {
   }
 
   #mounts(): RunMount[] {
-    return this.#allOf("mount").map((text) => {
-      const options = new Map(
-        text.split(",").map((option): Pair => {
-          const [name = "", ...value] = option.split("=");
-          return [name.toLowerCase(), value.join("=")];
-        }),
-      );
-      const kind = options.get("type") ?? "bind";
-      const target = options.get("target") ?? options.get("dst") ?? options.get("destination") ?? "";
-      if (kind !== "cache" && kind !== "tmpfs") {
-        this.fail(`RUN --mount=type=${kind} is not supported: COPY the files, in a stage of their own if need be`);
-      }
-      if (!target.startsWith("/")) this.fail(`RUN --mount=${text}: it wants target=/a/directory`);
-      return { kind, target, id: options.get("id") ?? target };
-    });
+    return this.#allOf("mount").map(parseMount).map((mount) => typeof mount === "string" ? this.fail(mount) : mount);
   }
 
   #healthcheck(): Healthcheck {

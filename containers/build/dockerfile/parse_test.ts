@@ -55,7 +55,8 @@ Deno.test("parseDockerfile says what to write in the place of what it refuses, a
   const refused: Readonly<Record<string, RegExp>> = {
     "ONBUILD ONBUILD RUN id": /line 3: ONBUILD ONBUILD RUN id: ONBUILD cannot wait for that/,
     "ONBUILD COPY a": /line 3: ONBUILD COPY a: COPY takes what to copy, and where to/,
-    "RUN --mount=type=secret,id=x id": /line 3: RUN --mount=type=secret is not supported: COPY/,
+    "RUN --mount=type=ssh id": /line 3: RUN --mount=type=ssh is not supported/,
+    "RUN --mount=type=cache,target=/c,from=a id": /line 3: RUN --mount=type=cache does not support from/,
     "COPY --nothing a b": /line 3: COPY --nothing is not supported/,
     "COPY a": /line 3: COPY takes what to copy, and where to/,
     "FORM x": /line 3: FORM is no instruction: there are ADD/,

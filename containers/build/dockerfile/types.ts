@@ -39,11 +39,9 @@ export type Pair = readonly [name: string, value: string];
 
 /** What is in a RUN alone: never in the image. */
 export interface RunMount {
-  /** `cache`: kept between builds. `tmpfs`: gone with the command. */
-  readonly kind: "cache" | "tmpfs";
-  readonly target: string;
-  /** Of a cache: those with one id are one. */
-  readonly id: string;
+  readonly kind: "bind" | "cache" | "secret" | "tmpfs";
+  /** By their usual names: `target`, `source`, `ro`. */
+  readonly options: Readonly<Partial<Record<string, string>>>;
 }
 
 export interface CopyInstruction {
@@ -58,6 +56,8 @@ export interface CopyInstruction {
   readonly unpack: boolean | null;
   readonly chown: string;
   readonly chmod: string;
+  /** Each source keeps the directories that lead to it. */
+  readonly parents: boolean;
   /** Patterns of what is left out. */
   readonly exclude: readonly string[];
   readonly heredocs: readonly Heredoc[];

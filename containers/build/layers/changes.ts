@@ -72,5 +72,5 @@ export function* changesOf(
 }
 
 function mark(path: string): LayerItem {
-  return { entry: plainEntry({ path, kind: "file" }) };
+  return { entry: plainEntry({ path, kind: "file" }), isWhiteout: true };
 }

@@ -3,6 +3,7 @@ import { plainEntry, tarText, textOfTar } from "../../images/tar/writer.ts";
 import { compilePattern, hasWildcard } from "../files/patterns.ts";
 import { cleaned, join, partsOf, resolve, type SourceFiles } from "../files/source.ts";
 import { directoryItem, itemOf, type LayerItem, whiteoutPrefix } from "./item.ts";
+import type { ModeChange } from "./mode.ts";
 
 export interface Owner {
   readonly uid: number;
@@ -16,13 +17,18 @@ export interface CopyPlan {
   readonly below: SourceFiles;
   /** Null: as it is. */
   readonly owner: Owner | null;
-  readonly mode: number | null;
-  /** What is left out of what is copied. */
+  readonly mode: ModeChange | null;
+  /** What is left out of what is copied: asked with a path in the source's files, and with that below the source. */
   readonly isExcluded: (path: string) => boolean;
 }
 
 /** Something to copy: a file or directory that is there, or a text. */
-export type CopySource = { readonly files: SourceFiles; readonly path: string } | {
+export type CopySource = {
+  readonly files: SourceFiles;
+  readonly path: string;
+  /** `--parents`: so many of the path's last parts are kept below the target. */
+  readonly kept?: number;
+} | {
   readonly name: string;
   readonly text: Uint8Array;
 };
@@ -31,22 +37,35 @@ export class CopyError extends Error {
   override readonly name = "CopyError";
 }
 
-/** What a name or pattern stands for. `..` at its beginning leads nowhere. @throws {CopyError} when it is nothing */
-export function sourcesOf(files: SourceFiles, pattern: string): string[] {
+/**
+ * What a name or pattern stands for, by the names that lead there. `..` at its beginning leads nowhere. A pattern may match
+ * nothing. @param deep `**` stands for any number of directories @throws {CopyError} for a plain name that is not there
+ */
+export function sourcesOf(files: SourceFiles, pattern: string, { deep = false } = {}): string[] {
   let found = [""];
   const parts = cleaned(pattern);
+  const namesIn = (directory: string) => directoryNames(files, resolve(files, directory)?.path ?? directory);
+  /** Links are not followed: they may form a cycle. */
+  const below = (directory: string): string[] => {
+    const at = resolve(files, directory)?.path ?? directory;
+    const inner = directoryNames(files, at).filter((name) => files.stat(join(at, name))?.kind === "directory");
+    return [directory, ...inner.flatMap((name) => below(join(directory, name)))];
+  };
   for (const [index, part] of parts.entries()) {
+    if (deep && part === "**") {
+      // At the end it means all that is in the directory, and a directory is copied whole.
+      if (index < parts.length - 1) found = [...new Set(found.flatMap(below))];
+      continue;
+    }
     const matches = hasWildcard(part) ? compilePattern(part, { deep: false }) : null;
     if (hasWildcard(part) && matches === null) throw new CopyError(`${textOfTar(pattern)}: a ] is missing`);
-    found = found.flatMap((directory) => {
-      const names = matches === null ? [part] : directoryNames(files, directory).filter(matches);
-      return names.flatMap((name) => {
-        const at = resolve(files, join(directory, name));
-        return at === null || at.entry === null ? [] : [index === parts.length - 1 ? join(directory, name) : at.path];
-      });
-    });
+    found = found
+      .flatMap((directory) =>
+        (matches === null ? [part] : namesIn(directory).filter(matches)).map((name) => join(directory, name))
+      )
+      .filter((path) => (resolve(files, path)?.entry ?? null) !== null);
   }
-  if (found.length === 0) throw new CopyError(`there is no ${textOfTar(parts.join("/"))}`);
+  if (found.length === 0 && !parts.some(hasWildcard)) throw new CopyError(`there is no ${textOfTar(parts.join("/"))}`);
   return found;
 }
 
@@ -83,13 +102,15 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     entry: {
       ...item.entry,
       ...(owner ?? {}),
-      ...(mode === null || item.entry.kind === "link" ? {} : { mode }),
+      ...(mode === null || item.entry.kind === "link"
+        ? {}
+        : { mode: mode(item.entry.mode, item.entry.kind === "directory") }),
     },
   });
 
-  function* fileAt(files: SourceFiles, from: string, to: string): Generator<LayerItem> {
+  function* fileAt(files: SourceFiles, from: string, to: string, relative: string): Generator<LayerItem> {
     const found = files.stat(from);
-    if (found === null || plan.isExcluded(from)) return;
+    if (found === null || plan.isExcluded(from) || plan.isExcluded(relative)) return;
     const name = to.slice(to.lastIndexOf("/") + 1);
     if (name.startsWith(whiteoutPrefix)) {
       throw new CopyError(
@@ -106,7 +127,9 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
         made.add(place);
         yield changed(item);
       }
-      for (const child of files.list(from)) yield* fileAt(files, join(from, child), join(place, child));
+      for (const child of files.list(from)) {
+        yield* fileAt(files, join(from, child), join(place, child), join(relative, child));
+      }
       return;
     }
     const item = itemOf(files, from, found, place);
@@ -131,13 +154,19 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     // What is named itself may be a link, and is what that leads to.
     const { path, entry } = resolve(files, named) ?? { path: named, entry: null };
     if (entry === null) throw new CopyError(`there is no ${textOfTar(named)}`);
-    if (entry.kind === "directory") {
+    const ownName = named.slice(named.lastIndexOf("/") + 1);
+    if (source.kept !== undefined && source.kept > 0) {
+      const relative = partsOf(named).slice(-source.kept).join("/");
+      const directory = placeOf(join(target, relative.slice(0, -ownName.length)));
+      yield* parentsOf(join(directory, ownName));
+      yield* fileAt(files, path, join(directory, ownName), relative);
+    } else if (entry.kind === "directory") {
       yield* parentsOf(join(target, "x"));
-      for (const name of files.list(path)) yield* fileAt(files, join(path, name), join(target, name));
+      for (const name of files.list(path)) yield* fileAt(files, join(path, name), join(target, name), name);
     } else {
-      const to = intoDirectory ? join(target, named.slice(named.lastIndexOf("/") + 1)) : target;
+      const to = intoDirectory ? join(target, ownName) : target;
       yield* parentsOf(to);
-      yield* fileAt(files, path, to);
+      yield* fileAt(files, path, to, ownName);
     }
   }
 }

@@ -8,6 +8,8 @@ import { pieceBytes } from "../limits.ts";
 /** One name in a layer. */
 export interface LayerItem {
   readonly entry: TarEntry;
+  /** It marks a deletion. Without this, a name that begins with `.wh.` is that of a real file. */
+  readonly isWhiteout?: boolean;
   /** Of a file that has content. */
   readonly read?: (offset: number, length: number) => Uint8Array;
 }
@@ -68,6 +70,10 @@ export function hashItems(items: Iterable<LayerItem>, hash: Hash): void {
 /** Without the end of an archive. @param latest nothing is younger: seconds since 1970; null: times stay */
 export function* encodeItems(items: Iterable<LayerItem>, latest: number | null): Generator<Uint8Array> {
   for (const item of items) {
+    if (item.isWhiteout !== true && /(^|\/)\.wh\.[^/]*\/?$/.test(item.entry.path)) {
+      const why = `in an image a name that begins with ${whiteoutPrefix} means that a file is deleted: rename it`;
+      throw new BuildError(0, `/${textOfTar(item.entry.path)} cannot be kept: ${why}`);
+    }
     yield encodeEntry(notAfter(item.entry, latest));
     yield* contentOf(item);
     yield new Uint8Array(paddingOf(item.entry.sizeBytes));

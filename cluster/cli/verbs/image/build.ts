@@ -11,9 +11,21 @@ export const imageBuild = verb({
   takes: { directory: { help: "what COPY sees", parse: path } },
   flags: {
     tag: { value: "<image>", short: "-t", help: "what to call it; may come again", parse: eachImage },
-    file: { value: "<path>", short: "-f", help: "the Dockerfile", parse: path, defaultWords: "DIRECTORY/Dockerfile" },
+    file: {
+      value: "<path>",
+      short: "-f",
+      help: "the Dockerfile; - for standard input",
+      parse: path,
+      defaultWords: "DIRECTORY/Dockerfile",
+    },
     buildArg: { value: "<name=value>", help: "the value of an ARG; may come again", parse: each },
     target: { value: "<stage>", help: "end with this stage" },
+    secret: {
+      value: "<id=name,src=path>",
+      help: "for RUN --mount=type=secret; or id=name,env=VARIABLE; may come again",
+      parse: each,
+    },
+    platform: { value: "<os/arch>", help: "must be this machine's" },
     noCache: { help: "carry out every step again" },
   },
   examples: ["deno task cluster image build . -t app:1"],

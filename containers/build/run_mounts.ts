@@ -1,0 +1,207 @@
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import type { Disk } from "../../platform/mod.ts";
+import { digestOf } from "../images/digest.ts";
+import { LayerWriter } from "../images/layer_writer.ts";
+import { TarReader } from "../images/tar/reader.ts";
+import { tarEnd, tarText } from "../images/tar/writer.ts";
+import { absolute, workingDirectoryOf } from "./config.ts";
+import type { RunMount } from "./dockerfile/types.ts";
+import { BuildError } from "./errors.ts";
+import { LayeredFiles } from "./files/layers.ts";
+import { cleaned, resolve, type SourceFiles } from "./files/source.ts";
+import { CopyError, copyItems } from "./layers/copy.ts";
+import { encodeItems, hashItems, itemOf, type LayerItem } from "./layers/item.ts";
+import type { CommandSpec } from "./run.ts";
+import type { StageState, Workshop } from "./stage.ts";
+
+/** One `RUN --mount`, with its variables replaced. Nothing is on the disk before `create`. */
+export interface PreparedMount {
+  /** What of it the command's result depends on. Never a secret's content. */
+  readonly key: unknown;
+  readonly env?: Readonly<Record<string, string>>;
+  /** The name of a lock that the command must hold. */
+  readonly lock?: string;
+  /** @param scratch a path that is this mount's own, and is removed after the command */
+  create?(scratch: string): Promise<CommandSpec["mounts"][number]>;
+}
+
+export interface MountContext {
+  readonly workshop: Workshop;
+  readonly stage: StageState;
+  readonly line: number;
+  readonly disk: Disk;
+  readonly cachesDirectory: string;
+  /** Of a stage or an image; "": the build context. */
+  filesOf(from: string): Promise<SourceFiles>;
+}
+
+/** @throws {BuildError} */
+export async function prepareMount({ kind, options }: RunMount, context: MountContext): Promise<PreparedMount> {
+  const values = new Options(options, context);
+  switch (kind) {
+    case "bind":
+      return bindMount(values, await context.filesOf(options.from ?? ""), context);
+    case "cache":
+      return cacheMount(values, context);
+    case "secret":
+      return secretMount(values, context);
+    case "tmpfs": {
+      const mount = { target: values.target(), isFile: false, readOnly: values.isReadOnly(false) };
+      return {
+        key: [kind, mount],
+        async create(source) {
+          await context.disk.mkdir(source);
+          await context.disk.setMode(source, 0o1777);
+          return { ...mount, source };
+        },
+      };
+    }
+  }
+}
+
+/** A copy is mounted: it honours .dockerignore, flattens a stage's layers, and takes the writes of `rw` away with it. */
+function bindMount(
+  values: Options,
+  files: SourceFiles,
+  { workshop: { archives }, disk, line }: MountContext,
+): PreparedMount {
+  const named = values.text("source");
+  const { path = "", entry = null } = resolve(files, cleaned(tarText(named)).join("/")) ?? {};
+  if (entry === null && path !== "") throw new BuildError(line, `RUN --mount: there is no ${named}`);
+  const isFile = entry !== null && entry.kind !== "directory";
+  function* items(): Generator<LayerItem> {
+    const plan = { target: "/source", below: new LayeredFiles([]), owner: null, mode: null, isExcluded: () => false };
+    try {
+      if (entry !== null) yield* copyItems([{ files, path }], plan);
+    } catch (error) {
+      throw error instanceof CopyError ? new BuildError(line, `RUN --mount: ${error.message}`) : error;
+    }
+    const itself = entry === null || isFile ? null : itemOf(files, path, entry, "source");
+    if (itself !== null) yield itself;
+  }
+  const hash = archives.sha256();
+  hashItems(items(), hash);
+  const mount = { target: values.target(), isFile, readOnly: values.isReadOnly(true) };
+  return {
+    key: ["bind", mount, digestOf(hash)],
+    async create(scratch) {
+      await disk.mkdir(scratch);
+      const tree = archives.openTree(scratch);
+      const writer = new LayerWriter(tree);
+      try {
+        const reader = new TarReader(writer);
+        for (const piece of encodeItems(items(), null)) reader.write(piece);
+        reader.write(tarEnd);
+        reader.finish();
+        writer.finish();
+      } finally {
+        writer.abandon();
+        tree.close();
+      }
+      if (!isFile) await disk.mkdir(`${scratch}/source`); // of a stage without any file
+      return { ...mount, source: `${scratch}/source` };
+    },
+  };
+}
+
+function cacheMount(values: Options, { workshop, disk, cachesDirectory, line }: MountContext): PreparedMount {
+  const mount = { target: values.target(), isFile: false, readOnly: values.isReadOnly(false) };
+  const attributes = values.attributes(0o755);
+  const sharing = values.text("sharing") || "shared";
+  if (!["shared", "locked", "private"].includes(sharing)) {
+    throw new BuildError(line, `RUN --mount: sharing=${sharing} is not one of shared, locked and private`);
+  }
+  const hash = workshop.archives.sha256();
+  hash.update(utf8(values.text("id") || mount.target));
+  const name = digestOf(hash).slice(7, 31);
+  return {
+    key: ["cache", mount, name, attributes],
+    ...sharing === "shared" ? {} : { lock: `cache-${name}` },
+    async create() {
+      const source = `${cachesDirectory}/${name}`;
+      await disk.mkdir(source);
+      await setAttributes(disk, source, attributes);
+      return { ...mount, source };
+    },
+  };
+}
+
+function secretMount(values: Options, { workshop, disk, line }: MountContext): PreparedMount {
+  const [named, variable] = [values.text("target"), values.text("env")];
+  const id = values.text("id") || values.text("source") || named.slice(named.lastIndexOf("/") + 1);
+  const attributes = values.attributes(0o400);
+  const key = ["secret", id, named, variable, attributes];
+  const content = workshop.secrets.get(id);
+  if (content === undefined) {
+    if (values.flag("required") !== true) return { key };
+    throw new BuildError(line, `RUN --mount: the secret ${id} is required: build with --secret id=${id},src=FILE`);
+  }
+  const env = variable === "" ? {} : { [variable]: fromUtf8(content) };
+  if (variable !== "" && named === "") return { key, env };
+  const target = named === "" ? `/run/secrets/${id.slice(id.lastIndexOf("/") + 1)}` : values.target();
+  return {
+    key,
+    env,
+    async create(source) {
+      await disk.writeFileAtomic(source, content);
+      await setAttributes(disk, source, attributes);
+      return { source, target, isFile: true, readOnly: true };
+    },
+  };
+}
+
+interface Attributes {
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+async function setAttributes(disk: Disk, path: string, { mode, uid, gid }: Attributes): Promise<void> {
+  if (uid !== 0 || gid !== 0) await disk.setOwner(path, { uid, gid });
+  await disk.setMode(path, mode);
+}
+
+class Options {
+  readonly #given: RunMount["options"];
+  readonly #context: MountContext;
+
+  constructor(given: RunMount["options"], context: MountContext) {
+    this.#given = given;
+    this.#context = context;
+  }
+
+  /** "" when it is absent. */
+  text(name: string): string {
+    return this.#context.stage.expand(this.#given[name] ?? "", this.#context.line);
+  }
+
+  /** Undefined when it is absent; without a value it is true. */
+  flag(name: string): boolean | undefined {
+    if (this.#given[name] === undefined) return undefined;
+    const value = this.text(name).toLowerCase();
+    return ["", "true", "1"].includes(value) ||
+      (["false", "0"].includes(value) ? false : this.#refuse(name, "true or false"));
+  }
+
+  isReadOnly(byDefault: boolean): boolean {
+    return this.flag("ro") ?? !(this.flag("rw") ?? !byDefault);
+  }
+
+  /** Absolute; a relative one is below the working directory. */
+  target(): string {
+    const target = absolute(this.text("target"), workingDirectoryOf(this.#context.stage.config));
+    return target === "/" ? this.#refuse("target", "a path below /") : target;
+  }
+
+  attributes(defaultMode: number): Attributes {
+    const id = (name: string) =>
+      /^\d{0,9}$/.test(this.text(name)) ? Number(this.text(name)) : this.#refuse(name, "a number");
+    const mode = this.text("mode");
+    if (!/^0*[0-7]{0,4}$/.test(mode)) this.#refuse("mode", "octal, such as 0644");
+    return { mode: mode === "" ? defaultMode : parseInt(mode, 8), uid: id("uid"), gid: id("gid") };
+  }
+
+  #refuse(name: string, wanted: string): never {
+    throw new BuildError(this.#context.line, `RUN --mount: ${name}=${this.text(name)} must be ${wanted}`);
+  }
+}
