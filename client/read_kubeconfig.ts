@@ -4,7 +4,7 @@ import type { TransportOptions } from "./transport.ts";
 /**
  * How to reach the cluster of a kubeconfig's current context, or of `context`, for {@linkcode createTransport}. A module of
  * its own: components read no YAML.
- * @throws {Error} for what is missing, and for files that it only names: `kubectl config view --raw --flatten` holds all
+ * @throws {Error} for what is missing or not supported, and for files that it only names: `kubectl config view --raw --flatten` holds all
  */
 export function readKubeconfig(
   text: string,
@@ -22,6 +22,18 @@ export function readKubeconfig(
   const cert = pem(user, "client-certificate");
   const key = pem(user, "client-key");
   const token = stringOf(user, "token");
+  const unsupported = ["exec", "auth-provider", "tokenFile"].find((name) => user[name]);
+  if (unsupported !== undefined && token === undefined && (cert === undefined || key === undefined)) {
+    throw new Error(
+      `The kubeconfig's user has ${unsupported}, which is not supported: use a token or a client certificate`,
+    );
+  }
+  const serverName = stringOf(cluster, "tls-server-name");
+  if (serverName !== undefined && serverName !== URL.parse(server)?.hostname) {
+    throw new Error(
+      "The kubeconfig's cluster has a tls-server-name, which is not supported: put that name into its server",
+    );
+  }
   return {
     endpoints: [server.replace(/\/$/, "")],
     tls: { ...ca === undefined ? {} : { ca }, ...cert === undefined || key === undefined ? {} : { cert, key } },

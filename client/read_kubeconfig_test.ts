@@ -22,3 +22,11 @@ Deno.test("readKubeconfig() says what is missing, and how to get what is in othe
   };
   assert.throws(() => readKubeconfig(JSON.stringify(elsewhere)), /kubectl config view --raw --flatten/);
 });
+
+Deno.test("readKubeconfig() refuses credentials that it cannot use, rather than connect without any", () => {
+  for (const user of [{ exec: { command: "aws" } }, { "auth-provider": { name: "oidc" } }, { tokenFile: "/token" }]) {
+    assert.throws(() => readKubeconfig(JSON.stringify({ ...config, users: [{ name: "two", user }] })), /not supported/);
+  }
+  const clusters = [{ name: "two", cluster: { server: "https://a", "tls-server-name": "b" } }];
+  assert.throws(() => readKubeconfig(JSON.stringify({ ...config, clusters })), /tls-server-name/);
+});
