@@ -83,6 +83,11 @@ Deno.test("addresses of apiservers, nodes, pods and services of one cluster neve
 
 Deno.test("parseSpec() refuses what is not a cluster, naming the file", () => {
   assert.deepEqual(parseSpec(JSON.stringify(spec()), "x"), spec());
+  assert.deepEqual(parseSpec(`\ufeff${JSON.stringify(spec())}\r\n`, "x"), spec());
+  assert.throws(
+    () => parseSpec(JSON.stringify({ ...spec(), workers: 4e9 }), "x"),
+    /too many workers: the limit is 224/,
+  );
   assert.throws(() => parseSpec("{", "/d/cluster.json"), /Cannot read \/d\/cluster.json: it is not JSON/);
   assert.throws(() => parseSpec(JSON.stringify({ ...spec(), slice: "64" }), "/d/cluster.json"), /not a cluster/);
   const storeMembers = { numbers: [0, 3], next: 3 }; // 3 is in use and counts as free

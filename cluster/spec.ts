@@ -5,6 +5,7 @@ import type { ApiServerOptions } from "./api_server_options.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
 import type { JoinedMachine } from "./machines/spec.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
 import type { StoreOptions } from "./store_options.ts";
 import type { TimerProfile } from "./timers.ts";
 
@@ -209,11 +210,16 @@ export async function changeSpec(directory: string, change: (spec: ClusterSpec) 
 export function parseSpec(text: string, path: string): ClusterSpec {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = JSON.parse(text.replace(/^\ufeff/, ""));
   } catch (cause) {
-    throw new CliError(exitCode.failed, `Cannot read ${path}: it is not JSON`, { cause });
+    throw new CliError(exitCode.failed, `Cannot read ${path}: it is not JSON in UTF-8`, { cause });
   }
   if (!isSpec(value)) throw new CliError(exitCode.failed, `Cannot read ${path}: it is not a cluster of this version`);
+  const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
+  for (const field of ["controlPlanes", "workers", "hollowNodes"] as const) {
+    if (value[field] <= limits[field]) continue;
+    throw new CliError(exitCode.failed, `Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
+  }
   return value;
 }
 

@@ -80,6 +80,6 @@ Deno.test("readNetworkConfig() reads UTF-16 with Windows line ends, and names an
       stat: () => Promise.resolve({ size: 1, isDirectory: false }),
     });
   const utf16 = new Uint8Array(Uint16Array.from(text, (each) => each.charCodeAt(0)).buffer);
-  assert.equal((await read(utf16)).name, "net");
-  await assert.rejects(read(Uint8Array.of(0x7b, 0xe9, 0x7d)), /10-net.conf is refused: line 1: not in UTF-8/);
+  equal((await read(utf16)).name, "net");
+  await rejects(read(Uint8Array.of(0x7b, 0xe9, 0x7d)), /10-net.conf is refused: line 1: not in UTF-8/);
 });
