@@ -22,6 +22,8 @@ interface Deps {
   readonly dial: DialHttps;
 }
 
+/** For an issuer whose clock is ahead of ours; go-oidc allows the same. */
+const notBeforeLeewaySeconds = 300;
 const algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512", "PS256", "PS384", "PS512"];
 
 /**
@@ -42,7 +44,8 @@ export function jwtTokens(issuer: JwtIssuer, deps: Deps): TokenAuthenticator {
 
 function issuerOf(token: string): string | undefined {
   try {
-    return decodeJwt(token).iss;
+    const { iss } = decodeJwt(token);
+    return iss === "accounts.google.com" ? `https://${iss}` : iss; // Google's older tokens have no scheme
   } catch {
     return undefined;
   }
@@ -50,7 +53,8 @@ function issuerOf(token: string): string | undefined {
 
 async function verified(token: string, issuer: JwtIssuer, keys: IssuerKeys, now: number): Promise<JWTPayload> {
   const options = {
-    issuer: issuer.url,
+    issuer: issuer.url === "https://accounts.google.com" ? [issuer.url, "accounts.google.com"] : issuer.url,
+    clockTolerance: notBeforeLeewaySeconds,
     audience: [...issuer.audiences],
     algorithms,
     currentDate: new Date(now),
@@ -59,7 +63,10 @@ async function verified(token: string, issuer: JwtIssuer, keys: IssuerKeys, now:
   try {
     for (const mayFetch of [true, false]) {
       try {
-        return (await jwtVerify(token, createLocalJWKSet(await keys.current(now)), options)).payload;
+        const { payload } = await jwtVerify(token, createLocalJWKSet(await keys.current(now)), options);
+        // jose applies the tolerance to the expiry too.
+        if ((payload.exp ?? 0) * 1000 > now) return payload;
+        throw new errors.JWTExpired('"exp" claim timestamp check failed', payload);
       } catch (error) {
         if (!mayFetch || !(error instanceof errors.JWKSNoMatchingKey) || !keys.forget(now)) throw error;
       }

@@ -80,6 +80,8 @@ Deno.test("an ID token of a trusted issuer is its user, with prefixes; others, s
     assert.equal(await whoami(server, await provider.token({ ...claims, aud: "elsewhere" })), 401);
     assert.equal(await whoami(server, await provider.token({ ...claims, iss: "https://evil.example.com" })), 401);
     assert.equal(await whoami(server, await provider.token(claims, now - 1)), 401);
+    assert.deepEqual(await whoami(server, await provider.token({ ...claims, nbf: now + 240 })), jane, "a clock ahead");
+    assert.equal(await whoami(server, await provider.token({ ...claims, nbf: now + 400 })), 401);
     assert.equal(await whoami(server, await provider.token({ hd: "example.com" })), 401, "nobody");
     assert.equal(provider.asked.length, 2, "discovery and keys, once");
     // A new key is looked for, but not as often as somebody likes to make one up.
