@@ -15,16 +15,21 @@ export function repairable(strategy: Strategy): Strategy {
       return true;
     }
   }
+  function withDefaults(object: KubeObject): KubeObject {
+    const copy = structuredClone(object);
+    strategy.setDefaults(copy);
+    return copy;
+  }
   return {
     ...strategy,
     validateUpdate(object, old) {
       try {
-        return strategy.validateUpdate(object, old);
+        const errors = strategy.validateUpdate(object, old);
+        // A default that the stored object lacks is no change of an immutable field.
+        return errors.length === 0 ? errors : strategy.validateUpdate(object, withDefaults(old));
       } catch (error) {
         if (!(error instanceof TypeError) || !isInvalid(old)) throw error;
-        const defaulted = structuredClone(old);
-        strategy.setDefaults(defaulted);
-        const isSame = equalJson({ ...object, metadata: null }, { ...defaulted, metadata: null });
+        const isSame = equalJson({ ...object, metadata: null }, { ...withDefaults(old), metadata: null });
         return [...validateMetaUpdate(object.metadata, old.metadata), ...isSame ? [] : strategy.validateCreate(object)];
       }
     },

@@ -75,7 +75,7 @@ Deno.test("selectors, tolerations, conditions and required lists are validated w
   assert.equal((await server.patch(`${budgets}/b/status`, { status: { conditions: [{ type: "A" }] } })).code, 422);
 });
 
-Deno.test("a stored webhook with an invalid selector matches nothing, and can be changed and deleted", async () => {
+Deno.test("stored webhooks that are invalid block no write, and can be changed and deleted", async () => {
   await using server = await start();
   const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/old";
   const everything = { matchExpressions: [{ key: "a", operator: "NotIn" }] };
@@ -85,6 +85,7 @@ Deno.test("a stored webhook with an invalid selector matches nothing, and can be
     metadata: { name: "old", uid: "u" },
     webhooks: [
       { ...webhook, namespaceSelector: selector },
+      { ...webhook, name: "c.example.com", admissionReviewVersions: undefined },
       { ...webhook, name: "b.example.com", failurePolicy: "Fail", objectSelector: everything },
     ],
   });

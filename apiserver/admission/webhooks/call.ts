@@ -73,7 +73,8 @@ export async function callWebhook(
     throw badRequest(`admission webhook ${JSON.stringify(hook.name)} does not support dry run`);
   }
   const uid = needs.random.uuid();
-  const version = hook.admissionReviewVersions.find((each) => each === "v1" || each === "v1beta1");
+  // Earlier releases stored webhooks without the list.
+  const version = hook.admissionReviewVersions?.find((each) => each === "v1" || each === "v1beta1");
   if (version === undefined) {
     throw new CallError("webhook does not accept known AdmissionReview versions (v1, v1beta1)");
   }
@@ -84,7 +85,7 @@ export async function callWebhook(
 
 async function post(needs: AdmissionNeeds, hook: MutatingWebhook, body: string): Promise<unknown> {
   try {
-    return await askWebhook(needs, hook.clientConfig, body, hook.timeoutSeconds ?? 10);
+    return await askWebhook(needs, hook.clientConfig ?? {}, body, hook.timeoutSeconds ?? 10);
   } catch (error) {
     if (error instanceof UnreachableError) throw new CallError(`failed to call webhook: ${error.message}`);
     throw error;

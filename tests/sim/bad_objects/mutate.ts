@@ -99,10 +99,12 @@ function placesIn(value: unknown, type: FieldType, top: boolean): Place[] {
 export function mutate(object: Json, type: string, random: Prng): void {
   const all = placesIn(object, { kind: "ref", type }, true);
   const present = all.filter(({ holder, field }) => holder[field.name] !== undefined);
-  const how = random.int(4);
-  const place = pick(random, how < 2 && present.length > 0 ? present : all);
+  // What the types promise is what readers do not check.
+  const promised = present.filter(({ field }) => field.required);
+  const how = random.int(5);
+  const place = pick(random, [promised, present, present][how] ?? all) ?? pick(random, all);
   if (place === undefined) return;
   const { holder, field } = place;
-  if (how === 0) delete holder[field.name];
+  if (how < 2) delete holder[field.name];
   else holder[field.name] = draw(random, field.name, field.type, 0);
 }
