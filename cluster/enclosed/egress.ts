@@ -85,7 +85,8 @@ export interface EgressOptions {
 export function withEgress(inside: Clients, { address, isClusterAddress }: EgressOptions, frames: Frames): Clients {
   async function route(host: string, here: () => Promise<Response>, there: () => Promise<Response>) {
     if (isClusterAddress(host)) return await here();
-    if (!isLoopback(host)) return await there();
+    // After `upgrade`, the gateway process may still be an earlier version's, which does not listen.
+    if (!isLoopback(host)) return await there().catch((error) => wasRefused(error) ? here() : Promise.reject(error));
     // There are two loopbacks: hostNetwork pods listen on the cluster's, a developer's programs on the host's.
     return await here().catch((error) => wasRefused(error) ? there() : Promise.reject(error));
   }
@@ -136,7 +137,10 @@ async function ask(
   frames: Frames,
 ): Promise<Response> {
   signal?.throwIfAborted();
-  const connection = await frames.dial(address, signal === null ? {} : { signal });
+  const connection = await frames.dial(address, signal === null ? {} : { signal }).catch((cause) => {
+    signal?.throwIfAborted();
+    throw new NetworkError("The cluster's gateway process does not answer", { cause, notSent: true });
+  });
   const { promise, resolve, reject } = Promise.withResolvers<Response>();
   const onAbort = () => reject(signal?.reason);
   connection.onClose = () => reject(new NetworkError("The cluster's gateway process ended before it responded"));

@@ -55,6 +55,8 @@ Deno.test("withEgress() asks the host for what is outside the cluster, and for a
     cancel.abort();
     await assert.rejects(slow, { name: "AbortError" });
     await cancelled.promise;
+    const alone = withEgress(inside, { address: `${address}.none`, isClusterAddress }, network.frames);
+    assert.equal(await (await alone.http.client({}).fetch("https://192.0.2.1")).text(), "inside");
   } finally {
     await listener.close();
     await Deno.remove(directory, { recursive: true });

@@ -14,12 +14,13 @@ export async function openStore(spec: ClusterSpec, index: number, platform: Plat
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
   const { etcdSocket } = await import("../enclosed/etcd_egress.ts");
-  const isRootless = spec.enclosed === true;
-  const endpoints = spec.store.endpoints.map((each, i) => isRootless ? `unix:${etcdSocket(i)}` : each);
+  // After `upgrade`, the gateway process may still be an earlier version's, which forwards nothing.
+  const isForwarded = spec.enclosed === true && await platform.disk.stat(etcdSocket(0)) !== null;
+  const endpoints = spec.store.endpoints.map((each, i) => isForwarded ? `unix:${etcdSocket(i)}` : each);
   const first = index % endpoints.length;
   const store = connectEtcd({
     endpoints: [...endpoints.slice(first), ...endpoints.slice(0, first)],
-    ...(spec.store.tls && !isRootless ? { tls: readTls(spec.store) } : {}),
+    ...(spec.store.tls && !isForwarded ? { tls: readTls(spec.store) } : {}),
   }, { ...platform, dialHttp2: http2.dial });
   startCompactor({ store, timers: platform.timers, log: platform.log }); // as long as this process runs
   return store;
