@@ -63,6 +63,7 @@ function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
     serviceCidr: serviceCidr(spec),
     balancerCidr: loadBalancerCidr(spec),
     ...(relay === undefined ? {} : { relay }),
+    ...(hasForeignNetwork(spec) ? { podsElsewhere: true } : {}),
     ...(hasOtherMachines(spec) ? { peers: () => readPeers(spec) } : {}),
   };
 }

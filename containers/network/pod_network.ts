@@ -102,8 +102,8 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       await launcher.changeNetwork([removal(`remove ${name}`, deleteLinkMessage(index))]);
     },
     async setUp() {
-      const facts = await createClusterNetwork({ ...config, podsElsewhere: config.plugins !== undefined }, deps)
-        .setUp();
+      const podsElsewhere = config.podsElsewhere === true || config.plugins !== undefined;
+      const facts = await createClusterNetwork({ ...config, podsElsewhere }, deps).setUp();
       await launcher.changeNetwork([
         { ...routeCall(`make ${bridge.name}`, bridgeMessage(bridge)), unless: ["EEXIST"] },
         routeCall(
