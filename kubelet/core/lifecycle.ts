@@ -54,6 +54,7 @@ export function step(input: StepInput, memory: PodMemory): StepResult {
   } else {
     runPod(draft);
   }
+  if (!deleted) sayCauses(draft);
   removeOldContainers(draft);
   const status = input.gone ? null : statusOf(input, memory);
   // A pod whose containers have all ended for good frees what it holds, though its object stays.
@@ -302,6 +303,15 @@ function sayImageBackoff(draft: Draft, container: Readonly<Container>, failure: 
   );
   if (!told) {
     draft.effects.push({ kind: "event", type: "Warning", reason: "Failed", message: "Error: ImagePullBackOff" });
+  }
+}
+
+/** What of this host a container has failed for: also one that is not restarted, and so has no back-off to tell it. */
+function sayCauses({ input, memory, effects }: Draft): void {
+  for (const { name, cause } of input.observed.containers) {
+    if (cause === undefined || memory.causesSaid.has(name)) continue;
+    memory.causesSaid.add(name);
+    effects.push({ kind: "event", type: "Warning", reason: "Failed", message: `Container ${name} failed: ${cause}` });
   }
 }
 

@@ -549,3 +549,11 @@ for (const kubelet of ["one kubelet", "a new kubelet at every step"]) {
     assert.equal(after("b", 1, 0), "Succeeded False stopSandbox");
   });
 }
+
+Deno.test("step() says once what of the host a container failed for, also when it is not restarted", () => {
+  const memory = createPodMemory(start);
+  const failed = container({ state: "exited", exitCode: 1, finishedAtMs: start, cause: "this cluster has one user" });
+  const input = inputOf(podOf({ restartPolicy: "Never" }), [failed]);
+  const said = () => step(input, memory).effects.flatMap((each) => each.kind === "event" ? [each.message] : []);
+  assert.deepEqual([said(), said()], [["Container c failed: this cluster has one user"], []]);
+});

@@ -81,6 +81,8 @@ export interface PodMemory {
   readonly startFailures: Map<string, StartFailure>;
   /** Back-off events already said: container name to the time of the wait it was said for. */
   readonly backoffSaid: Map<string, number>;
+  /** Names of the containers whose `cause` an event has told. */
+  readonly causesSaid: Set<string>;
   /** Set when the node gives the pod up: admission, deadline. The pod ends, becomes Failed and stays so. */
   failure: PodFailure | null;
   /** Set at first sight; the API's startTime wins. */
@@ -181,6 +183,7 @@ export function createPodMemory(nowMs: number): PodMemory {
     imageBackoff: new Map(),
     startFailures: new Map(),
     backoffSaid: new Map(),
+    causesSaid: new Set(),
     failure: null,
     startTimeMs: nowMs,
     conditions: new Map(),
