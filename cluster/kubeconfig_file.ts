@@ -12,9 +12,9 @@ import {
   readKubeconfig,
   realPath,
   requireWritable,
-  withKubeconfigLock,
   writeKubeconfigText,
 } from "./kubeconfig/files.ts";
+import { withKubeconfigLock } from "./kubeconfig/lock.ts";
 import { readTextMap, YamlTextError } from "./kubeconfig/splice.ts";
 import { balancerUrl } from "./plan.ts";
 import type { ClusterSpec } from "./spec.ts";

@@ -135,33 +135,3 @@ export async function realPath(path: string): Promise<string> {
   }
   return at;
 }
-
-const lockTries = 100;
-const lockPollMs = 30;
-
-/**
- * Runs `body` while holding the lock that kubectl and kind take, a file `NAME.lock` that must not exist before. Where none can be
- * made, because the directory is not writable, nobody else can write either.
- */
-export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>): Promise<T> {
-  const lock = `${path}.lock`;
-  let held = false;
-  for (let tries = 1; !held; tries++) {
-    try {
-      await makeCallersDirectory(resolve(dirname(path)));
-      (await Deno.open(lock, { write: true, createNew: true, mode: 0o600 })).close();
-      held = true;
-    } catch (cause) {
-      if (!(cause instanceof Deno.errors.AlreadyExists)) break;
-      if (tries === lockTries) {
-        throw cannotChange(path, "another program is changing it", cause, `remove ${lock} if none does`);
-      }
-      await new Promise((resolve) => setTimeout(resolve, lockPollMs));
-    }
-  }
-  try {
-    return await body();
-  } finally {
-    if (held) await Deno.remove(lock).catch(() => {});
-  }
-}
