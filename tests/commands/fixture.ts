@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { readTree } from "../../cluster/testing.ts";
 import { dockerArchive, tarOf } from "../../containers/images/testing.ts";
 import { TestHome } from "../e2e/harness.ts";
@@ -86,5 +87,15 @@ export async function stateOf(test: TestHome): Promise<unknown> {
     test.ok("get", kinds, "-A", "-o", `jsonpath={range .items[*]}${fields}{"\\n"}{end}`),
     Array.fromAsync(Deno.readDir(`${test.home}/clusters/default/data`), ({ name }) => name),
   ]);
-  return { objects: objects.split("\n"), members: members.sort(), files: readTree(test.home, volatile) };
+  // Digests keep the report of a difference short.
+  const files = Object.entries(readTree(test.home, volatile)).map(([path, text]) => `${path} ${digest(text)}`);
+  return { objects: objects.split("\n").map(shortened), members: members.sort(), files: files.sort() };
+}
+
+function digest(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 12);
+}
+
+function shortened(line: string): string {
+  return `${line.slice(0, 80)} ${digest(line)}`;
 }
