@@ -17,8 +17,6 @@ export interface AddOnDefinition {
     readonly v8Flags: string;
     /** It keeps files in a volume. */
     readonly writes?: boolean;
-    /** Somebody else's program for the same job. */
-    readonly substitute: string;
     /** What to do in other runtimes. */
     readonly hint?: string;
   };
@@ -48,10 +46,9 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "names of Services and pods",
     isUsual: true,
     program: {
-      runtimes: ["container"],
+      runtimes: ["container", "cri"],
       // It holds names, not objects to compute with: collected early it stays small.
       v8Flags: "--max-old-space-size=128,--optimize-for-size",
-      substitute: "CoreDNS",
       hint: "other pods find Services by their variables, such as WEB_SERVICE_HOST",
     },
     afterChange: "pods learn whom to ask for names when the cluster starts: stop it and start it again",
@@ -75,9 +72,8 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "Ingress and the Gateway API",
     isUsual: false,
     program: {
-      runtimes: ["container", "process"],
+      runtimes: ["container", "cri", "process"],
       v8Flags: "--enable-experimental-regexp-engine,--max-semi-space-size=4",
-      substitute: "Traefik or Envoy Gateway",
     },
     async objects(_spec, certificateFor) {
       const { ingressHome, ingressObjects } = await import("../addons/ingress/mod.ts");
@@ -87,7 +83,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   metrics: {
     summary: "kubectl top, and what autoscalers go by",
     isUsual: false,
-    program: { runtimes: ["container", "process"], v8Flags: "--optimize-for-size", substitute: "metrics-server" },
+    program: { runtimes: ["container", "cri", "process"], v8Flags: "--optimize-for-size" },
     async objects(_spec, certificateFor) {
       const { metricsObjects, metricsServer } = await import("../addons/metrics/mod.ts");
       return metricsObjects(await certificateFor(metricsServer));
@@ -97,10 +93,9 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "pods' logs, kept and searchable",
     isUsual: false,
     program: {
-      runtimes: ["container", "process"],
+      runtimes: ["container", "cri", "process"],
       v8Flags: "--optimize-for-size",
       writes: true,
-      substitute: "Fluent Bit",
     },
     async objects(_spec, certificateFor) {
       const { loggingObjects, logStore } = await import("../addons/logging/mod.ts");
@@ -116,9 +111,8 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "the dashboard, for everybody with a token",
     isUsual: false,
     program: {
-      runtimes: ["container", "process"],
+      runtimes: ["container", "cri", "process"],
       v8Flags: "--optimize-for-size",
-      substitute: "Headlamp",
       hint: "deno task cluster dashboard needs no pod",
     },
     async objects() {

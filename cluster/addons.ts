@@ -46,9 +46,7 @@ export function requireRunnable(name: AddOn, cluster: Workers, asked: string): v
   const { program } = addOnList[name];
   if (program === undefined || canRun(name, cluster)) return;
   throw new CliError(exitCode.usage, `${asked} ${name} needs workers of --runtime ${program.runtimes.join(" or ")}`, {
-    hint: cluster.runtime === "cri"
-      ? `containerd and CRI-O cannot pull its image, which is part of this program: install ${program.substitute}`
-      : program.hint ?? "it runs in a pod, and simulated pods run nothing",
+    hint: program.hint ?? "it runs in a pod, and simulated pods run nothing",
   });
 }
 

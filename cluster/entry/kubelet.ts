@@ -34,13 +34,14 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const transport = apiTransport(entry, { tls, http2: true });
   const client = createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-kubelet" });
   const kept = await keepWorkerNetwork(entry);
+  const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
   const component = startKubelet({
     nodeName,
     nodeAddress: nodeAddress(spec, worker),
     runtime: spec.runtime,
     containerObstacle: spec.containerObstacle,
     ...(kept === null || spec.runtime === "cri" ? {} : { containers: await containersOf(entry, kept.network) }),
-    ...(spec.runtime === "cri" ? { cri: criOf(spec) } : {}),
+    ...(spec.runtime === "cri" ? { cri: { ...criOf(spec), builtIn } } : {}),
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     programs: addOnPrograms,

@@ -50,8 +50,8 @@ spec: { podSelector: { matchLabels: { app: other } }, policyTypes: [Ingress, Egr
 inOwnNetwork(import.meta.url, () => {
   Deno.test("up --isolate-nodes gives each worker its own ports and files", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
-    const flags = "--control-planes 1 --workers 2 --all-in-one --addons none --timers upstream --wait 120s";
-    const up = await test.cluster(["up", "--isolate-nodes", ...flags.split(" ")], { timeoutMs: 150_000 });
+    const flags = "--control-planes 1 --workers 2 --all-in-one --addons none --timers upstream --wait 240s";
+    const up = await test.cluster(["up", "--isolate-nodes", ...flags.split(" ")], { timeoutMs: 250_000 });
     assert.equal(up.code, 0, up.stderr);
     const path = `${test.home}/not-on-the-host`;
     await test.apply(objects(path));

@@ -8,6 +8,7 @@ import type { Disk, Log, Processes, Timers } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { BuiltInImage } from "../process/images.ts";
+import type { Sandbox } from "../types.ts";
 
 export interface BuiltInConfig {
   /** Absolute, its own. */
@@ -50,6 +51,12 @@ export function inContainer(image: BuiltInImage): Pick<BuiltInImage, "entrypoint
     // Deno runs without a cache where it cannot create one: nothing is shared, and nothing is written to the root.
     env: { ...image.env, DENO_DIR: "/proc/no-cache" },
   };
+}
+
+/** The built-in images learn from these where they may listen and who they are, in every runtime. */
+export function podEnvironment({ ip, name, namespace }: Sandbox, node: string): Record<string, string> {
+  // SAUROPOD_ROOT is where the process runtime has the container's files: here they are where they should be.
+  return { POD_IP: ip, POD_NAME: name, POD_NAMESPACE: namespace, NODE_NAME: node, SAUROPOD_ROOT: "/" };
 }
 
 /** Prepares each image once in a kubelet's life, when its first container starts. */

@@ -3,6 +3,7 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import type { Place } from "../local/driver.ts";
 import { type ContainerConfig, type ContainerIsolation, RuntimeError } from "../types.ts";
+import { podEnvironment } from "./built_in.ts";
 import type { FilterFinder } from "./filters.ts";
 import type { Found } from "./images.ts";
 import type { UserFinder } from "./users.ts";
@@ -60,7 +61,7 @@ export async function planProgram(place: Place, image: Found, deps: ProgramDeps)
         HOME: user.home,
         ...(config.tty ? { TERM: "xterm" } : {}),
         ...environmentOf(image.config.env),
-        ...(image.builtIn ? placeOf(place, deps.node) : {}),
+        ...(image.builtIn ? podEnvironment(sandbox, deps.node) : {}),
         ...config.env,
       },
       cwd: config.workingDir || image.config.workingDir || "/",
@@ -102,16 +103,4 @@ function environmentOf(lines: readonly string[]): Record<string, string> {
     const at = line.indexOf("=");
     return at < 0 ? [line, ""] : [line.slice(0, at), line.slice(at + 1)];
   }));
-}
-
-/** The built-in images learn from these where they may listen and who they are, in every runtime. */
-function placeOf({ sandbox }: Place, node: string): Record<string, string> {
-  return {
-    POD_IP: sandbox.ip,
-    POD_NAME: sandbox.name,
-    POD_NAMESPACE: sandbox.namespace,
-    NODE_NAME: node,
-    // Where the process runtime has the container's files: here they are where they should be.
-    SAUROPOD_ROOT: "/",
-  };
 }

@@ -19,6 +19,7 @@ export interface ContainerPlace {
   readonly logPath: string;
   /** `USER` of the image, without a group: needed when the pod names a group alone. */
   readonly imageUser: string;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** A container in CRI's words. @throws {RuntimeError} for a stop signal that CRI has no number for */
@@ -39,7 +40,7 @@ export function criContainer(config: ContainerConfig, place: ContainerPlace): Cr
       permissions: readOnly ? "r" : "mrw",
     })),
     labels: [...podLabels(sandbox, owner), { key: containerNameLabel, value: name }],
-    annotations: pairsOf({ [stdinAnnotation]: String(stdin), [ttyAnnotation]: String(tty) }),
+    annotations: pairsOf({ [stdinAnnotation]: String(stdin), [ttyAnnotation]: String(tty), ...place.annotations }),
     log_path: logPath,
     stdin,
     tty,

@@ -4,6 +4,8 @@ import type { RuntimeContainer } from "../types.ts";
 import { type CriClient, isNotFound } from "./client.ts";
 import {
   containerNameLabel,
+  imageAnnotation,
+  imageIdAnnotation,
   type PodOwner,
   podUidLabel,
   selectorOf,
@@ -179,8 +181,8 @@ function containerOf(listed: CriMessage<"Container">, status: CriMessage<"Contai
     exitCode: isUnknown ? unknownEnd.exitCode : status.exit_code,
     reason: isUnknown ? unknownEnd.reason : status.reason,
     message: status.message,
-    image: status.image?.image ?? "",
-    imageId: status.image_ref,
+    image: valueOf(annotations, imageAnnotation) || (status.image?.image ?? ""),
+    imageId: valueOf(annotations, imageIdAnnotation) || status.image_ref,
     logPath: status.log_path,
     stdin: valueOf(annotations, stdinAnnotation) === "true",
     tty: valueOf(annotations, ttyAnnotation) === "true",

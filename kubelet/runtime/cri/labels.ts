@@ -12,6 +12,9 @@ export const configAnnotation = "sauropod.dev/sandbox";
 /** On containers whose input is open, and that have a terminal. */
 export const stdinAnnotation = "sauropod.dev/stdin";
 export const ttyAnnotation = "sauropod.dev/tty";
+/** On containers of a built-in image, which the runtime knows under another: its name, and its id. */
+export const imageAnnotation = "sauropod.dev/image";
+export const imageIdAnnotation = "sauropod.dev/image-id";
 
 /** Whose a pod is: several kubelets may share a runtime. */
 export interface PodOwner {

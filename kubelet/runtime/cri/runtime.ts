@@ -20,10 +20,11 @@ import {
 } from "../types.ts";
 import { createCriClient, type CriClient, isNotFound, refusal } from "./client.ts";
 import { PodLogs, varLogOf } from "../pod_logs.ts";
+import { type BuiltInParts, CriBuiltIns } from "./built_in.ts";
 import { criContainer } from "./container_config.ts";
 import { ContainerWatch } from "./container_watch.ts";
 import { imageStatus, listImages, pullImage, removeImage } from "./images.ts";
-import type { PodOwner } from "./labels.ts";
+import { imageAnnotation, imageIdAnnotation, type PodOwner } from "./labels.ts";
 import { criCallMs, logRotationMs } from "./limits.ts";
 import { LogFiles } from "./log_files.ts";
 import { noPodCgroups, openPodCgroups, type PodCgroups } from "./pod_cgroups.ts";
@@ -48,9 +49,11 @@ export interface CriParts {
   /** With the node's name, whose pods these are: several kubelets may share a runtime. */
   readonly cluster: string;
   readonly dialHttp2: DialHttp2;
+  /** Absent: the runtime is asked for built-in images as for any other. */
+  readonly builtIn?: BuiltInParts;
 }
 
-export type CriRuntimeDeps = Pick<Platform, "clock" | "timers" | "disk" | "network" | "log">;
+export type CriRuntimeDeps = Pick<Platform, "clock" | "timers" | "disk" | "network" | "log" | "processes">;
 
 /**
  * Containers of containerd, CRI-O, or whatever else speaks the container runtime interface, `runtime.v1`. Nothing is kept
@@ -73,6 +76,7 @@ export class CriRuntime implements ContainerRuntime {
   readonly #client: CriClient;
   readonly #http: HttpClient;
   readonly #owner: PodOwner;
+  readonly #builtIn: CriBuiltIns | null;
   #sandboxes: Sandboxes;
   readonly #watch: ContainerWatch;
   readonly #logs = new Map<string, LogFiles>();
@@ -87,6 +91,9 @@ export class CriRuntime implements ContainerRuntime {
     this.#config = config;
     this.#deps = deps;
     this.#client = createCriClient(parts.address, { ...deps, ...parts });
+    this.#builtIn = parts.builtIn === undefined
+      ? null
+      : new CriBuiltIns(config.dataDirectory, parts.builtIn, this.#client, deps);
     this.#http = deps.network.http.client({});
     this.#sandboxes = this.#sandboxesIn(noPodCgroups);
     this.#watch = new ContainerWatch(this.#owner, this.#client, deps);
@@ -140,9 +147,10 @@ export class CriRuntime implements ContainerRuntime {
     return this.#asRuntimeError(this.#sandboxes.list(podUid));
   }
 
-  async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+  async createContainer(sandboxId: string, asked: ContainerConfig): Promise<string> {
     const sandbox = await this.#sandboxes.configOf(sandboxId);
     if (sandbox === null) throw new RuntimeError("notFound", `no sandbox ${sandboxId}`);
+    const { config, annotations } = await this.#withBuiltIn(asked, sandboxId, sandbox.podUid);
     const { name, attempt, isolation } = config;
     await this.#deps.disk.mkdir(`${this.#sandboxes.logDirectory(sandbox)}/${name}`);
     const needsImageUser = isolation?.user.gid !== undefined && isolation.user.uid === undefined;
@@ -150,6 +158,7 @@ export class CriRuntime implements ContainerRuntime {
     const place = {
       owner: this.#owner,
       sandbox,
+      annotations,
       logPath: `${name}/${attempt}.log`,
       imageUser: image?.user?.split(":")[0] ?? "",
     };
@@ -160,6 +169,22 @@ export class CriRuntime implements ContainerRuntime {
     }));
     await this.#podLogs().link(sandbox, { id, name, attempt });
     return id;
+  }
+
+  async #withBuiltIn(config: ContainerConfig, sandboxId: string, podUid: string) {
+    const image = this.#builtIn?.find(config.image) ?? null;
+    if (this.#builtIn === null || image === null) return { config, annotations: {} };
+    const sandbox = (await this.listPodSandboxes(podUid)).find(({ id }) => id === sandboxId);
+    if (sandbox === undefined) throw new RuntimeError("notFound", `no sandbox ${sandboxId}`);
+    return {
+      config: await this.#asRuntimeError(this.#builtIn.configOf(config, image, sandbox, this.#config.node)),
+      annotations: { [imageAnnotation]: config.image, [imageIdAnnotation]: image.id },
+    };
+  }
+
+  #builtInInfo(image: string): ImageInfo | null {
+    const found = this.#builtIn?.find(image) ?? null;
+    return found === null ? null : { id: found.id, sizeBytes: 0 };
   }
 
   async startContainer(id: string): Promise<void> {
@@ -228,12 +253,12 @@ export class CriRuntime implements ContainerRuntime {
     return await logs.read(cursor);
   }
 
-  pullImage(image: string, credentials: readonly RegistryCredentials[] = []): Promise<ImageInfo> {
-    return pullImage(this.#client, image, credentials);
+  async pullImage(image: string, credentials: readonly RegistryCredentials[] = []): Promise<ImageInfo> {
+    return this.#builtInInfo(image) ?? await pullImage(this.#client, image, credentials);
   }
 
-  imageStatus(image: string): Promise<ImageInfo | null> {
-    return this.#asRuntimeError(imageStatus(this.#client, image));
+  async imageStatus(image: string): Promise<ImageInfo | null> {
+    return this.#builtInInfo(image) ?? await this.#asRuntimeError(imageStatus(this.#client, image));
   }
 
   listImages(): Promise<ImageInfo[]> {

@@ -42,7 +42,12 @@ state = "${directory}/state"
 }
 
 function networkOf(directory: string, subnet: string) {
-  const ipam = { type: "host-local", ranges: [[{ subnet }]], dataDir: `${directory}/ipam` };
+  const ipam = {
+    type: "host-local",
+    ranges: [[{ subnet }]],
+    routes: [{ dst: "0.0.0.0/0" }],
+    dataDir: `${directory}/ipam`,
+  };
   const bridge = { type: "bridge", bridge: "cri-test", isGateway: true, ipam };
   return { cniVersion: "1.0.0", name: "test", plugins: [bridge] };
 }
@@ -109,9 +114,14 @@ export async function startContainerd(directory: string, subnet = testPodCidr): 
  * Runs a program with networks, mounts and processes of its own, all of which end with it. /run, too, where runtimes leave
  * sockets and the names of networks.
  */
-export function inOwnNamespaces(program: string, args: readonly string[], env: Readonly<Record<string, string>>) {
+export function inOwnNamespaces(
+  program: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+  timeoutMs = 120_000,
+) {
   const prepare = 'busybox ip link set lo up && mount -t tmpfs tmpfs /run && exec "$@"';
   const flags = ["--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"];
   const command = [...flags, "sh", "-c", prepare, "sh", program, ...args];
-  return new Deno.Command("unshare", { args: command, env, signal: AbortSignal.timeout(120_000) }).output();
+  return new Deno.Command("unshare", { args: command, env, signal: AbortSignal.timeout(timeoutMs) }).output();
 }

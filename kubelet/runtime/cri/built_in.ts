@@ -1,0 +1,70 @@
+/**
+ * Built-in images under a CRI runtime, which has no call to import an image. The container is made of the runtime's own sandbox
+ * image, and Deno, its libraries and the bundle are mounted into it.
+ */
+import { type BuiltInDeps, BuiltInRoots, inContainer, podEnvironment } from "../container/built_in.ts";
+import { type BuiltInImage, builtInImage, type Program } from "../process/images.ts";
+import type { ContainerConfig, Sandbox } from "../types.ts";
+import type { CriClient } from "./client.ts";
+import { imageStatus, pullImage } from "./images.ts";
+
+export interface BuiltInParts {
+  readonly denoPath: string;
+  readonly denoEnv: Readonly<Record<string, string>>;
+  readonly programs: readonly Program[];
+}
+
+/** Where the runtime does not say which it uses. */
+const usualSandboxImage = "registry.k8s.io/pause:3.10";
+
+export class CriBuiltIns {
+  readonly #parts: BuiltInParts;
+  readonly #client: CriClient;
+  readonly #roots: BuiltInRoots;
+
+  constructor(dataDirectory: string, parts: BuiltInParts, client: CriClient, deps: BuiltInDeps) {
+    this.#parts = parts;
+    this.#client = client;
+    this.#roots = new BuiltInRoots({ ...parts, directory: `${dataDirectory}/built-in` }, deps);
+  }
+
+  /** Null for `registry.k8s.io/pause`, which the runtime has, and for the image of the host's programs. */
+  find(image: string): BuiltInImage | null {
+    const found = image.startsWith("sauropod.dev/")
+      ? builtInImage(image, { ...this.#parts, cacheDirectory: "" })
+      : null;
+    return found === null || found.entrypoint.length === 0 ? null : { ...found, hasHostPrograms: false };
+  }
+
+  /** What the runtime is told in the place of `config`. */
+  async configOf(
+    config: ContainerConfig,
+    image: BuiltInImage,
+    sandbox: Sandbox,
+    node: string,
+  ): Promise<ContainerConfig> {
+    const { entrypoint, env } = inContainer(image);
+    const [base, { mounts }] = await Promise.all([this.#baseImage(), this.#roots.of(image)]);
+    const { isolation } = config;
+    return {
+      ...config,
+      image: base,
+      command: config.command.length > 0 ? config.command : entrypoint,
+      env: { ...env, ...podEnvironment(sandbox, node), ...config.env },
+      mounts: [
+        ...mounts.map(({ source, target }) => ({ hostPath: source, containerPath: target, readOnly: true })),
+        ...config.mounts,
+      ],
+      // A built-in image names no user; the sandbox image does.
+      ...(isolation === undefined ? {} : { isolation: { ...isolation, user: { uid: 0, ...isolation.user } } }),
+    };
+  }
+
+  async #baseImage(): Promise<string> {
+    const { info } = await this.#client.call("Status", { verbose: true });
+    const named = info.map(({ value }) => /"sandboxImage":\s*"([^"]+)"/.exec(value)?.[1]).find(Boolean);
+    const image = named ?? usualSandboxImage;
+    if (await imageStatus(this.#client, image) === null) await pullImage(this.#client, image, []);
+    return image;
+  }
+}
