@@ -3,7 +3,7 @@ import { collectProcess, createDisturbablePlatform, forgetStart } from "../../pl
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { callControl } from "../control.ts";
 import { decodeTable } from "../faults/keeper.ts";
-import { applyTable, listenForFaults } from "../faults/listener.ts";
+import { applyTable, listenForFaults } from "./_faults.ts";
 import { layout } from "../home.ts";
 import { type ComponentPlan, indexOf, planOf, whoListens } from "../plan.ts";
 import { type ClusterSpec, readOwnSpec } from "../spec.ts";

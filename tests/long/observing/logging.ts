@@ -84,7 +84,7 @@ export async function loggingSteps(t: Deno.TestContext, test: TestHome): Promise
       await follower.until(async () => messagesOf(follower.said).length > 0);
       for (const role of ["store", "collector"]) {
         await counts("pod:counter", 100);
-        const [process, another] = (await processesUnder(`entry/logging.ts ${role}`)).map((line) => parseInt(line))
+        const [process, another] = (await processesUnder(`/sauropod/main.js ${role}`)).map((line) => parseInt(line))
           .filter((pid) => Deno.readTextFileSync(`/proc/${pid}/mountinfo`).includes(test.home.split("/").at(-1) ?? ""));
         assert.ok(process !== undefined && another === undefined);
         Deno.kill(process, "SIGKILL");

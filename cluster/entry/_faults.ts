@@ -4,7 +4,7 @@ import type { FrameConnection, Network, Timer, Timers } from "../../platform/mod
 import { encodeControl } from "../control.ts";
 import { layout } from "../home.ts";
 import { heartbeatMs } from "../watchdog.ts";
-import { asFaultTable, type FaultTable } from "./table.ts";
+import { asFaultTable, type FaultTable } from "../faults/table.ts";
 
 /** How long until a component asks again for the supervisor that it has lost. */
 const redialMs = 1_000;
