@@ -97,7 +97,7 @@ async function removeLimitsAndMounts(
   }
   // The kernel names mounts by paths without links.
   const real = await Deno.realPath(of.directory).catch(() => of.directory);
-  for (const path of await launcher.below(real)) await launcher.unmount(path);
+  await launcher.unmount(...await launcher.below(real));
 }
 
 /** Every process but this one; none where there is no /proc. */

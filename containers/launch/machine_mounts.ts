@@ -15,8 +15,8 @@ export interface MachineMounter {
   isShared(path: string): Promise<boolean>;
   /** Where something is mounted at or below `directory`, the deepest first. */
   below(directory: string): Promise<string[]>;
-  /** Detaches it at once, though files of it may still be open. What is not mounted is not an error. */
-  unmount(path: string): Promise<void>;
+  /** Detaches each at once, in this order, though files may still be open. What is not mounted is not an error. */
+  unmount(...paths: readonly string[]): Promise<void>;
 }
 
 export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
@@ -47,10 +47,14 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
     async below(directory) {
       return mountsBelow(fromUtf8(await disk.readFile("/proc/self/mountinfo")), directory);
     },
-    async unmount(path) {
+    async unmount(...paths) {
+      if (paths.length === 0) return;
+      // One process for all: on a busy machine, one for each would outlast the deadline of `down`.
       const steps = beginList();
-      steps.must(`unmount ${path}`, "umount2", path, MNT_DETACH);
-      steps.unless("EINVAL", "ENOENT");
+      for (const path of paths) {
+        steps.must(`unmount ${path}`, "umount2", path, MNT_DETACH);
+        steps.unless("EINVAL", "ENOENT");
+      }
       await lists.carryOut(steps.finish());
     },
   };
