@@ -11,9 +11,9 @@ import type { Figures } from "./figures.ts";
 
 const [ticks, bursts, burstLines, quietPods] = [30, 3, 60_000, 20];
 const programs = {
-  collector: "entry/logging.ts collector",
-  "log store": "entry/logging.ts store",
-  metrics: "entry/metrics.ts",
+  collector: "/sauropod/main.js collector",
+  "log store": "/sauropod/main.js store",
+  metrics: "POD_NAME=metrics-server-",
 };
 
 /** The add-ons in containers of a cluster. It must run where no other cluster's processes are seen. */
