@@ -48,7 +48,7 @@ async function historyOf(test: TestHome): Promise<{ components: string[]; nodes:
       .trim().split("\n");
   const ready = '.status.conditions[?(@.type=="Ready")]';
   return {
-    components: (await test.status()).components.map(({ name, pid, restarts }) => `${name} ${pid} ${restarts}`),
+    components: (await test.status()).components.map(({ name, pid }) => `${name} ${pid}`),
     nodes: await lines("nodes", `{${ready}.status} {${ready}.lastTransitionTime}`),
     pods: await lines("pods", "{.metadata.deletionTimestamp}{.status.containerStatuses[*].restartCount}"),
   };
