@@ -80,7 +80,7 @@ inOwnNetwork(import.meta.url, () => {
       await test.ok("wait", "--for=condition=Ready", "pod/client", "--timeout=30s");
       const field = async (...args: string[]) => (await test.ok("get", ...args)).trim();
       const askFrom = (pod: string, url: string) =>
-        test.ok("exec", pod, "--", Deno.execPath(), "eval", "--no-config", ask, url);
+        test.ok("exec", pod, "--", "/sauropod/deno", "eval", "--no-config", ask, url);
       const fromPod = (url: string) => askFrom("client", url);
 
       const [one = "", two = ""] = await test.podFields("app=echo", ".status.podIP");
