@@ -1,7 +1,7 @@
 import { CliError, exitCode } from "../errors.ts";
 import { askReplace, requireRunning } from "../lifecycle.ts";
 import { addMember, listMembers, removeMember } from "../members.ts";
-import { firstStoreMembers, indexOf } from "../plan.ts";
+import { firstStoreMembers, indexOf, storeMembers, storeName } from "../plan.ts";
 import { checkCounts } from "../provision.ts";
 import { requireSpec } from "../spec.ts";
 import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
@@ -37,7 +37,14 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
 async function scaleMembers({ spec: { name }, platform, waitMs, tell }: Reshaping, wanted: number): Promise<void> {
   for (;;) {
     const spec = await requireSpec(name);
-    const voters = (await listMembers(spec, platform)).filter(({ isLearner }) => !isLearner);
+    const members = await listMembers(spec, platform);
+    // An interrupted call may have removed one from the store and not from the spec.
+    const former = storeMembers(spec).map(storeName).find((each) => !members.some(({ id }) => id === each));
+    if (former !== undefined) {
+      await removeMember(spec, former, platform);
+      continue;
+    }
+    const voters = members.filter(({ isLearner }) => !isLearner);
     if (voters.length === wanted) return;
     if (voters.length < wanted) {
       tell(`added ${(await addMember(spec, { learner: false, waitMs }, platform)).name}`);
