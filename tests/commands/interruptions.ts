@@ -171,8 +171,9 @@ export function scenarios(test: TestHome): Scenario[] {
     },
     {
       title: "snapshot save",
-      command: ["snapshot", "save", files.snapshot],
-      check: does(["snapshot", "status", files.snapshot]),
+      before: () => Deno.remove(`${test.home}/saved`).catch(() => {}),
+      command: ["snapshot", "save", `${test.home}/saved`],
+      check: does(["snapshot", "status", `${test.home}/saved`]),
     },
     {
       title: "snapshot restore --replace",
