@@ -1,9 +1,10 @@
 import type { Platform } from "../platform/mod.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../store/mod.ts";
+import { defaultWaitMs } from "./deadlines.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { completeIdentities } from "./identities.ts";
-import { askReload, componentsReady, requireRunning } from "./lifecycle.ts";
+import { applySpec, askReload, componentsReady, markStale, requireRunning } from "./lifecycle.ts";
 import {
   etcdUrl,
   firstStoreMembers,
@@ -180,8 +181,10 @@ export async function removeMember(spec: ClusterSpec, name: string, platform: Pl
     const isInSpec = storeMembers(spec).map(storeName).includes(name);
     if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
   });
+  await applySpec(spec.name, defaultWaitMs, platform); // of another change that was interrupted
+  await markStale(spec.name, []);
   await changeStoreMembers(dataDirectory(spec.name), without(name));
-  await askReload(spec.name, platform);
+  await applySpec(spec.name, defaultWaitMs, platform);
 }
 
 /** Lets a learner vote. */

@@ -191,7 +191,6 @@ export function scenarios(test: TestHome): Scenario[] {
       title: "member add",
       before: does(["scale", "control-planes", "1"]),
       command: ["member", "add"],
-      isCumulative: true,
       check: assertWhole,
       after: does(["scale", "control-planes", "1"]),
     },
