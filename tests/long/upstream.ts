@@ -112,7 +112,7 @@ class Program implements AsyncDisposable {
 }
 
 /** @returns the kubeconfig's path */
-async function writeIdentities(directory: string, port: number): Promise<string> {
+export async function writeIdentities(directory: string, port: number): Promise<string> {
   const authority = await createAuthority("upstream");
   const server = await authority.issue({ commonName: "kube-apiserver", names: ["127.0.0.1"], usage: "server" });
   const admin = await authority.issue({ commonName: "admin", organizations: ["system:masters"], usage: "client" });

@@ -1,0 +1,140 @@
+import { dig, isRecord, record } from "../../api/json_value.ts";
+import type { ApiResponse } from "./servers.ts";
+
+/** From the most to the least serious. A case counts under the first that it has. */
+export const categories = [
+  "panic",
+  "accepted",
+  "refused",
+  "code",
+  "causes",
+  "message",
+  "object",
+  "warnings",
+  "zeros",
+  "managedFields",
+  "table",
+] as const;
+
+export type Category = typeof categories[number];
+
+export interface Difference {
+  readonly category: Category;
+  readonly detail: string;
+}
+
+export function compareResponses(theirs: ApiResponse, ours: ApiResponse): Difference[] {
+  if (theirs.code !== ours.code) {
+    return [{ category: codeCategory(theirs.code, ours.code), detail: both(summary(theirs), summary(ours)) }];
+  }
+  const warnings = compareSets("warnings", theirs.warnings, ours.warnings);
+  if (theirs.code < 400) return [...compareValues(theirs.body, ours.body), ...warnings];
+  return [...compareErrors(theirs.body, ours.body), ...warnings];
+}
+
+function codeCategory(theirs: number, ours: number): Category {
+  if (ours === 500) return "panic";
+  if (theirs >= 400 && ours < 400) return "accepted";
+  return theirs < 400 && ours >= 400 ? "refused" : "code";
+}
+
+function both(theirs: string, ours: string): string {
+  return `${theirs} <there | here> ${ours}`;
+}
+
+function summary({ code, body }: ApiResponse): string {
+  if (code < 400) return `${code}`;
+  const causes = causesOf(body);
+  if (causes.length > 0) return `${code} ${causes.map(({ field, message }) => `${field}: ${message}`).join("; ")}`;
+  return `${code} ${mask(String(dig(body, "message") ?? body))}`;
+}
+
+function causesOf(status: unknown): { field: string; reason: string; message: string }[] {
+  const causes = dig(status, "details", "causes");
+  return (Array.isArray(causes) ? causes : []).map(({ field = "", reason = "", message = "" }) => (
+    { field, reason, message: mask(message) }
+  ));
+}
+
+/** The order of causes is not compared: Go's depends on the iteration of maps. */
+function compareErrors(theirs: unknown, ours: unknown): Difference[] {
+  const [their, our] = [causesOf(theirs), causesOf(ours)];
+  if (their.length === 0 && our.length === 0) {
+    return compareValues(theirs, ours).map(({ detail }) => ({ category: "message", detail }));
+  }
+  const identity = ({ field, reason }: { field: string; reason: string }) => `${field} ${reason}`;
+  const category = compareSets("causes", their.map(identity), our.map(identity)).length > 0 ? "causes" : "message";
+  const texts = (causes: typeof their) => causes.map(({ field, message }) => `${field}: ${message}`);
+  const head = (status: unknown) => ({
+    reason: dig(status, "reason"),
+    details: { ...record(dig(status, "details")), causes: [] },
+  });
+  return [
+    ...compareSets(category, texts(their), texts(our)),
+    ...compareValues(head(theirs), head(ours)).map(({ detail }): Difference => ({ category: "message", detail })),
+  ];
+}
+
+function compareSets(category: Category, theirs: readonly string[], ours: readonly string[]): Difference[] {
+  const [their, our] = [new Set(theirs.map(mask)), new Set(ours.map(mask))];
+  const [missing, extra] = [[...their.difference(our)], [...our.difference(their)]];
+  if (missing.length + extra.length === 0) return [];
+  return [{ category, detail: both(missing.join("; ") || "nothing", extra.join("; ") || "nothing") }];
+}
+
+/** Replaces what differs between any two runs: UIDs, the present time, allocated addresses and generated names. */
+export function mask(text: string): string {
+  return text
+    .replace(/[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}/g, "UID")
+    .replace(
+      /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g,
+      (time) => Date.parse(time) > Date.UTC(2025, 0) && Date.parse(time) <= Date.now() ? "NOW" : time,
+    )
+    .replace(/\b10\.96\.[1-9]\d*\.\d+/g, "CLUSTER-IP")
+    .replace(/(kube-api-access-|generated-)[a-z0-9]{5}/g, "$1RANDOM");
+}
+
+/** Every place at which two JSON values differ, after masking. */
+export function compareValues(theirs: unknown, ours: unknown, path = ""): Difference[] {
+  if (theirs === ours) return [];
+  if (path.endsWith("managedFields") && Array.isArray(theirs) && Array.isArray(ours)) {
+    return compareValues(byManager(theirs), byManager(ours), path);
+  }
+  if (isRecord(theirs) && isRecord(ours)) {
+    return [...new Set([...Object.keys(theirs), ...Object.keys(ours)])]
+      .flatMap((key) => compareValues(theirs[key], ours[key], path === "" ? key : `${path}.${key}`));
+  }
+  if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
+    return theirs.flatMap((item, i) => compareValues(item, ours[i], `${path}[${i}]`));
+  }
+  const [their, our] = [theirs, ours].map((value) => value === undefined ? "absent" : mask(JSON.stringify(value)));
+  if (their === our || (isAssigned(path, theirs) && isAssigned(path, ours))) return [];
+  const short = (text = "") => text.length > 300 ? `${text.slice(0, 300)}...` : text;
+  return [{ category: valueCategory(path, theirs, ours), detail: `${path}: ${both(short(their), short(our))}` }];
+}
+
+/** Values that each server picks for itself. */
+function isAssigned(path: string, value: unknown): boolean {
+  if (/(^|\.)(resourceVersion|continue)$/.test(path)) return typeof value === "string" && value !== "";
+  if (/clusterIP(s\[\d\])?$/.test(path)) return typeof value === "string" && value.startsWith("10.96.");
+  return /[nN]odePort$/.test(path) && typeof value === "number" && value >= 30_000 && value <= 32_767;
+}
+
+/** Entries are sorted by time, which is not the same on both sides. */
+function byManager(entries: readonly unknown[]): Record<string, unknown> {
+  return Object.fromEntries(entries.map((entry) => {
+    const { manager, operation, subresource = "" } = record(entry);
+    return [`${manager}/${operation}/${subresource}`, entry];
+  }));
+}
+
+function valueCategory(path: string, theirs: unknown, ours: unknown): Category {
+  if (path.includes("managedFields")) return "managedFields";
+  if (/^(rows|columnDefinitions)/.test(path)) return "table";
+  return isZero(theirs) && isZero(ours) ? "zeros" : "object";
+}
+
+function isZero(value: unknown): boolean {
+  if (Array.isArray(value)) return value.length === 0;
+  return isRecord(value) ? Object.values(value).every(isZero) : !value || value === "0";
+}

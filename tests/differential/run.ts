@@ -1,0 +1,23 @@
+import { type Server, startKubernetes, startSauropod } from "./servers.ts";
+import type { Result, Suite, SuiteOptions } from "./suite.ts";
+
+/** Loaded on demand, so that running one suite does not compile the others. */
+export const suites: Readonly<Record<string, () => Promise<Suite>>> = {};
+
+/** Yields each suite's results as it ends. */
+export async function* runSuites(
+  names: readonly string[],
+  options: Omit<SuiteOptions, "kubernetes" | "sauropod">,
+): AsyncGenerator<[string, Result[]]> {
+  await using stack = new AsyncDisposableStack();
+  const lazy = (start: () => Promise<Server>) => {
+    let started: Promise<Server> | undefined;
+    return () => started ??= start().then((server) => stack.use(server));
+  };
+  const servers = { kubernetes: lazy(startKubernetes), sauropod: lazy(startSauropod) };
+  for (const name of names) {
+    const suite = await suites[name]?.();
+    if (suite === undefined) throw new Error(`There is no suite "${name}"`);
+    yield [name, await suite({ ...options, ...servers })];
+  }
+}

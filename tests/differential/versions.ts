@@ -1,0 +1,40 @@
+/** Sauropod follows Kubernetes 1.36, and the kube-apiserver that can be installed is 1.34. This file bridges the two. */
+import type { Category } from "./compare.ts";
+
+/** Off by default in 1.34 and on in 1.36, by pkg/features/kube_features.go. The comparison switches them on. */
+export const featureGates: readonly string[] = [
+  "ClearingNominatedNodeNameAfterBinding",
+  "ContainerRestartRules",
+  "DRAConsumableCapacity",
+  "DRADeviceBindingConditions",
+  "DRADeviceTaints",
+  "DRAExtendedResource",
+  "DRAPartitionableDevices",
+  "DeploymentReplicaSetTerminatingReplicas",
+  "EnvFiles",
+  "HPAConfigurableTolerance",
+  "HostnameOverride",
+  "ImageVolume",
+  "MutableCSINodeAllocatableCount",
+  "NominatedNodeNameForExpectation",
+  "PodTopologyLabelsAdmission",
+  "RelaxedServiceNameValidation",
+  "ResourceHealthStatus",
+  "StrictIPCIDRValidation",
+];
+
+/** Excuses the differences that match all of its conditions. */
+export interface KnownDifference {
+  /** Tested against `group: name`. */
+  readonly cases?: RegExp;
+  readonly categories?: readonly Category[];
+  readonly detail: RegExp;
+  readonly reason: string;
+}
+
+export interface VersionDifference extends KnownDifference {
+  /** The upstream file that shows the newer behaviour. */
+  readonly source: string;
+}
+
+export const versionDifferences: readonly VersionDifference[] = [];

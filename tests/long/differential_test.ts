@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { listing, unexplained } from "../differential/report.ts";
+import { runSuites, suites } from "../differential/run.ts";
+import { upstreamMissing } from "./upstream.ts";
+
+const missing = upstreamMissing();
+
+Deno.test(
+  `Sauropod answers as Kubernetes does${missing === null ? "" : ` (skipped: ${missing})`}`,
+  { ignore: missing !== null },
+  async (t) => {
+    for await (const [name, results] of runSuites(Object.keys(suites), { only: /^/, slice: true, cache: false })) {
+      await t.step(name, () => {
+        assert.notEqual(results.length, 0);
+        assert.equal(listing(unexplained(results)).join("\n"), "");
+      });
+    }
+  },
+);
