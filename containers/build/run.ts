@@ -118,7 +118,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
       keepsNetwork: !spec.isAlone,
       pidNamespace: "own",
       hasOwnUsers: false,
-      cgroups: cgroup?.group.procs ?? [],
+      cgroups: cgroup?.group.directories ?? [],
       cgroupVersion: cgroup?.group.version ?? 2,
       oomScoreAdj: 0,
       privileged: false,

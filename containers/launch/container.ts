@@ -34,8 +34,10 @@ export function containerList(
   // The launcher's pipe ends when the program runs: until then somebody holds it, through all that may fail.
   steps.must("keep the launcher's pipe", "dup3", 1, launcherFd, O.CLOEXEC);
   const streams = openStreams(steps, spec, owners);
-  const cgroupDirectories = spec.cgroups.map((procs) => procs.slice(0, procs.lastIndexOf("/")));
-  const cgroups = spec.cgroups.map((path) => openFile(steps, path, O.WRONLY));
+  const cgroupDirectories = spec.cgroups.map(({ directory }) => directory);
+  // The process has one thread. To move a thread, the kernel needs no lock that waits for an RCU grace period.
+  const members = spec.cgroupVersion === 1 ? "tasks" : "cgroup.procs";
+  const cgroups = cgroupDirectories.map((directory) => openFile(steps, `${directory}/${members}`, O.WRONLY));
   // Programs size heaps and thread pools by these files, whichever user they run as.
   for (const directory of cgroupDirectories) steps.may("fchmodat", AT_FDCWD, directory, 0o755);
   if (machine.isMachineRoot && !spec.privileged) restrictDevices(steps, spec);

@@ -35,11 +35,9 @@ export function deviceRules({ devices }: Pick<ContainerSpec, "devices">): Device
 
 /** Needs the host's root. Does nothing for a container without a cgroup that controls devices. */
 export function restrictDevices(steps: Steps, spec: ContainerSpec): void {
-  const directories = spec.cgroups.map((procs) => procs.slice(0, procs.lastIndexOf("/")));
-  const directory = spec.cgroupVersion === 2
-    ? directories[0]
-    : directories.find((path) => path.split("/")[4]?.split(",").includes("devices"));
-  if (directory === undefined) return;
+  const cgroup = spec.cgroups.find(({ controllers }) => spec.cgroupVersion === 2 || controllers.includes("devices"));
+  if (cgroup === undefined) return;
+  const { directory } = cgroup;
   if (spec.cgroupVersion === 2) return attachFilter(steps, directory, deviceFilter(deviceRules(spec)));
   writeFile(steps, `${directory}/devices.deny`, "a");
   const allow = openFile(steps, `${directory}/devices.allow`, O.WRONLY);

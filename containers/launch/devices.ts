@@ -2,9 +2,9 @@
  * The /dev of a container. Its nodes are the container's own wherever it can have some, so that `chmod /dev/null` stays inside;
  * nodes that the container creates itself cannot be opened.
  */
-import { AT_FDCWD, MOUNT_ATTR, MS, O, S } from "../syscalls/constants.ts";
+import { AT_FDCWD, F, MOUNT_ATTR, MS, O, RESOLVE, S } from "../syscalls/constants.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import { makeDirectories } from "./files.ts";
+import { openHow } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import type { MachineFile } from "./machine_files.ts";
 import type { ContainerSpec } from "./types.ts";
@@ -57,7 +57,6 @@ export function hostDevices(steps: Steps, spec: ContainerSpec, machine: MachineF
 
 /** A tmpfs, with the standard devices if they can be created. */
 export function mountDev(steps: Steps, spec: ContainerSpec, machine: MachineFacts): void {
-  makeDirectories(steps, "/dev");
   const flags = MS.NOSUID | MS.STRICTATIME;
   steps.must("mount /dev", "mount", "tmpfs", "/dev", "tmpfs", flags, "mode=755,size=65536k,nr_inodes=16384");
   for (const [name, [major, minor]] of canCreateNodes(spec, machine) ? Object.entries(standardDevices) : []) {
@@ -75,5 +74,6 @@ export function mountDev(steps: Steps, spec: ContainerSpec, machine: MachineFact
  */
 export function reopenNullInput(steps: Steps): void {
   steps.may("close", 0);
-  steps.may("openat", AT_FDCWD, "/dev/null", O.RDWR | O.NOCTTY, 0);
+  steps.may("openat2", AT_FDCWD, "/dev/null", ...openHow(O.RDWR | O.NOCTTY, RESOLVE.NO_SYMLINKS));
+  steps.may("fcntl", 0, F.SETFD, 0); // it stays open over the exec
 }

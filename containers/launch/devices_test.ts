@@ -125,7 +125,7 @@ containerTest("a container's cgroup allows the standard devices and its own, and
   const path = `sauropod-test/devices-${Deno.pid}`;
   const group = await cgroups.create(path, {});
   try {
-    await checkAllowList(world, { cgroups: group.procs, cgroupVersion: group.version ?? 2 });
+    await checkAllowList(world, { cgroups: group.directories, cgroupVersion: group.version ?? 2 });
   } finally {
     await cgroups.removeTree(path);
   }
@@ -139,7 +139,7 @@ if (unified !== undefined) {
     const directory = `${unified.at}/sauropod-test-${Deno.pid}`;
     Deno.mkdirSync(directory);
     try {
-      await checkAllowList(world, { cgroups: [`${directory}/cgroup.procs`], cgroupVersion: 2 });
+      await checkAllowList(world, { cgroups: [{ directory, controllers: [] }], cgroupVersion: 2 });
     } finally {
       Deno.removeSync(directory);
     }

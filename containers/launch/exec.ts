@@ -18,8 +18,8 @@ import type { Owners } from "./users.ts";
 export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, processor: Processor): Call[] {
   const steps = beginList((steps) => restartSealed(steps, processor, {}));
   // A container that an earlier release started is in fewer hierarchies of cgroup v1.
-  const cgroups = spec.cgroups.map((path) => {
-    const file = openFile(steps, path, O.WRONLY);
+  const cgroups = spec.cgroups.map(({ directory }) => {
+    const file = openFile(steps, `${directory}/cgroup.procs`, O.WRONLY);
     steps.unless("ENOENT");
     return file;
   });

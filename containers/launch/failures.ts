@@ -43,6 +43,9 @@ function wayOut(step: string, code: string): string | null {
       "/etc/subgid, bring more";
   }
   if (step.startsWith("mount /") && code === "EXDEV") return "a symbolic link on the way leads out of the image";
+  if (/^(make|enter) \//.test(step) && code === "ELOOP") {
+    return "a symbolic link is in the way: /proc, /sys and /dev must be directories, and no path may go through a link of /proc";
+  }
   if (step.includes(" of an image on ") && code === "ENOENT") return "the image has no such directory";
   if (step.startsWith("enter /") && code === "ENOTDIR") return "the working directory must be a directory";
   return null;

@@ -1,6 +1,6 @@
 /** Steps with files that several lists take. */
-import { AF, AT_FDCWD, O, SOCK } from "../syscalls/constants.ts";
-import { type Argument, type Call, valueAt } from "../syscalls/program.ts";
+import { AF, AT_FDCWD, O, RESOLVE, SOCK } from "../syscalls/constants.ts";
+import { type Argument, type Call, valueAt, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 
 /** struct mount_attr: what to set, what to clear, the propagation, and whose users. */
@@ -33,11 +33,22 @@ export function closeFrom(steps: Steps, lowest: number): void {
   steps.must("close what is not the program's", "close_range", lowest, 0xffff_ffff, 0);
 }
 
+/**
+ * How a path is opened that an image or a volume has a say in. The launcher follows it with all privileges, so a magic link
+ * such as /proc/7/root could lead into a process that still has the host's files: none is ever followed.
+ */
+export function openHow(flags: number, resolve = 0, mode = 0): [how: Words, bytes: number] {
+  return [words(flags | O.CLOEXEC, mode, resolve | RESOLVE.NO_MAGICLINKS), 24];
+}
+
+/** Inside the container. */
 export function makeDirectories(steps: Steps, path: string): void {
   const parts = path.split("/").filter((part) => part !== "");
-  for (const index of parts.keys()) {
-    const directory = `/${parts.slice(0, index + 1).join("/")}`;
-    steps.must(`make ${directory}`, "mkdirat", AT_FDCWD, directory, 0o755);
+  for (const [index, name] of parts.entries()) {
+    const label = `make /${parts.slice(0, index + 1).join("/")}`;
+    const parent = steps.must(label, "openat2", AT_FDCWD, `/${parts.slice(0, index).join("/")}`, ...openHow(O.PATH));
+    steps.must(label, "mkdirat", parent, name, 0o755);
     steps.unless("EEXIST");
+    steps.may("close", parent);
   }
 }

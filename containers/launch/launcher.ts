@@ -1,10 +1,8 @@
 import { emptyBytes, fromUtf8 } from "../../base/bytes.ts";
 import type { ChildProcess } from "../../platform/mod.ts";
-import { O } from "../syscalls/constants.ts";
 import type { Processor } from "../syscalls/numbers.ts";
 import { containerList } from "./container.ts";
 import { execList } from "./exec.ts";
-import { openFile } from "./files.ts";
 import { Lists, type ListsPlatform } from "./lists.ts";
 import { createMachineMounter, type MachineMounter } from "./machine_mounts.ts";
 import { gatherPrograms, type MachinePrograms } from "./machine_programs.ts";
@@ -15,7 +13,7 @@ import { createRelayStarter, type RelayStarter } from "./relay.ts";
 import { signalList } from "./signal.ts";
 import { openInput, startCommand } from "./sessions.ts";
 import { beginList } from "./state.ts";
-import { resizeTerminal } from "./terminal.ts";
+import { openFirstTerminal, resizeTerminal } from "./terminal.ts";
 import { type ContainerSpec, type ContainerState, type Launcher, LaunchError } from "./types.ts";
 import { type Owners, readOwners, sameOwners } from "./users.ts";
 
@@ -71,9 +69,7 @@ export function createLauncher(
     attachStdin: (directory) => openInput(lists, directory),
     async resizeTerminal(pid, rows, columns) {
       const steps = beginList();
-      // A container's own terminal is the first that was opened there.
-      const terminal = openFile(steps, `/proc/${pid}/root/dev/pts/0`, O.RDWR | O.NOCTTY);
-      resizeTerminal(steps, terminal, { rows, columns });
+      resizeTerminal(steps, openFirstTerminal(steps, pid), { rows, columns });
       await lists.carryOut(steps.finish());
     },
     async changeNetwork(calls) {

@@ -16,7 +16,7 @@ import {
 } from "../syscalls/constants.ts";
 import { type Call, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import { bytesOfMountAttr, makeDirectories, openFile } from "./files.ts";
+import { bytesOfMountAttr, makeDirectories, openFile, openHow } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { mergedOf, type Overlay, takeOverlay } from "./overlay.ts";
 import type { ContainerSpec, MountSpec } from "./types.ts";
@@ -40,10 +40,8 @@ export interface MachineFile {
 
 const propagations = { private: MS.PRIVATE, slave: MS.SLAVE, shared: MS.SHARED } as const;
 
-/** struct open_how: flags, mode, how the path is followed. */
-const openWithoutLinks = words(O.PATH | O.CLOEXEC, 0, RESOLVE.NO_SYMLINKS);
-const openBelow = words(O.PATH | O.CLOEXEC, 0, RESOLVE.BENEATH);
-const bytesOfOpenHow = 24;
+const openWithoutLinks = openHow(O.PATH, RESOLVE.NO_SYMLINKS);
+const openBelow = openHow(O.PATH, RESOLVE.BENEATH);
 
 /** @return the mount, for {@linkcode hangUp} */
 export function take(steps: Steps, file: MachineFile): Call {
@@ -74,14 +72,14 @@ function treeOf(steps: Steps, file: MachineFile, flags: number): Call {
   };
   const treeBelow = (directory: string) => {
     const top = openFile(steps, directory, O.PATH);
-    const place = steps.must(label, "openat2", top, `./${source}/.`, openBelow, bytesOfOpenHow); // no file ends so
+    const place = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow); // no file ends so
     steps.may("close", top);
     return treeAt(place);
   };
   if (typeof within === "string") return treeBelow(within);
   if (within !== undefined) return takeOverlay(steps, within, () => treeBelow(mergedOf(within)));
   if (!withoutLinks) return steps.must(label, "open_tree", AT_FDCWD, source, flags);
-  return treeAt(steps.must(label, "openat2", AT_FDCWD, source, openWithoutLinks, bytesOfOpenHow));
+  return treeAt(steps.must(label, "openat2", AT_FDCWD, source, ...openWithoutLinks));
 }
 
 /** Makes the place where it is missing. */
@@ -95,7 +93,7 @@ export function hangUp(steps: Steps, file: MachineFile, tree: Call): void {
 
 /** Through a symbolic link, as images have them in the place of /etc/resolv.conf. */
 function makeFile(steps: Steps, path: string): void {
-  const file = steps.may("openat", AT_FDCWD, path, O.CREAT | O.NONBLOCK | O.NOCTTY | O.CLOEXEC, 0o644);
+  const file = steps.may("openat2", AT_FDCWD, path, ...openHow(O.CREAT | O.NONBLOCK | O.NOCTTY, 0, 0o644));
   steps.may("close", file);
 }
 
@@ -134,14 +132,14 @@ export function volumeOf(mount: MountSpec, spec: ContainerSpec, { isMachineRoot 
  * The container's own cgroups, which programs read their limits from. Version 1 has a directory for each kind of limit:
  * /sys/fs/cgroup/memory.
  */
-export function cgroupsOf({ cgroups, cgroupVersion, privileged }: ContainerSpec): MachineFile[] {
+export function cgroupsOf(spec: ContainerSpec): MachineFile[] {
   const root = "/sys/fs/cgroup";
   const closed = MOUNT_ATTR.NOSUID | MOUNT_ATTR.NODEV | MOUNT_ATTR.NOEXEC;
-  return cgroups.map((procs) => ({
-    source: procs.slice(0, procs.lastIndexOf("/")),
-    target: cgroupVersion === 2 ? root : procs.split("/").slice(0, 5).join("/"),
+  return spec.cgroups.map(({ directory, controllers }) => ({
+    source: directory,
+    target: spec.cgroupVersion === 2 ? root : `${root}/${controllers.join(",")}`,
     isFile: false,
-    attributes: closed | (privileged ? 0 : MOUNT_ATTR.RDONLY),
+    attributes: closed | (spec.privileged ? 0 : MOUNT_ATTR.RDONLY),
     below: "left",
     propagation: "private",
     mapped: false,

@@ -1,9 +1,16 @@
 /** The end of every list that starts a program: its limits, its rights, its user, and then itself. */
-import { capabilityNames, LINUX_CAPABILITY_VERSION_3, PR, SECCOMP_MODE_FILTER } from "../syscalls/constants.ts";
+import {
+  AT_FDCWD,
+  capabilityNames,
+  LINUX_CAPABILITY_VERSION_3,
+  O,
+  PR,
+  SECCOMP_MODE_FILTER,
+} from "../syscalls/constants.ts";
 import { words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { execStep } from "./failures.ts";
-import { makeDirectories } from "./files.ts";
+import { makeDirectories, openHow } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { liveWithOneId } from "./one_id.ts";
 import type { ProgramSpec } from "./types.ts";
@@ -50,7 +57,9 @@ export function becomeProgram(steps: Steps, spec: ProgramSpec, { machine, before
 /** Makes what is missing of it, as every runtime does. */
 function enterDirectory(steps: Steps, path: string): void {
   makeDirectories(steps, path);
-  steps.must(`enter ${path}`, "chdir", path);
+  const directory = steps.must(`enter ${path}`, "openat2", AT_FDCWD, path, ...openHow(O.PATH));
+  steps.must(`enter ${path}`, "fchdir", directory);
+  steps.may("close", directory);
 }
 
 function loadFilter(steps: Steps, filter: Uint8Array | null): void {

@@ -1,8 +1,9 @@
 /** The root file system of a container: its image's layers, and over them the one that it writes to. */
-import { AT_FDCWD, MNT_DETACH, MS, O, OPEN_TREE_CLONE } from "../syscalls/constants.ts";
+import { AT_FDCWD, MNT_DETACH, MS, O, OPEN_TREE_CLONE, RESOLVE } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { layersStep } from "./failures.ts";
+import { makeDirectories, openHow } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { mergedOf, mountOverlay, type Overlay, takeOverlay } from "./overlay.ts";
 import type { ContainerSpec } from "./types.ts";
@@ -32,6 +33,17 @@ export function mountMappedLayers(steps: Steps, spec: ContainerSpec): Call {
   return takeOverlay(steps, overlay, () => {
     return steps.must(layersStep, "open_tree", AT_FDCWD, mergedOf(overlay), OPEN_TREE_CLONE | O.CLOEXEC);
   });
+}
+
+/**
+ * A bind mount that stays writable when the root is made read-only. It must come before the volumes, which it would hide.
+ * A path on another mount is passed over: a second mount of /proc/sys/kernel would stay writable, too.
+ */
+export function keepWritable(steps: Steps, path: string): void {
+  makeDirectories(steps, path);
+  const onRoot = steps.may("openat2", AT_FDCWD, path, ...openHow(O.PATH, RESOLVE.NO_XDEV));
+  steps.must(`keep ${path} writable`, "mount", path, path, 0, MS.BIND, 0);
+  onRoot.next.failed = steps.may("close", onRoot);
 }
 
 /** To make device files is among the usual capabilities; to open the machine's disk by one is not. */

@@ -1,9 +1,9 @@
 /** /proc, /sys and /dev of a container, and what of them it may not see or change. */
-import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
+import { AT_FDCWD, MOVE_MOUNT, MS, O, RESOLVE } from "../syscalls/constants.ts";
 import { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { procStep } from "./failures.ts";
-import { makeDirectories } from "./files.ts";
+import { openHow } from "./files.ts";
 import type { ContainerSpec } from "./types.ts";
 
 const closed = MS.NOSUID | MS.NODEV | MS.NOEXEC;
@@ -31,13 +31,19 @@ export const readOnlyPaths: readonly string[] = [
   "/proc/sysrq-trigger",
 ];
 
+/** As runc, it refuses links: what one leads to can change before the masks are mounted (CVE-2023-27561). */
+export function makeSystemDirectories(steps: Steps): void {
+  for (const path of ["/proc", "/sys", "/dev"]) {
+    steps.may("mkdirat", AT_FDCWD, path, 0o755);
+    steps.may("close", steps.must(`make ${path}`, "openat2", AT_FDCWD, path, ...openHow(O.PATH, RESOLVE.NO_SYMLINKS)));
+  }
+}
+
 export function mountProc(steps: Steps, atime: number): void {
-  makeDirectories(steps, "/proc");
   steps.must(procStep, "mount", "proc", "/proc", "proc", closed | atime, 0);
 }
 
 export function mountSys(steps: Steps, { writable, atime }: { writable: boolean; atime: number }): void {
-  makeDirectories(steps, "/sys");
   steps.must("mount /sys", "mount", "sysfs", "/sys", "sysfs", closed | atime | (writable ? 0 : MS.RDONLY), 0);
 }
 
@@ -50,9 +56,9 @@ export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () 
   const directory = "/sys/fs/cgroup";
   steps.must(`mount ${directory}`, "mount", "tmpfs", directory, "tmpfs", closed, "mode=755,size=64k");
   fill();
-  for (const name of new Set(spec.cgroups.map((path) => path.split("/")[4] ?? ""))) {
-    for (const part of name.includes(",") ? name.split(",") : []) {
-      steps.must(`make ${directory}/${part}`, "symlinkat", name, AT_FDCWD, `${directory}/${part}`);
+  for (const { controllers } of spec.cgroups) {
+    for (const name of controllers.length > 1 ? controllers : []) {
+      steps.must(`make ${directory}/${name}`, "symlinkat", controllers.join(","), AT_FDCWD, `${directory}/${name}`);
     }
   }
   steps.must(`protect ${directory}`, "mount", 0, directory, 0, MS.REMOUNT | MS.RDONLY | closed, "mode=755,size=64k");
@@ -64,7 +70,7 @@ export function mountSharedMemory(steps: Steps, path: string): void {
 }
 
 export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; shm: Call }): void {
-  for (const name of ["pts", "shm", "mqueue"]) makeDirectories(steps, `/dev/${name}`);
+  for (const name of ["pts", "shm", "mqueue"]) steps.may("mkdirat", AT_FDCWD, `/dev/${name}`, 0o755);
   const ttyGroup = oneGroup ? "" : ",gid=5"; // Debian's, and everybody's
   const terminals = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
   steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);

@@ -1,8 +1,8 @@
 /** Terminals that lie in a container, with their other side outside of it. */
-import { AT_FDCWD, O, SCM_RIGHTS, SOL_SOCKET, TIOC } from "../syscalls/constants.ts";
+import { AT_FDCWD, O, RESOLVE, SCM_RIGHTS, SOL_SOCKET, TIOC } from "../syscalls/constants.ts";
 import { type Argument, type Call, valueAt, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import { openFile } from "./files.ts";
+import { openFile, openHow } from "./files.ts";
 import { bytesOf } from "./program.ts";
 
 export interface TerminalSize {
@@ -15,11 +15,23 @@ export const terminalFd = 100;
 
 /** In the container's files. @return the inner side */
 export function openTerminal(steps: Steps): Call {
-  const outer = openFile(steps, "/dev/ptmx", O.RDWR | O.NOCTTY);
+  const outer = steps.must("open /dev/ptmx", "openat2", AT_FDCWD, "/dev/ptmx", ...openHow(O.RDWR | O.NOCTTY));
   steps.must("keep the terminal", "dup3", outer, terminalFd, O.CLOEXEC);
   steps.may("close", outer);
   steps.must("unlock the terminal", "ioctl", terminalFd, TIOC.SPTLCK, bytesOf([0]));
   return steps.must("open the terminal", "ioctl", terminalFd, TIOC.GPTPEER, O.RDWR | O.NOCTTY | O.CLOEXEC);
+}
+
+/** From the host. A container's own terminal is the first that was opened there. */
+export function openFirstTerminal(steps: Steps, pid: number): Call {
+  const root = openFile(steps, `/proc/${pid}/root`, O.PATH);
+  return steps.must(
+    "open /dev/pts/0",
+    "openat2",
+    root,
+    "dev/pts/0",
+    ...openHow(O.RDWR | O.NOCTTY, RESOLVE.NO_SYMLINKS),
+  );
 }
 
 /** The process must lead a session that has no terminal yet. */

@@ -95,6 +95,12 @@ export interface MountSpec {
   readonly layers?: readonly string[];
 }
 
+/** A cgroup in one hierarchy. Version 1 has several hierarchies, version 2 one. */
+export interface CgroupDirectory {
+  readonly directory: string;
+  readonly controllers: readonly string[];
+}
+
 export interface AllowedDevice {
   readonly type: "b" | "c";
   readonly major: number;
@@ -126,7 +132,7 @@ export interface ContainerSpec extends ProgramSpec {
   /** `of`: that of another container's process. */
   readonly pidNamespace: "own" | "sandbox" | "machine" | { readonly of: number };
   readonly hasOwnUsers: boolean;
-  readonly cgroups: readonly string[];
+  readonly cgroups: readonly CgroupDirectory[];
   readonly cgroupVersion: 1 | 2;
   readonly oomScoreAdj: number;
   /** Every device, nothing masked, a /sys that can be written to. */
@@ -171,7 +177,7 @@ export interface StartedContainer {
 export interface ExecSpec extends ProgramSpec {
   /** Of the container. */
   readonly pid: number;
-  readonly cgroups: readonly string[];
+  readonly cgroups: readonly CgroupDirectory[];
   readonly hasOwnUsers: boolean;
   readonly terminal: { readonly rows: number; readonly columns: number } | null;
   readonly stdin: boolean;

@@ -3,11 +3,17 @@ import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { hostDevices, mountDev, reopenNullInput, seesAllDevices } from "./devices.ts";
-import { makeDirectories } from "./files.ts";
 import type { MachineFacts } from "./machine.ts";
 import { cgroupsOf, hangUp, type MachineFile, systemOf, take, volumeOf } from "./machine_files.ts";
-import { deviceFlag, enterRoot, mountLayers } from "./root.ts";
-import { fillCgroupDirectory, fillDev, hideAndProtect, mountProc, mountSys } from "./system_files.ts";
+import { deviceFlag, enterRoot, keepWritable, mountLayers } from "./root.ts";
+import {
+  fillCgroupDirectory,
+  fillDev,
+  hideAndProtect,
+  makeSystemDirectories,
+  mountProc,
+  mountSys,
+} from "./system_files.ts";
 import type { ContainerSpec } from "./types.ts";
 import { becomeRoot } from "./users.ts";
 
@@ -59,9 +65,11 @@ export function buildWorld(steps: Steps, spec: ContainerSpec, surroundings: Surr
   steps.must(`enter ${root}`, "chdir", root);
   const { leaveMachine } = enterRoot(steps, machine);
   if (spec.hasOwnUsers) becomeRoot(steps);
+  makeSystemDirectories(steps);
   mountProc(steps, machine.atime.proc);
   if (taken.system.length === 0) mountSys(steps, { writable: spec.privileged, atime: machine.atime.sys });
   leaveMachine();
+  for (const path of spec.readOnlyRoot ? spec.writable ?? [] : []) keepWritable(steps, path);
   hangUpAll(taken.system);
 
   fillCgroupDirectory(steps, spec, () => hangUpAll(taken.cgroups));
@@ -70,13 +78,10 @@ export function buildWorld(steps: Steps, spec: ContainerSpec, surroundings: Surr
   fillDev(steps, { oneGroup: machine.hasOneId, shm });
   if (!spec.stdin) reopenNullInput(steps);
   connectStreams();
-  hangUpAll(taken.volumes);
+  // Before the volumes, whose files must have no say in what /dev/null or /proc/sys is (CVE-2025-31133).
   if (!spec.privileged && !spec.unmasked) hideAndProtect(steps);
+  hangUpAll(taken.volumes);
   if (spec.readOnlyRoot) {
-    for (const path of spec.writable ?? []) {
-      makeDirectories(steps, path);
-      steps.must(`keep ${path} writable`, "mount", path, path, 0, MS.BIND, 0);
-    }
     const flags = MS.BIND | MS.REMOUNT | MS.RDONLY | deviceFlag(spec.privileged);
     steps.must("make the root read-only", "mount", 0, "/", 0, flags, 0);
   }

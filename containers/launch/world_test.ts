@@ -162,12 +162,12 @@ containerTest("a container is in its cgroup, and reads its limits where programs
     const version = group.version ?? 2;
     const file = version === 2 ? "memory.max" : "memory/memory.limit_in_bytes";
     const script = `cat /sys/fs/cgroup/${file}; cat /proc/self/cgroup; touch /sys/fs/cgroup/x`;
-    const { stdout, stderr } = await world.run(script, { cgroups: group.procs, cgroupVersion: version });
+    const { stdout, stderr } = await world.run(script, { cgroups: group.directories, cgroupVersion: version });
     ok(stdout.startsWith(`${64 << 20}\n`), stdout);
     ok(/memory:\/$|^0::\/$/m.test(stdout), stdout);
     ok(stderr.includes("Read-only file system"), stderr);
     const cpus = version === 1 ? "cat /sys/fs/cgroup/cpuset/cpuset.cpus" : "true";
-    const asUser = { cgroups: group.procs, cgroupVersion: version, uid: 1000 };
+    const asUser = { cgroups: group.directories, cgroupVersion: version, uid: 1000 };
     equal((await world.run(`cat /sys/fs/cgroup/${file} && ${cpus}`, asUser)).exitCode, 0);
   } finally {
     await cgroups.removeTree("sauropod-test/launch");

@@ -3,7 +3,7 @@
 /** Where a path that is not absolute begins: the working directory. */
 export const AT_FDCWD = -100;
 /** Of openat2: no part of the path is a symbolic link; or links may be there, and lead nowhere but below where it begins. */
-export const RESOLVE = { NO_SYMLINKS: 4, BENEATH: 8 } as const;
+export const RESOLVE = { NO_XDEV: 1, NO_MAGICLINKS: 2, NO_SYMLINKS: 4, BENEATH: 8 } as const;
 export const AT_REMOVEDIR = 0x200;
 export const AT_EMPTY_PATH = 0x1000;
 export const AT_RECURSIVE = 0x8000;
@@ -67,7 +67,7 @@ export const CLONE = {
 export const SIGKILL = 9;
 export const SIGCHLD = 17;
 
-export const F = { GETFD: 1, SETFL: 4, ADD_SEALS: 1033 } as const;
+export const F = { GETFD: 1, SETFD: 2, SETFL: 4, ADD_SEALS: 1033 } as const;
 
 export const PR = {
   SET_PDEATHSIG: 1,

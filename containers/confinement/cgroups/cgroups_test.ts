@@ -3,7 +3,7 @@ import { createDisk } from "../../../platform/deno/disk.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
 import { cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize } from "./conversions.ts";
 import { cgroupMounts, componentsCgroup, write } from "./hierarchies.ts";
-import { type CgroupDeps, CgroupError, openCgroups, podCgroup, qosResources } from "./mod.ts";
+import { type Cgroup, type CgroupDeps, CgroupError, openCgroups, podCgroup, qosResources } from "./mod.ts";
 import { FakeCgroups, type FakeMachine } from "./testing.ts";
 
 function fakeDeps(fake: FakeCgroups): CgroupDeps {
@@ -71,7 +71,7 @@ Deno.test("Cgroups of version 2: controllers are handed down, limits written, sw
     hugePages: { "2Mi": 2_097_152 },
   };
   const group = await cgroups.create(web, { ...resources, memoryProtection: "soft", oomKillsAll: true });
-  deepEqual(group.procs, [`/sys/fs/cgroup/${web}/cgroup.procs`]);
+  deepEqual(procsOf(group), [`/sys/fs/cgroup/${web}/cgroup.procs`]);
   const values = Object.fromEntries(
     [...fake.files].filter(([path]) => path.startsWith(`/sys/fs/cgroup/${web}/`))
       .map(([path, value]) => [path.slice(path.lastIndexOf("/") + 1), value]).filter(([, value]) => value !== ""),
@@ -124,14 +124,14 @@ Deno.test("Cgroups: a user gets what systemd has handed down, and no more", asyn
   const processes = new Map([[`/sys/fs/cgroup${own}`, [7]]]);
   const { cgroups } = await onMachine({ v2: ["cpu", "memory", "pids"], own, mine: [mine], processes });
   equal(cgroups.version, 2);
-  deepEqual((await cgroups.create(web, {})).procs, [`${mine}/${web}/cgroup.procs`]);
+  deepEqual(procsOf(await cgroups.create(web, {})), [`${mine}/${web}/cgroup.procs`]);
   deepEqual(cgroups.notes, [], "nothing is said of hugetlb, which no setting of systemd brings");
 });
 
 Deno.test("Cgroups: pods go into the cgroup that is delegated to the cluster, even where one above is writable", async () => {
   for (const unit of [`${manager}/app.slice/sauropod-dev.scope`, "/system.slice/cluster.service"]) {
     const { cgroups } = await onMachine({ v2: all, own: `${unit}/${componentsCgroup}` });
-    deepEqual((await cgroups.create(web, {})).procs, [`/sys/fs/cgroup${unit}/${web}/cgroup.procs`]);
+    deepEqual(procsOf(await cgroups.create(web, {})), [`/sys/fs/cgroup${unit}/${web}/cgroup.procs`]);
   }
 });
 
@@ -140,7 +140,7 @@ Deno.test("Cgroups: a terminal's processes may join cgroups of their user; limit
   const processes = new Map([[`/sys/fs/cgroup${terminal}`, [7, 8]], [`${mine}/init.scope`, [3]]]);
   const { fake, cgroups } = await onMachine({ v2: all, own: terminal, mine: [mine], processes });
   const group = await cgroups.create(web, { memoryLimitBytes: 4096, cpuLimitMillis: 500, pidsLimit: 5 });
-  for (const file of group.procs) await write(fake.disk, file, "8");
+  for (const file of procsOf(group)) await write(fake.disk, file, "8");
   deepEqual(await group.pids(), [8]);
   deepEqual(
     ["memory.max", "cpu.max", "pids.max"].map((file) => fake.files.get(`${mine}/${web}/${file}`)),
@@ -159,10 +159,10 @@ Deno.test("Cgroups: a controller that systemd keeps to itself is named, with the
     cgroups.notes.join("\n"),
     /systemd hands the cgroup controller cpu down to no user here: CPU limits.*Delegate=yes/,
   );
-  const { procs } = await cgroups.create(web, { memoryLimitBytes: 4096, cpuLimitMillis: 500 });
+  const { directories } = await cgroups.create(web, { memoryLimitBytes: 4096, cpuLimitMillis: 500 });
   equal(fake.files.get(`${mine}/${web}/memory.max`), "4096");
   equal(fake.files.has(`${mine}/${web}/cpu.max`), false);
-  equal(procs.length, 1);
+  equal(directories.length, 1);
 });
 
 Deno.test("Cgroups: a login by ssh lies outside of what the user was handed, and a scope inside of it", async () => {
@@ -182,7 +182,7 @@ Deno.test("Cgroups: a service of its own with Delegate=yes makes room for its co
   const processes = new Map([[own, [7, 8]]]);
   const { cgroups } = await onMachine({ v2: all, own: service, mine: [own], processes });
   deepEqual([cgroups.version, processes.get(own), processes.get(`${own}/init`)], [2, [], [7, 8]]);
-  deepEqual((await cgroups.create(web, {})).procs, [`${own}/${web}/cgroup.procs`]);
+  deepEqual(procsOf(await cgroups.create(web, {})), [`${own}/${web}/cgroup.procs`]);
 });
 
 Deno.test("Cgroups: a user without rights is told so, and everything else goes on", async () => {
@@ -190,7 +190,7 @@ Deno.test("Cgroups: a user without rights is told so, and everything else goes o
   equal(cgroups.version, null);
   match(cgroups.notes.join(), /pods run without limits.*systemd user manager/);
   const group = await cgroups.create(web, { memoryLimitBytes: 1 });
-  deepEqual([group.procs, (await group.stats()).memoryUsageBytes, await group.pids()], [[], null, []]);
+  deepEqual([procsOf(group), (await group.stats()).memoryUsageBytes, await group.pids()], [[], null, []]);
   await group.kill();
   await cgroups.removeTree("sauropod/dev");
 });
@@ -228,7 +228,7 @@ Deno.test(onThisMachine, async (t) => {
   try {
     const path = `${root}/node/burstable/pod1/main`;
     const group = await cgroups.create(path, { cpuLimitMillis: 500, memoryLimitBytes: 32 * 1024 ** 2, pidsLimit: 20 });
-    const join = group.procs.map((file) => `echo 0 > ${file}`).join(" && ");
+    const join = procsOf(group).map((file) => `echo 0 > ${file}`).join(" && ");
     const child = new Deno.Command("sh", {
       args: ["-c", `${join} && echo in && sleep 60 & wait`],
       stdout: "piped",
@@ -248,7 +248,7 @@ Deno.test(onThisMachine, async (t) => {
     await reader.cancel();
 
     const small = await cgroups.create(`${root}/node/burstable/pod1/small`, { memoryLimitBytes: 8 * 1024 ** 2 });
-    const eat = `${small.procs.map((file) => `echo 0 > ${file}`).join(" && ")} && exec tail /dev/zero`;
+    const eat = `${procsOf(small).map((file) => `echo 0 > ${file}`).join(" && ")} && exec tail /dev/zero`;
     const eater = await new Deno.Command("sh", { args: ["-c", eat], stderr: "null" }).output();
     equal(eater.signal, "SIGKILL");
     equal(await small.oomKills(), 1);
@@ -257,3 +257,7 @@ Deno.test(onThisMachine, async (t) => {
   }
   equal(await createDisk().stat(`/sys/fs/cgroup/memory/${root}`), null);
 });
+
+function procsOf({ directories }: Cgroup): string[] {
+  return directories.map(({ directory }) => `${directory}/cgroup.procs`);
+}

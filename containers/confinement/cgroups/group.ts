@@ -30,7 +30,7 @@ export function openGroup(context: GroupContext, path: string): Cgroup {
   return {
     version: found.version,
     path,
-    procs: directories.map((directory) => `${directory}/cgroup.procs`),
+    directories: found.hierarchies.map(({ base, controllers }) => ({ directory: `${base}/${path}`, controllers })),
     async update(resources) {
       const { memoryLimitBytes } = resources;
       if (memoryLimitBytes !== undefined) {

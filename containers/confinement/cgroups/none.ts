@@ -17,7 +17,7 @@ export function noCgroups(notes: readonly string[]): Cgroups {
   const open = (path: string): Cgroup => ({
     version: null,
     path,
-    procs: [],
+    directories: [],
     update: () => Promise.resolve(),
     stats: () => Promise.resolve(nothing),
     oomKills: () => Promise.resolve(0),

@@ -39,8 +39,8 @@ export interface Cgroup {
   readonly version: 1 | 2 | null;
   /** Relative to where cgroups may be made. */
   readonly path: string;
-  /** The `cgroup.procs` files that a process joins by writing `0`. */
-  readonly procs: readonly string[];
+  /** One for each hierarchy. A process joins by writing `0` to `cgroup.procs` in each. */
+  readonly directories: readonly { readonly directory: string; readonly controllers: readonly string[] }[];
   /** Replaces all limits. @throws {CgroupError} when more memory is in use than it would be allowed */
   update(resources: CgroupResources): Promise<void>;
   stats(): Promise<CgroupStats>;
