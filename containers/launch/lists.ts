@@ -78,7 +78,7 @@ export class Lists {
       if (failure !== null) throw failure;
       if (code === failedStepCode) throw new DiskError("noSpace", `Cannot write ${directory}/state`);
     } finally {
-      await this.#platform.disk.remove(directory, { recursive: true });
+      await this.#remove(directory);
     }
   }
 
@@ -89,8 +89,15 @@ export class Lists {
   /** What a list has left that ran in a directory of its own. */
   async finish(directory: string): Promise<ListState> {
     const state = await this.state(directory);
-    await this.#platform.disk.remove(directory, { recursive: true });
+    await this.#remove(directory);
     return state;
+  }
+
+  /** File by file: a recursive removal first reads the mount table, which grows with every pod. */
+  async #remove(directory: string): Promise<void> {
+    const { disk } = this.#platform;
+    await Promise.all(["list", "state"].map((name) => disk.remove(`${directory}/${name}`)));
+    await disk.remove(directory);
   }
 
   async state(directory: string): Promise<ListState> {
