@@ -58,7 +58,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
         dockerfile,
         ignore: ignore ?? "",
         names: flags.tag ?? [],
-        args: new Map((flags.buildArg ?? []).map(argumentOf)),
+        args: new Map((flags.buildArg ?? []).flatMap(argumentOf)),
         target: flags.target ?? "",
         noCache: flags.noCache,
         secrets,
@@ -78,10 +78,11 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   }
 }
 
-/** As docker: without a value it is that of the environment. */
-function argumentOf(text: string): [string, string] {
+/** As docker: without a value it is that of the environment, and where that has none the Dockerfile's default stays. */
+function argumentOf(text: string): [string, string][] {
   const at = text.indexOf("=");
-  return at < 0 ? [text, Deno.env.get(text) ?? ""] : [text.slice(0, at), text.slice(at + 1)];
+  if (at >= 0) return [[text.slice(0, at), text.slice(at + 1)]];
+  return isSet(text) ? [[text, Deno.env.get(text) ?? ""]] : [];
 }
 
 /** As docker: with an id alone, it is the variable of that name, or else the file. */

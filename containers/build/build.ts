@@ -106,7 +106,7 @@ class Build {
   readonly #dockerfile: Dockerfile;
   readonly #workshop: Workshop;
   readonly #context: SourceFiles;
-  readonly #done = new Map<Stage, ImagePlan>();
+  readonly #done = new Map<Stage, StageState>();
   /** Declared so far, wherever. */
   readonly #declared: Set<string>;
   /** Of steps, for whoever looks on. */
@@ -146,7 +146,7 @@ class Build {
   /** @param target its image is made by whoever asks, with its names */
   async #planOfStage(stage: Stage, target: Stage | null): Promise<ImagePlan> {
     const done = this.#done.get(stage);
-    if (done !== undefined) return done;
+    if (done !== undefined) return done.plan;
     const { state, triggers } = await this.#begin(stage);
     let isWhole = false;
     try {
@@ -162,7 +162,7 @@ class Build {
         await this.#workshop.parts.finish(state.plan, []);
       }
     }
-    this.#done.set(stage, state.plan);
+    this.#done.set(stage, state);
     return state.plan;
   }
 
@@ -228,7 +228,9 @@ class Build {
     const triggers = textsOf(OnBuild).map((trigger) => parseTrigger(trigger, line));
     this.#total += triggers.length;
     for (const { name } of triggers.flatMap(argsIn)) this.#declared.add(name);
-    return { state: new StageState(this.#workshop, { document: { ...document, config }, layers }), triggers };
+    const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));
+    const args = base === undefined ? undefined : this.#done.get(base)?.args;
+    return { state: new StageState(this.#workshop, { document: { ...document, config }, layers }, args), triggers };
   }
 
   /** Of a stage above this one, or of an image. */

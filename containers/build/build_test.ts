@@ -245,3 +245,30 @@ Deno.test("builds side by side keep the steps of all in the cache, and their lay
       deepEqual((await Deno.stat(image.layers[0] ?? "")).mode, 0o40755);
     }
   }));
+
+rootTest(
+  "a stage inherits the ARGs of the stage that it is based on, and no others",
+  () =>
+    withBuilds(async (builds) => {
+      const { image } = await builds.build(`FROM scratch AS other
+ARG OTHER=1
+FROM scratch AS base
+ARG VERSION=v1.2.3
+FROM base
+COPY <<END /version
+\${VERSION#v} \${OTHER-unset}
+END
+`);
+      deepEqual(await filesOf(image), { version: "644 0:0 1.2.3 unset\n" });
+    }),
+);
+
+rootTest(
+  "several files go to a directory that exists, also without a slash after its name",
+  () =>
+    withBuilds(async (builds) => {
+      await builds.write({ "a.json": "a", "b.json": "b" });
+      const { image } = await builds.build("FROM scratch\nWORKDIR /app\nCOPY *.json /app\nEXPOSE 8080:80");
+      deepEqual(Object.keys(await filesOf(image)), ["app/", "app/a.json", "app/b.json"]);
+    }),
+);

@@ -101,9 +101,10 @@ function added(before: unknown, pairs: readonly (readonly unknown[])[]): Record<
   return Object.fromEntries([...all].sort(([a], [b]) => a < b ? -1 : 1));
 }
 
-/** A range is written out, as docker does. */
+/** As docker: a range is written out, and the host's part of `8080:80` is ignored. */
 function portsIn(text: string, line: number): string[] {
-  const [, first = "", last = first, protocol = "tcp"] = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? [];
+  const [, first = "", last = first, protocol = "tcp"] = /^(?:\S*:)?(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ??
+    [];
   const isPort = (port: string) => port !== "" && Number(port) > 0 && Number(port) < 65_536;
   if (
     !isPort(first) || !isPort(last) || Number(last) < Number(first) ||

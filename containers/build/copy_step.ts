@@ -39,7 +39,8 @@ export async function copyStep(
     const remote = await remoteFilesOf(workshop, stage, instruction, signal);
     const local = await sorted(archives, found, unpack ?? kind === "add");
     if (found.length + remote.length === 0) return await stage.step(text, ["nothing"], () => Promise.resolve(null));
-    if (found.length + remote.length > 1 && !plan.target.endsWith("/")) {
+    const isDirectory = plan.target.endsWith("/") || resolve(plan.below, plan.target)?.entry?.kind === "directory";
+    if (found.length + remote.length > 1 && !isDirectory) {
       throw new CopyError(`several files need a directory to go to: write ${instruction.target}/`);
     }
     const hash = archives.sha256();
@@ -123,7 +124,10 @@ function sourcesIn(
     const heredoc = heredocs.find((each) => each.name === name);
     if (heredoc !== undefined) {
       const content = heredoc.chomp ? withoutTabs(heredoc.content) : heredoc.content;
-      return [{ name: heredoc.name, text: utf8(heredoc.expand ? stage.expandText(content, line) : content) }];
+      return [{
+        name: heredoc.name,
+        text: utf8(heredoc.expand ? stage.expand(content, line, { keepsQuotes: true }) : content),
+      }];
     }
     const pattern = stage.expand(word, line);
     if (isRemote(pattern)) {

@@ -4,6 +4,9 @@ export const maxDockerfileBytes = 1024 * 1024;
 /** Of one word with its variables put in: what the kernel takes as one argument. `ENV A=$A$A` doubles with every line. */
 export const maxWordLength = 128 * 1024;
 
+/** In `${A#pattern}` and the like: matching costs its length times the value's. */
+export const maxPatternLength = 1024;
+
 /** `${A:-${B:-...}}` within each other. */
 export const maxNesting = 50;
 

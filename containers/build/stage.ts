@@ -41,12 +41,14 @@ export const proxyArgs = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", 
 /** An image in the making: its configuration and its layers so far. */
 export class StageState {
   readonly #workshop: Workshop;
-  readonly #args = new Map<string, string>();
+  readonly #args: Map<string, string>;
   #document: Readonly<Record<string, unknown>>;
   #layers: readonly MadeLayer[];
   #hasOwnCommand = false;
 
-  constructor(workshop: Workshop, plan: ImagePlan) {
+  /** @param args those of the stage that this one is based on */
+  constructor(workshop: Workshop, plan: ImagePlan, args: Iterable<[string, string]> = []) {
+    this.#args = new Map(args);
     this.#workshop = workshop;
     this.#document = plan.document;
     this.#layers = plan.layers;
@@ -54,6 +56,10 @@ export class StageState {
 
   get plan(): ImagePlan {
     return { document: this.#document, layers: this.#layers };
+  }
+
+  get args(): ReadonlyMap<string, string> {
+    return this.#args;
   }
 
   get config(): RunConfig {
@@ -78,25 +84,18 @@ export class StageState {
 
   /** What of that its result depends on. */
   keyOfEnvironment(): unknown {
-    return [[...this.#args].filter(([name]) => !proxyArgs.includes(name)), [...environmentOf(this.config)]];
+    return [[...this.#args], [...environmentOf(this.config)]];
   }
 
   /** The value of a word at this place. @throws {BuildError} */
-  expand(word: string, line: number): string {
+  expand(word: string, line: number, options: { readonly keepsQuotes?: boolean } = {}): string {
     const values = environmentOf(this.config);
     try {
-      return expand(word, this.#workshop.escape, (name) => values.get(name) ?? this.#args.get(name));
+      return expand(word, this.#workshop.escape, (name) => values.get(name) ?? this.#args.get(name), options);
     } catch (error) {
       if (error instanceof WordError) throw new BuildError(line, error.message, { cause: error });
       throw error;
     }
-  }
-
-  /** Of a text in which quotes are only quotes. */
-  expandText(text: string, line: number): string {
-    const { escape } = this.#workshop;
-    const quoted = text.replaceAll(/["']/g, (quote) => `${escape}${quote}`);
-    return this.expand(quoted, line);
   }
 
   /** False: the instruction does more than change the configuration. */

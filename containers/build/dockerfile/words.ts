@@ -1,4 +1,5 @@
-import { maxNesting, maxWordLength } from "../limits.ts";
+import { maxNesting, maxPatternLength, maxWordLength } from "../limits.ts";
+import { splitAtPattern, trimPattern } from "./string_patterns.ts";
 
 /** Words as Dockerfiles have them: a shell's quotes and variables, and nothing else of a shell. */
 
@@ -31,9 +32,12 @@ export function splitWords(text: string, escape: string, limit = Infinity): stri
 
 export type Lookup = (name: string) => string | undefined;
 
-/** Without its quotes, and with the values of its variables. @throws {WordError} */
-export function expand(word: string, escape: string, lookup: Lookup): string {
-  return new Expander(word, escape, lookup).all();
+/**
+ * Without its quotes, and with the values of its variables.
+ * @param options.keepsQuotes quotes are ordinary characters, as in a heredoc @throws {WordError}
+ */
+export function expand(word: string, escape: string, lookup: Lookup, { keepsQuotes = false } = {}): string {
+  return new Expander(word, escape, lookup, keepsQuotes).all();
 }
 
 /** Without its quotes; dollars stay what they are. */
@@ -55,10 +59,12 @@ class Expander {
   readonly #word: string;
   readonly #escape: string;
   readonly #lookup: Lookup;
+  readonly #keepsQuotes: boolean;
   #at = 0;
   #nesting = 0;
 
-  constructor(word: string, escape: string, lookup: Lookup) {
+  constructor(word: string, escape: string, lookup: Lookup, keepsQuotes: boolean) {
+    this.#keepsQuotes = keepsQuotes;
     this.#word = word;
     this.#escape = escape;
     this.#lookup = lookup;
@@ -68,16 +74,19 @@ class Expander {
     return this.#until("");
   }
 
-  /** @param end a character that ends it, which is passed; "": the end of the word */
-  #until(end: string): string {
+  /**
+   * @param end a character that ends it, which is passed; "": the end of the word
+   * @param escaped put before each character that was escaped
+   */
+  #until(end: string, escaped = ""): string {
     let text = "";
     while (this.#at < this.#word.length) {
       const character = this.#word[this.#at++] ?? "";
       if (character === end) return text;
-      if (character === "'") text += this.#literal();
-      else if (character === '"') text += this.#quoted();
+      if (character === "'" && !this.#keepsQuotes) text += this.#literal();
+      else if (character === '"' && !this.#keepsQuotes) text += this.#quoted();
       else if (character === "$") text += this.#variable();
-      else if (character === this.#escape) text += this.#word[this.#at++] ?? "";
+      else if (character === this.#escape) text += escaped + (this.#word[this.#at++] ?? "");
       else text += character;
       if (text.length > maxWordLength) throw new WordError(`a value is longer than ${maxWordLength} characters`);
     }
@@ -121,20 +130,43 @@ class Expander {
     const value = this.#lookup(name);
     let modifier = this.#word[this.#at++] ?? "";
     if (modifier === "}") return value ?? "";
+    if (["#", "%", "/"].includes(modifier)) return this.#edited(value ?? "", modifier);
     const mustSayMore = modifier === ":";
     if (mustSayMore) modifier = this.#word[this.#at++] ?? "";
     if (!["-", "+", "?"].includes(modifier)) {
       const how = modifier === "" ? "a } is missing" : "write ${X}, ${X:-otherwise} or ${X:+instead}";
       throw new WordError(`\${${name}${mustSayMore ? ":" : ""}${modifier}: ${how}`);
     }
-    if (++this.#nesting > maxNesting) throw new WordError(`variables are nested more than ${maxNesting} deep`);
-    const word = this.#until("}");
-    this.#nesting--;
+    const word = this.#nested("}");
     const isThere = value !== undefined && !(mustSayMore && value === "");
     if (modifier === "-") return isThere ? value : word;
     if (modifier === "+") return isThere ? word : "";
     if (isThere) return value;
     throw new WordError(`${name}: ${word === "" ? "it has no value" : word}`);
+  }
+
+  /** After `${X#`, `${X%` or `${X/`. */
+  #edited(value: string, modifier: string): string {
+    const isDoubled = this.#word[this.#at] === modifier;
+    if (isDoubled) this.#at++;
+    if (modifier !== "/") return trimPattern(value, modifier.repeat(isDoubled ? 2 : 1), this.#pattern("}"));
+    const parts = splitAtPattern(value, this.#pattern("/"), isDoubled);
+    const replacement = this.#nested("}");
+    if ((parts.length - 1) * replacement.length <= maxWordLength) return parts.join(replacement);
+    throw new WordError(`a value is longer than ${maxWordLength} characters`);
+  }
+
+  #pattern(end: string): string {
+    const pattern = this.#nested(end, "\\");
+    if (pattern.length <= maxPatternLength) return pattern;
+    throw new WordError(`a pattern is longer than ${maxPatternLength} characters`);
+  }
+
+  #nested(end: string, escaped = ""): string {
+    if (++this.#nesting > maxNesting) throw new WordError(`variables are nested more than ${maxNesting} deep`);
+    const word = this.#until(end, escaped);
+    this.#nesting--;
+    return word;
   }
 
   #name(): string {

@@ -17,9 +17,33 @@ Deno.test("expand() puts in variables as Dockerfiles have them", () => {
   };
   for (const [word, value] of Object.entries(expected)) equal(said(word), value, word);
   throws(() => said("${Y:?is needed}"), /Y: is needed/);
-  for (const word of ["'a", '"a', "${X", "${}", "${X#a}", "${X:"]) {
+  for (const word of ["'a", '"a', "${X", "${}", "${X#a", "${X/a}", "${X^}", "${X:"]) {
     throws(() => said(word), { name: "WordError" }, word);
   }
+});
+
+Deno.test("expand() trims and replaces by patterns as bash does", () => {
+  const text = fc.string({ unit: fc.constantFrom(..."ab./*"), maxLength: 8 });
+  const pattern = fc.string({
+    unit: fc.constantFrom("a", "b", ".", "*", "?", "\\*", "\\/"),
+    minLength: 1,
+    maxLength: 3,
+  });
+  const word = fc.tuple(fc.constantFrom("#", "##", "%", "%%", "/", "//"), pattern)
+    .map(([operator, pattern]) => `\${V${operator}${pattern}${operator.startsWith("/") ? "/x" : ""}}`);
+  // Left out: the empty value, and a pattern from `*` to `\*`, which bash takes for one that ends in a wildcard.
+  const cases = fc.sample(fc.tuple(text, word), { seed: 5, numRuns: 600 })
+    .filter(([value, word]) => value !== "" && !/\/\*.*\\\*\/x/.test(word));
+  const script = cases.map(([value, word]) => `V='${value}'; echo "${word}"`).join("\n");
+  const printed = new TextDecoder().decode(new Deno.Command("bash", { args: ["-c", script] }).outputSync().stdout);
+  const lines = printed.split("\n");
+  for (const [i, [value, word]] of cases.entries()) {
+    equal(expand(word, "\\", () => value), lines[i], `${value} ${word}`);
+  }
+});
+
+Deno.test("expand() keeps the quotes of a heredoc", () => {
+  equal(expand(`it's "\\"$X\\"" \\$X`, "\\", (name) => values[name], { keepsQuotes: true }), `it's ""x"" $X`);
 });
 
 Deno.test("expand() is bounded, however a value doubles", () => {
@@ -27,6 +51,7 @@ Deno.test("expand() is bounded, however a value doubles", () => {
   throws(() => {
     for (let i = 0; i < 30; i++) value = expand("$A$A", "\\", () => value);
   }, /longer than/);
+  throws(() => expand("${A//?/$A}", "\\", () => "x".repeat(50_000)), /longer than/);
   throws(() => said("${Y:-".repeat(5000)), { name: "WordError" });
 });
 
