@@ -67,7 +67,8 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       const text = hostNetwork === true
         ? nodeHosts(await textOf("/etc/hosts"), hostAliases)
         : managedHosts([podIP], podNames(pod, clusterDomain), hostAliases);
-      if (await textOf(path) !== text) await write(path, text, 0o644);
+      // Containers can write to it, and make it as long as they like.
+      if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
       return path;
     },
     async lastWords(podUid, container, attempt) {

@@ -196,6 +196,12 @@ const diskCases: ContractCase[] = [
       equal((await disk.inspect(`${directory}/v/now`))?.kind, "link");
       deepEqual([await disk.stat(`${directory}/v/lost`), await disk.inspect(`${directory}/v/none`)], [null, null]);
       deepEqual(await disk.list(`${directory}/v/now`), ["f"]);
+      await disk.pinned(`${directory}/v/one`, (one) => disk.setMode(`${one}/f`, 0o640));
+      equal((await disk.inspect(`${directory}/v/one/f`))?.mode, 0o640);
+      for (const path of ["now", "now/f"]) {
+        await rejects(disk.pinned(`${directory}/v/${path}`, disk.stat), /symbolic link/);
+      }
+      await rejects(disk.pinned(`${directory}/v/none`, disk.stat), { kind: "notFound" });
       await disk.mkdir(`${directory}/v/two`);
       await disk.link("two", `${directory}/v/next`);
       await disk.rename(`${directory}/v/next`, `${directory}/v/now`);

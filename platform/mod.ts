@@ -132,6 +132,11 @@ export interface Disk {
   setMode(path: string, mode: number): Promise<void>;
   /** Links are not followed. An absent id stays. */
   setOwner(path: string, owner: { readonly uid?: number; readonly gid?: number }): Promise<void>;
+  /**
+   * For a tree that somebody else may change meanwhile: `use` gets a path that leads to this very file, whatever is renamed
+   * or replaced by a link. @param path absolute and normalized @throws {DiskError} when it has a symbolic link in it
+   */
+  pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T>;
   /** Makes a symbolic link; what it names need not be there. */
   link(target: string, path: string): Promise<void>;
   /** What a symbolic link says. */

@@ -1,6 +1,7 @@
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import type { Disk, FileInfo } from "../../platform/mod.ts";
+import { resolveLinks } from "../files.ts";
 
 const writable = 0o660;
 const readable = 0o440;
@@ -26,13 +27,19 @@ export async function giveToGroup(
   options: { readonly readOnly: boolean },
 ): Promise<void> {
   // A stack of its own: users make trees deeper than calls may nest.
-  const left = [path];
+  const left = [await resolveLinks(disk, path) ?? path];
   for (let here = left.pop(); here !== undefined; here = left.pop()) {
     const info = await disk.inspect(here);
     if (info === null) continue; // removed meanwhile
-    await disk.setOwner(here, { gid });
+    // A pod that has the volume already may replace any part of the path by a link to a file of the host.
+    const slash = here.lastIndexOf("/");
+    if (info.gid !== gid) {
+      await disk.pinned(here.slice(0, slash) || "/", (parent) => disk.setOwner(parent + here.slice(slash), { gid }));
+    }
     if (info.kind === "link") continue;
-    await disk.setMode(here, info.mode | neededMode(info, options.readOnly));
+    const mode = info.mode | neededMode(info, options.readOnly);
+    // A change of the group takes the setuid and setgid bits away.
+    if (info.gid !== gid || mode !== info.mode) await disk.pinned(here, (file) => disk.setMode(file, mode));
     if (info.kind === "directory") { for (const name of await disk.list(here)) left.push(`${here}/${name}`); }
   }
 }

@@ -17,10 +17,11 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
   let here = root;
   for (const part of subPath.split("/")) {
     if (part === "" || part === ".") continue;
-    const next = `${here}/${part}`;
+    const next = `${here === "/" ? "" : here}/${part}`;
     if (await disk.inspect(next) === null) {
-      await disk.mkdir(next);
-      await disk.setMode(next, mode);
+      // Another container may put a link in the place of either, between any two calls.
+      await disk.pinned(here, (parent) => disk.mkdir(`${parent}/${part}`));
+      await disk.pinned(next, (made) => disk.setMode(made, mode));
     }
     const resolved = await resolveLinks(disk, next);
     if (resolved === null) throw new Error(`subPath ${subPath} is a link to nothing`);

@@ -175,7 +175,9 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     }
     const isBlock = spec.volumeMode === "Block";
     await checkHostPath(disk, name, { path: local.path, type: isBlock ? "BlockDevice" : "Directory" });
-    if (hasOwners && !isBlock && !readOnly) await giveToPod(disk, local.path, pod);
+    // Once: modes that the pod's programs have set since are theirs.
+    const isFirst = !known.has(pod.metadata?.uid ?? "");
+    if (hasOwners && !isBlock && !readOnly && isFirst) await giveToPod(disk, local.path, pod);
     return { kind: isBlock ? "device" : "path", path: local.path, readOnly };
   }
 

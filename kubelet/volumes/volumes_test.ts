@@ -262,6 +262,8 @@ Deno.test("a claim gives the local or host path that it is bound to, and its gro
     await disk.writeFileAtomic("/disks/1/new", utf8(""));
     await setUp(pod);
     assert.equal((await disk.inspect("/disks/1/new"))?.gid, 0, "the root matched: all below stays");
+    await setUp({ ...pod, spec: { containers: [], ...pod.spec, securityContext: { fsGroup: 7 } } });
+    assert.equal((await disk.inspect("/disks/1/new"))?.mode, 0o600, "a refresh leaves a running pod's files alone");
   });
 });
 

@@ -358,6 +358,24 @@ async function inspect(path: string): Promise<FileInfo | null> {
   }
 }
 
+const pathOnly = 0o12000000; // O_PATH | O_CLOEXEC
+
+async function pinned<T>(path: string, use: (path: string) => Promise<T>): Promise<T> {
+  if (Deno.build.os !== "linux") return await use(path); // no containers, so nobody with fewer rights
+  const file = await mapped(`open ${path}`, async () => (await nodeFiles()).open(path, pathOnly));
+  const pin = `/proc/self/fd/${file.fd}`;
+  try {
+    if (Deno.readLinkSync(pin) !== path) {
+      throw new DiskError("io", `Cannot open ${path}: a symbolic link is in the way`);
+    }
+    return await use(pin);
+  } catch (error) {
+    throw error instanceof DiskError ? new DiskError(error.kind, error.message.replaceAll(pin, () => path)) : error;
+  } finally {
+    await file.close();
+  }
+}
+
 /** The number that leaves an owner as it is. */
 const unchangedId = 0xffff_ffff;
 
@@ -420,6 +438,7 @@ export function createDisk(): Disk {
     setMode: (path, mode) => mapped(`set the mode of ${path}`, () => Deno.chmod(path, mode)),
     setOwner: (path, { uid = unchangedId, gid = unchangedId }) =>
       mapped(`set the owner of ${path}`, async () => (await nodeFiles()).lchown(path, uid, gid)),
+    pinned,
     link: (target, path) => mapped(`link ${path} to ${target}`, () => Deno.symlink(target, path)),
     readLink: (path) => mapped(`read link ${path}`, () => Deno.readLink(path)),
     space: (path) =>

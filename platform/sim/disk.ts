@@ -137,6 +137,7 @@ export class SimDisk {
           const place = this.#place(path);
           Object.assign(this.#existing(place.in.entries.get(place.name), path).attributes, owner);
         }),
+      pinned: (path, use) => this.#soon(life, "pin", () => this.#requireNoLinks(path)).then(() => use(path)),
       link: (target, path) => this.#soon(life, "link", () => this.#link(target, path)),
       readLink: (path) => this.#soon(life, "read link", () => this.#readLink(path)),
       space: (path) => this.#soon(life, "space", () => this.#space(path)),
@@ -247,6 +248,14 @@ export class SimDisk {
     if (node === undefined) return null;
     const size = node.kind === "file" ? node.current.length : node.kind === "link" ? node.target.length : 4096;
     return { kind: node.kind, size, ...node.attributes };
+  }
+
+  #requireNoLinks(path: string): void {
+    this.#existing(this.#find(path), path);
+    const parts = pathParts(path);
+    if (parts.some((_, i) => this.#inspect(`/${parts.slice(0, i + 1).join("/")}`)?.kind === "link")) {
+      throw failure("io", `Cannot open ${path}: a symbolic link is in the way`);
+    }
   }
 
   #link(target: string, path: string): void {

@@ -90,6 +90,7 @@ export class FakeCgroups {
       inspect: unused,
       setMode: unused,
       setOwner: unused,
+      pinned: unused,
       link: unused,
       readLink: unused,
       space: unused,
