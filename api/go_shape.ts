@@ -1,128 +1,37 @@
-/** What Go's structures say and the schema tables do not: which fields are pointers, which `any` is a union. */
-import { pointerFields } from "./go_pointers.ts";
+/** What Go's structures say and the schema tables do not: how a field is written, which `any` is a union. */
+import { goFields } from "./go_fields.ts";
+import { type FieldSchema, findSchema } from "./schema.ts";
 
 /**
- * Which optional numbers, booleans and texts are pointers in Go (types.go of each group). Their zero is on the wire only
- * when it was meant; every other zero is on the wire always and means "not set".
+ * How Go writes an unset field. `omitempty` and `pointer` leave it out, and a pointer's zero is a value like any other;
+ * `always` writes the type's zero, `nullable` null.
  */
-const pointers: ReadonlySet<string> = new Set([
-  "activeDeadlineSeconds",
-  "adminAccess",
-  "allNodes",
-  "allocateLoadBalancerNodePorts",
-  "allowMultipleAllocations",
-  "allowPrivilegeEscalation",
-  "allowVolumeExpansion",
-  "attachRequired",
-  "automountServiceAccountToken",
-  "averageUtilization",
-  "backoffLimit",
-  "backoffLimitPerIndex",
-  "bindsToNode",
-  "blockOwnerDeletion",
-  "bool",
-  "borrowingLimitPercent",
-  "capacity",
-  "collisionCount",
-  "completions",
-  "controller",
-  "currentCPUUtilizationPercentage",
-  "defaultMode",
-  "deletionGracePeriodSeconds",
-  "enableServiceLinks",
-  "endPort",
-  "errorCode",
-  "expirationSeconds",
-  "failedJobsHistoryLimit",
-  "fsGroup",
-  "gracePeriodSeconds",
-  "hostProcess",
-  "hostUsers",
-  "ignoreStoreReadErrorWithClusterBreakingPotential",
-  "immutable",
-  "int",
-  "leaseDurationSeconds",
-  "leaseTransitions",
-  "lendablePercent",
-  "lun",
-  "manualSelector",
-  "maxExpirationSeconds",
-  "maxFailedIndexes",
-  "maxItems",
-  "maxLength",
-  "maxProperties",
-  "maximum",
-  "minDomains",
-  "minItems",
-  "minLength",
-  "minProperties",
-  "minReplicas",
-  "minimum",
-  "mode",
-  "multipleOf",
-  "nodeAllocatableUpdatePeriodSeconds",
-  "nominalConcurrencyShares",
-  "optional",
-  "optionalOldSelf",
-  "orphanDependents",
-  "parallelism",
-  "partition",
-  "perDeviceNodeSelection",
-  "podInfoOnMount",
-  "port",
-  "preventPodSchedulingIfMissing",
-  "priority",
-  "privileged",
-  "progressDeadlineSeconds",
-  "readOnlyRootFilesystem",
-  "ready",
-  "recursiveReadOnlyMounts",
-  "remainingItemCount",
-  "replicas",
-  "requiresRepublish",
-  "revisionHistoryLimit",
-  "runAsGroup",
-  "runAsNonRoot",
-  "runAsUser",
-  "seLinuxMount",
-  "serviceAccountTokenInSecrets",
-  "serving",
-  "setHostnameAsFQDN",
-  "shareProcessNamespace",
-  "stabilizationWindowSeconds",
-  "started",
-  "startingDeadlineSeconds",
-  "storageCapacity",
-  "succeededCount",
-  "successfulJobsHistoryLimit",
-  "supplementalGroupsPolicy",
-  "suspend",
-  "targetCPUUtilizationPercentage",
-  "terminating",
-  "terminatingReplicas",
-  "terminationGracePeriodSeconds",
-  "timeoutSeconds",
-  "tolerationSeconds",
-  "ttlSecondsAfterFinished",
-  "userNamespaces",
-  "x-kubernetes-preserve-unknown-fields",
-]);
+export type Presence = "omitempty" | "pointer" | "always" | "nullable";
 
-/** Fields of one of those names that are plain all the same. */
-const plain: ReadonlySet<string> = new Set([
-  "io.k8s.api.apps.v1.DeploymentStatus.replicas",
-  "io.k8s.api.apps.v1.StatefulSetStatus.replicas",
-  "io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource.partition",
-  "io.k8s.api.core.v1.GCEPersistentDiskVolumeSource.partition",
-  "io.k8s.api.core.v1.Probe.timeoutSeconds",
-  "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition.priority",
-]);
+const marks: Readonly<Record<string, Presence>> = { "-": "omitempty", "*": "pointer", "!": "always", "?": "nullable" };
 
-/** Whether a zero of this field on the wire says something. @param type full name of the structure */
-export function zeroCounts(type: string, field: string, zero: unknown): boolean {
-  if (pointerFields.has(`${type}.${field}`)) return true;
-  if (zero === "") return false;
-  return pointers.has(field) && !plain.has(`${type}.${field}`);
+/** `Type.field`, with the type's full name. */
+const exceptions = new Map<string, Presence | undefined>();
+for (const [group, types] of Object.entries(goFields)) {
+  for (const [type, fields] of Object.entries(types)) {
+    for (const field of fields.split(" ")) {
+      exceptions.set(`io.k8s.${group}.${type}.${field.slice(1)}`, marks[field.charAt(0)]);
+    }
+  }
+}
+
+/** @param owner full name of the structure */
+export function presenceOf(owner: string, { name, type, required }: FieldSchema): Presence {
+  const exception = exceptions.get(`${owner}.${name}`);
+  if (exception !== undefined) return exception;
+  if (required || (type.kind === "ref" && /\.(Object|List)Meta$/.test(type.type))) return "always";
+  return type.kind === "int-or-string" || type.kind === "any" ? "pointer" : "omitempty";
+}
+
+/** Whether "", 0 or false in this field is more than the absent field. @param owner full name of the structure */
+export function zeroCounts(owner: string, name: string): boolean {
+  const field = findSchema(owner)?.fields.get(name);
+  return field !== undefined && presenceOf(owner, field) !== "omitempty";
 }
 
 export const jsonSchemaProps = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";

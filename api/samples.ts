@@ -26,7 +26,7 @@ function sampleFields(schema: TypeSchema, random: Prng, depth: number): Json {
     const value = isUnion(schema.name, name) ? sampleUnion(name, random, depth) : sampleValue(type, random, depth);
     if (value === undefined) continue;
     const zero = value === "" || value === 0 || value === false;
-    if (zero && !required && !zeroCounts(schema.name, name, value)) continue;
+    if (zero && !required && !zeroCounts(schema.name, name)) continue;
     object[name] = value;
   }
   return object;

@@ -4,6 +4,7 @@ import { batchPath } from "../api/batch.ts";
 import { kubernetesVersion } from "../api/version.ts";
 import { badRequest, methodNotAllowed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
+import { FlowSchemaStatus } from "./flowcontrol/status.ts";
 import { PolicyStatus } from "./admission/policies/status.ts";
 import { ApiServices } from "./aggregation/api_services.ts";
 import { publishAuthentication } from "./aggregation/authentication_config.ts";
@@ -81,9 +82,10 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
   const definitions = new Definitions(parts, idle);
   const aggregation = new ApiServices(parts);
   const policies = new PolicyStatus(parts);
+  const flows = new FlowSchemaStatus(parts);
   const bookmarks = startBookmarks(parts, () => [...caches, ...definitions.caches()]);
   const endpoints = new EndpointReconciler(parts);
-  const ready = start(parts, { endpoints, definitions, aggregation, policies }, state);
+  const ready = start(parts, { endpoints, definitions, aggregation, policies, flows }, state);
   // A failure is reported by `ready`; whoever does not await it shall not die of it.
   ready.catch(() => {});
   return {
@@ -110,6 +112,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       bookmarks.stop();
       await endpoints.stop();
       await policies.stop();
+      await flows.stop();
       await aggregation.stop();
       const delayMs = config.timers.shutdownDelayMs ?? 0;
       if (delayMs > 0) await deps.timers.sleep(delayMs);
@@ -158,11 +161,12 @@ interface State {
 
 async function start(
   parts: Parts,
-  { endpoints, definitions, aggregation, policies }: {
+  { endpoints, definitions, aggregation, policies, flows }: {
     endpoints: EndpointReconciler;
     definitions: Definitions;
     aggregation: ApiServices;
     policies: PolicyStatus;
+    flows: FlowSchemaStatus;
   },
   state: State,
 ): Promise<void> {
@@ -174,6 +178,7 @@ async function start(
   ]);
   aggregation.start();
   policies.start();
+  flows.start();
   await endpoints.start();
   state.ready = true;
 }

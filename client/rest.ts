@@ -1,3 +1,4 @@
+import { withoutNulls } from "../api/nulls.ts";
 import { brief } from "../base/byte_pool.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, pathOf, pods, type ResourceInfo } from "../api/resources.ts";
@@ -48,7 +49,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
     const bytes = await wholeBody(response);
     if (bytes.length === 0) return undefined;
     if (isMsgpack(response)) return (await msgpack()).decode(bytes);
-    return parseJson(bytes);
+    return withoutNulls(parseJson(bytes));
   }
 
   async function call(method: string, path: string, init: Call = {}): Promise<unknown> {
@@ -92,7 +93,10 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       const parse = binary ? (await msgpack()).decode : parseJson;
       for await (const chunk of chunksOf(response.body)) {
         // The one place where a watch change is trusted to have the shape that the API promises.
-        for (const message of splitter.push(chunk)) yield parse(message) as WatchChange<T>;
+        for (const message of splitter.push(chunk)) {
+          const { type, object } = parse(message) as WatchChange<T>;
+          yield { type, object: withoutNulls(object) } as WatchChange<T>;
+        }
         if (signal?.aborted) return;
       }
     } catch (error) {

@@ -62,9 +62,9 @@ export function trackUpdate(
   return [...next, { ...self, fields: union(kept, taken) }];
 }
 
-/** The one owner of a new object's fields. */
-export function trackNew(writer: Writer, object: unknown, type: ApplyType): ManagedFieldsEntry[] {
-  const fieldsV1 = createdFields(ownable(object), type);
+/** The one owner of a new object's fields. @param blank the kind's object with nothing set */
+export function trackNew(writer: Writer, object: unknown, type: ApplyType, blank: Json): ManagedFieldsEntry[] {
+  const fieldsV1 = createdFields(ownable(object), type, blank);
   if (Object.keys(fieldsV1).length === 0) return [];
   const { manager, apiVersion, time } = writer;
   return [{ manager, operation: "Update", apiVersion, time, fieldsType: "FieldsV1", fieldsV1 }];

@@ -8,11 +8,9 @@ export type ApplyType =
   | { readonly kind: "scalar" }
   /** No schema: maps by key, lists as a whole. */
   | { readonly kind: "untyped" }
-  /** @property plain true where Go holds the structure by value: it is always there, so no one adds it */
   | {
     readonly kind: "struct";
     readonly atomic: boolean;
-    readonly plain: boolean;
     /** Undefined for a name that the schema does not have. */
     readonly field: (name: string) => ApplyType | undefined;
   }
@@ -34,38 +32,6 @@ export interface ListKey {
 const scalar: ApplyType = { kind: "scalar" };
 export const untyped: ApplyType = { kind: "untyped" };
 
-/** Structures that Go embeds by value in their parents, by field name (types.go of each group). */
-const plainNames: ReadonlySet<string> = new Set([
-  "backend",
-  "current",
-  "daemonEndpoints",
-  "involvedObject",
-  "jobTemplate",
-  "kubeletEndpoint",
-  "lastState",
-  "loadBalancer",
-  "metadata",
-  "metric",
-  "names",
-  "nodeInfo",
-  "regarding",
-  "resources",
-  "roleRef",
-  "scaleTargetRef",
-  "source",
-  "spec",
-  "state",
-  "status",
-  "strategy",
-  "target",
-  "updateStrategy",
-]);
-
-/** `template` is a value everywhere but in a ReplicationController. */
-function isPlain(owner: string, name: string): boolean {
-  return plainNames.has(name) || (name === "template" && !owner.endsWith(".ReplicationControllerSpec"));
-}
-
 /** Made at the first use of a type; a memo of the generated tables. */
 const known = new Map<string, ApplyType>();
 
@@ -73,33 +39,32 @@ const known = new Map<string, ApplyType>();
 export function applyTypeOf(type: string): ApplyType {
   let found = known.get(type);
   if (found === undefined) {
-    found = findSchema(type) === undefined ? untyped : structOf(type, undefined, false);
+    found = findSchema(type) === undefined ? untyped : structOf(type, undefined);
     known.set(type, found);
   }
   return found;
 }
 
-function structOf(type: string, mapType: "atomic" | "granular" | undefined, plain: boolean): ApplyType {
+function structOf(type: string, mapType: "atomic" | "granular" | undefined): ApplyType {
   const schema = schemaOf(type);
   if (schema.opaque) return untyped;
   const fields = new Map<string, ApplyType>();
   return {
     kind: "struct",
     atomic: mapType === undefined ? schema.atomic : mapType === "atomic",
-    plain,
     field: (name) => {
       const made = fields.get(name);
       if (made !== undefined) return made;
       const field = schema.fields.get(name);
       if (field === undefined) return undefined;
-      const made2 = fieldOf(type, field);
+      const made2 = fieldOf(field);
       fields.set(name, made2);
       return made2;
     },
   };
 }
 
-function fieldOf(owner: string, field: FieldSchema): ApplyType {
+function fieldOf(field: FieldSchema): ApplyType {
   const { type } = field;
   switch (type.kind) {
     case "list": {
@@ -111,7 +76,7 @@ function fieldOf(owner: string, field: FieldSchema): ApplyType {
     case "map":
       return { kind: "map", atomic: field.mapType === "atomic", of: valueOf(type.of) };
     case "ref":
-      return structOf(type.type, field.mapType, isPlain(owner, field.name));
+      return structOf(type.type, field.mapType);
     default:
       return valueOf(type);
   }
@@ -124,7 +89,7 @@ function valueOf(type: FieldType): ApplyType {
     case "map":
       return { kind: "map", atomic: false, of: valueOf(type.of) };
     case "ref":
-      return structOf(type.type, undefined, false);
+      return structOf(type.type, undefined);
     case "any":
       return untyped;
     default:

@@ -80,24 +80,27 @@ function childOf(node: FieldSet, key: string): FieldSet {
 }
 
 /**
- * What the creator of `value` owns, written down at once: {@linkcode compareValues} of nothing with it, encoded. Creates
+ * What the creator of `value` owns, written down at once: {@linkcode compareValues} of `blank` with it, encoded. Creates
  * are the busiest of all writes, and this takes a fifth of the time.
+ * @param blank what an empty object has in this place; undefined for nothing
  */
-export function createdFields(value: unknown, type: ApplyType, root = true): FieldsV1 {
+export function createdFields(value: unknown, type: ApplyType, blank: unknown): FieldsV1 {
   if (isEmptyContainer(value) || isLeaf(type, value)) return {};
   const fields: FieldsV1 = {};
-  if (!root && !(type.kind === "struct" && type.plain)) fields["."] = {};
+  if (blank === undefined) fields["."] = {};
   if (type.kind === "list") {
     const items = itemsByKey(type, value);
-    for (const key of [...items.keys()].sort()) fields[key] = createdFields(items.get(key), type.of, false);
+    for (const key of [...items.keys()].sort()) fields[key] = createdFields(items.get(key), type.of, undefined);
     return fields;
   }
   const object = value as Json;
   for (const name of Object.keys(object).sort()) {
     const inner = object[name];
     const innerType = childType(type, name);
-    if (inner === undefined || inner === null || innerType === undefined) continue;
-    fields[`f:${name}`] = createdFields(inner, innerType, false);
+    const innerBlank = isRecord(blank) ? own(blank, name) : undefined;
+    if (inner === undefined || innerType === undefined) continue;
+    if (innerBlank !== undefined && equalJson(inner, innerBlank)) continue;
+    fields[`f:${name}`] = createdFields(inner, innerType, innerBlank);
   }
   return fields;
 }
@@ -119,7 +122,7 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
   if (before === after) return;
   const whole = before ?? after;
   const bothEmpty = isEmptyContainer(before) && isEmptyContainer(after);
-  if (bothEmpty || isLeaf(type, whole) || (before !== undefined && after !== undefined && isLeaf(type, after))) {
+  if (bothEmpty || isLeaf(type, whole) || (after !== undefined && after !== null && isLeaf(type, after))) {
     if (before === undefined) insert(found.added, path);
     else if (after === undefined) insert(found.removed, path);
     else if (!equalJson(before, after)) insert(found.modified, path);
@@ -138,7 +141,8 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
       if (!Object.hasOwn(mine, name)) stepField(found, path, name, undefined, theirs[name], type);
     }
   }
-  if (path.length === 0 || (type.kind === "struct" && type.plain)) return;
+  // Every object has metadata, so no one adds it.
+  if (path.length === 0 || (path.length === 1 && path[0] === "f:metadata")) return;
   if (before === undefined) insert(found.added, path);
   else if (after === undefined) insert(found.removed, path);
 }
@@ -149,7 +153,7 @@ function own(object: Json, name: string): unknown {
 
 function stepField(found: Comparison, path: string[], name: string, before: unknown, after: unknown, type: ApplyType) {
   const inner = childType(type, name);
-  if (inner !== undefined) step(found, path, `f:${name}`, before ?? undefined, after ?? undefined, inner);
+  if (inner !== undefined) step(found, path, `f:${name}`, before, after, inner);
 }
 
 function step(found: Comparison, path: string[], key: string, before: unknown, after: unknown, type: ApplyType): void {
@@ -166,7 +170,7 @@ export function itemsByKey(type: ApplyType & { kind: "list" }, list: unknown): M
 }
 
 function isEmptyContainer(value: unknown): boolean {
-  if (value === undefined) return true;
+  if (value === undefined || value === null) return true;
   if (Array.isArray(value)) return value.length === 0;
   return isRecord(value) && Object.keys(value).length === 0;
 }

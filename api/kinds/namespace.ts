@@ -19,12 +19,12 @@ export const namespace = defineKind<Namespace>(namespaces, {
   rules: {
     ...metadataRules(metaRule),
     setDefaults(object) {
-      const name = object.metadata?.name ?? "";
-      if (name !== "") {
-        object.metadata = { ...object.metadata, labels: { ...object.metadata?.labels, [nameLabel]: name } };
-      }
+      labelWithName(object);
+      if (object.status !== undefined) object.status.phase ??= "Active";
     },
     prepareForCreate(namespace) {
+      // A generated name was not known yet when defaults were set.
+      labelWithName(namespace);
       namespace.status = { phase: "Active" };
       const finalizers = namespace.spec?.finalizers ?? [];
       if (!finalizers.includes(namespaceFinalizer)) {
@@ -52,6 +52,11 @@ export const namespace = defineKind<Namespace>(namespaces, {
   },
   fields: (it) => ({ "status.phase": text(dig(it, "status", "phase")) }),
 });
+
+function labelWithName(object: Namespace): void {
+  const name = object.metadata?.name ?? "";
+  if (name !== "") object.metadata = { ...object.metadata, labels: { ...object.metadata?.labels, [nameLabel]: name } };
+}
 
 function validateFinalizer(name: string, index: number): FieldError[] {
   const path = `spec.finalizers[${index}]`;

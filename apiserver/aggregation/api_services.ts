@@ -13,6 +13,7 @@ import type { Log } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
 import { remove } from "../registry/delete.ts";
 import { cacheAt } from "../registry/list.ts";
+import { trackChange } from "../registry/managed_fields.ts";
 import { modify } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
@@ -161,8 +162,9 @@ export class ApiServices implements Subscriber {
   async #report(service: APIService, verdict: Verdict): Promise<void> {
     if (saysSo(service, verdict)) return;
     const { metadata } = service;
+    const strategy = this.#registry.strategy(apiServices);
     await modify(this.#registry, context, {
-      strategy: this.#registry.strategy(apiServices),
+      strategy,
       namespace: "",
       name: metadata?.name ?? "",
       next: ({ object }) => {
@@ -170,7 +172,12 @@ export class ApiServices implements Subscriber {
         if (current === null || current.metadata?.uid !== metadata?.uid || saysSo(current, verdict)) {
           return { kind: "keep" };
         }
-        return { kind: "put", object: withVerdict(current, verdict, this.#registry.clock.now()) };
+        const next = {
+          ...withVerdict(current, verdict, this.#registry.clock.now()),
+          metadata: { ...current.metadata },
+        };
+        trackChange(this.#registry, { ...context, manager: "kube-apiserver" }, strategy, "status", next, current);
+        return { kind: "put", object: next };
       },
     });
   }

@@ -1,3 +1,4 @@
+import { danglingCondition } from "../flowcontrol/status.ts";
 import type { FlowSchemaSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import {
@@ -81,8 +82,7 @@ const preemptionPolicy = "PreemptLowerPriority";
 const autoUpdateSpec = "apf.kubernetes.io/autoupdate-spec";
 
 function foundLevel({ priorityLevelConfiguration: { name } }: FlowSchemaSpec) {
-  const message = `This FlowSchema references the PriorityLevelConfiguration object named "${name}" and it exists`;
-  return { type: "Dangling", status: "False", reason: "Found", message };
+  return danglingCondition(name, true);
 }
 
 /** Mandatory ones are kept as they are here; suggested ones until an administrator says otherwise, or has changed them. */

@@ -1,5 +1,4 @@
 import { invariant } from "../../base/assert.ts";
-import { fromUtf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
 import type { KeyValue } from "../../store/types.ts";
@@ -8,7 +7,7 @@ import type { Reading, Writing } from "../registry/context.ts";
 import type { Catalog } from "../catalog.ts";
 import { keyOf } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
-import { encodeAtRest } from "../watchcache/splice.ts";
+import { encodeAtRest, parseObject } from "../watchcache/splice.ts";
 import { type DefaultObject, defaultObjects } from "./default_objects.ts";
 
 type Needs = Writing & Reading & { readonly catalog: Catalog };
@@ -74,7 +73,7 @@ async function reconcile(registry: Needs, batch: readonly Present[]): Promise<nu
 
 function asStored({ of, key }: Present, kv: KeyValue | undefined): Present {
   if (kv === undefined) return { of, key, object: null, revision: 0 };
-  return { of, key, object: JSON.parse(fromUtf8(kv.value)) as KubeObject, revision: kv.modRevision };
+  return { of, key, object: parseObject(kv.value) as KubeObject, revision: kv.modRevision };
 }
 
 function stamped(registry: Needs, object: KubeObject, present: KubeObject | null): KubeObject {

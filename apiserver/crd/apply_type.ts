@@ -16,7 +16,7 @@ export function applyTypeOfSchema(schema: Schema): ApplyType {
     if (name === "apiVersion" || name === "kind") return scalar;
     return root.kind === "struct" ? root.field(name) : root.kind === "map" ? root.of : untyped;
   };
-  return { kind: "struct", atomic: false, plain: false, field };
+  return { kind: "struct", atomic: false, field };
 }
 
 function nodeType(schema: Schema): ApplyType {
@@ -43,7 +43,7 @@ function objectType(schema: Schema): ApplyType {
   if (schema.embedded) return applyTypeOfEmbedded(schema, atomic);
   const fields = new Map([...schema.properties].map(([name, inner]) => [name, nodeType(inner)]));
   const other = schema.preserveUnknown ? untyped : undefined;
-  return { kind: "struct", atomic, plain: false, field: (name) => fields.get(name) ?? other };
+  return { kind: "struct", atomic, field: (name) => fields.get(name) ?? other };
 }
 
 function applyTypeOfEmbedded(schema: Schema, atomic: boolean): ApplyType {
@@ -54,7 +54,7 @@ function applyTypeOfEmbedded(schema: Schema, atomic: boolean): ApplyType {
     if (name === "apiVersion" || name === "kind") return scalar;
     return fields.get(name) ?? (schema.preserveUnknown ? untyped : undefined);
   };
-  return { kind: "struct", atomic, plain: false, field };
+  return { kind: "struct", atomic, field };
 }
 
 function listType({ items, listType, listKeys }: Schema): ApplyType {

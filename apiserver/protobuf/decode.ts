@@ -105,7 +105,7 @@ function decodeInto(
 
 /** Go writes the zero of a plain field always. Structures count when they are there. */
 function isUnset(owner: string, name: string, value: unknown): boolean {
-  return (value === "" || value === 0 || value === false) && !zeroCounts(owner, name, value);
+  return (value === "" || value === 0 || value === false) && !zeroCounts(owner, name);
 }
 
 function addEntry(object: Json, name: string, value: bigint | Uint8Array, of: FieldType, depth: number): void {

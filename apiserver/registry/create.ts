@@ -25,7 +25,8 @@ import type { Strategy } from "./strategy.ts";
 import { bytesToStore, keyOf, namespaceKey, writeObject } from "./write.ts";
 
 /**
- * POST: name, stamp, default, admit, validate, then "write if there is nothing under the key".
+ * POST, in upstream's order: default, note the owners of fields, mutate, name, prepare, validate, review,
+ * then "write if there is nothing under the key".
  * @param object the decoded body, changed in place
  * @param owners managedFields when they are known already: an apply's
  */
@@ -40,38 +41,42 @@ export async function create(
   const { info } = strategy;
   checkNamespace(strategy, object, namespace);
   const given = object.metadata?.managedFields;
-  const { name: givenName = "", generateName = "", resourceVersion = "" } = object.metadata ?? {};
+  const { resourceVersion = "" } = object.metadata ?? {};
   if (resourceVersion !== "") throw plainFailure("resourceVersion should not be set on objects to be created");
+  wipeServerFields(object);
+  foldOwners(object, context);
+  if (strategy.prepare !== undefined) await strategy.prepare();
+  strategy.setDefaults(object);
+  if (owners === undefined) trackCreate(registry, context, strategy, object, given);
+  else object.metadata = { ...object.metadata, managedFields: [...owners] };
+  await registry.admission.admit(admissionOf(strategy, namespace, object), context);
+  const { name: givenName = "", generateName = "" } = object.metadata ?? {};
   const generate = givenName === "" && generateName !== "";
-  const own = () => {
-    if (owners === undefined) trackCreate(registry, context, strategy, object, given);
-    else object.metadata = { ...object.metadata, managedFields: [...owners] };
-  };
-  stamp(registry, object);
+  const stamp = { uid: registry.random.uuid(), creationTimestamp: formatTime(registry.clock.now()) };
+  let reviewed = false;
   for (let attempt = 1;; attempt++) {
-    if (generate) {
-      const name = generatedName(generateName, (bound) => registry.random.int(bound));
-      object.metadata = { ...object.metadata, name };
+    const name = generate ? generatedName(generateName, (bound) => registry.random.int(bound)) : givenName;
+    // Preparing may copy the name into the object, as into a Job's labels, so a name known to be taken is skipped first.
+    if (!generate || strategy.cache.get(namespace, name) === undefined) {
+      object.metadata = { ...object.metadata, name, ...stamp };
+      if (!reviewed) strategy.prepareForCreate(object);
+      const problems = strategy.validateCreate(object);
+      if (problems.length > 0) throw invalid(info, name, problems);
+      if (!reviewed) {
+        context.warnings.push(...strategy.warnings?.(object, null) ?? []);
+        await registry.admission.review(admissionOf(strategy, namespace, object), context);
+        reviewed = true;
+      }
+      const result = await insert(registry, context, strategy, namespace, object);
+      if (result !== "taken") return result;
     }
-    const result = await createNamed(registry, context, strategy, namespace, attempt === 1 ? own : null, object);
-    if (result !== "taken") return result;
-    const name = object.metadata?.name ?? "";
     if (!generate) throw existsError(strategy, namespace, name);
     if (attempt >= limits.generateNameAttempts) throw generateNameConflict(info, name, 1);
   }
 }
 
-/** @param own notes the owners of fields; null after the first attempt: a new name is only defaulted and validated again */
-async function createNamed(
-  registry: Writing,
-  context: WriteContext,
-  strategy: Strategy,
-  namespace: string,
-  own: (() => void) | null,
-  object: KubeObject,
-): Promise<Written | "taken"> {
-  const { info, cache } = strategy;
-  const admissionOf = (object: KubeObject): Admission => ({
+function admissionOf({ info }: Strategy, namespace: string, object: KubeObject): Admission {
+  return {
     operation: "CREATE",
     info,
     subresource: "",
@@ -79,18 +84,17 @@ async function createNamed(
     name: object.metadata?.name ?? "",
     object,
     old: null,
-  });
-  if (strategy.prepare !== undefined) await strategy.prepare();
-  strategy.setDefaults(object);
-  if (own !== null) {
-    strategy.prepareForCreate(object);
-    own();
-    await registry.admission.admit(admissionOf(object), context);
-  }
-  const problems = strategy.validateCreate(object);
-  if (problems.length > 0) throw invalid(info, object.metadata?.name ?? "", problems);
-  if (own !== null) context.warnings.push(...strategy.warnings?.(object, null) ?? []);
-  if (own !== null) await registry.admission.review(admissionOf(object), context);
+  };
+}
+
+async function insert(
+  registry: Writing,
+  context: WriteContext,
+  strategy: Strategy,
+  namespace: string,
+  object: KubeObject,
+): Promise<Written | "taken"> {
+  const { info, cache } = strategy;
   const name = object.metadata?.name ?? "";
   const key = keyOf(strategy, namespace, name);
   for (let attempt = 0; attempt < limits.allocationAttempts; attempt++) {
@@ -137,16 +141,28 @@ export function checkNamespace(strategy: Strategy, object: KubeObject, namespace
 }
 
 /** Fields that only the server sets. */
-function stamp(registry: Writing, object: KubeObject): void {
+function wipeServerFields(object: KubeObject): void {
   const meta = object.metadata ??= {};
-  meta.uid = registry.random.uuid();
-  meta.creationTimestamp = formatTime(registry.clock.now());
+  delete meta.uid;
+  delete meta.creationTimestamp;
   delete meta.deletionTimestamp;
   delete meta.deletionGracePeriodSeconds;
   delete meta.resourceVersion;
   delete meta.managedFields;
-  // Kinds that count generations begin at 1, by their own rules.
-  delete meta.generation;
+}
+
+/** Owner references that are the same in every field become one, with a warning. */
+export function foldOwners({ metadata }: KubeObject, context: WriteContext): void {
+  const owners = metadata?.ownerReferences;
+  if (metadata === undefined || owners === undefined || owners.length < 2) return;
+  const groups = Map.groupBy(owners, (owner) => JSON.stringify(Object.entries(owner).sort()));
+  if (groups.size === owners.length) return;
+  metadata.ownerReferences = [...groups.values()].flatMap((same) => same.slice(0, 1));
+  const uids = [...groups.values()].flatMap((same) => same.slice(1).map(({ uid }) => uid));
+  context.warnings.push(
+    ".metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may " +
+      `reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${uids.join(", ")}`,
+  );
 }
 
 function existsError(strategy: Strategy, namespace: string, name: string): ApiError {

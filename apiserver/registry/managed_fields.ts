@@ -12,6 +12,9 @@ import {
 import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf } from "../../api/resources.ts";
+import { withNulls } from "../../api/nulls.ts";
+import { findSchema } from "../../api/schema.ts";
+import { normalizeZeros } from "../../api/zero_values.ts";
 import { formatTime } from "../../api/time.ts";
 import type { WriteContext } from "./context.ts";
 import type { Clock } from "../../platform/mod.ts";
@@ -51,11 +54,28 @@ export function trackCreate(
   const type = applyTypeFor(strategy);
   const before = decodeManagers(given) ?? [];
   // A status with a sub-resource of its own is not its creator's.
-  const { status: _status, ...rest } = object as Json;
-  const owned = strategy.info.subresources.includes("status") ? rest : object;
-  if (before.length > 0) return setManagers(object, trackUpdate(before, writer, {}, owned, type));
-  const managedFields = trackNew(writer, owned, type);
+  const whole = withNulls(object, strategy.info.type);
+  const { status: _status, ...rest } = whole as Json;
+  const owned = strategy.info.subresources.includes("status") ? rest : whole;
+  const blank = blankOf(strategy.info.type);
+  if (before.length > 0) return setManagers(object, trackUpdate(before, writer, blank, owned, type));
+  const managedFields = trackNew(writer, owned, type, blank);
   if (managedFields.length > 0) object.metadata = { ...object.metadata, managedFields };
+}
+
+/** A memo of a pure function of the generated schemas. */
+const blanks = new Map<string, Json>();
+const customBlank: Json = { metadata: {} };
+
+/** Go's zero value of a kind. What a new object has in common with it has no owner. */
+function blankOf(type: string): Json {
+  if (findSchema(type) === undefined) return customBlank;
+  let blank = blanks.get(type);
+  if (blank === undefined) {
+    normalizeZeros(blank = {}, type);
+    blanks.set(type, blank = withNulls(blank, type));
+  }
+  return blank;
 }
 
 /**
@@ -84,7 +104,8 @@ export function trackChange(
   const managers = own ?? decodeManagers(old.metadata?.managedFields) ?? [];
   if (managers.length === 0 || context.manager === undefined) return;
   const writer = writerOf(registry, context, strategy, subresource);
-  const next = trackUpdate(managers, writer, old, object, applyTypeFor(strategy));
+  const { type } = strategy.info;
+  const next = trackUpdate(managers, writer, withNulls(old, type), withNulls(object, type), applyTypeFor(strategy));
   if (next !== managers) setManagers(object, next);
 }
 

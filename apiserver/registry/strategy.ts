@@ -46,6 +46,8 @@ export interface Strategy {
   /** Loads what the functions below need; called before a write. */
   prepare?(): Promise<void>;
   setDefaults(object: KubeObject): void;
+  /** Gives a stored object the defaults and zero values of today, so that an update is not taken to change them. */
+  upgradeStored?(old: KubeObject): void;
   prepareForCreate(object: KubeObject): void;
   /** Changes the object when it is first asked to go. */
   prepareForDelete?(object: KubeObject): void;

@@ -1,5 +1,6 @@
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
+import { keepField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
 import { badRequest, conflict, invalid, notFound } from "../../api/status.ts";
 import type { Admission } from "../admission/plugin.ts";
@@ -8,7 +9,7 @@ import { attributesOn } from "../authz/attributes.ts";
 import { decideLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
 import type { Applying, WriteContext, Writing, Written } from "./context.ts";
-import { checkNamespace, create } from "./create.ts";
+import { checkNamespace, create, foldOwners } from "./create.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
@@ -100,6 +101,7 @@ export async function change(
     next: async (current: Current): Promise<Next> => {
       const old = current.object;
       if (old === null) throw notFound(strategy.info, name);
+      strategy.upgradeStored?.(old);
       const object = await desired(old);
       checkVersion(strategy, object, old, name);
       await prepare(registry, context, target, object, old);
@@ -143,8 +145,25 @@ async function prepare(
 ): Promise<void> {
   const { strategy } = target;
   if (strategy.prepare !== undefined) await strategy.prepare();
+  const isWhole = target.subresource === "";
   keepServerFields(object, old);
+  foldOwners(object, context);
   strategy.setDefaults(object);
+  // A subresource first takes back what it does not write, so that its client never comes to own that.
+  if (!isWhole) prepareSubresource(target, object, old);
+  else if (strategy.info.subresources.includes("status")) keepField(object, old, "status");
+  if (target.applied !== true) {
+    trackChange(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old);
+  }
+  const write = admissionOf(target, object, old);
+  await registry.admission.admit(write, context);
+  if (write.object !== null) target.face?.take(object, write.object);
+  // After admission, so that what a webhook changes counts towards the generation, and its status does not stay.
+  if (isWhole) strategy.prepareForUpdate(object, old);
+}
+
+function prepareSubresource(target: UpdateTarget, object: KubeObject, old: KubeObject): void {
+  const { strategy } = target;
   switch (target.subresource) {
     case "status":
       strategy.prepareForStatusUpdate(object, old);
@@ -155,18 +174,9 @@ async function prepare(
     case "approval":
       strategy.prepareForApproval?.(object, old);
       break;
-    case "":
-      strategy.prepareForUpdate(object, old);
-      break;
     default:
       strategy.views?.[target.subresource]?.prepare(object, old);
   }
-  if (target.applied !== true) {
-    trackChange(registry, context, strategy, target.ownedThrough ?? target.subresource, object, old);
-  }
-  const write = admissionOf(target, object, old);
-  await registry.admission.admit(write, context);
-  if (write.object !== null) target.face?.take(object, write.object);
 }
 
 function admissionOf(target: UpdateTarget, object: KubeObject, old: KubeObject): Admission {
@@ -183,8 +193,9 @@ function keepServerFields(object: KubeObject, old: KubeObject): void {
   const before: ObjectMeta = old.metadata ?? {};
   copyField(meta, before, "uid");
   copyField(meta, before, "creationTimestamp");
-  copyField(meta, before, "deletionTimestamp");
-  copyField(meta, before, "deletionGracePeriodSeconds");
+  // Validation refuses these two where an update would set them.
+  if (before.deletionTimestamp !== undefined) meta.deletionTimestamp = before.deletionTimestamp;
+  if (meta.deletionGracePeriodSeconds === undefined) copyField(meta, before, "deletionGracePeriodSeconds");
   copyField(meta, before, "generation");
   copyField(meta, before, "resourceVersion");
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import {
   apiVersionOf,
   customResourceDefinitions,
+  flowSchemas,
   namespaces,
   pathOf,
   persistentVolumeClaims,
@@ -13,6 +14,8 @@ import { kindOf, kinds } from "../../api/kinds/mod.ts";
 import { type Answer, start, type TestServer, until } from "../testing.ts";
 
 const strategic = { headers: { "content-type": "application/strategic-merge-patch+json" } };
+
+const selfReporting = [customResourceDefinitions, flowSchemas];
 
 function minimal(info: ResourceInfo): Record<string, unknown> & { metadata: { name: string } } {
   const { metadata, ...rest } = kindOf(info).example;
@@ -39,8 +42,8 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   const watch = await server.watch(`${collection}?watch=true&fieldSelector=metadata.name=${name}`);
 
   let created = good(await server.post(`${collection}?fieldValidation=Strict`, object), 201, `create ${what}`).body;
-  if (info === customResourceDefinitions) {
-    created = (await until(() => server.get(path), (it) => it.body.status.conditions !== undefined)).body;
+  if (selfReporting.includes(info)) {
+    created = (await until(() => server.get(path), (it) => Array.isArray(it.body.status.conditions))).body;
   }
   assert.equal(created.kind, info.kind);
   assert.equal(created.apiVersion, apiVersionOf(info));
@@ -73,8 +76,8 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
   assert.deepEqual(replaced.metadata.labels, info === namespaces ? replaced.metadata.labels : { u: "1" });
   good(await server.put(path, { ...patched }), 409, `update ${what} of an old version`);
 
-  // The server itself writes the status of definitions, against all others.
-  if (info.subresources.includes("status") && info !== customResourceDefinitions) {
+  // The server itself writes the status of these, against all others.
+  if (info.subresources.includes("status") && !selfReporting.includes(info)) {
     const condition = {
       type: "T",
       status: "True",

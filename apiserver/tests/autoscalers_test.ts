@@ -89,7 +89,7 @@ Deno.test("the status of an autoscaler by either version: conditions are in an a
   );
   assert.equal(marked.status.desiredReplicas, 3);
   const stored = good(await server.get(`${v2}/h`));
-  assert.deepEqual(stored.status, { currentReplicas: 1, desiredReplicas: 3, conditions });
+  assert.deepEqual(stored.status, { currentMetrics: null, currentReplicas: 1, desiredReplicas: 3, conditions });
   // The object's own path leaves the status, whose annotation a client may have dropped.
   good(await server.put(`${v1}/h`, { ...old("h", { maxReplicas: 4 }) }));
   assert.deepEqual(good(await server.get(`${v2}/h`)).status, stored.status);

@@ -81,7 +81,7 @@ Deno.test("a zero is the absent field, unless Go has a pointer there", async () 
   assert.deepEqual([body.spec, body.metadata.generation], [made.spec, 1]);
 });
 
-Deno.test("what an earlier release stored keeps its zeros and its faults, and may change but gain no others", async () => {
+Deno.test("what an earlier release stored keeps its faults and its generation, and may change but gain no others", async () => {
   await using server = await start();
   const made = await make(server, r.ingresses, { spec: { rules: [{ host: "a" }] } });
   delete made.metadata.resourceVersion;
@@ -93,7 +93,7 @@ Deno.test("what an earlier release stored keeps its zeros and its faults, and ma
   } as const;
   await server.store.txn({ compare: [], success: [put], failure: [] });
   const { body } = await server.patch(at(r.ingresses, "x"), { metadata: { labels: { a: "b" } } });
-  assert.deepEqual([body.spec, body.metadata.generation], [spec, 1]);
+  assert.deepEqual([body.spec, body.metadata.generation], [{ rules: [{ host: "Not_A_Host" }, {}] }, 1]);
   assert.equal((await server.patch(at(r.ingresses, "x"), { spec: { rules: [{ host: "Worse_" }] } })).code, 422);
 });
 

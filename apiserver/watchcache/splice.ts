@@ -3,6 +3,7 @@ import { dig } from "../../api/json_value.ts";
 import { brief, type BytePool } from "../../base/byte_pool.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { withNulls, withoutNulls } from "../../api/nulls.ts";
 import { apiVersionOf, type ResourceInfo, resources } from "../../api/resources.ts";
 
 /**
@@ -15,7 +16,10 @@ export function headOf(info: ResourceInfo): Uint8Array {
 
 /** The bytes at rest of `object`: canonical key order at the front, resourceVersion left out. Not to be kept. */
 export function encodeAtRest(info: ResourceInfo, object: KubeObject): Uint8Array {
-  const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = object as Record<string, unknown>;
+  const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = withNulls(object, info.type) as Record<
+    string,
+    unknown
+  >;
   const { resourceVersion: _resourceVersion, selfLink: _selfLink, ...meta } = (metadata ?? {}) as Record<
     string,
     unknown
@@ -70,5 +74,6 @@ const builtIn: ReadonlySet<unknown> = new Set(resources.map(apiVersionOf));
 export function parseObject(bytes: Uint8Array): unknown {
   const text = fromUtf8(bytes);
   const object: unknown = JSON.parse(text);
-  return builtIn.has(dig(object, "apiVersion")) || !/\d{16}/.test(text) ? object : parseExact(text);
+  if (builtIn.has(dig(object, "apiVersion"))) return withoutNulls(object);
+  return /\d{16}/.test(text) ? parseExact(text) : object;
 }

@@ -3,10 +3,11 @@
  * patch that brings it back. `kubectl rollout history` and `undo` read these objects and nothing else.
  */
 import { compareStrings } from "../../api/go_text.ts";
-import { equalJson, isRecord } from "../../api/json_value.ts";
+import { dig, isRecord, record } from "../../api/json_value.ts";
 import type { ControllerRevision, ObjectMeta, PodTemplateSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Selector } from "../../api/labels.ts";
+import { equalTemplates } from "../../api/pod_templates.ts";
 import { nameHash } from "../../api/pods.ts";
 import { controllerRevisions, type ResourceInfo } from "../../api/resources.ts";
 import { type Action, byCreation } from "./action.ts";
@@ -92,7 +93,7 @@ export function historyOf(
   namesake: (name: string) => Readonly<ControllerRevision> | undefined,
 ): History {
   const ordered = [...owned].sort(byRevision);
-  const equal = ordered.filter((each) => equalJson(each.data, owner.data));
+  const equal = ordered.filter((each) => equalTemplates(templateOf(each.data), templateOf(owner.data)));
   const olds = ordered.filter((each) => !equal.includes(each));
   const number = 1 + Math.max(0, ...olds.map((each) => each.revision));
   const present = equal.at(-1);
@@ -112,6 +113,10 @@ export function historyOf(
       ? []
       : [{ kind: "patch", info: controllerRevisions, object: present, patch }],
   };
+}
+
+function templateOf(patch: unknown): PodTemplateSpec {
+  return record(dig(patch, "spec", "template"));
 }
 
 function withLabels(metadata: ObjectMeta | undefined, labels: Record<string, string> | undefined): ObjectMeta {

@@ -1,8 +1,7 @@
-import { clone, equalJson } from "../../api/json_value.ts";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../api/gen/types.ts";
 import { podTemplateHash } from "../../api/pods.ts";
 import { deployments, replicaSets } from "../../api/resources.ts";
-import { dropZeros, hasZeros } from "../../api/zero_values.ts";
+import { equalTemplates } from "../../api/pod_templates.ts";
 import { maxRevisionHistoryChars } from "../limits.ts";
 import { type Action, type Announcement, byCreation } from "./action.ts";
 import { controllerReference } from "./claim.ts";
@@ -68,20 +67,14 @@ function isObserved(replicaSet: Readonly<ReplicaSet>): boolean {
 
 /** Equality of pod templates but for the hash label, which the Deployment's lacks. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
-  return equalJson(withoutHash(a), withoutHash(b));
+  return equalTemplates(withoutHash(a), withoutHash(b));
 }
 
-function withoutHash(template: PodTemplateSpec | undefined): unknown {
+function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec {
   const { [hashLabel]: _, ...labels } = template?.metadata?.labels ?? {};
   // creationTimestamp: null, an old client's habit, says nothing.
   const { creationTimestamp: __, labels: ___, ...metadata } = template?.metadata ?? {};
-  const bare = { ...template, metadata: { ...metadata, labels } };
-  const type = "io.k8s.api.core.v1.PodTemplateSpec";
-  if (!hasZeros(bare, type)) return bare;
-  // A Deployment may have been stored with `hostNetwork: false`, which a new ReplicaSet loses.
-  const copy = clone(bare);
-  dropZeros(copy, type);
-  return copy;
+  return { ...template, metadata: { ...metadata, labels } };
 }
 
 /** The name that the ReplicaSet for the present template has. */

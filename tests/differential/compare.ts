@@ -90,7 +90,9 @@ export function mask(text: string): string {
       /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g,
       (time) => Date.parse(time) > Date.UTC(2025, 0) && Date.parse(time) <= Date.now() ? "NOW" : time,
     )
-    .replace(/\b10\.96\.[1-9]\d*\.\d+/g, "CLUSTER-IP")
+    .replace(/\b10\.96\.(0\.0\b|[1-9]\d*\.\d+)/g, "CLUSTER-IP")
+    .replace(/:3[0-2]\d{3}\//g, ":NODE-PORT/")
+    .replace(/X509SHA256=[0-9a-f]{64}/g, "FINGERPRINT")
     .replace(/(kube-api-access-|generated-)[a-z0-9]{5}/g, "$1RANDOM");
 }
 
@@ -113,11 +115,11 @@ export function compareValues(theirs: unknown, ours: unknown, path = ""): Differ
   return [{ category: valueCategory(path, theirs, ours), detail: `${path}: ${both(short(their), short(our))}` }];
 }
 
-/** Values that each server picks for itself. */
+/** Values that each server picks for itself. In a dry run, kube-apiserver makes up node ports just above the range. */
 function isAssigned(path: string, value: unknown): boolean {
   if (/(^|\.)(resourceVersion|continue)$/.test(path)) return typeof value === "string" && value !== "";
   if (/clusterIP(s\[\d\])?$/.test(path)) return typeof value === "string" && value.startsWith("10.96.");
-  return /[nN]odePort$/.test(path) && typeof value === "number" && value >= 30_000 && value <= 32_767;
+  return /[nN]odePort$/.test(path) && typeof value === "number" && value >= 30_000 && value < 33_000;
 }
 
 /** Entries are sorted by time, which is not the same on both sides. */

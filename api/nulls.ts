@@ -1,0 +1,110 @@
+/**
+ * Go writes some unset fields as null: `lastProbeTime: null`, `rules: null`. Stored and served JSON has these nulls.
+ * Objects in memory never do: the apiserver and the client take them out when they parse.
+ */
+import { presenceOf } from "./go_shape.ts";
+import { isRecord, type Json } from "./json_value.ts";
+import { apiVersionOf, listKindOf, served } from "./resources.ts";
+import { elementType, type FieldSchema, findSchema } from "./schema.ts";
+
+/** Where the nullable fields of a structure are. It leads only to those, so most of an object is never visited. */
+interface Plan {
+  /** `list`: required, and so empty in memory rather than absent. */
+  readonly own: { readonly name: string; readonly list: boolean }[];
+  readonly nested: { readonly name: string; readonly plan: Plan; readonly many: boolean }[];
+}
+
+type Rewrite = (value: Json, own: Plan["own"]) => Json;
+
+/** Shares with `object` all that needs no change. @param type full name; a custom resource's has no nulls */
+export function withNulls<T>(object: T, type: string): T {
+  return rewrite(object, planOf(type), addNulls) as T;
+}
+
+/** For an object or a list of a built-in kind; anything else is returned as it is. */
+export function withoutNulls(object: unknown): unknown {
+  const type = isRecord(object) ? types.get(object.apiVersion)?.get(object.kind) : undefined;
+  return type === undefined ? object : rewrite(object, planOf(type), removeNulls);
+}
+
+const types = new Map<unknown, Map<unknown, string>>();
+for (const info of served) {
+  const kinds = types.get(apiVersionOf(info)) ?? new Map();
+  types.set(apiVersionOf(info), kinds.set(info.kind, info.type).set(listKindOf(info), `${info.type}List`));
+}
+
+function addNulls(value: Json, own: Plan["own"]): Json {
+  let result = value;
+  for (const { name } of own) {
+    const inner = value[name];
+    if (inner !== undefined && !(Array.isArray(inner) && inner.length === 0)) continue;
+    if (result === value) result = { ...value };
+    result[name] = null;
+  }
+  return result;
+}
+
+function removeNulls(value: Json, own: Plan["own"]): Json {
+  if (!own.some(({ name }) => value[name] === null)) return value;
+  // Copied rather than deleted from, which would make the engine store the object as a hash table.
+  const result: Json = {};
+  for (const name in value) {
+    if (value[name] !== null) result[name] = value[name];
+    else if (own.some((field) => field.list && field.name === name)) result[name] = [];
+  }
+  return result;
+}
+
+function rewrite(value: unknown, plan: Plan, change: Rewrite): unknown {
+  if (!isRecord(value)) return value;
+  let result = plan.own.length === 0 ? value : change(value, plan.own);
+  for (const { name, plan: inner, many } of plan.nested) {
+    const before = result[name];
+    if (before === undefined || before === null) continue;
+    const after = many ? rewriteEach(before, inner, change) : rewrite(before, inner, change);
+    if (after === before) continue;
+    if (result === value) result = { ...value };
+    result[name] = after;
+  }
+  return result;
+}
+
+function rewriteEach(collection: unknown, plan: Plan, change: Rewrite): unknown {
+  if (Array.isArray(collection)) {
+    const items = collection.map((item) => rewrite(item, plan, change));
+    return items.every((item, i) => item === collection[i]) ? collection : items;
+  }
+  if (!isRecord(collection)) return collection;
+  return Object.fromEntries(Object.entries(collection).map(([key, item]) => [key, rewrite(item, plan, change)]));
+}
+
+/** A memo of a pure function of the generated schemas. */
+const plans = new Map<string, Plan>();
+const noNulls: Plan = { own: [], nested: [] };
+
+function planOf(type: string): Plan {
+  const known = plans.get(type);
+  if (known !== undefined) return known;
+  const schema = findSchema(type);
+  if (schema === undefined) return noNulls;
+  const plan: Plan = { own: [], nested: [] };
+  plans.set(type, plan);
+  for (const field of schema.fields.values()) {
+    const { name } = field;
+    if (isNullable(type, field) && !(name === "items" && type.endsWith("List"))) {
+      plan.own.push({ name, list: field.required && field.type.kind === "list" });
+    }
+    const element = elementType(field.type);
+    const inner = element.kind === "ref" ? planOf(element.type) : noNulls;
+    if (inner.own.length + inner.nested.length > 0) {
+      plan.nested.push({ name, plan: inner, many: field.type.kind !== "ref" });
+    }
+  }
+  return plan;
+}
+
+function isNullable(owner: string, field: FieldSchema): boolean {
+  const presence = presenceOf(owner, field);
+  if (presence !== "always") return presence === "nullable";
+  return ["list", "map", "bytes", "time", "microtime"].includes(field.type.kind);
+}
