@@ -12,6 +12,7 @@ import {
 import { readMachineFacts } from "../launch/machine.ts";
 import { type Launcher, LaunchError, type MountSpec } from "../launch/types.ts";
 import { BuildError } from "./errors.ts";
+import { resolveMountPoints } from "./files/mount_points.ts";
 import { outputDelayMs, pieceBytes } from "./limits.ts";
 
 export interface CommandParts {
@@ -113,7 +114,10 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
       directory,
       root: { kind: "layers", lower: spec.layers.map((layer) => layer.directory) },
       readOnlyRoot: false,
-      mounts: [...await machineFiles(parts, directory), ...spec.mounts.map(mountOf)],
+      mounts: resolveMountPoints(
+        [...await machineFiles(parts, directory), ...spec.mounts.map(mountOf)],
+        spec.layers.map(({ tree }) => tree),
+      ),
       sandboxPid: sandbox.pid,
       keepsNetwork: !spec.isAlone,
       pidNamespace: "own",

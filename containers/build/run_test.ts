@@ -19,6 +19,15 @@ async function prepare(builds: TestBuilds): Promise<void> {
 const isOwn = (name: string) => !/^(bin|etc)\//.test(name);
 
 inOwnNetwork(import.meta.url, () => {
+  Deno.test("RUN gets its resolv.conf where the image has a link to nothing", () =>
+    withBuilds(async (builds) => {
+      await prepare(builds);
+      await Deno.mkdir(`${builds.directory}/etc`);
+      await Deno.symlink("../run/resolve/stub.conf", `${builds.directory}/etc/resolv.conf`);
+      const { output } = await builds.build(`${base}COPY etc /etc\nRUN realpath /etc/resolv.conf`, { run: true });
+      equal(output, "/run/resolve/stub.conf\n");
+    }));
+
   Deno.test("RUN leaves what it has written, with owners, links and what it removed", () =>
     withBuilds(async (builds) => {
       await prepare(builds);

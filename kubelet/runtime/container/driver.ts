@@ -38,7 +38,7 @@ import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
 import type { MachineMounts, SandboxStats } from "../machine_types.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
-import { devicesOf, mountsOf } from "./mounts.ts";
+import { devicesOf, mountsOf, startWithMounts } from "./mounts.ts";
 import { NodeNamespace } from "./node_namespace.ts";
 import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
@@ -228,7 +228,7 @@ class ContainerDriver implements Driver {
   }
 
   async startContainer(place: Place): Promise<Handle> {
-    const { disk, launcher, cgroups, images } = this.#deps;
+    const { disk, cgroups, images } = this.#deps;
     const { config, sandbox, directory } = place;
     const { isolation } = config;
     if (sandbox.holder === undefined) throw new RuntimeError("failed", "the pod's sandbox has ended");
@@ -238,7 +238,7 @@ class ContainerDriver implements Driver {
     const program = await planProgram(place, image, this.#programDeps);
     const group = await cgroups.create(this.#cgroupOf(sandbox, sandbox.config, place.id), isolation?.resources ?? {});
     try {
-      const { pid, shimPid, ended } = await launcher.start({
+      const { pid, shimPid, ended } = await startWithMounts(this.#deps, {
         ...program.spec,
         directory,
         root,

@@ -125,6 +125,31 @@ inOwnNetwork(import.meta.url, () => {
     }
   });
 
+  Deno.test("a volume is mounted where the image's link leads, also when nothing is there", async () => {
+    const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
+    await makeBusyboxRoot(`${directory}/busybox`);
+    await Deno.symlink("/run/missing", `${directory}/busybox/link`);
+    await Deno.mkdir(`${directory}/volume`);
+    const { runtime, cleanUp } = await make(directory);
+    try {
+      await runtime.start();
+      const ended = Promise.withResolvers<string>();
+      runtime.onChange = ended.resolve;
+      const sandbox = await runtime.runPodSandbox(sandboxConfig());
+      const mounts = [{ hostPath: `${directory}/volume`, containerPath: "/link/data", readOnly: false }];
+      const command = ["touch", "/link/data/made"];
+      await runtime.startContainer(
+        await runtime.createContainer(sandbox.id, containerConfig(under, { command, mounts })),
+      );
+      await ended.promise;
+      assert.ok(Deno.statSync(`${directory}/volume/made`).isFile);
+      await runtime.removePodSandbox(sandbox.id);
+    } finally {
+      await runtime.stop();
+      await cleanUp();
+    }
+  });
+
   Deno.test("a pod has the address that plug-ins gave it, and a new sandbox once they find a fault", async () => {
     const directory = await Deno.makeTempDir({ prefix: "sauropod-runtime-" });
     const connected = new Set<string>();

@@ -1,5 +1,14 @@
 import { toLatin1, utf8 } from "../../../base/bytes.ts";
-import type { AllowedDevice, ImageStore, MountSpec } from "../../../containers/mod.ts";
+import {
+  type AllowedDevice,
+  type ContainerSpec,
+  type ImageStore,
+  type Launcher,
+  LaunchError,
+  type MountSpec,
+  resolveMountPoints,
+  type StartedContainer,
+} from "../../../containers/mod.ts";
 import type { Archives, Disk } from "../../../platform/mod.ts";
 import { resolveLinks } from "../../files.ts";
 import type { Place } from "../local/driver.ts";
@@ -36,6 +45,25 @@ export async function mountsOf(
   }
   // Parents first: what is mounted below another mount lies inside that volume.
   return mounts.sort((a, b) => a.target.length - b.target.length);
+}
+
+/** Few images have a link to nothing on the way to a mount point, so their layers are opened only after a start has failed. */
+export async function startWithMounts(
+  { launcher, archives }: { readonly launcher: Launcher; readonly archives: Pick<Archives, "openTree"> },
+  spec: ContainerSpec,
+): Promise<StartedContainer> {
+  try {
+    return await launcher.start(spec);
+  } catch (error) {
+    const isMissing = error instanceof LaunchError && error.code === "ENOENT" && /^(make|mount) \//.test(error.step);
+    if (!isMissing || spec.root.kind !== "layers") throw error;
+    const layers = spec.root.lower.map((directory) => archives.openTree(directory));
+    try {
+      return await launcher.start({ ...spec, mounts: resolveMountPoints(spec.mounts, layers) });
+    } finally {
+      for (const layer of layers) layer.close();
+    }
+  }
 }
 
 /** The block devices among a container's volumes, by their numbers. */

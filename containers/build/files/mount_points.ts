@@ -1,0 +1,20 @@
+import type { FileTree } from "../../../platform/archives.ts";
+import { textOfTar } from "../../images/tar/writer.ts";
+import type { MountSpec } from "../../launch/types.ts";
+import { LayeredFiles } from "./layers.ts";
+import { placeOf } from "./source.ts";
+
+/**
+ * The same mounts, at the paths that the image's symbolic links lead to. The launcher creates a missing mount point, but not
+ * the missing target of a link, such as /etc/resolv.conf -> ../run/systemd/resolve/stub-resolv.conf.
+ * @param layers the uppermost first
+ */
+export function resolveMountPoints(mounts: readonly MountSpec[], layers: readonly FileTree[]): MountSpec[] {
+  const files = new LayeredFiles(layers);
+  const covered = ["/proc", "/sys", "/dev", ...mounts.map(({ target }) => target)].sort((a, b) => a.length - b.length);
+  return mounts.map((mount) => {
+    // Below another mount, the image's links are hidden.
+    const outermost = covered.find((path) => `${mount.target}/`.startsWith(`${path}/`)) ?? mount.target;
+    return { ...mount, target: `/${textOfTar(placeOf(files, outermost))}${mount.target.slice(outermost.length)}` };
+  });
+}
