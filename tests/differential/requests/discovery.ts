@@ -1,0 +1,70 @@
+/** What the server says of itself. The cases come from Kubernetes's lists, so that nothing of it can be left out. */
+import { dig, items, record, text, texts } from "../../../api/json_value.ts";
+import type { Server } from "../servers.ts";
+import { type Case, named, only, request, single } from "./case.ts";
+
+const aggregated = { accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList" };
+
+function byKey(list: unknown, ...key: string[]): Record<string, unknown> {
+  return Object.fromEntries(items(list).map((item) => [text(dig(item, ...key)), item]));
+}
+
+export async function discovery(kubernetes: Server): Promise<Case[]> {
+  const { body } = await kubernetes.send(request("GET", "/apis"));
+  // Other suites define groups of their own.
+  const builtIn = items(dig(body, "groups")).filter((group) => /^[a-z]+$|\.k8s\.io$/.test(text(dig(group, "name"))));
+  const groups = builtIn.map((group) => text(dig(group, "name")));
+  const versions = builtIn.flatMap((group) => items(dig(group, "versions")).map((it) => text(dig(it, "groupVersion"))));
+  return [
+    only((it) => Object.keys(byKey(dig(it, "groups"), "name")).filter((name) => groups.includes(name)), single("GET", "/apis")),
+    only((it) => ({ ...record(it), serverAddressByClientCIDRs: null }), single("GET", "/api")),
+    only((it) => Object.keys(record(it)).sort(), single("GET", "/version")),
+    ...groups.map((group) => single("GET", `/apis/${group}`)),
+    ...["/api/v1", ...versions.map((it) => `/apis/${it}`)].map((path) =>
+      only((it) => ({ ...record(it), resources: byKey(dig(it, "resources"), "name") }), single("GET", path))
+    ),
+    ...["", ...groups].map((group) => {
+      const entry = (list: unknown) => {
+        const found = record(byKey(dig(list, "items"), "metadata", "name")[group]);
+        const all = items(found["versions"]).map((it) => ({ ...record(it), resources: byKey(dig(it, "resources"), "resource") }));
+        return { ...found, versions: all };
+      };
+      return named(`aggregated "${group}"`, only(entry, single("GET", group === "" ? "/api" : "/apis", undefined, aggregated)));
+    }),
+  ];
+}
+
+/** The verbs for each thing that a role names, however its rules are grouped. */
+function permissions(role: unknown): Record<string, string> {
+  const verbs = new Map<string, string[]>();
+  for (const rule of items(dig(role, "rules"))) {
+    const list = (name: string) => texts(dig(rule, name));
+    const names = list("resourceNames").length === 0 ? [""] : list("resourceNames").map((name) => ` ${name}`);
+    const targets = list("apiGroups").flatMap((group) =>
+      list("resources").flatMap((resource) => names.map((name) => `${group}:${resource}${name}`))
+    );
+    for (const target of [...targets, ...list("nonResourceURLs")]) {
+      verbs.set(target, [...verbs.get(target) ?? [], ...list("verbs")]);
+    }
+  }
+  return Object.fromEntries([...verbs].map(([target, all]) => [target, [...new Set(all)].sort().join(" ")]));
+}
+
+function grants(object: unknown): unknown {
+  const { metadata, roleRef, subjects, aggregationRule } = record(object);
+  return { labels: dig(metadata, "labels"), roleRef, subjects, aggregationRule, rules: permissions(object) };
+}
+
+export async function defaultRoles(kubernetes: Server): Promise<Case[]> {
+  const root = "/apis/rbac.authorization.k8s.io/v1";
+  const cases: Case[] = [];
+  for (const resource of ["clusterroles", "clusterrolebindings", "roles", "rolebindings"]) {
+    const path = `${root}/${resource}?labelSelector=kubernetes.io/bootstrapping=rbac-defaults`;
+    for (const item of items(dig((await kubernetes.send(request("GET", path))).body, "items"))) {
+      const { name, namespace } = record(dig(item, "metadata"));
+      const place = `${namespace === undefined ? "" : `namespaces/${namespace}/`}${resource}/${name}`;
+      cases.push(named(place, only(grants, single("GET", `${root}/${place}`))));
+    }
+  }
+  return cases;
+}

@@ -1,0 +1,36 @@
+import { dig } from "../../../api/json_value.ts";
+import { type Case, only, single } from "./case.ts";
+import { apps, core } from "./fixtures.ts";
+
+const methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
+
+/** Writes are dry runs; collections are selected by a label that nothing has. */
+function byEachMethod(path: string): Case[] {
+  return methods.map((method) => {
+    const body = method.startsWith("P") ? { metadata: { name: "a" } } : undefined;
+    return only(() => null, single(method, `${path}?dryRun=All&labelSelector=requests-absent`, body));
+  });
+}
+
+const below = [
+  ...["configmaps", "configmaps/", "configmaps//", "configmaps/a", "configmaps/a/", "configmaps//a", "/configmaps"],
+  ...["configmaps/a/status", "configmaps/a/x/y", "configmaps/a%2Fb", "configmaps/a%25b", "configmaps/a%5Cb"],
+  ...["ConfigMaps", "configmap", "unknown", "nodes", "bindings/a", "pods/absent/binding", "pods/absent/eviction"],
+  ...["pods/absent/log", "pods/absent/status/x", "pods//status", "serviceaccounts/absent/token", "finalize"],
+];
+
+export const paths: readonly Case[] = [
+  ...below.map((path) => `${core}/${path}`),
+  ...["/api", "/api/", "/api/v1", "/api/v1/", "/api/v2", "/api/v2/pods", "/api/v1/unknown", "/api/v1/configmaps"],
+  ...["/api/v1/configmaps/a", "/api/v1/namespaces//configmaps", "/api/v1/namespaces/a%25b/configmaps/a", "/api/v1/bindings"],
+  ...["/api/v1/componentstatuses/absent", "/api/v1/watch", "/api/v1/namespaces/", "/api/v1/namespaces//"],
+  ...["/apis", "/apis/apps", "/apis/apps/", "/apis/apps/v1", "/apis/apps/v9", "/apis/apps/v9/deployments"],
+  ...["/apis/apps/v1/unknown", `${apps}/deployments/absent/scale`, apps, "/apis/unknown", "/apis/unknown/v1"],
+  ...["/apis/unknown/v1/things", "/apis/authentication.k8s.io/v1/tokenreviews/a", "/version", "/healthz", "/unknown"],
+].flatMap(byEachMethod).concat(
+  ...["", "?labelSelector=a", "?fieldSelector=metadata.name=absent", "?watch=true"].map((query) =>
+    only((list) => dig(list, "kind"), single("GET", `/api/v1/componentstatuses${query}`))
+  ),
+  ...[`${core}/bindings`, "/apis/authentication.k8s.io/v1/tokenreviews"].map((path) => single("GET", path)),
+  single("GET", "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking"),
+);
