@@ -2,7 +2,9 @@ import { type Server, startKubernetes, startSauropod } from "./servers.ts";
 import type { Result, Suite, SuiteOptions } from "./suite.ts";
 
 /** Loaded on demand, so that running one suite does not compile the others. */
-export const suites: Readonly<Record<string, () => Promise<Suite>>> = {};
+export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
+  requests: async () => (await import("./requests/mod.ts")).requests,
+};
 
 /** Yields each suite's results as it ends. */
 export async function* runSuites(

@@ -23,6 +23,7 @@ import { writes } from "./writes.ts";
 const concurrency = 32;
 /** With `slice`, every so many cases one runs. */
 const sliceStep = 3;
+const caseMs = 15_000;
 
 export async function requests(options: SuiteOptions): Promise<Result[]> {
   const [kubernetes, sauropod] = await Promise.all([options.kubernetes(), options.sauropod()]);
@@ -48,11 +49,22 @@ export async function requests(options: SuiteOptions): Promise<Result[]> {
   const queue = cases.entries();
   await Promise.all(Array.from({ length: concurrency }, async () => {
     for (const [i, { group, name, run }] of queue) {
-      const [theirs, ours] = await Promise.all([run(kubernetes), run(sauropod)]);
+      const [theirs, ours] = await Promise.all([inTime(run(kubernetes)), inTime(run(sauropod))]);
       results[i] = { group, name, refused: theirs.code >= 400, differences: compare(theirs, ours) };
     }
   }));
   return results;
+}
+
+/** A response that never ends, such as a watch where a read was meant, is a difference and not a hang. */
+async function inTime(response: Promise<ApiResponse>): Promise<ApiResponse> {
+  const late = Promise.withResolvers<ApiResponse>();
+  const timer = setTimeout(() => late.resolve({ code: 599, contentType: "", body: "no end", warnings: [] }), caseMs);
+  try {
+    return await Promise.race([response, late.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 function compare(theirs: ApiResponse, ours: ApiResponse): Difference[] {

@@ -1,4 +1,3 @@
-import { dig } from "../../../api/json_value.ts";
 import { type Case, only, single } from "./case.ts";
 import { apps, core } from "./fixtures.ts";
 
@@ -28,9 +27,8 @@ export const paths: readonly Case[] = [
   ...["/apis/apps/v1/unknown", `${apps}/deployments/absent/scale`, apps, "/apis/unknown", "/apis/unknown/v1"],
   ...["/apis/unknown/v1/things", "/apis/authentication.k8s.io/v1/tokenreviews/a", "/version", "/healthz", "/unknown"],
 ].flatMap(byEachMethod).concat(
-  ...["", "?labelSelector=a", "?fieldSelector=metadata.name=absent", "?watch=true"].map((query) =>
-    only((list) => dig(list, "kind"), single("GET", `/api/v1/componentstatuses${query}`))
-  ),
+  // No list of them: kube-apiserver would probe the fixed ports of a scheduler and a controller manager.
+  single("POST", "/api/v1/componentstatuses", {}),
   ...[`${core}/bindings`, "/apis/authentication.k8s.io/v1/tokenreviews"].map((path) => single("GET", path)),
   single("GET", "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking"),
 );
