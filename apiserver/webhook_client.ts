@@ -44,7 +44,7 @@ export async function askWebhook(
   const base = service === undefined
     ? place.url ?? ""
     : `https://${service.name}.${service.namespace}.svc:${service.port ?? 443}${service.path ?? ""}`;
-  const url = `${base}${base.includes("?") ? "&" : "?"}timeout=${seconds}s`;
+  const url = `${withCleanPath(base)}${base.includes("?") ? "&" : "?"}timeout=${seconds}s`;
   const fail = (why: string) => new UnreachableError(`Post ${JSON.stringify(url)}: ${why}`);
   if (caller.postHttps === undefined) throw fail("this server has no network");
   const via = service === undefined ? undefined : serviceAddress(caller, service);
@@ -72,6 +72,14 @@ export async function askWebhook(
   } finally {
     timer.cancel();
   }
+}
+
+/** As Go's client joins it: envtest writes `https://host//path`, which a Go server would answer with a redirect. */
+function withCleanPath(url: string): string {
+  return url.replace(
+    /^(https?:\/\/[^/?]*)(\/[^?]*)/,
+    (_, origin: string, path: string) => `${origin}/${path.split("/").filter((it) => it !== "").join("/")}`,
+  );
 }
 
 async function readBounded(response: Response): Promise<string> {

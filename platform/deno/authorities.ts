@@ -35,7 +35,7 @@ export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => 
   };
 }
 
-function certificatesOf(pem: string): X509Certificate[] {
+export function certificatesOf(pem: string): X509Certificate[] {
   const found = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g) ?? [];
   return found.map((text) => new X509Certificate(text));
 }

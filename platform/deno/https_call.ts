@@ -1,3 +1,4 @@
+import type { TLSSocket } from "node:tls";
 import type { HttpsCall } from "../mod.ts";
 
 /** Statuses whose Response may have no body. */
@@ -15,6 +16,8 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
   const port = url.port === "" ? (url.protocol === "http:" ? 80 : 443) : Number(url.port);
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const { body, ca, identity } = call;
+  const { isTrusted, pinnedCertificates } = await import("./pinned_certificates.ts");
+  const pinned = call.insecure === true || url.protocol === "http:" ? [] : pinnedCertificates(ca, hostname);
   return await new Promise((resolve, reject) => {
     const sent = request({
       method: call.method,
@@ -30,7 +33,7 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
         ...(body === null ? {} : { "content-length": body.length }),
         connection: "close",
       },
-      rejectUnauthorized: call.insecure !== true,
+      rejectUnauthorized: call.insecure !== true && pinned.length === 0,
       ...(ca === undefined ? {} : { ca }),
       ...(identity === undefined ? {} : { cert: identity.cert, key: identity.key }),
     }, (answer) => {
@@ -53,7 +56,13 @@ export async function callHttps(call: HttpsCall): Promise<Response> {
     if (call.headers.some(([, value]) => /[^\0-\x7f]/.test(value))) {
       sent.once("socket", (socket) => void Reflect.set(socket, "_writev", null));
     }
-    sent.end(body ?? undefined);
+    if (pinned.length === 0) return void sent.end(body ?? undefined);
+    // Nothing is sent, not even the head, before the server is known.
+    sent.once("socket", (socket: TLSSocket) =>
+      socket.once("secureConnect", () => {
+        if (isTrusted(socket, pinned)) sent.end(body ?? undefined);
+        else sent.destroy(new Error(`cannot verify the server's certificate: ${socket.authorizationError}`));
+      }));
   });
 }
 

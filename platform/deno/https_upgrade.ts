@@ -2,6 +2,7 @@ import { connect as connectTcp } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { type HttpsUpgrade, NetworkError, type UpgradeAnswer } from "../mod.ts";
 import { encodeHead } from "./http_head.ts";
+import { isTrusted, pinnedCertificates } from "./pinned_certificates.ts";
 import { type FlowControl, takeFlowControl } from "./tls_server.ts";
 import { askForUpgrade } from "./upgrade_client.ts";
 import { TlsBytes } from "./upgraded.ts";
@@ -42,6 +43,7 @@ export function openTls(
   const { signal, ca, identity } = call;
   const hostname = url.hostname.replace(/^\[|\]$/g, "");
   const port = url.port === "" ? 443 : Number(url.port);
+  const pinned = call.insecure === true ? [] : pinnedCertificates(ca, hostname);
   return new Promise((resolve, reject) => {
     const tcp = connectTcp({ host: call.via?.hostname ?? hostname, port: call.via?.port ?? port });
     let begun: { socket: TLSSocket; flow: FlowControl } | null = null;
@@ -63,7 +65,7 @@ export function openTls(
         host: hostname, // what the certificate must show; not where it connects
         ALPNProtocols: [alpn],
         ...(/^[\d.]+$|:/.test(hostname) ? {} : { servername: hostname }),
-        rejectUnauthorized: call.insecure !== true,
+        rejectUnauthorized: call.insecure !== true && pinned.length === 0,
         ...(ca === undefined ? {} : { ca }),
         ...(identity === undefined ? {} : { cert: identity.cert, key: identity.key }),
       });
@@ -76,6 +78,9 @@ export function openTls(
       });
       socket.once("close", onEarlyClose);
       socket.once("secureConnect", () => {
+        if (pinned.length > 0 && !isTrusted(socket, pinned)) {
+          return fail(socket.authorizationError);
+        }
         socket.off("close", onEarlyClose);
         signal.removeEventListener("abort", onAbort);
         resolve({ socket, flow });
