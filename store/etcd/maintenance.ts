@@ -1,7 +1,7 @@
 import type { GrpcMethod } from "../../platform/grpc/mod.ts";
 import type { Alarm, AlarmKind } from "../types.ts";
 import { etcdError } from "./errors.ts";
-import { numberOf } from "./ids.ts";
+import { hexOf, numberOf } from "./ids.ts";
 import { announcedStorageVersion, announcedVersion } from "./limits.ts";
 import { alarmAction, alarmType, type Input } from "./messages.ts";
 import { type Facade, unary } from "./service.ts";
@@ -65,8 +65,10 @@ export function maintenanceService({ store, own, headers }: Facade): [path: stri
           };
         }
         const kind = kindOf(alarm);
-        const memberId = await nameOf(memberID);
-        if (kind === null || memberId === undefined) return { header: headers.at() };
+        if (kind === null) return { header: headers.at() };
+        // As etcd, for any number: clients send 0 by default, and an alarm outlives its member.
+        const raised = (await store.alarm({ action: "list" })).find((each) => numberOf(each.memberId) === memberID);
+        const memberId = raised?.memberId ?? await nameOf(memberID) ?? hexOf(memberID);
         const verb = action === alarmAction.activate ? "activate" : "disarm";
         const changed = await store.alarm({ action: verb, memberId, kind });
         return { header: headers.at(), alarms: changed.map(alarmMessage) };
