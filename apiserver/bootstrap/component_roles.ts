@@ -6,6 +6,7 @@ import {
   eventRule,
   paths,
   read,
+  readWrite,
   rule,
 } from "./role_terms.ts";
 
@@ -28,6 +29,10 @@ export const componentRoles: readonly DefaultRole[] = [
   signer("kube-apiserver-client-kubelet", "kube-apiserver-client-kubelet"),
   signer("kubelet-serving", "kubelet-serving"),
   signer("legacy-unknown", "legacy-unknown"),
+  clusterRole("system:heapster", [
+    rule(read, "core", "events namespaces nodes pods"),
+    rule(read, "extensions", "deployments"),
+  ]),
   clusterRole("system:kube-aggregator", [rule(read, "core", "endpoints services")]),
   clusterRole("system:kube-controller-manager", [
     eventRule,
@@ -46,7 +51,8 @@ export const componentRoles: readonly DefaultRole[] = [
   clusterRole("system:kube-scheduler", [
     eventRule,
     rule("create", "coordination.k8s.io", "leases"),
-    rule("get update", "coordination.k8s.io", "leases", ["kube-scheduler"]),
+    rule("get list update watch", "coordination.k8s.io", "leases", ["kube-scheduler"]),
+    rule(readWrite, "coordination.k8s.io", "leasecandidates"),
     rule(read, "core", "nodes"),
     rule("delete get list watch", "core", "pods"),
     rule("create", "core", "bindings pods/binding"),
@@ -64,7 +70,8 @@ export const componentRoles: readonly DefaultRole[] = [
     rule(read, "storage.k8s.io", "csistoragecapacities"),
     rule(read, "storage.k8s.io", "volumeattachments"),
     rule(read, "resource.k8s.io", "deviceclasses"),
-    rule("get list patch update watch", "resource.k8s.io", "resourceclaims"),
+    rule("create delete get list patch update watch", "resource.k8s.io", "resourceclaims"),
+    rule(read, "resource.k8s.io", "devicetaintrules"),
     rule("get list patch update watch", "resource.k8s.io", "resourceclaims/status"),
     rule("update", "core", "pods/finalizers"),
     rule(read, "resource.k8s.io", "resourceslices"),
@@ -97,6 +104,7 @@ export const componentRoles: readonly DefaultRole[] = [
     rule("create delete get patch update", "coordination.k8s.io", "leases"),
     rule("get", "storage.k8s.io", "volumeattachments"),
     rule("create", "core", "serviceaccounts/token"),
+    rule("get", "core", "serviceaccounts"),
     rule("get patch update", "core", "persistentvolumeclaims/status"),
     rule(read, "storage.k8s.io", "csidrivers"),
     rule("create delete get patch update", "storage.k8s.io", "csinodes"),

@@ -58,6 +58,12 @@ const rulesByController: Readonly<Record<string, DefaultRole["rules"]>> = {
     rule("get list update watch", "core", "pods"),
     eventRule,
   ],
+  "device-taint-eviction-controller": [
+    rule("delete get list watch", "core", "pods"),
+    rule("patch update", "core", "pods/status"),
+    rule("get list watch", "resource.k8s.io", "deviceclasses devicetaintrules resourceclaims resourceslices"),
+    eventRule,
+  ],
   "disruption-controller": [
     rule("get list watch", "apps extensions", "deployments"),
     rule("get list watch", "apps extensions", "replicasets"),

@@ -146,7 +146,7 @@ function bindingObject(binding: DefaultBinding): DefaultObject {
         const object = {
           metadata: newMetadata(binding, {}),
           roleRef: { apiGroup: rbacGroup, kind: role.kind, name: role.name },
-          subjects: binding.subjects.map(subjectObject),
+          ...(binding.subjects.length === 0 ? {} : { subjects: binding.subjects.map(subjectObject) }),
         };
         return object;
       }

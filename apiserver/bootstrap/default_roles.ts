@@ -37,6 +37,8 @@ function lockRole(component: string): DefaultRole {
     namespace: "kube-system",
     labels: {},
     rules: [
+      rule("watch", "core", "configmaps"),
+      rule("get update", "core", "configmaps", [component]),
       rule("create get list update watch", "coordination.k8s.io", "leases"),
       rule("create get list update watch", "coordination.k8s.io", "leasecandidates"),
     ],

@@ -1,4 +1,5 @@
-import { namespaces, serviceCidrs, services } from "../../api/resources.ts";
+import { configMaps, namespaces, serviceCidrs, services } from "../../api/resources.ts";
+import { dayOf } from "../../api/legacy_tokens.ts";
 import { ApiError } from "../../api/status.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { loopbackUser } from "../authn/user.ts";
@@ -17,7 +18,13 @@ export async function createBootstrapObjects(registry: Needs): Promise<void> {
     await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   }
   const range = { metadata: { name: "kubernetes" }, spec: { cidrs: [registry.cidr.text] } };
+  // The cleaner of unused token Secrets reads here since when their use is recorded (KEP-2799).
+  const tracking = {
+    metadata: { name: "kube-apiserver-legacy-service-account-token-tracking" },
+    data: { since: dayOf(registry.clock.now()) },
+  };
   await Promise.all([
+    createIfMissing(registry, configMaps, "kube-system", tracking),
     createIfMissing(registry, serviceCidrs, "", range),
     createIfMissing(registry, services, "default", kubernetesService(registry)),
   ]);

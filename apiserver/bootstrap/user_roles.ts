@@ -39,6 +39,7 @@ export const userRoles: readonly DefaultRole[] = [
     rule(write, "policy", "poddisruptionbudgets"),
     rule(write, "networking.k8s.io", "ingresses networkpolicies"),
     rule(readWrite, "coordination.k8s.io", "leases"),
+    rule(write, "resource.k8s.io", "resourceclaims resourceclaimtemplates"),
   ], "edit"),
   clusterRole("system:aggregate-to-view", [
     rule(
@@ -71,6 +72,7 @@ export const userRoles: readonly DefaultRole[] = [
     ),
     rule(read, "policy", "poddisruptionbudgets poddisruptionbudgets/status"),
     rule(read, "networking.k8s.io", "ingresses ingresses/status networkpolicies"),
+    rule(read, "resource.k8s.io", "resourceclaims resourceclaims/status resourceclaimtemplates"),
   ], "view"),
   clusterRole("system:basic-user", [
     rule("create", "authorization.k8s.io", "selfsubjectaccessreviews selfsubjectrulesreviews"),
@@ -85,5 +87,6 @@ export const userRoles: readonly DefaultRole[] = [
   clusterRole("system:public-info-viewer", [paths("get", "/healthz /livez /readyz /version /version/")]),
   clusterRole("system:monitoring", [
     paths("get", "/healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*"),
+    rule("get", "core", "nodes/metrics"),
   ]),
 ];
