@@ -3,6 +3,7 @@ import { badRequest } from "../api/status.ts";
 import { acceptKey, ServerWebSocket } from "../platform/websocket/mod.ts";
 import { offeredProtocols } from "./authn/websocket_token.ts";
 import type { Exchange } from "./exchange.ts";
+import { limits } from "./limits.ts";
 
 /** Each change of a watch is a text message; a log goes as it comes, in the form that the client agrees to. */
 export type Framing = "lines" | "bytes";
@@ -24,12 +25,17 @@ export function overWebSocket(exchange: Exchange, response: Response, framing: F
     void response.body?.cancel();
     throw badRequest(`requested protocols are not supported: client supports [${offered.join(" ")}]`);
   }
-  const answer = new Headers({ upgrade: "websocket", connection: "Upgrade" });
-  answer.set("sec-websocket-accept", acceptKey(headers.get("sec-websocket-key") ?? ""));
-  if (protocol !== undefined) answer.set("sec-websocket-protocol", protocol);
-  const { response: switched, connection } = upgradeBytes(answer);
+  const { response: switched, connection } = upgradeBytes(webSocketAnswer(headers, protocol));
   void pass(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");
   return switched;
+}
+
+/** The headers of the 101 that accepts a WebSocket. */
+export function webSocketAnswer(request: Headers, protocol: string | undefined): Headers {
+  const answer = new Headers({ upgrade: "websocket", connection: "Upgrade" });
+  answer.set("sec-websocket-accept", acceptKey(request.get("sec-websocket-key") ?? ""));
+  if (protocol !== undefined) answer.set("sec-websocket-protocol", protocol);
+  return answer;
 }
 
 async function pass(
@@ -48,7 +54,12 @@ async function pass(
   try {
     for (let part = await reader?.read(); part !== undefined && !part.done; part = await reader?.read()) {
       if (framing === "lines") { for (const line of lines.push(part.value)) await socket.send(line); }
-      else await socket.send(inBase64 ? part.value.toBase64() : part.value);
+      else {
+        for (let at = 0; at < part.value.length; at += limits.streamMessageBytes) {
+          const piece = part.value.subarray(at, at + limits.streamMessageBytes);
+          await socket.send(inBase64 ? piece.toBase64() : piece);
+        }
+      }
     }
   } catch {
     // The stream broke off; so does the connection.

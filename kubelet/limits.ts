@@ -25,8 +25,8 @@ export const maxSessions = 256;
 export const maxSessionBufferedBytes = 1024 * 1024;
 /** Bytes of stdin waiting for a process that does not read. */
 export const maxStdinBufferedBytes = 1024 * 1024;
-/** One read from an upgraded connection or a forwarded port. */
-export const streamReadBytes = 64 * 1024;
+/** One read from an upgraded connection or a forwarded port, and one message. Some clients hang up above 64 KiB. */
+export const streamReadBytes = 32 * 1024;
 /** How long a SPDY client may take to open the streams of its session; upstream's default. */
 export const streamCreationMs = 30_000;
 /** How long a SPDY client may take to hang up when its session has ended. */

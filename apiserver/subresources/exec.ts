@@ -8,8 +8,10 @@ import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { holdLongRunning } from "../long_running.ts";
-import { isTrue, type ResourceRequest } from "../request_info.ts";
-import { findContainer, kubeletClient } from "./kubelet.ts";
+import { isTrue } from "../query.ts";
+import type { ResourceRequest } from "../request_info.ts";
+import { findContainer, type Kubelet, kubeletClient } from "./kubelet.ts";
+import type { StreamType } from "./translate.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 
 /** What clients may choose from; 5 adds the frame that closes stdin. The frames are the same otherwise. */
@@ -25,15 +27,18 @@ export async function handleStream(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
+  const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
+  if (place.kubelet === null) throw badRequest(`pod ${request.name} does not have a host assigned`);
   const client = kubeletClient(deps);
   const bytes = canPassUpgrade(exchange, client);
   const protocol = bytes ? "" : agreeOnProtocol(exchange.request.headers);
-  const query = streamQuery(request);
-  const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
-  if (place.kubelet === null) throw badRequest(`pod ${request.name} does not have a host assigned`);
-  const parts = [request.subresource, request.namespace, request.name, place.container];
-  const path = `${place.kubelet}/${parts.map(encodeURIComponent).join("/")}?${query}`;
-  if (bytes) return await passUpgrade(registry, exchange, client, `https://${path}`);
+  const streams = streamsOf(request.query);
+  const parts = [request.subresource, request.namespace, request.name, place.container].map(encodeURIComponent);
+  const path = `${place.kubelet.address}/${parts.join("/")}?${streamQuery(request, streams, place.kubelet)}`;
+  if (bytes) {
+    const isV5 = offeredProtocols(exchange.request.headers).includes(protocols[0]);
+    return await passUpgrade(registry, exchange, client, `https://${path}`, isV5 ? { translate: streams } : {});
+  }
   const hold = holdLongRunning(registry);
   try {
     const backend = await dial(registry, deps, `wss://${path}`);
@@ -60,19 +65,28 @@ function agreeOnProtocol(headers: Headers): string {
   return chosen;
 }
 
-function streamQuery(request: ResourceRequest): URLSearchParams {
+/** A terminal has no stderr of its own, and a stream for its size. */
+function streamsOf(query: URLSearchParams): StreamType[] {
+  const asked = (["stdin", "stdout", "stderr"] as const).filter((name) => isTrue(query.get(name)));
+  const tty = isTrue(query.get("tty"));
+  const streams = asked.filter((name) => !tty || name !== "stderr");
+  if (streams.length === 0) throw badRequest("you must specify at least one of stdin, stdout, stderr");
+  return tty ? [...streams, "resize"] : streams;
+}
+
+const kubeletNames = { stdin: "input", stdout: "output", stderr: "error", resize: "tty" } as const;
+
+function streamQuery(request: ResourceRequest, streams: readonly StreamType[], kubelet: Kubelet): URLSearchParams {
   const query = new URLSearchParams();
   if (request.subresource === "exec") {
     const command = request.query.getAll("command");
     if (command.length === 0) throw badRequest("you must specify at least one command for the container");
     for (const part of command) query.append("command", part);
   }
-  const streams = ["stdin", "stdout", "stderr"].filter((name) => isTrue(request.query.get(name)));
-  if (streams.length === 0) throw badRequest("you must specify at least one of stdin, stdout, stderr");
-  const tty = isTrue(request.query.get("tty"));
-  if (tty && streams.includes("stderr")) throw badRequest("tty and stderr cannot both be true");
-  for (const name of streams) query.set(name, "true");
-  if (tty) query.set("tty", "true");
+  for (const name of streams) {
+    if (name !== "error") query.set(kubeletNames[name], "1");
+    if (kubelet.needsApiNames && name !== "resize") query.set(name, "true");
+  }
   return query;
 }
 

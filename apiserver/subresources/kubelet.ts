@@ -10,8 +10,18 @@ import { keyOf, readCurrent } from "../registry/write.ts";
 export interface ContainerPlace {
   readonly pod: KubeObject;
   readonly container: string;
-  /** `127.0.1.2:10250`; null: the pod is bound to no node yet. */
-  readonly kubelet: string | null;
+  /** Null: the pod is bound to no node yet. */
+  readonly kubelet: Kubelet | null;
+}
+
+export interface Kubelet {
+  /** `127.0.1.2:10250` */
+  readonly address: string;
+  /**
+   * It may be of the previous release, which reads the API's names for streams and ports and not a kubelet's. It is sent
+   * both, which others ignore.
+   */
+  readonly needsApiNames: boolean;
 }
 
 export interface KubeletDeps {
@@ -36,7 +46,7 @@ export async function findContainer(
   if (pod === null) throw notFound(pods, name);
   const container = chooseContainer(pod, name, asked);
   const node = text(dig(pod, "spec", "nodeName"));
-  return { pod, container, kubelet: node === "" ? null : await kubeletAddress(registry, node) };
+  return { pod, container, kubelet: node === "" ? null : await findKubelet(registry, node) };
 }
 
 function chooseContainer(pod: KubeObject, name: string, asked: string): string {
@@ -58,7 +68,7 @@ function names(pod: KubeObject, list: string): string[] {
 }
 
 /** @throws ApiError 404, 500 */
-export async function kubeletAddress(registry: Objects, node: string): Promise<string> {
+export async function findKubelet(registry: Objects, node: string): Promise<Kubelet> {
   const strategy = registry.strategy(nodes);
   const { object } = await readCurrent(registry, keyOf(strategy, "", node));
   if (object === null) throw notFound(nodes, node);
@@ -66,7 +76,10 @@ export async function kubeletAddress(registry: Objects, node: string): Promise<s
   const address = text(addresses.find((it) => it["type"] === "InternalIP")?.["address"]);
   const port = whole(dig(object, "status", "daemonEndpoints", "kubeletEndpoint", "Port"));
   if (address === "" || port === 0) throw noAddress(node);
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+  return {
+    address: address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`,
+    needsApiNames: dig(object, "status", "nodeInfo", "kubeletVersion") === "v1.36.0",
+  };
 }
 
 function noAddress(node: string): ApiError {

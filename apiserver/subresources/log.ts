@@ -1,11 +1,14 @@
-import { invalid as invalidField } from "../../api/field_errors.ts";
+import { type FieldError, forbidden, invalid as invalidField } from "../../api/field_errors.ts";
+import { quote } from "../../api/go_text.ts";
+import { parseTimeExact } from "../../api/time.ts";
 import { ApiError, badRequest, internal, invalid } from "../../api/status.ts";
 import type { ServerDeps } from "../config.ts";
 import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { holdLongRunning } from "../long_running.ts";
-import { isTrue, type ResourceRequest } from "../request_info.ts";
+import { integerParameter, isTrue } from "../query.ts";
+import type { ResourceRequest } from "../request_info.ts";
 import { findContainer, kubeletClient, kubeletFailure } from "./kubelet.ts";
 import { counted } from "./proxy.ts";
 
@@ -15,7 +18,7 @@ export async function handleLog(
   deps: ServerDeps,
   request: ResourceRequest,
 ): Promise<Response> {
-  const query = logQuery(request.query);
+  const query = logQuery(request);
   const place = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
   // Not bound to a node: there is nothing to read, and that is no error.
   if (place.kubelet === null) return new Response(null, { status: 204 });
@@ -27,7 +30,7 @@ export async function handleLog(
     () => abort.abort(new DOMException("the kubelet did not answer in time", "TimeoutError")),
   );
   try {
-    const answer = await kubeletClient(deps).fetch(`https://${place.kubelet}/${path}?${query}`, {
+    const answer = await kubeletClient(deps).fetch(`https://${place.kubelet.address}/${path}?${query}`, {
       redirect: "error",
       signal: abort.signal,
     });
@@ -47,22 +50,29 @@ const flags = ["follow", "previous", "timestamps"] as const;
 const numbers = ["sinceSeconds", "tailLines", "limitBytes"] as const;
 
 /** PodLogOptions, checked, as the kubelet takes them. */
-function logQuery(given: URLSearchParams): URLSearchParams {
+function logQuery({ query: given, name: pod }: ResourceRequest): URLSearchParams {
   const query = new URLSearchParams();
+  const problems: FieldError[] = [];
   for (const name of flags) if (isTrue(given.get(name))) query.set(name, "true");
   for (const name of numbers) {
-    const value = given.get(name);
-    if (value === null || value === "") continue;
-    if (!/^[+-]?\d{1,15}$/.test(value)) throw badRequest(`invalid ${name}: ${JSON.stringify(value)}`);
+    const value = given.get(name) === "" ? undefined : integerParameter(given, name);
+    if (value === undefined) continue;
     const least = name === "tailLines" ? 0 : 1;
-    if (Number(value) < least) {
-      const detail = `must be greater than ${least === 0 ? "or equal to 0" : "0"}`;
-      throw invalid({ group: "", kind: "PodLogOptions" }, "", [invalidField(name, Number(value), detail)]);
-    }
-    query.set(name, value);
+    const detail = `must be greater than ${least === 0 ? "or equal to 0" : "0"}`;
+    if (value < least) problems.push(invalidField(name, value, detail));
+    query.set(name, String(Math.min(value, Number.MAX_SAFE_INTEGER)));
   }
-  const sinceTime = given.get("sinceTime");
-  if (sinceTime !== null && sinceTime !== "") query.set("sinceTime", sinceTime);
+  const since = given.get("sinceTime") ?? "";
+  if (since !== "") {
+    if (parseTimeExact(since) === undefined) {
+      const layout = "2006-01-02T15:04:05Z07:00";
+      throw badRequest(`parsing time ${quote(since)} as "${layout}": cannot parse ${quote(since)} as "2006"`);
+    }
+    const detail = "at most one of `sinceTime` or `sinceSeconds` may be specified";
+    if (query.has("sinceSeconds")) problems.push(forbidden("[]", detail));
+    query.set("sinceTime", since);
+  }
+  if (problems.length > 0) throw invalid({ group: "", kind: "PodLogOptions" }, pod, problems);
   const stream = given.get("stream");
   if (stream !== null && stream !== "" && stream !== "All") query.set("stream", stream);
   return query;

@@ -38,7 +38,7 @@ export async function handleProxy(
   const prefix = exchange.url.pathname.slice(0, exchange.url.pathname.length - request.tail.length);
   const sent = requestHeaders(exchange, prefix);
   if (headers.has("upgrade") && canPassUpgrade(exchange, backend.client)) {
-    return await passUpgrade(registry, exchange, backend.client, url, sent);
+    return await passUpgrade(registry, exchange, backend.client, url, { more: sent });
   }
   const hold = holdLongRunning(registry);
   try {

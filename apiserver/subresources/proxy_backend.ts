@@ -8,7 +8,7 @@ import { isSimulated, type ServiceLookup } from "../service_address.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { kubeletAddress, kubeletClient } from "./kubelet.ts";
+import { findKubelet, kubeletClient } from "./kubelet.ts";
 
 /** Where a proxied request goes. */
 export interface Backend {
@@ -57,7 +57,7 @@ function unavailable(message: string): ApiError {
 }
 
 async function nodeBackend(registry: ServiceLookup, deps: ServerDeps, { name, port }: Target): Promise<Backend> {
-  const at = await kubeletAddress(registry, name);
+  const { address: at } = await findKubelet(registry, name);
   const base = port === "" ? `https://${at}` : `https://${at.replace(/:\d+$/, `:${numberOf(port)}`)}`;
   return { base, client: kubeletClient(deps) };
 }

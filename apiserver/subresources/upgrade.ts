@@ -1,11 +1,14 @@
 import { ApiError, internal } from "../../api/status.ts";
 import { type HttpClient, splice, type UpgradeAnswer } from "../../platform/mod.ts";
+import { ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { dropWebSocketToken } from "../authn/websocket_token.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import { holdLongRunning } from "../long_running.ts";
 import type { LongRunning } from "../long_running.ts";
+import { webSocketAnswer } from "../over_web_socket.ts";
 import { kubeletFailure } from "./kubelet.ts";
+import { type StreamType, translateStreams } from "./translate.ts";
 
 /** Whether this request's connection and this client can carry an upgrade's bytes through. */
 export function canPassUpgrade(exchange: Exchange, client: HttpClient): boolean {
@@ -16,6 +19,8 @@ const handshake = ["upgrade", "sec-websocket-key", "sec-websocket-version", "sec
 const forwarded = [...handshake, "x-stream-protocol-version"];
 const answered = ["upgrade", "connection", "sec-websocket-accept", "sec-websocket-protocol"];
 const returned = [...answered, "x-stream-protocol-version"];
+
+const spdyHandshake = { upgrade: "SPDY/3.1", "x-stream-protocol-version": "v4.channel.k8s.io" };
 
 function only(headers: Headers, names: readonly string[]): Headers {
   const picked = new Headers();
@@ -29,14 +34,16 @@ function only(headers: Headers, names: readonly string[]): Headers {
 /**
  * Joins the client's connection to a backend that is asked for the same upgrade: whatever they speak then, SPDY or a
  * WebSocket, is theirs. A backend that refuses is an error while the client can still be told.
- * @param more headers for the backend besides those of the handshake @throws ApiError
+ * @param options.more headers for the backend besides those of the handshake
+ * @param options.translate for a backend that refuses the client's WebSocket protocol: the streams to open by SPDY
+ * @throws ApiError
  */
 export async function passUpgrade(
   registry: LongRunning,
   exchange: Exchange,
   client: HttpClient,
   url: string,
-  more: Headers = new Headers(),
+  { more = new Headers(), translate }: { readonly more?: Headers; readonly translate?: readonly StreamType[] } = {},
 ): Promise<Response> {
   const { upgradeBytes } = exchange.context;
   if (upgradeBytes === undefined || client.upgrade === undefined) throw internal("this connection cannot be upgraded");
@@ -45,9 +52,17 @@ export async function passUpgrade(
   dropWebSocketToken(headers);
   const hold = holdLongRunning(registry);
   try {
-    const answer = await ask(registry, client, url, exchange.request.method, headers);
+    let answer = await ask(registry, client, url, exchange.request.method, headers);
+    // 403 is what Go's WebSocket server answers to sub-protocols that it does not know.
+    const streams = answer.status === 403 ? translate : undefined;
+    if (streams !== undefined) answer = await ask(registry, client, url, "POST", new Headers(spdyHandshake));
     if (answer.connection === null) {
       throw await kubeletFailure(new Response(answer.text, { status: Math.max(200, answer.status) }));
+    }
+    if (streams !== undefined) {
+      const { response, connection } = upgradeBytes(webSocketAnswer(exchange.request.headers, "v5.channel.k8s.io"));
+      void translateStreams(new ServerWebSocket(connection), answer.connection, streams).finally(hold.release);
+      return response;
     }
     const { response, connection } = upgradeBytes(only(answer.headers, returned));
     const options = { bufferBytes: limits.spliceBytes, until: "either" } as const;

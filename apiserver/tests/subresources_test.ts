@@ -222,7 +222,7 @@ Deno.test("exec joins the client's channel and the kubelet's, both ways, until o
   assert.equal(response.status, 299);
   assert.deepEqual(agreed, ["v5.channel.k8s.io"]);
   assert.deepEqual(dialled, [
-    "wss://127.0.1.7:10250/exec/default/p/c?command=sh&command=-c&command=ls&stdin=true&stdout=true v5.channel.k8s.io",
+    "wss://127.0.1.7:10250/exec/default/p/c?command=sh&command=-c&command=ls&input=1&output=1 v5.channel.k8s.io",
   ]);
   client.onMessage(new Uint8Array([0, 97]));
   kubelet.onMessage(new Uint8Array([1, 98]));

@@ -103,7 +103,9 @@ class Peer {
 
   /** Waits while the client reads too slowly. */
   async send(channel: number, bytes: Uint8Array): Promise<void> {
-    if (this.#open) await this.#link.send(concatBytes([Uint8Array.of(channel), bytes]));
+    for (let at = 0; at < bytes.length && this.#open; at += limits.streamReadBytes) {
+      await this.#link.send(concatBytes([Uint8Array.of(channel), bytes.subarray(at, at + limits.streamReadBytes)]));
+    }
   }
 
   async copy(channel: number, stream: ReadableStream<Uint8Array>, wanted: boolean): Promise<void> {

@@ -198,10 +198,11 @@ async function stream(
   if (running === undefined) return plain(404, `container not found ("${target.container}")`);
   if (sessions.open >= limits.maxSessions) return plain(429, "too many open logs and sessions");
   const { searchParams: query } = url;
+  // The second names are what an apiserver of the previous release sends.
   const options: StreamOptions = {
-    stdin: isTrue(query.get("stdin")),
-    stdout: isTrue(query.get("stdout")),
-    stderr: isTrue(query.get("stderr")),
+    stdin: isTrue(query.get("input") ?? query.get("stdin")),
+    stdout: isTrue(query.get("output") ?? query.get("stdout")),
+    stderr: isTrue(query.get("error") ?? query.get("stderr")),
     tty: isTrue(query.get("tty")),
   };
   const opened = openSession(request, context, options, deps.timers);

@@ -1,5 +1,7 @@
 import type { RequestContext, Timers } from "../../platform/mod.ts";
+import { bytesCarrier } from "../../platform/spdy/mod.ts";
 import { acceptKey, ServerWebSocket } from "../../platform/websocket/mod.ts";
+import { streamReadBytes } from "../limits.ts";
 import {
   forwardOverChannels,
   forwardOverSpdy,
@@ -8,9 +10,9 @@ import {
   portsOf,
   tunnelProtocol,
 } from "./port_forward.ts";
-import { bytesCarrier, openSpdyLink, remoteCommandProtocols, webSocketCarrier } from "./spdy_link.ts";
+import { openSpdyLink, remoteCommandProtocols, webSocketCarrier } from "./spdy_link.ts";
 import type { StreamOptions } from "./exec.ts";
-import { channelLink, channelProtocols, type StreamLink, webSocketLink } from "./stream_link.ts";
+import { channelLink, channelProtocols, channels, type StreamLink, webSocketLink } from "./stream_link.ts";
 
 /** A session's way to its client, and the answer that opens it; null: the client did not open its streams. */
 export interface Opened {
@@ -77,7 +79,12 @@ export function openSession(
     if (protocol === undefined) return noneIn(offered, known);
     if (upgradeBytes !== undefined) {
       const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol.name));
-      return { response, link: Promise.resolve(webSocketLink(new ServerWebSocket(connection), protocol)) };
+      const link = webSocketLink(new ServerWebSocket(connection), protocol);
+      // As upstream: an empty message on the lowest channel that is written says that the streams stand.
+      void link.send(
+        Uint8Array.of(options.stdout ? channels.stdout : options.stderr ? channels.stderr : channels.error),
+      );
+      return { response, link: Promise.resolve(link) };
     }
     if (protocol.base64 || protocol.textStatus) return noneIn(offered, known.slice(0, 2));
     const { response, channel } = context.upgradeWebSocket(request, protocol.name);
@@ -88,7 +95,7 @@ export function openSession(
     const protocol = offered.length === 0 ? "channel.k8s.io" : choose(offered, remoteCommandProtocols);
     if (protocol === undefined) return noneIn(offered, remoteCommandProtocols);
     const { response, connection } = upgradeBytes(spdyAnswer(protocol));
-    return { response, link: openSpdyLink(bytesCarrier(connection), protocol, options, timers) };
+    return { response, link: openSpdyLink(bytesCarrier(connection, streamReadBytes), protocol, options, timers) };
   }
   return { refusal: "an upgrade to a WebSocket or to SPDY/3.1 is needed" };
 }
@@ -110,7 +117,7 @@ export function openPortForward(
     const offered = listed(request, "x-stream-protocol-version");
     if (offered.length > 0 && !offered.includes(portForwardProtocol)) return noneIn(offered, [portForwardProtocol]);
     const { response, connection } = upgradeBytes(spdyAnswer(portForwardProtocol));
-    return { response, done: forwardOverSpdy(bytesCarrier(connection), target) };
+    return { response, done: forwardOverSpdy(bytesCarrier(connection, streamReadBytes), target) };
   }
   const offered = listed(request, "sec-websocket-protocol");
   const known = [tunnelProtocol, ...forwardChannels];
@@ -120,8 +127,10 @@ export function openPortForward(
     const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol));
     return { response, done: forwardOverSpdy(webSocketCarrier(new ServerWebSocket(connection)), target) };
   }
-  const ports = portsOf(new URL(request.url).searchParams.getAll("ports"));
-  if (ports === null) return { refusal: 'query parameter "ports" is required' };
+  const query = new URL(request.url).searchParams;
+  // `ports` is what an apiserver of the previous release sends.
+  const ports = portsOf(query.getAll(query.has("port") ? "port" : "ports"));
+  if (ports === null) return { refusal: 'query parameter "port" is required' };
   const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol));
   const base64 = protocol.includes("base64");
   return { response, done: forwardOverChannels(new ServerWebSocket(connection), ports, base64, target) };

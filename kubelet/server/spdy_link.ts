@@ -1,6 +1,6 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import type { ByteConnection, Timers } from "../../platform/mod.ts";
+import type { Timers } from "../../platform/mod.ts";
 import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
 import { opcodes, type ServerWebSocket } from "../../platform/websocket/mod.ts";
 import * as limits from "../limits.ts";
@@ -14,19 +14,6 @@ export const remoteCommandProtocols = [
   "v2.channel.k8s.io",
   "channel.k8s.io",
 ] as const;
-
-/** SPDY on a connection of its own. */
-export function bytesCarrier(connection: ByteConnection): SpdyCarrier {
-  const buffer = new Uint8Array(limits.streamReadBytes);
-  return {
-    async read() {
-      const count = await connection.read(buffer);
-      return count === null ? null : buffer.slice(0, count);
-    },
-    write: (bytes) => connection.write(bytes),
-    close: () => connection.close(),
-  };
-}
 
 /** SPDY in the binary messages of a WebSocket (KEP-4006). */
 export function webSocketCarrier(socket: ServerWebSocket): SpdyCarrier {

@@ -79,7 +79,7 @@ export function webSocketLink(socket: ServerWebSocket, protocol: ChannelProtocol
 
 /** A final Status as old clients read it; null where there is nothing to say. */
 export function withTextStatus(message: Uint8Array): Uint8Array | null {
-  if (message[0] !== channels.error) return message;
+  if (message[0] !== channels.error || message.length === 1) return message;
   const status = JSON.parse(fromUtf8(message.subarray(1))) as { status?: string; message?: string }; // our own
   if (status.status === "Success") return null;
   return concatBytes([Uint8Array.of(channels.error), utf8(status.message ?? "")]);

@@ -3,6 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { drainMs, lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
 import type { PeerIdentity, TlsIdentity } from "../mod.ts";
 import { type Identified, identifyBy } from "./authorities.ts";
+import { RequestSplitter } from "./request_splitter.ts";
 import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
 import { type Beginning, readBeginning } from "./upgraded.ts";
@@ -40,7 +41,7 @@ export interface FrontOptions {
   /** The plain server on 127.0.0.1, for HTTP/1.1. */
   readonly backPort: number;
   readonly time: Time;
-  /** Takes a connection whose first request asks to be upgraded; the front keeps none of it but its end. */
+  /** Takes a connection on which a request asks to be upgraded; the front keeps none of it but its end. */
   readonly onUpgrade: (socket: TLSSocket, flow: FlowControl, begun: Upgrading, caller: Caller) => void;
   /** Serves a connection on which HTTP/2 was agreed; the result takes no more requests when told so. */
   readonly serveHttp2: (socket: TLSSocket, caller: Caller) => { announceEnd(): void };
@@ -190,9 +191,14 @@ class TlsFront {
     const { socket, times } = client;
     back.setNoDelay(true);
     this.#behind.set(source, { caller: this.#callerBehind(socket), times });
+    let upgrading: Upgrading | null = null;
     back.once("close", () => {
       this.#behind.delete(source);
       this.#quarantine.set(source, performance.now());
+      if (upgrading !== null && !socket.destroyed) {
+        times.release();
+        return this.#options.onUpgrade(socket, client.flow, upgrading, this.#callerBehind(socket));
+      }
       // What the server said last is still on its way to the client; a client that does not read gets no longer.
       if (socket.destroyed) return;
       let deadline = setTimeout(() => socket.destroy(), slowReaderMs);
@@ -202,22 +208,47 @@ class TlsFront {
         if (!socket.destroyed) deadline = setTimeout(() => socket.destroy(), lingerMs);
       });
     });
-    if (begun.length > 0) back.write(begun);
-    pump(client, back);
+    // The back server closes its end in turn: by then all of its responses are on their way to the client.
+    pump(client, back, begun, (request) => {
+      upgrading = request;
+      back.end();
+    });
     back.on("data", () => times.sent());
-    back.pipe(socket);
+    back.on("end", () => void (upgrading === null && socket.end()));
+    back.pipe(socket, { end: false });
   }
 }
 
-/** As `socket.pipe(back)`, which would neither hold the client back nor always see it go: {@linkcode takeFlowControl}. */
-function pump({ socket, flow, times }: Client, back: Socket): void {
-  socket.on("data", (chunk: Uint8Array) => {
+/**
+ * As `socket.pipe(back)`, which would neither hold the client back nor always see it go: {@linkcode takeFlowControl}.
+ * @param onUpgrade gets a request that asks for one when those before it are answered; the socket is stopped then
+ */
+function pump(
+  { socket, flow, times }: Client,
+  back: Socket,
+  begun: Uint8Array,
+  onUpgrade: (request: Upgrading) => void,
+): void {
+  const splitter = new RequestSplitter();
+  const onDrain = () => flow.start();
+  const onEnd = () => void back.end();
+  function onData(chunk: Uint8Array): void {
     times.received();
-    if (!back.write(chunk)) flow.stop();
-  });
-  back.on("drain", () => flow.start());
-  socket.on("end", () => back.end());
+    take(chunk);
+  }
+  function take(chunk: Uint8Array): void {
+    const { forward, upgrade } = splitter.push(chunk);
+    if (forward.length > 0 && !back.write(forward)) flow.stop();
+    if (upgrade === null) return;
+    socket.off("data", onData).off("end", onEnd);
+    back.off("drain", onDrain);
+    flow.stop();
+    times.afterAnswers(splitter.requests, () => onUpgrade(upgrade));
+  }
+  socket.on("data", onData).on("end", onEnd);
+  back.on("drain", onDrain);
   flow.start();
+  take(begun);
 }
 
 export async function openFront(options: FrontOptions): Promise<Front> {

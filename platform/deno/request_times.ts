@@ -22,6 +22,8 @@ export class RequestTimes {
   #inHead = true;
   #since: number;
   #withHandler = 0;
+  #answered = 0;
+  #onAnswered = (): void => {};
 
   /** @param onLate the client has taken too long; called once at most, never after `release` */
   constructor(time: Time, onLate: () => void) {
@@ -53,6 +55,14 @@ export class RequestTimes {
   ended(): void {
     this.#withHandler--;
     this.#since = this.#time.clock.monotonic();
+    this.#answered++;
+    this.#onAnswered();
+  }
+
+  /** Calls `then` once the connection's first `count` requests have been answered. */
+  afterAnswers(count: number, then: () => void): void {
+    this.#onAnswered = () => void (this.#answered === count && then());
+    this.#onAnswered();
   }
 
   /** The connection has ended, or speaks something else from now on. */

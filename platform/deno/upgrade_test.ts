@@ -3,7 +3,7 @@ import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { ByteConnection, HttpClient, HttpHandler, UpgradeAnswer } from "../mod.ts";
 import { acceptKey, opcodes, ServerWebSocket } from "../websocket/mod.ts";
 import { asksForUpgrade, headLength, parseHead } from "./http_head.ts";
-import { createDenoPlatform, upgradeHttps } from "./mod.ts";
+import { callHttps, createDenoPlatform, upgradeHttps } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
 
 const { network } = createDenoPlatform({ component: "test", logLevel: "error" });
@@ -239,4 +239,52 @@ Deno.test("a head is read in one way only, and asks for an upgrade only where it
   assert.equal(head(get), null);
   assert.equal(head(`${get}Bad Name: x\r\n\r\n`), null);
   assert.equal(head(`${get} folded\r\n\r\n`), null);
+});
+
+Deno.test("a connection that has carried requests is upgraded once they are answered", async () => {
+  const authority = await createTestAuthority("test");
+  const listener = await network.http.serve({
+    address: "tcp:127.0.0.1:0",
+    tls: { ...await authority.issue("server"), clientCertificates: true },
+    handler: async (request, { upgradeBytes }) => {
+      if (upgradeBytes === undefined) return new Response(`got ${await request.text()}`);
+      const { response, connection } = upgradeBytes(new Headers({ upgrade: "x" }));
+      void connection.write(utf8("switched")).then(() => connection.close());
+      return response;
+    },
+  });
+  const port = Number(new URL(listener.url).port);
+  const conn = await Deno.connectTls({ hostname: "127.0.0.1", port, caCerts: [authority.ca] });
+  await conn.write(utf8("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\none"));
+  await conn.write(utf8("GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n"));
+  assert.match(await new Response(conn.readable).text(), /^HTTP\/1.1 200.*got oneHTTP\/1.1 101.*switched$/s);
+  await listener.close();
+});
+
+Deno.test("a server whose own certificate is in the bundle is trusted for its names, and no other server is", async () => {
+  const authority = await createTestAuthority("test");
+  const issue = () => authority.issue("server", { names: ["hook.test"] });
+  const [own, other] = [await issue(), await issue()];
+  const tls = { ...own, clientCertificates: false };
+  const listener = await network.http.serve({ address: "tcp:127.0.0.1:0", tls, handler: () => new Response("ok") });
+  const via = { hostname: "127.0.0.1", port: Number(new URL(listener.url).port) };
+  const call = (host: string, ca: string) =>
+    callHttps({
+      url: `https://${host}/`,
+      method: "GET",
+      headers: [],
+      body: null,
+      via,
+      ca,
+      signal: new AbortController().signal,
+    });
+  try {
+    for (const ca of [own.cert, `${other.cert}\n${authority.ca}`]) {
+      for (const host of ["hook.test", "127.0.0.1"]) assert.equal(await (await call(host, ca)).text(), "ok");
+    }
+    await assert.rejects(call("hook.test", other.cert));
+    for (const host of ["other.test", "server", "127.0.0.2"]) await assert.rejects(call(host, own.cert));
+  } finally {
+    await listener.close();
+  }
 });

@@ -1,3 +1,4 @@
+import type { ByteConnection } from "../mod.ts";
 import { controlFrame, dataFrame, flagFin, FrameReader, frameTypes, type RawFrame, SpdyError } from "./frames.ts";
 import { HeaderDecoder, HeaderEncoder, type SpdyHeaders } from "./header_block.ts";
 import { maxDataBytes, maxStreams, maxUnreadBytes } from "./limits.ts";
@@ -11,6 +12,19 @@ export interface SpdyCarrier {
   close(): void;
 }
 
+/** SPDY on a connection of its own. @param readBytes the most that is read at once */
+export function bytesCarrier(connection: ByteConnection, readBytes: number): SpdyCarrier {
+  const buffer = new Uint8Array(readBytes);
+  return {
+    async read() {
+      const count = await connection.read(buffer);
+      return count === null ? null : buffer.slice(0, count);
+    },
+    write: (bytes) => connection.write(bytes),
+    close: () => connection.close(),
+  };
+}
+
 const statusProtocolError = 1;
 const statusRefused = 3;
 const statusCancel = 5;
@@ -21,12 +35,15 @@ export class SpdyStream {
   readonly headers: SpdyHeaders;
   readonly #connection: SpdyConnection;
   readonly #chunks: Uint8Array[] = [];
+  readonly #isOwn: boolean;
   #ended = false;
   #reset = false;
   #writeEnded = false;
   #wake: () => void = () => {};
 
-  constructor(connection: SpdyConnection, id: number, headers: SpdyHeaders) {
+  /** @param isOwn this end opened it */
+  constructor(connection: SpdyConnection, id: number, headers: SpdyHeaders, isOwn = false) {
+    this.#isOwn = isOwn;
     this.#connection = connection;
     this.id = id;
     this.headers = headers;
@@ -79,7 +96,8 @@ export class SpdyStream {
   breakOff(): void {
     this.#reset = true;
     this.#ended = true;
-    for (const chunk of this.#chunks.splice(0)) this.#connection.consumed(chunk.length);
+    // Go's server resets its streams right behind a command's last output, which a client still has to read.
+    if (!this.#isOwn) { for (const chunk of this.#chunks.splice(0)) this.#connection.consumed(chunk.length); }
     this.#wake();
   }
 
@@ -115,7 +133,7 @@ export class SpdyConnection {
   async open(headers: SpdyHeaders): Promise<SpdyStream> {
     const id = this.#lastStream === 0 ? 1 : this.#lastStream + 2;
     this.#lastStream = id;
-    const stream = new SpdyStream(this, id, headers);
+    const stream = new SpdyStream(this, id, headers, true);
     this.#streams.set(id, stream);
     // No stream that it belongs to, no priority, no credential.
     const head = [id, 0, new Uint8Array(2)] as const;

@@ -1,6 +1,6 @@
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type ByteConnection, type HttpClient, NetworkError } from "../../../platform/mod.ts";
-import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../../platform/spdy/mod.ts";
+import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../../platform/spdy/mod.ts";
 import { streamReadBytes } from "../../limits.ts";
 import { type ExecOptions, type ExecSession, RuntimeError, type TerminalSize } from "../types.ts";
 import { maxStatusBytes } from "./limits.ts";
@@ -18,25 +18,13 @@ export async function openStreaming(http: HttpClient, url: string, protocol: str
   try {
     const { status, text, connection } = await http.upgrade(url, { method: "POST", headers });
     if (connection === null) throw new RuntimeError("failed", `The container runtime answered ${status}: ${text}`);
-    const spdy = new SpdyConnection(carrierOf(connection));
+    const spdy = new SpdyConnection(bytesCarrier(connection, streamReadBytes));
     void spdy.run();
     return spdy;
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
     throw new RuntimeError("failed", `The container runtime cannot be reached: ${error.message}`, { cause: error });
   }
-}
-
-function carrierOf(connection: ByteConnection): SpdyCarrier {
-  const buffer = new Uint8Array(streamReadBytes);
-  return {
-    async read() {
-      const count = await connection.read(buffer);
-      return count === null ? null : buffer.slice(0, count);
-    },
-    write: (bytes) => connection.write(bytes),
-    close: () => connection.close(),
-  };
 }
 
 export async function execSession(http: HttpClient, url: string, options: ExecOptions): Promise<ExecSession> {

@@ -36,7 +36,8 @@ const mapConfigs = [
 const filled = { data: { k: "v" }, metadata: { finalizers: ["a.b/c"], labels: { a: "b" } } };
 
 const container = { name: "c", image: "image:1", args: ["x"], env: [{ name: "A", value: "1" }] };
-const base = deployment("", { template: { metadata: { labels: { app: "a" } }, spec: { containers: [container] } } }).spec;
+const base =
+  deployment("", { template: { metadata: { labels: { app: "a" } }, spec: { containers: [container] } } }).spec;
 const inPod = (spec: object) => ({ template: { spec } });
 const inContainer = (fields: object) => inPod({ containers: [{ name: "c", ...fields }] });
 const specs = [
@@ -85,7 +86,12 @@ export const applies: readonly Case[] = [
       ["scale", { apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "other" } }],
     ].flatMap(([subresource, body]) =>
       ["false", "true"].map((force) =>
-        single("PATCH", `${apps}/deployments/${name}/${subresource}?dryRun=All&fieldManager=m&force=${force}`, body, patchTypes.apply)
+        single(
+          "PATCH",
+          `${apps}/deployments/${name}/${subresource}?dryRun=All&fieldManager=m&force=${force}`,
+          body,
+          patchTypes.apply,
+        )
       )
     )
   ),

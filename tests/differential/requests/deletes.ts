@@ -16,7 +16,9 @@ const queries = parameters({
 
 const options = [
   ...["Orphan", "Foreground", "", null, 1].map((propagationPolicy) => ({ propagationPolicy })),
-  ...[{ orphanDependents: true }, { orphanDependents: false, propagationPolicy: "Orphan" }, { gracePeriodSeconds: "1" }],
+  ...[{ orphanDependents: true }, { orphanDependents: false, propagationPolicy: "Orphan" }, {
+    gracePeriodSeconds: "1",
+  }],
   ...[{}, { uid: "" }, { uid: "other" }, { resourceVersion: "" }, { resourceVersion: "1" }]
     .map((preconditions) => ({ preconditions })),
   ...["v1", "meta.k8s.io/v1", "apps/v1", "other/v9"].map((apiVersion) => ({ apiVersion, kind: "DeleteOptions" })),
@@ -43,7 +45,14 @@ function twice(path: string, make: (name: string) => object, first: string, seco
 
 const targets = [`${core}/configmaps/a`, `${core}/configmaps/c`, `${core}/pods/bound`];
 const others = [
-  ...["secrets/a", "services/a", "pods/unbound", "serviceaccounts/default", "replicationcontrollers/a", "podtemplates/a"]
+  ...[
+    "secrets/a",
+    "services/a",
+    "pods/unbound",
+    "serviceaccounts/default",
+    "replicationcontrollers/a",
+    "podtemplates/a",
+  ]
     .map((it) => `${core}/${it}`),
   ...[`${apps}/deployments/a`, "/apis/batch/v1/namespaces/requests/jobs/a", core, "/api/v1/namespaces/default"],
   ...["/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical", `${core}/configmaps/absent`],
@@ -69,7 +78,12 @@ export const deletes: readonly Case[] = [
   ),
   ...graces.flatMap((first) =>
     graces.map((second) =>
-      twice(`${scratch}/pods`, (name) => pod(name, { nodeName: "n", terminationGracePeriodSeconds: 300 }), first, second)
+      twice(
+        `${scratch}/pods`,
+        (name) => pod(name, { nodeName: "n", terminationGracePeriodSeconds: 300 }),
+        first,
+        second,
+      )
     )
   ),
   ...policies.flatMap((first) =>
@@ -79,7 +93,13 @@ export const deletes: readonly Case[] = [
     ])
   ),
   ...["", "labelSelector=tier=db", "labelSelector=(", "fieldSelector=metadata.name=a", "fieldSelector=x=y", "limit=1"]
-    .concat("propagationPolicy=x", "uid=other&labelSelector=rank=1", "resourceVersionMatch=Exact", "watch=true", "continue=x")
+    .concat(
+      "propagationPolicy=x",
+      "uid=other&labelSelector=rank=1",
+      "resourceVersionMatch=Exact",
+      "watch=true",
+      "continue=x",
+    )
     .map((query) => single("DELETE", `${core}/configmaps?dryRun=All&${query}`)),
   ...comparable.map((info) => single("DELETE", `${pathOf(info, "requests")}?dryRun=All&labelSelector=requests-absent`)),
 ];

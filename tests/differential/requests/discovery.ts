@@ -16,7 +16,10 @@ export async function discovery(kubernetes: Server): Promise<Case[]> {
   const groups = builtIn.map((group) => text(dig(group, "name")));
   const versions = builtIn.flatMap((group) => items(dig(group, "versions")).map((it) => text(dig(it, "groupVersion"))));
   return [
-    only((it) => Object.keys(byKey(dig(it, "groups"), "name")).filter((name) => groups.includes(name)), single("GET", "/apis")),
+    only(
+      (it) => Object.keys(byKey(dig(it, "groups"), "name")).filter((name) => groups.includes(name)),
+      single("GET", "/apis"),
+    ),
     only((it) => ({ ...record(it), serverAddressByClientCIDRs: null }), single("GET", "/api")),
     only((it) => Object.keys(record(it)).sort(), single("GET", "/version")),
     ...groups.map((group) => single("GET", `/apis/${group}`)),
@@ -26,10 +29,16 @@ export async function discovery(kubernetes: Server): Promise<Case[]> {
     ...["", ...groups].map((group) => {
       const entry = (list: unknown) => {
         const found = record(byKey(dig(list, "items"), "metadata", "name")[group]);
-        const all = items(found["versions"]).map((it) => ({ ...record(it), resources: byKey(dig(it, "resources"), "resource") }));
+        const all = items(found["versions"]).map((it) => ({
+          ...record(it),
+          resources: byKey(dig(it, "resources"), "resource"),
+        }));
         return { ...found, versions: all };
       };
-      return named(`aggregated "${group}"`, only(entry, single("GET", group === "" ? "/api" : "/apis", undefined, aggregated)));
+      return named(
+        `aggregated "${group}"`,
+        only(entry, single("GET", group === "" ? "/api" : "/apis", undefined, aggregated)),
+      );
     }),
   ];
 }

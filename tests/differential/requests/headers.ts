@@ -36,11 +36,22 @@ export const headers: readonly Case[] = [
   single("GET", `${apps}/daemonsets`, undefined, { accept: as("PartialObjectMetadataList") }),
   ...["", `${json}; charset=utf-8`, "APPLICATION/JSON", yaml, protobuf, "text/plain", "text/yaml", "application/cbor"]
     .flatMap((type) =>
-      [created, "metadata:\n  name: new\n"].map((body) => single("POST", `${maps}?dryRun=All`, body, { "content-type": type }))
+      [created, "metadata:\n  name: new\n"].map((body) =>
+        single("POST", `${maps}?dryRun=All`, body, { "content-type": type })
+      )
     ),
   ...["", "tool/1.0 (linux)", "a b", "/x"].map((agent) =>
     single("POST", `${maps}?dryRun=All`, { ...created, data: { a: "b" } }, { "user-agent": agent })
   ),
-  ...[`${maps}/a`, maps, core, `${maps}/a/unknown`, `${core}/unknown`, "/api/v1/nodes", "/apis/unknown/v1/things", "/unknown"]
+  ...[
+    `${maps}/a`,
+    maps,
+    core,
+    `${maps}/a/unknown`,
+    `${core}/unknown`,
+    "/api/v1/nodes",
+    "/apis/unknown/v1/things",
+    "/unknown",
+  ]
     .map((path) => single("GET", path, undefined, { "impersonate-user": "nobody" })),
 ];

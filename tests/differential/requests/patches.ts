@@ -58,7 +58,12 @@ export const patches: readonly Case[] = [
   ...operations.map((operation) => single("PATCH", map, [operation], patchTypes.json)),
   single("PATCH", map, Array(10_001).fill({ op: "test", path: "/data/k", value: "v" }), patchTypes.json),
   ...["Warn", "Strict"].map((mode) =>
-    single("PATCH", `${map}&fieldValidation=${mode}`, `[{"op":"add","path":"/x","value":1,"value":2,"y":1}]`, patchTypes.json)
+    single(
+      "PATCH",
+      `${map}&fieldValidation=${mode}`,
+      `[{"op":"add","path":"/x","value":1,"value":2,"y":1}]`,
+      patchTypes.json,
+    )
   ),
   ...merges.flatMap((body) => [single("PATCH", map, body), single("PATCH", map, body, patchTypes.strategic)]),
   ...podSpecs.map((spec) =>

@@ -21,7 +21,12 @@ const below = [
 export const paths: readonly Case[] = [
   ...below.map((path) => `${core}/${path}`),
   ...["/api", "/api/", "/api/v1", "/api/v1/", "/api/v2", "/api/v2/pods", "/api/v1/unknown", "/api/v1/configmaps"],
-  ...["/api/v1/configmaps/a", "/api/v1/namespaces//configmaps", "/api/v1/namespaces/a%25b/configmaps/a", "/api/v1/bindings"],
+  ...[
+    "/api/v1/configmaps/a",
+    "/api/v1/namespaces//configmaps",
+    "/api/v1/namespaces/a%25b/configmaps/a",
+    "/api/v1/bindings",
+  ],
   ...["/api/v1/componentstatuses/absent", "/api/v1/watch", "/api/v1/namespaces/", "/api/v1/namespaces//"],
   ...["/apis", "/apis/apps", "/apis/apps/", "/apis/apps/v1", "/apis/apps/v9", "/apis/apps/v9/deployments"],
   ...["/apis/apps/v1/unknown", `${apps}/deployments/absent/scale`, apps, "/apis/unknown", "/apis/unknown/v1"],

@@ -47,7 +47,9 @@ export const lists: readonly Case[] = [
   afterList("continue=$CONTINUE&labelSelector=tier=db"),
   ...parameters({ resourceVersion: versions, watch: ["true"], limit: ["x"], export: ["true"], labelSelector: ["("] })
     .flatMap((query) => ["a", "absent"].map((name) => single("GET", `${maps}/${name}?${query}`))),
-  ...[`${apps}/daemonsets`, `${core}/secrets`, "/api/v1/namespaces/requests-absent/pods"].map((it) => single("GET", it)),
+  ...[`${apps}/daemonsets`, `${core}/secrets`, "/api/v1/namespaces/requests-absent/pods"].map((it) =>
+    single("GET", it)
+  ),
 ];
 
 /** With the events as a list. */
@@ -99,5 +101,7 @@ export const watches: readonly Case[] = [
     .map((path) => single("GET", `/api/v1/watch/namespaces/requests/${path}${brief}`)),
   ...["application/json;stream=watch", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1", "text/plain"]
     .concat("application/json;as=Table;g=meta.k8s.io;v=v1")
-    .map((accept) => single("GET", `${maps}?watch=1&${brief}&resourceVersion=0&labelSelector=rank=1`, undefined, { accept })),
+    .map((accept) =>
+      single("GET", `${maps}?watch=1&${brief}&resourceVersion=0&labelSelector=rank=1`, undefined, { accept })
+    ),
 ].map(watch).concat(["", "on", "!on", "on=2"].map(changes));

@@ -1,4 +1,9 @@
-import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings, pathOf, resources } from "../../../api/resources.ts";
+import {
+  mutatingAdmissionPolicies,
+  mutatingAdmissionPolicyBindings,
+  pathOf,
+  resources,
+} from "../../../api/resources.ts";
 import { type Case, names, only, parameters, single } from "./case.ts";
 import { core } from "./fixtures.ts";
 
@@ -12,11 +17,48 @@ function select(path: string, query: string): Case {
 }
 
 const labelSelector = [
-  ...["", " ", "tier", "!tier", "tier=web", "tier==web", "tier!=web", "tier = web", "tier=", "example.com/x=", "tier!="],
+  ...[
+    "",
+    " ",
+    "tier",
+    "!tier",
+    "tier=web",
+    "tier==web",
+    "tier!=web",
+    "tier = web",
+    "tier=",
+    "example.com/x=",
+    "tier!=",
+  ],
   ...["tier in (web)", "tier in (web,db)", "tier notin (web)", "tier in ()", "tier in (,)", "tier in (web,)"],
   ...["tier in web", "tier in (web", "tier in (web db)", "tier IN (web)", "tier in", "in in (in)", "notin", "tier=in"],
-  ...["rank>1", "rank<2", "rank>x", "rank>", "rank>=1", "rank>-1", "tier>1", "tier,rank=2", "tier,", ",tier", "tier,,rank"],
-  ...["!", "!!tier", "!tier=web", "=web", "tier=web=db", "tier===web", "tier=a b", "(", ")", "tier=(web)", "-a", "a=-b"],
+  ...[
+    "rank>1",
+    "rank<2",
+    "rank>x",
+    "rank>",
+    "rank>=1",
+    "rank>-1",
+    "tier>1",
+    "tier,rank=2",
+    "tier,",
+    ",tier",
+    "tier,,rank",
+  ],
+  ...[
+    "!",
+    "!!tier",
+    "!tier=web",
+    "=web",
+    "tier=web=db",
+    "tier===web",
+    "tier=a b",
+    "(",
+    ")",
+    "tier=(web)",
+    "-a",
+    "a=-b",
+  ],
   ...["a/b/c", "/a", "A_B/c", "a=é", "a".repeat(64), `a=${"b".repeat(64)}`, "tier in (-a,b)", "tier=web,tier=db"],
 ];
 

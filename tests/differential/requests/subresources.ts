@@ -6,7 +6,12 @@ const dry = "?dryRun=All";
 const identities = [{}, { name: "other" }, { namespace: "other" }, { uid: "other" }, { resourceVersion: "1" }];
 const part = (...path: string[]) => (each: Case) => only((body) => dig(body, ...path), each);
 
-const scalable = [`${apps}/deployments`, `${apps}/replicasets`, `${apps}/statefulsets`, `${core}/replicationcontrollers`];
+const scalable = [
+  `${apps}/deployments`,
+  `${apps}/replicasets`,
+  `${apps}/statefulsets`,
+  `${core}/replicationcontrollers`,
+];
 const scales = scalable.flatMap((path) => [
   ...["a", "absent"].map((name) => single("GET", `${path}/${name}/scale`)),
   ...[{ replicas: 3 }, { replicas: 0 }, { replicas: -1 }, { replicas: "1" }, { unknown: 1 }].flatMap((spec) =>
@@ -18,7 +23,12 @@ const scales = scalable.flatMap((path) => [
       single(method, `${apps}/deployments/a/scale${dry}`, { metadata: { name: "a", ...change }, spec: { replicas: 1 } })
     )
   ),
-  single("PATCH", `${apps}/deployments/a/scale${dry}`, [{ op: "replace", path: "/spec/replicas", value: 4 }], patchTypes.json),
+  single(
+    "PATCH",
+    `${apps}/deployments/a/scale${dry}`,
+    [{ op: "replace", path: "/spec/replicas", value: 4 }],
+    patchTypes.json,
+  ),
   single("PATCH", `${apps}/deployments/a/scale${dry}&force=true`, {}),
 );
 
@@ -112,5 +122,14 @@ const streams = [
     .flatMap((path) => ["unbound", "bound", "absent"].map((name) => single("GET", `${core}/pods/${name}/${path}`))),
 ];
 
-export const subresources: readonly Case[] = [scales, bindings, evictions, tokens, approvals, podChanges, views, streams]
+export const subresources: readonly Case[] = [
+  scales,
+  bindings,
+  evictions,
+  tokens,
+  approvals,
+  podChanges,
+  views,
+  streams,
+]
   .flat();

@@ -38,7 +38,10 @@ const bodies = [
   ...["", " ", "{", "{}", "[]", "null", "1", `"a"`, "a: b", `{"metadata":{"name":"a"}} x`, `{"metadata":null}`],
   ...[{ kind: "Secret" }, { kind: "Unknown" }, { apiVersion: "v2" }, { apiVersion: "apps/v1" }, { apiVersion: "a/b/c" }]
     .concat([{ kind: "configmap" }]).map((type) => ({ ...head, ...type, metadata: { name: "a" } })),
-  ...[{ kind: 1 }, { data: [] }, { data: { a: 1 } }, { Data: {} }].map((rest) => ({ metadata: { name: "a" }, ...rest })),
+  ...[{ kind: 1 }, { data: [] }, { data: { a: 1 } }, { Data: {} }].map((rest) => ({
+    metadata: { name: "a" },
+    ...rest,
+  })),
 ];
 
 function afterCreate(method: string, change: object): Case {
@@ -63,9 +66,16 @@ export const writes: readonly Case[] = [
     single("PUT", `${leases}/absent?dryRun=All`, { metadata: { name: "absent", ...change } }),
     single("PATCH", `${maps}/a?dryRun=All`, { metadata: change }),
     single("PATCH", `${maps}/a?dryRun=All&fieldManager=m`, { ...head, metadata: change }, patchTypes.apply),
-    single("PATCH", `${maps}/new?dryRun=All&fieldManager=m`, { ...head, metadata: { name: "new", ...change } }, patchTypes.apply),
+    single(
+      "PATCH",
+      `${maps}/new?dryRun=All&fieldManager=m`,
+      { ...head, metadata: { name: "new", ...change } },
+      patchTypes.apply,
+    ),
   ]),
-  ...bodies.flatMap((body) => [single("POST", `${maps}?dryRun=All`, body), single("PUT", `${maps}/a?dryRun=All`, body)]),
+  ...bodies.flatMap((
+    body,
+  ) => [single("POST", `${maps}?dryRun=All`, body), single("PUT", `${maps}/a?dryRun=All`, body)]),
   ...["PUT", "PATCH"].map((method) => afterCreate(method, { uid: "$UID", resourceVersion: "$VERSION" })),
   ...["1", "0", "x"].map((resourceVersion) =>
     single("POST", `${scratch}/configmaps`, { metadata: { name: uniqueName(), resourceVersion } })

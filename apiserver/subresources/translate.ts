@@ -1,0 +1,51 @@
+import { concatBytes } from "../../base/bytes.ts";
+import type { ByteConnection } from "../../platform/mod.ts";
+import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
+import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
+import { limits } from "../limits.ts";
+
+/** By the number of their channel in a WebSocket. */
+const streamTypes = ["stdin", "stdout", "stderr", "error", "resize"] as const;
+const closeChannel = 255;
+
+export type StreamType = typeof streamTypes[number];
+
+/**
+ * Joins a WebSocket of v5.channel.k8s.io to a kubelet's SPDY streams of v4 (KEP-4006). A runtime without v5 cannot be
+ * told over a WebSocket that stdin has ended, which `kubectl cp` depends on.
+ * @param wanted besides the error stream
+ */
+export async function translateStreams(
+  client: ServerWebSocket,
+  connection: ByteConnection,
+  wanted: readonly StreamType[],
+): Promise<void> {
+  const kubelet = new SpdyConnection(bytesCarrier(connection, limits.streamMessageBytes));
+  void kubelet.run();
+  const streams = new Map<StreamType, SpdyStream>();
+  for (const type of ["error", ...wanted] as const) {
+    streams.set(type, await kubelet.open(new Map([["streamtype", type]])));
+  }
+  const send = (type: StreamType, data: Uint8Array) =>
+    client.send(concatBytes([Uint8Array.of(streamTypes.indexOf(type)), data]));
+  async function copy(type: StreamType): Promise<void> {
+    const stream = streams.get(type);
+    if (stream === undefined) return;
+    for (let data = await stream.read(); data !== null; data = await stream.read()) await send(type, data);
+  }
+  await send(wanted.find((type) => type === "stdout" || type === "stderr") ?? "error", new Uint8Array(0));
+  void copyInput(client, streams).finally(() => kubelet.close());
+  await Promise.all([copy("stdout"), copy("stderr"), copy("error")]);
+  await client.close();
+  kubelet.close();
+}
+
+async function copyInput(client: ServerWebSocket, streams: ReadonlyMap<StreamType, SpdyStream>): Promise<void> {
+  for (let message = await client.read(); message !== null; message = await client.read()) {
+    const [channel = -1, closed = -1] = message.data;
+    const type = streamTypes[channel === closeChannel ? closed : channel];
+    if (type !== "stdin" && type !== "resize") continue;
+    const stream = streams.get(type);
+    await (channel === closeChannel ? stream?.end() : stream?.write(message.data.subarray(1)));
+  }
+}
