@@ -17,27 +17,31 @@ const termsMax = 256;
 /** Reads `spec.nodeName=n1,status.phase!=Failed`. @throws SelectorError */
 export function parseFieldSelector(text: string): FieldSelector {
   const requirements: FieldRequirement[] = [];
-  for (const part of text.split(",").sort(compareStrings)) {
-    if (part === "") continue;
+  for (const part of (text.match(/(?:[^,\\]|\\[^]?)+/g) ?? []).sort(compareStrings)) {
     const requirement = parseTerm(part);
     if (requirement === undefined) {
       throw new SelectorError(`invalid selector: '${text}'; can't understand '${part}'`);
     }
-    requirements.push(requirement);
+    if (requirement.field !== "" || requirement.value !== "") requirements.push(requirement);
     if (requirements.length > termsMax) throw new SelectorError("too many field selector terms");
   }
   return requirements;
 }
 
 function parseTerm(part: string): FieldRequirement | undefined {
-  for (const symbol of ["!=", "==", "="]) {
-    const pieces = part.split(symbol);
-    const [field, value] = pieces;
-    if (pieces.length === 2 && field !== undefined && value !== undefined) {
-      return { field, operator: symbol === "!=" ? "!=" : "=", value };
-    }
-  }
-  return undefined;
+  const found = /!=|==|=/.exec(part);
+  if (found === null) return undefined;
+  const value = unescaped(part.slice(found.index + found[0].length));
+  return { field: part.slice(0, found.index), operator: found[0] === "!=" ? "!=" : "=", value };
+}
+
+/** In a value `\`, `,` and `=` stand behind a backslash. */
+function unescaped(value: string): string {
+  return value.replace(/\\[^]?|=/g, (found) => {
+    if (/^\\[\\,=]/.test(found)) return found.slice(1);
+    const why = found === "=" ? "unescaped character in value: 61" : `invalid escape sequence: ${found}`;
+    throw new SelectorError(`invalid field selector: ${why}`);
+  });
 }
 
 /** @param read gives a field's text, "" when it is not set */
@@ -54,5 +58,7 @@ export function requiredValue(selector: FieldSelector, field: string): string | 
 }
 
 export function formatFieldSelector(selector: FieldSelector): string {
-  return selector.map(({ field, operator, value }) => `${field}${operator}${value}`).join(",");
+  return selector.map(({ field, operator, value }) => `${field}${operator}${value.replace(/[\\,=]/g, "\\$&")}`).join(
+    ",",
+  );
 }

@@ -83,3 +83,11 @@ export function compareStrings(a: string, b: string): number {
   }
   return a.length - b.length;
 }
+
+/** As Go's `%v` prints decoded JSON. */
+export function goValue(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(goValue).join(" ")}]`;
+  if (typeof value !== "object" || value === null) return value === null ? "<nil>" : String(value);
+  const fields = Object.entries(value).sort(([a], [b]) => compareStrings(a, b));
+  return `map[${fields.map(([name, field]) => `${name}:${goValue(field)}`).join(" ")}]`;
+}

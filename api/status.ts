@@ -207,6 +207,13 @@ export function methodNotAllowed(of: GroupResource, action: string): ApiError {
   return new ApiError(failure("MethodNotAllowed", message, detailsOf(of.group, of.resource, "")));
 }
 
+/** 405 for a path that does not take the method. */
+export function methodNotServed(): ApiError {
+  return new ApiError(
+    failure("MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
+  );
+}
+
 /** 406. @param accepted the media types that could be answered */
 export function notAcceptable(accepted: readonly string[]): ApiError {
   const message = `only the following media types are accepted: ${accepted.join(", ")}`;

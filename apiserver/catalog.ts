@@ -2,6 +2,7 @@ import { type ResourceInfo, withReviews } from "../api/resources.ts";
 import type { RemoteVersion } from "./aggregation/remote.ts";
 import type { Json } from "../api/json_value.ts";
 import type { Strategy } from "./registry/strategy.ts";
+import { bindings, componentStatuses } from "./unstored_resources.ts";
 
 /** A resource that came while the server ran, with what the built-in tables say of the others. */
 export interface DynamicResource {
@@ -25,7 +26,7 @@ export function resourceName(group: string, version: string, resource: string): 
 export class Catalog {
   /** What is stored of the built-in resources. */
   readonly stored: readonly ResourceInfo[];
-  /** The same, and the questions that are answered. */
+  /** The same, and those that are answered without storage. */
   readonly builtin: readonly ResourceInfo[];
   readonly #builtinByName: ReadonlyMap<string, ResourceInfo>;
   readonly #builtinVersions: ReadonlySet<string>;
@@ -41,7 +42,7 @@ export class Catalog {
 
   constructor(stored: readonly ResourceInfo[]) {
     this.stored = stored;
-    this.builtin = this.#all = withReviews(stored);
+    this.builtin = this.#all = [...withReviews(stored), bindings, componentStatuses];
     this.#builtinByName = new Map(this.builtin.map((it) => [resourceName(it.group, it.version, it.resource), it]));
     this.#builtinVersions = new Set(this.builtin.map((info) => `${info.group}/${info.version}`));
   }

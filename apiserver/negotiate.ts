@@ -8,7 +8,7 @@ export interface MediaClause {
   readonly q: number;
 }
 
-/** Clauses in order of preference: q first, then as written. */
+/** Clauses in order of preference: q first, then what is no wildcard, then as written. */
 export function parseAccept(header: string): MediaClause[] {
   const clauses: MediaClause[] = [];
   for (const part of header.split(",").slice(0, 32)) {
@@ -23,9 +23,9 @@ export function parseAccept(header: string): MediaClause[] {
       if (name === "q") q = Number(value);
       else parameters.set(name, value);
     }
-    if (type.trim() !== "" && !(q <= 0)) clauses.push({ type: type.trim().toLowerCase(), parameters, q });
+    if (type.trim() !== "") clauses.push({ type: type.trim().toLowerCase(), parameters, q });
   }
-  return clauses.sort((a, b) => b.q - a.q);
+  return clauses.sort((a, b) => b.q - a.q || Number(a.type.endsWith("*")) - Number(b.type.endsWith("*")));
 }
 
 export type Encoding = "json" | "yaml" | "msgpack" | "protobuf";
@@ -37,6 +37,8 @@ export interface Negotiated {
   readonly shape: Shape;
   /** `v1` or `v1beta1` of meta.k8s.io, for tables and partial objects. */
   readonly metaVersion: string;
+  /** For partial objects: a list of them was asked for. */
+  readonly asList?: boolean;
   readonly contentType: string;
   readonly pretty: boolean;
   /** Objects are wanted without their managedFields (KEP-5958). */
@@ -64,7 +66,7 @@ export function negotiate(
   request: { watch: boolean; shapes: boolean; pretty: boolean; protobuf?: boolean },
 ): Negotiated | null {
   for (const clause of clausesOf(accept ?? "")) {
-    const encoding = encodings[clause.type];
+    const encoding = Object.hasOwn(encodings, clause.type) ? encodings[clause.type] : undefined;
     if (encoding === undefined || (request.watch && encoding === "yaml")) continue;
     if (encoding === "protobuf" && request.protobuf === false) continue;
     const shape = shapeOf(clause);
@@ -76,6 +78,11 @@ export function negotiate(
     return { encoding, ...shape, contentType: contentType(encoding, request.watch), pretty: request.pretty, unmanaged };
   }
   return null;
+}
+
+/** Whether any clause names a type that is served, whatever its parameters. Upstream's router refuses what does not. */
+export function namesServedType(accept: string | null): boolean {
+  return clausesOf(accept ?? "").some(({ type }) => type !== "application/*" && Object.hasOwn(encodings, type));
 }
 
 /** A cluster's clients have a handful of headers between them. */
@@ -90,14 +97,17 @@ function clausesOf(accept: string): readonly MediaClause[] {
   return clauses;
 }
 
-function shapeOf(clause: MediaClause): Pick<Negotiated, "shape" | "metaVersion"> | null {
+function shapeOf(clause: MediaClause): Pick<Negotiated, "shape" | "metaVersion" | "asList"> | null {
   const as = clause.parameters.get("as");
-  if (as === undefined) return { shape: "object", metaVersion: "" };
+  if (clause.parameters.has("sv")) return null;
+  if (as === undefined && !clause.parameters.has("g") && !clause.parameters.has("v")) {
+    return { shape: "object", metaVersion: "" };
+  }
   const version = clause.parameters.get("v") ?? "";
   if (clause.parameters.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) return null;
   if (as === "Table") return { shape: "table", metaVersion: version };
   if (as === "PartialObjectMetadata" || as === "PartialObjectMetadataList") {
-    return { shape: "partial", metaVersion: version };
+    return { shape: "partial", metaVersion: version, asList: as.endsWith("List") };
   }
   return null;
 }

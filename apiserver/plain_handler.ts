@@ -1,6 +1,6 @@
 import { kubernetesVersion } from "../api/version.ts";
 import { type Clock, metricsContentType } from "../platform/mod.ts";
-import { methodNotAllowed, notAcceptable } from "../api/status.ts";
+import { methodNotServed, notAcceptable, pathNotFound } from "../api/status.ts";
 import {
   aggregated,
   apiGroup,
@@ -16,6 +16,8 @@ import type { Json } from "../api/json_value.ts";
 import type { Exchange } from "./exchange.ts";
 import { type MediaClause, parseAccept } from "./negotiate.ts";
 import { type Bytes, pageNotFound, respondBytes, respondJson, textBytes } from "./respond.ts";
+import { encodeYaml } from "../api/codec/mod.ts";
+import { agree } from "./resource_handler.ts";
 import { handleHealth, type HealthChecks } from "./health.ts";
 
 export interface PlainDeps {
@@ -31,11 +33,14 @@ export interface PlainDeps {
 /** Everything that is not an object: discovery, schemas, version, health, metrics. */
 export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
   const { request, url } = exchange;
-  if (request.method !== "GET" && request.method !== "HEAD") {
-    throw methodNotAllowed({ group: "", resource: "" }, request.method.toLowerCase());
-  }
   const path = url.pathname.length > 1 ? url.pathname.replace(/\/$/, "") : url.pathname;
   const parts = path.split("/").slice(1);
+  // Upstream's other handlers do not look at the method.
+  const isRouted = parts[0] === "api" || path === "/version" || (parts[0] === "apis" && parts.length === 3);
+  if (isRouted && request.method !== "GET") {
+    const [group = "", version = "v1"] = parts[0] === "apis" ? parts.slice(1) : ["", parts[1]];
+    if (deps.catalog.hasLocal(group, version)) throw methodNotServed();
+  }
   switch (parts[0]) {
     case "api":
       return handleApi(deps, exchange, parts);
@@ -56,6 +61,13 @@ export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
     case "/metrics":
       return respondBytes(200, metricsContentType, textBytes(deps.metrics()));
   }
+  return pageNotFound();
+}
+
+/** @throws ApiError 404 below a built-in group, where upstream's router answers with a Status */
+export function unknownPath(catalog: Catalog, path: string): Response {
+  const [, root, group] = path.split("/");
+  if (root === "api" || (group !== "" && catalog.builtin.some((info) => info.group === group))) throw pathNotFound();
   return pageNotFound();
 }
 
@@ -82,7 +94,7 @@ function handleApi(deps: PlainDeps, exchange: Exchange, parts: readonly string[]
     );
   }
   const resources = parts.length === 2 ? apiResourceList(deps.catalog, "", parts[1] as string) : null;
-  return resources === null ? pageNotFound() : tagged(exchange, resources, "application/json");
+  return resources === null ? unknownPath(deps.catalog, exchange.url.pathname) : negotiated(exchange, resources);
 }
 
 function handleApis(deps: PlainDeps, exchange: Exchange, parts: readonly string[]): Response {
@@ -92,11 +104,11 @@ function handleApis(deps: PlainDeps, exchange: Exchange, parts: readonly string[
       return discovery(deps, exchange, false, apiGroupList(served));
     case 2: {
       const group = apiGroup(served, parts[1] as string);
-      return group === null ? pageNotFound() : tagged(exchange, group, "application/json");
+      return group === null ? pageNotFound() : negotiated(exchange, group);
     }
     case 3: {
       const resources = apiResourceList(served, parts[1] as string, parts[2] as string);
-      return resources === null ? pageNotFound() : tagged(exchange, resources, "application/json");
+      return resources === null ? unknownPath(served, exchange.url.pathname) : negotiated(exchange, resources);
     }
     default:
       return pageNotFound();
@@ -137,6 +149,13 @@ function aggregatedVersion({ type, parameters }: MediaClause): "v2" | "v2beta1" 
   if (parameters.get("as") !== "APIGroupDiscoveryList") return null;
   const version = parameters.get("v");
   return version === "v2" || version === "v2beta1" ? version : null;
+}
+
+/** As JSON, or as YAML for who prefers that. */
+function negotiated(exchange: Exchange, document: Json): Response {
+  const { encoding } = agree(exchange, { shapes: false });
+  if (encoding === "yaml") return taggedBytes(exchange, textBytes(encodeYaml(document)), "application/yaml");
+  return tagged(exchange, document, "application/json");
 }
 
 /** With an ETag, and 304 where the client has that version. */

@@ -1,5 +1,7 @@
-import { isReview, type ResourceInfo } from "../api/resources.ts";
+import type { ResourceInfo } from "../api/resources.ts";
 import type { Catalog } from "./catalog.ts";
+import { isTrue } from "./query.ts";
+import { componentStatuses, isCreateOnly } from "./unstored_resources.ts";
 
 export type ResourceVerb =
   | "get"
@@ -58,6 +60,8 @@ export interface UnservedRequest {
   readonly path: string;
   readonly query: URLSearchParams;
   readonly problem: "notFound" | "methodNotAllowed" | "badPath";
+  /** What the path would mean. Who may not ask for that does not learn whether it is served. */
+  readonly target?: Omit<RemoteRequest, "kind" | "method" | "path" | "query">;
 }
 
 export type RequestInfo = ResourceRequest | RemoteRequest | PlainRequest | UnservedRequest;
@@ -82,25 +86,36 @@ export function requestInfo(method: string, url: URL, catalog: Pick<Catalog, "fi
   const [group, version, rest] = parts[0] === "api"
     ? ["", parts[1] ?? "", parts.slice(2)]
     : [parts[1] ?? "", parts[2] ?? "", parts.slice(3)];
-  if (rest.at(-1) === "") rest.pop();
+  while (rest.at(-1) === "") rest.pop();
+  const unserved = (problem: UnservedRequest["problem"]): UnservedRequest => (
+    {
+      kind: "unserved",
+      problem,
+      ...common,
+      target: { group, version, ...remoteTarget(method, url.searchParams, rest) },
+    }
+  );
+  if (parts.some((part) => part.includes("/"))) return unserved("notFound");
   // The older spelling of `?watch=true`.
   const watched = method === "GET" && rest[0] === "watch" ? resourceOf(catalog, group, version, rest.slice(1)) : null;
-  if (watched?.subresource === "") return { kind: "resource", ...common, ...watched, verb: "watch", tail };
+  if (watched?.subresource === "" && !isCreateOnly(watched.info)) {
+    return { kind: "resource", ...common, ...watched, verb: "watch", tail };
+  }
   const target = resourceOf(catalog, group, version, rest);
   if (target === null) {
     if (parts[0] === "apis" && (catalog.remote(group, version) !== undefined || whyPath.test(url.pathname))) {
       return { kind: "remote", ...common, group, version, ...remoteTarget(method, url.searchParams, rest) };
     }
-    return { kind: "unserved", problem: "notFound", ...common };
+    return unserved("notFound");
   }
   const verb = verbOf(method, url.searchParams, target);
-  if (verb === null) return { kind: "unserved", problem: "methodNotAllowed", ...common };
+  if (verb === null) return unserved("methodNotAllowed");
   return { kind: "resource", ...common, ...target, verb, tail };
 }
 
 type Target = Pick<ResourceRequest, "info" | "namespace" | "name" | "subresource">;
 
-/** Decoded path segments; null when one could be read in two ways (traversal, NUL, an encoded slash). */
+/** Decoded path segments; null when one could be read in two ways (traversal, NUL). */
 function decode(raw: readonly string[]): string[] | null {
   const parts: string[] = [];
   for (const segment of raw) {
@@ -110,7 +125,7 @@ function decode(raw: readonly string[]): string[] | null {
     } catch {
       return null;
     }
-    if (text === "." || text === ".." || text.includes("/") || text.includes("\0") || text.includes("\\")) return null;
+    if (text === "." || text === ".." || text.includes("\0")) return null;
     parts.push(text);
   }
   return parts;
@@ -135,6 +150,7 @@ function resourceOf(
   if (!info.namespaced && namespace !== "") return null;
   const name = parts[1] ?? "";
   const subresource = parts[2] ?? "";
+  if (name !== "" && isCreateOnly(info)) return null;
   // A namespaced object is only reached through its namespace.
   if (info.namespaced && name !== "" && namespace === "") return null;
   if (subresource !== "" && !info.subresources.includes(subresource)) return null;
@@ -190,14 +206,15 @@ const subresourceMethods: Readonly<Record<string, readonly string[]>> = {
 function verbOf(method: string, query: URLSearchParams, target: Target): ResourceVerb | null {
   if (target.subresource !== "" && !subresourceMethods[target.subresource]?.includes(method)) return null;
   const collection = target.name === "";
-  if (isReview(target.info) && (method !== "POST" || !collection)) return null;
+  if (isCreateOnly(target.info) && method !== "POST") return null;
+  if (target.info === componentStatuses && method !== "GET") return null;
   switch (method) {
-    case "OPTIONS": // of a proxy, which is all that takes it
+    case "OPTIONS":
+    case "HEAD":
       return target.subresource === "proxy" ? "get" : null;
     case "GET":
-    case "HEAD":
-      if (isTrue(query.get("watch")) && target.subresource === "") return "watch";
-      return collection ? "list" : "get";
+      if (!collection) return "get";
+      return isTrue(query.get("watch")) ? "watch" : "list";
     case "POST":
       if (target.subresource !== "") return "create";
       return collection && (!target.info.namespaced || target.namespace !== "") ? "create" : null;
@@ -213,9 +230,4 @@ function verbOf(method: string, query: URLSearchParams, target: Target): Resourc
     default:
       return null;
   }
-}
-
-/** Go's strconv.ParseBool, with "present but empty" as true, as upstream reads boolean query parameters. */
-export function isTrue(text: string | null): boolean {
-  return text !== null && ["", "1", "t", "T", "true", "TRUE", "True"].includes(text);
 }

@@ -1,25 +1,27 @@
 import type { FieldValidation } from "../api/codec/mod.ts";
-import { notSupported } from "../api/field_errors.ts";
+import { parseFieldSelector, requiredValue } from "../api/fields.ts";
+import { quote } from "../api/go_text.ts";
 import type { KubeObject } from "../api/meta.ts";
-import { apiVersionOf, listKindOf } from "../api/resources.ts";
-import { badRequest, invalid, notAcceptable, notFound } from "../api/status.ts";
+import { ApiError, badRequest, failure, notAcceptable, notFound } from "../api/status.ts";
 import type { Exchange } from "./exchange.ts";
-import { acceptedTypes, negotiate, type Negotiated } from "./negotiate.ts";
+import { acceptedTypes, namesServedType, negotiate, type Negotiated } from "./negotiate.ts";
 import type { Applying, Reading, WriteContext } from "./registry/context.ts";
 import type { LongRunning } from "./long_running.ts";
 import type { ServerConfig } from "./config.ts";
 import type { WatchPacers } from "./watchcache/pacer.ts";
-import { fieldManagerOf, isApply, patchOptions } from "./field_manager.ts";
+import { checkTimeout, isTrue } from "./query.ts";
+import { isApply, writeOptions } from "./write_options.ts";
 import { apply } from "./registry/apply.ts";
 import { create } from "./registry/create.ts";
-import { deleteOptions, isDryRun } from "./registry/delete_options.ts";
+import { deleteOptions } from "./registry/delete_options.ts";
 import { remove, removeCollection } from "./registry/delete.ts";
 import { cacheAt, list } from "./registry/list.ts";
 import { checkRevision, listOptions } from "./registry/list_options.ts";
 import { hasProtobuf } from "./protobuf/types.ts";
-import { type OutputOptions, respondList, respondObject, respondValue, watchFormat } from "./registry/output.ts";
-import { patch } from "./registry/patch.ts";
-import { selectionOf } from "./registry/selection.ts";
+import { type OutputOptions, respondList, respondObject, watchFormat } from "./registry/output.ts";
+import { patch, patchTypeOf } from "./registry/patch.ts";
+import { impossibleName } from "./registry/preconditions.ts";
+import { parsing, selectionOf } from "./registry/selection.ts";
 import type { Strategy } from "./registry/strategy.ts";
 import { update } from "./registry/update.ts";
 import { startWatch } from "./registry/watch.ts";
@@ -28,7 +30,6 @@ import type { ResourceRequest } from "./request_info.ts";
 import { overWebSocket } from "./over_web_socket.ts";
 import { respondStatus } from "./respond.ts";
 import { holdLongRunning } from "./long_running.ts";
-import type { IncludeObject } from "./table/table.ts";
 import { convertedBytes } from "./watchcache/cached.ts";
 import { convertedAll } from "./watchcache/conversion.ts";
 import { preferredGatherMs } from "./watchcache/pacer.ts";
@@ -46,6 +47,10 @@ export async function handleResource(
 ): Promise<Response> {
   const strategy = registry.strategy(request.info);
   if (strategy.warning !== undefined) exchange.warnings.push(strategy.warning);
+  checkTimeout(request.query);
+  // A PUT first compares the name with its object's.
+  const refusal = request.verb === "update" ? null : impossibleName(request.name);
+  if (refusal !== null) throw refusal;
   switch (request.verb) {
     case "get":
       return await handleGet(registry, exchange, request, strategy);
@@ -68,44 +73,56 @@ export async function handleResource(
 
 /** What the Accept header leads to. @throws ApiError 406 */
 export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: boolean } = {}): Negotiated {
-  const pretty = exchange.url.searchParams.get("pretty");
-  const agreed = negotiate(exchange.request.headers.get("accept"), {
+  const { info } = exchange;
+  const accept = exchange.request.headers.get("accept");
+  const isBuiltIn = info.kind !== "resource" || hasProtobuf(info.info);
+  if (isBuiltIn && !namesServedType(accept)) {
+    const streams = info.kind === "resource" && (info.verb === "list" || info.verb === "watch") ? streamTypes : [];
+    const message = `406: Not Acceptable\n\nAvailable representations: ${[...acceptedTypes, ...streams].join(", ")}`;
+    throw new ApiError(failure("NotAcceptable", message, {}));
+  }
+  const agreed = negotiate(accept, {
     watch: options.watch ?? false,
     shapes: options.shapes ?? true,
-    pretty: pretty !== null && pretty !== "0" && pretty !== "false",
-    protobuf: exchange.info.kind !== "resource" || hasProtobuf(exchange.info.info),
+    pretty: isTrue(exchange.url.searchParams.get("pretty")),
+    protobuf: isBuiltIn,
   });
   if (agreed === null) throw notAcceptable(acceptedTypes);
   return agreed;
 }
 
-function output(
-  registry: ResourceNeeds,
-  exchange: Exchange,
+const streamTypes = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
+
+/** How the response of a resource request is written. @throws ApiError 400, 406 */
+export function output(
+  { clock }: Pick<Applying, "clock">,
+  { info, url, request }: Exchange,
   negotiated: Negotiated,
-  { printer }: Strategy,
+  { printer, info: resource }: Pick<Strategy, "printer" | "info">,
 ): OutputOptions {
-  const include = exchange.url.searchParams.get("includeObject") ?? "";
-  if (include !== "" && include !== "None" && include !== "Metadata" && include !== "Object") {
-    throw badRequest(`unrecognized includeObject value: ${JSON.stringify(include)}`);
+  const include = negotiated.shape === "table" && url.searchParams.get("includeObject") || "Metadata";
+  if (include !== "None" && include !== "Metadata" && include !== "Object") {
+    const why = `includeObject: Invalid value: ${quote(include)}: must be 'Metadata', 'Object', 'None', or empty`;
+    throw badRequest(`Unable to convert to Table as requested: ${why}`);
   }
-  return {
-    negotiated,
-    include: include === "" ? "Metadata" : include as IncludeObject,
-    printer,
-    clock: registry.clock,
-  };
+  const verb = info.kind === "resource" ? info.verb : "get";
+  const isList = verb === "list" || verb === "deletecollection";
+  if (negotiated.shape === "partial" && verb !== "watch" && negotiated.asList !== isList) {
+    const type = `*${resource.group.split(".")[0] || "core"}.${resource.kind}`;
+    const message = isList
+      ? `you requested PartialObjectMetadata, but the requested object is a list (${type}List)`
+      : `you requested PartialObjectMetadataList, but the requested object is not a list (${type})`;
+    throw new ApiError(failure("NotAcceptable", message));
+  }
+  // Sauropod's components of the previous release read the kind of an item; upstream says it of custom resources only.
+  const typedItems = isList && (!hasProtobuf(resource) || /^sauropod-/.test(request.headers.get("user-agent") ?? ""));
+  return { negotiated, include, printer, clock, typedItems };
 }
 
 /** dryRun and who asks. @throws ApiError 422 */
 export function writeContext(exchange: Exchange): WriteContext {
-  return {
-    user: exchange.user,
-    dryRun: isDryRun(exchange.url.searchParams.getAll("dryRun")),
-    warnings: exchange.warnings,
-    manager: fieldManagerOf(exchange),
-    ...annotating(exchange),
-  };
+  const { dryRun, manager } = writeOptions(exchange);
+  return { user: exchange.user, dryRun, warnings: exchange.warnings, manager, ...annotating(exchange) };
 }
 
 /** Where admission leaves notes for the audit log; where two leave one under the same key, both are kept. */
@@ -123,11 +140,7 @@ function annotating({ audit }: Exchange): Pick<WriteContext, "annotate"> {
 
 /** @throws ApiError 422 */
 export function fieldValidation(exchange: Exchange): FieldValidation {
-  const value = exchange.url.searchParams.get("fieldValidation") ?? "";
-  if (value === "") return "Warn";
-  if (value === "Ignore" || value === "Warn" || value === "Strict") return value;
-  const problem = notSupported("fieldValidation", value, ["Ignore", "Strict", "Warn"]);
-  throw invalid({ group: "meta.k8s.io", kind: "CreateOptions" }, "", [problem]);
+  return writeOptions(exchange).fieldValidation;
 }
 
 /** The request's body as an object of the type that the path names. */
@@ -141,6 +154,9 @@ function decodeBody(exchange: Exchange, { codec }: Strategy): KubeObject {
 async function handleGet(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
   const negotiated = agree(exchange);
   const { info, cache } = strategy;
+  if (isTrue(request.query.get("export"))) {
+    throw badRequest("the export parameter, deprecated since v1.14, is no longer supported");
+  }
   const version = request.query.get("resourceVersion") ?? "";
   if (version !== "") {
     // Any revision of at least that one will do: the cache's.
@@ -201,7 +217,10 @@ function watchQuery(request: ResourceRequest): URLSearchParams {
   if (request.name === "") return request.query;
   const query = new URLSearchParams(request.query);
   const given = query.get("fieldSelector") ?? "";
-  query.set("fieldSelector", `metadata.name=${request.name}${given === "" ? "" : `,${given}`}`);
+  if (given === "") query.set("fieldSelector", `metadata.name=${request.name.replace(/[\\,=]/g, "\\$&")}`);
+  else if (requiredValue(parsing(() => parseFieldSelector(given)), "metadata.name") !== request.name) {
+    throw badRequest("fieldSelector metadata.name doesn't match requested name");
+  }
   return query;
 }
 
@@ -229,12 +248,13 @@ async function handleUpdate(registry: ResourceNeeds, exchange: Exchange, request
 }
 
 async function handlePatch(registry: ResourceNeeds, exchange: Exchange, request: ResourceRequest, strategy: Strategy) {
+  const contentType = exchange.request.headers.get("content-type") ?? "";
+  patchTypeOf(contentType, request.info.type);
   const negotiated = agree(exchange);
   const context = writeContext(exchange);
   const target = { strategy, namespace: namespaceOf(request), name: request.name, subresource: request.subresource };
-  const contentType = exchange.request.headers.get("content-type") ?? "";
-  const { force } = patchOptions(exchange, contentType);
-  const common = { body: exchange.body, fieldValidation: fieldValidation(exchange), warnings: exchange.warnings };
+  const { force, fieldValidation } = writeOptions(exchange);
+  const common = { body: exchange.body, fieldValidation, warnings: exchange.warnings };
   const written = isApply(contentType)
     ? await apply(registry, context, target, { ...common, force })
     : await patch(registry, context, target, { ...common, contentType });
@@ -258,20 +278,15 @@ async function handleDeleteCollection(
   request: ResourceRequest,
   strategy: Strategy,
 ) {
-  const negotiated = agree(exchange, { shapes: false });
+  const negotiated = agree(exchange);
   const contentType = exchange.request.headers.get("content-type") ?? "";
   const options = deleteOptions(exchange.body, contentType, request.query);
   const { user, warnings } = exchange;
   const context = { user, dryRun: options.dryRun, warnings, ...annotating(exchange) };
-  const { revision, objects } = await removeCollection(registry, context, strategy, {
+  const page = await removeCollection(registry, context, strategy, {
     namespace: namespaceOf(request),
     selection: selectionOf(strategy.cache.resource, request.query),
     listOptions: listOptions(request.query, false),
   }, options);
-  return respondValue(200, {
-    kind: listKindOf(request.info),
-    apiVersion: apiVersionOf(request.info),
-    metadata: { resourceVersion: String(revision) },
-    items: objects,
-  }, negotiated);
+  return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
 }

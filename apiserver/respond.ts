@@ -59,7 +59,7 @@ const statusType = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
  * our insides. @param accept the request's Accept header
  */
 export function respondError(error: unknown, accept: string | null = null): Response {
-  const encoding = negotiate(accept, { watch: false, shapes: true, pretty: false })?.encoding;
+  const encoding = negotiate(accept, { watch: false, shapes: false, pretty: false })?.encoding;
   return respondStatus(error instanceof ApiError ? error.status : internalStatus, encoding);
 }
 

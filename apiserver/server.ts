@@ -2,7 +2,7 @@ import { isReview } from "../api/resources.ts";
 import { kinds } from "../api/kinds/mod.ts";
 import { batchPath } from "../api/batch.ts";
 import { kubernetesVersion } from "../api/version.ts";
-import { badRequest, methodNotAllowed } from "../api/status.ts";
+import { badRequest, methodNotServed } from "../api/status.ts";
 import type { RequestContext } from "../platform/mod.ts";
 import { FlowSchemaStatus } from "./flowcontrol/status.ts";
 import { PolicyStatus } from "./admission/policies/status.ts";
@@ -32,6 +32,7 @@ import { nameInstance } from "./chain/instance.ts";
 import { addAuditId } from "./chain/request_id.ts";
 import { handleBatch } from "./batch.ts";
 import { Catalog } from "./catalog.ts";
+import { handleComponentStatuses } from "./component_statuses.ts";
 import type { ServerConfig, ServerDeps } from "./config.ts";
 import { Definitions } from "./crd/definitions.ts";
 import { OpenApiDocuments } from "./discovery/openapi.ts";
@@ -41,13 +42,15 @@ import { prioritize } from "./flowcontrol/filter.ts";
 import { showGauges } from "./gauges.ts";
 import { IdleCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
-import { handlePlain, type PlainDeps } from "./plain_handler.ts";
+import { handlePlain, type PlainDeps, unknownPath } from "./plain_handler.ts";
 import { makeParts, type Parts, withEncryption } from "./parts.ts";
 import { strategiesOf } from "./strategies.ts";
 import { requestInfo, whyPath } from "./request_info.ts";
 import { handleResource } from "./resource_handler.ts";
 import { pageNotFound } from "./respond.ts";
 import { handleReview } from "./reviews/handle.ts";
+import { handleBinding } from "./subresources/binding.ts";
+import { bindings, componentStatuses } from "./unstored_resources.ts";
 import { handleSubresource, isViewOfObject } from "./subresources/handle.ts";
 import type { ResourceCache } from "./watchcache/resource_cache.ts";
 import { handleWhy } from "./why.ts";
@@ -265,11 +268,13 @@ function route(own: Parts, deps: ServerDeps, plain: PlainDeps): Handler {
         return handlePlain(plain, exchange);
       }
       case "unserved":
-        if (info.problem === "notFound") return pageNotFound();
+        if (info.problem === "notFound") return unknownPath(parts.catalog, info.path);
         if (info.problem === "badPath") throw badRequest("the path is not valid");
-        throw methodNotAllowed({ group: "", resource: "" }, info.method.toLowerCase());
+        throw methodNotServed();
       case "resource":
         if (isReview(info.info)) return await handleReview(parts, exchange, info);
+        if (info.info === bindings) return await handleBinding(parts, exchange, info);
+        if (info.info === componentStatuses) return handleComponentStatuses(parts, exchange, info);
         if (info.subresource === "" || isViewOfObject(info.subresource)) {
           return await handleResource(parts, exchange, info);
         }

@@ -114,7 +114,7 @@ export function createRestClient(transport: Transport, options: RestOptions): Re
       const list = await call("GET", pathOf(info, listOptions.namespace) + queryOf(listOptions, false)) as Partial<
         ObjectList<T>
       >;
-      return { items: list.items ?? [], metadata: list.metadata ?? {} };
+      return { items: (list.items ?? []).map((item) => typed(info, item)), metadata: list.metadata ?? {} };
     },
     async create<T extends KubeObject>(info: ResourceInfo, object: T): Promise<T> {
       return await call("POST", pathOf(info, object.metadata?.namespace), { body: typed(info, object) }) as T;

@@ -124,7 +124,7 @@ export function printedPaths(set: FieldSet): string[] {
   return found;
 }
 
-function printElement(key: string): string {
+export function printElement(key: string): string {
   const rest = key.slice(2);
   switch (key[0]) {
     case "f":

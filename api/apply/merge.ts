@@ -5,7 +5,8 @@ import { childType, isLeaf, itemKey, itemsByKey } from "./walk.ts";
 
 /** `config` over `live`: what it names wins, everything else stays. Neither is changed; parts may be shared. */
 export function mergeValues(live: unknown, config: unknown, type: ApplyType): unknown {
-  if (config === undefined || config === null) return live;
+  // A null replaces what is owned as a whole, and says nothing of what is owned by its parts.
+  if (config === undefined || (config === null && !isLeaf(type, live))) return live;
   if (live === undefined || live === null || isLeaf(type, config) || isLeaf(type, live)) return config;
   if (type.kind === "list") return mergeLists(live as readonly unknown[], config as readonly unknown[], type);
   const merged: Json = { ...(live as Json) };

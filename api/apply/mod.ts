@@ -13,3 +13,4 @@ export { type Applied, applyConfig, type ApplyOptions, ownable, trackNew, trackU
 export { atomicPaths, mergeValues } from "./merge.ts";
 export { compareValues, fieldSetOf } from "./walk.ts";
 export { difference, type FieldSet, isEmpty, printedPaths, union } from "./field_set.ts";
+export { configProblems, restoreEmpty } from "./config.ts";

@@ -107,8 +107,7 @@ export function applyConfig(
   return { kind: "applied", object, managers: [...handedOver(others, changes), owner()] };
 
   function owner(): FieldManager {
-    const unchanged = before !== undefined && isUnchanged(changes);
-    return { ...self, time: unchanged ? before.time : options.writer.time, fields: claimed };
+    return { ...self, time: isUnchanged(changes) ? before?.time : options.writer.time, fields: claimed };
   }
 }
 

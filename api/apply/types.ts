@@ -5,7 +5,8 @@ import { type FieldSchema, type FieldType, findSchema, schemaOf } from "../schem
  * have theirs from the schema tables; a custom resource's is made from its own schema.
  */
 export type ApplyType =
-  | { readonly kind: "scalar" }
+  /** @property of absent where there are several, as for a quantity */
+  | { readonly kind: "scalar"; readonly of?: "string" | "number" | "boolean" }
   /** No schema: maps by key, lists as a whole. */
   | { readonly kind: "untyped" }
   | {
@@ -90,6 +91,15 @@ function valueOf(type: FieldType): ApplyType {
       return { kind: "map", atomic: false, of: valueOf(type.of) };
     case "ref":
       return structOf(type.type, undefined);
+    case "string":
+    case "bytes":
+      return { kind: "scalar", of: "string" };
+    case "int32":
+    case "int64":
+    case "double":
+      return { kind: "scalar", of: "number" };
+    case "bool":
+      return { kind: "scalar", of: "boolean" };
     case "any":
       return untyped;
     default:

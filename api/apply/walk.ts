@@ -70,6 +70,8 @@ function claim(node: FieldSet, value: unknown, type: ApplyType): void {
     if (innerType !== undefined && inner !== null) claim(child, inner, innerType);
     const isField = type.kind === "struct" && innerType !== undefined;
     if (!isField || inner === null || (isRecord(inner) && Object.keys(inner).length === 0)) child.member = true;
+    // An empty keyed list claims nothing, nor does what holds only that.
+    if (!child.member && child.children.size === 0) node.children.delete(`f:${name}`);
   }
 }
 

@@ -69,18 +69,6 @@ export function parseRequest(body: Uint8Array, contentType: string, kind: string
   return parseBody(body, contentType, kind);
 }
 
-/** A body's plain value, without a schema (patches). @throws ApiError 400 */
-export function parsePatchBody(body: Uint8Array, yaml: boolean): unknown {
-  try {
-    return yaml ? parseYaml(fromUtf8(body)).value : parseJson(fromUtf8(body)).value;
-  } catch (error) {
-    if (error instanceof JsonSyntaxError || error instanceof YamlSyntaxError) {
-      throw badRequest(`error decoding patch: ${error.message}`);
-    }
-    throw error;
-  }
-}
-
 export function encode(value: unknown, mediaType: string): Uint8Array {
   switch (mediaType) {
     case mediaTypes.yaml:
@@ -104,9 +92,7 @@ function parseBody(body: Uint8Array, contentType: string, kind: string): Plain {
           strictErrors: parsed.duplicates.map((path) => `duplicate field ${quote(path)}`),
         };
       }
-      case mediaTypes.yaml:
-      case "application/x-yaml":
-      case "text/yaml": {
+      case mediaTypes.yaml: {
         const parsed = parseYaml(fromUtf8(body));
         const strictErrors = parsed.duplicates.length === 0
           ? []
@@ -146,7 +132,7 @@ function typed<T>(
   expect: GroupVersionKind | undefined,
   fieldValidation: FieldValidation,
 ): Decoded<T> {
-  const { value } = plain;
+  const value = plain.value ?? {};
   const given = headOf(value);
   if (expect !== undefined) checkHead(given, expect);
   let result: TypedObject;

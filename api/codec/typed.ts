@@ -241,7 +241,8 @@ function opaque(value: unknown, walk: Walk): unknown {
   return copy;
 }
 
-function kindOf(value: unknown): string {
+/** As encoding/json names it. */
+export function kindOf(value: unknown): string {
   if (Array.isArray(value)) return "array";
   switch (typeof value) {
     case "number":

@@ -71,8 +71,8 @@ export function parseYaml(text: string): ParsedYaml {
 
 function asGoReads({ value, source = "", type, tag }: Scalar): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
-  // `12e4567` fits no float, and is more likely a commit.
-  if (typeof value === "number" && !Number.isFinite(value) && /\d/.test(source)) return source;
+  // `12e4567` fits no float, and is more likely a commit; the library takes a lone `.` for a float too.
+  if (typeof value === "number" && !Number.isFinite(value) && !/inf|nan/i.test(source)) return source;
   return type === "PLAIN" && tag === undefined && /^0o[0-7]{1,17}$/.test(source) ? Number(source) : value;
 }
 

@@ -1,6 +1,6 @@
 /** JSON patch, RFC 6902. */
 import { jsonText, printPlain, quote } from "../go_text.ts";
-import { PatchError } from "./errors.ts";
+import { PatchError, undecodable } from "./errors.ts";
 import { patchLimits } from "./limits.ts";
 import { clone, equalJson, isRecord, setOwn } from "../json_value.ts";
 
@@ -9,11 +9,10 @@ type Operation =
   | { readonly op: "remove"; readonly path: string }
   | { readonly op: "move" | "copy"; readonly path: string; readonly from: string };
 
-/** Checks the form of a patch. @throws PatchError malformed or too-large */
+/** Checks the form of a patch. @throws PatchError */
 export function readJsonPatch(patch: unknown): readonly Operation[] {
-  if (!Array.isArray(patch)) {
-    throw new PatchError("malformed", "error decoding patch: a JSON patch must be an array of operations");
-  }
+  if (patch === null) return [];
+  if (!Array.isArray(patch)) throw undecodable(patch, "value of type []handlers.jsonPatchOp");
   if (patch.length > patchLimits.operationsMax) {
     throw new PatchError(
       "too-large",
@@ -24,9 +23,15 @@ export function readJsonPatch(patch: unknown): readonly Operation[] {
 }
 
 function readOperation(raw: unknown): Operation {
-  if (!isRecord(raw)) throw new PatchError("malformed", "error decoding patch: each operation must be an object");
+  if (raw === null) throw new PatchError("inapplicable", "an operation is null");
+  if (!isRecord(raw)) throw undecodable(raw, "value of type handlers.jsonPatchOp");
+  for (const name of ["op", "path", "from"]) {
+    if (typeof (raw[name] ?? "") !== "string") {
+      throw undecodable(raw[name], `struct field jsonPatchOp.${name} of type string`);
+    }
+  }
   const { op, path, from } = raw;
-  if (typeof path !== "string") throw new PatchError("malformed", "error decoding patch: operation is missing path");
+  if (typeof path !== "string") throw new PatchError("inapplicable", "operation is missing path");
   switch (op) {
     case "add":
     case "replace":
@@ -38,11 +43,11 @@ function readOperation(raw: unknown): Operation {
     case "move":
     case "copy":
       if (typeof from !== "string") {
-        throw new PatchError("malformed", `error decoding patch: ${op} operation is missing from`);
+        throw new PatchError("inapplicable", `${op} operation is missing from`);
       }
       return { op, path, from };
     default:
-      throw new PatchError("malformed", `Unexpected kind: ${printPlain(op)}`);
+      throw new PatchError("inapplicable", `Unexpected kind: ${printPlain(op)}`);
   }
 }
 
@@ -107,7 +112,7 @@ function position(list: readonly unknown[], token: string, inserts = false): num
   if (token === "-") return list.length;
   // Beyond RFC 6902, as upstream's library: -1 is the last.
   if (/^-[1-9][0-9]{0,8}$/.test(token)) return list.length + (inserts ? 1 : 0) + Number(token);
-  return /^(0|[1-9][0-9]{0,8})$/.test(token) ? Number(token) : -1;
+  return /^[0-9]{1,9}$/.test(token) ? Number(token) : -1;
 }
 
 function child(parent: unknown, token: string): { readonly value: unknown } | undefined {
@@ -155,7 +160,8 @@ function parentOf(root: unknown, path: string, op: string): { readonly parent: u
 }
 
 function put(root: unknown, path: string, value: unknown, op: "add" | "replace" | "copy" | "move"): unknown {
-  if (path === "") return value;
+  if (path === "" && op === "replace") return value;
+  if (path === "") throw missing(op, path);
   const { parent, last } = parentOf(root, path, op);
   if (Array.isArray(parent)) {
     const at = position(parent, last, op !== "replace");
@@ -170,7 +176,7 @@ function put(root: unknown, path: string, value: unknown, op: "add" | "replace" 
 }
 
 function remove(root: unknown, path: string, op: "remove" | "move"): unknown {
-  if (path === "") return null;
+  if (path === "") throw missing(op, path);
   const { parent, last } = parentOf(root, path, op);
   if (child(parent, last) === undefined) throw missing(op, path);
   if (Array.isArray(parent)) parent.splice(position(parent, last), 1);

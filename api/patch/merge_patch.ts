@@ -1,10 +1,11 @@
 /** JSON merge patch, RFC 7386. */
-import { PatchError } from "./errors.ts";
+import { PatchError, undecodable } from "./errors.ts";
 import { clone, equalJson, isRecord, type Json, setOwn } from "../json_value.ts";
 
 /** The document after the patch; neither argument is changed. @throws PatchError malformed when it is no object */
 export function applyMergePatch(document: unknown, patch: unknown): Json {
-  if (!isRecord(patch)) throw new PatchError("malformed", "error decoding patch: a merge patch must be an object");
+  if (patch === null) throw new PatchError("malformed", "Invalid JSON Patch");
+  if (!isRecord(patch)) throw undecodable(patch, "value of type map[string]interface {}");
   return merge(document, patch);
 }
 

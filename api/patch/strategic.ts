@@ -4,8 +4,9 @@
  * @see sig-api-machinery strategic-merge-patch.md
  */
 import { type FieldSchema, findSchema, type TypeSchema } from "../schema.ts";
-import { jsonText, printPlain } from "../go_text.ts";
-import { PatchError } from "./errors.ts";
+import { kindOf } from "../codec/typed.ts";
+import { goValue } from "../go_text.ts";
+import { PatchError, undecodable } from "./errors.ts";
 import { clone, equalJson, isRecord, type Json, setOwn } from "../json_value.ts";
 
 const patchKey = "$patch";
@@ -19,7 +20,8 @@ const orderPrefix = "$setElementOrder/";
  * @throws PatchError
  */
 export function applyStrategicMergePatch(document: unknown, patch: unknown, type: string): Json {
-  if (!isRecord(patch)) throw new PatchError("malformed", "error decoding patch: a strategic patch must be an object");
+  patch ??= {};
+  if (!isRecord(patch)) throw undecodable(patch, "value of type map[string]interface {}", "");
   const original = isRecord(document) ? clone(document) : {};
   return mergeMap(original, clone(patch), findSchema(type));
 }
@@ -54,7 +56,7 @@ function mergeMap(original: Json, patch: Json, schema: TypeSchema | undefined): 
       return patch;
     }
     if (directive === "delete") return {};
-    throw new PatchError("inapplicable", `unknown patch type found: ${printPlain(directive)}`);
+    throw unknownDirective(patch);
   }
   retainKeys(original, patch);
   setOrders(original, patch, schema);
@@ -65,7 +67,8 @@ function mergeMap(original: Json, patch: Json, schema: TypeSchema | undefined): 
 function mergeField(original: Json, key: string, value: unknown, schema: TypeSchema | undefined): void {
   if (key.startsWith(deletePrefix)) {
     const name = key.slice(deletePrefix.length);
-    if (!Array.isArray(value)) throw badPrimitiveList();
+    if (value === null) delete original[name];
+    if (!Array.isArray(value)) return;
     const list = Object.hasOwn(original, name) ? original[name] : undefined;
     if (Array.isArray(list)) original[name] = list.filter((item) => !value.some((gone) => equalJson(gone, item)));
     return;
@@ -85,8 +88,22 @@ function mergeField(original: Json, key: string, value: unknown, schema: TypeSch
   }
 }
 
-function badPrimitiveList(): PatchError {
-  return new PatchError("malformed", "invalid patch format of primitive list");
+function unmergeable(message: string): PatchError {
+  return new PatchError("unmergeable", message);
+}
+
+/** As Go's `%s` prints it. */
+function goString(value: unknown): string {
+  if (value === null) return "%!s(<nil>)";
+  return typeof value === "number" ? `%!s(int64=${value})` : goValue(value);
+}
+
+function unknownDirective(patch: Json): PatchError {
+  return unmergeable(`unknown patch type: ${goString(patch[patchKey])} in map: ${goValue(patch)}`);
+}
+
+function unexpected(type: string, value: unknown): PatchError {
+  return unmergeable(`expected a ${type}, but received a ${value === null ? goString(value) : kindOf(value)}`);
 }
 
 /** `$retainKeys: [a, b]`: whatever else the object has goes. */
@@ -106,11 +123,17 @@ function retainKeys(original: Json, patch: Json): void {
 /** `$setElementOrder/F: [...]`: merges F now, then puts its items into that order. */
 function setOrders(original: Json, patch: Json, schema: TypeSchema | undefined): void {
   for (const key of Object.keys(patch)) {
-    if (!key.startsWith(orderPrefix)) continue;
+    if (!key.startsWith("$setElementOrder")) continue;
     const order = patch[key];
     delete patch[key];
-    if (!Array.isArray(order)) throw new PatchError("malformed", "invalid patch format of setElementOrder list");
+    if (!Array.isArray(order)) throw unexpected("[]interface {}", order);
+    if (!key.startsWith(orderPrefix)) throw new PatchError("malformed", "invalid patch format of setElementOrder list");
     const name = key.slice(orderPrefix.length);
+    if (schema !== undefined && !schema.opaque && !schema.fields.has(name)) {
+      throw unmergeable(
+        `unable to find api field in struct ${schema.name.split(".").at(-1)} for the json field "${name}"`,
+      );
+    }
     const meta = metaOf(schema, name);
     const before = Object.hasOwn(original, name) ? original[name] : undefined;
     const change = Object.hasOwn(patch, name) ? patch[name] : undefined;
@@ -153,8 +176,8 @@ function checkOrder(change: readonly unknown[], order: readonly unknown[], merge
     while (at < order.length && !same(order[at], item, mergeKey)) at++;
     if (at === order.length) {
       throw new PatchError(
-        "inapplicable",
-        `The order in patch list:\n${jsonText(change)}\n doesn't match $setElementOrder list:\n${jsonText(order)}\n`,
+        "unmergeable",
+        `The order in patch list:\n${goValue(change)}\n doesn't match $setElementOrder list:\n${goValue(order)}\n`,
       );
     }
     at++;
@@ -162,11 +185,12 @@ function checkOrder(change: readonly unknown[], order: readonly unknown[], merge
 }
 
 function keyOf(item: unknown, mergeKey: string | undefined): unknown {
-  if (!isRecord(item) || mergeKey === undefined) return item;
+  if (mergeKey === undefined) return item;
+  if (!isRecord(item)) throw unexpected("map[string]interface {}", item);
   if (!Object.hasOwn(item, mergeKey)) {
     throw new PatchError(
-      "inapplicable",
-      `map: ${jsonText(item)} does not contain declared merge key: ${mergeKey}`,
+      "unmergeable",
+      `map: ${goValue(item)} does not contain declared merge key: ${mergeKey}`,
     );
   }
   return item[mergeKey];
@@ -183,20 +207,21 @@ function clean(list: readonly unknown[]): unknown[] {
 
 function mergeList(server: readonly unknown[], change: readonly unknown[], meta: Meta): unknown[] {
   if (change.length === 0) return [...server];
-  if (change.every((item) => !isRecord(item))) {
-    if (server.some(isRecord)) throw badPrimitiveList();
+  if (new Set([...server, ...change].map(kindOf)).size > 1) {
+    throw unmergeable(`list element types are not identical: ${goValue([server, change])}`);
+  }
+  if (!change.every(isRecord)) {
     const merged = unique([...server, ...change]);
     return ordered(merged, change, server, undefined);
   }
   const mergeKey = meta.mergeKey;
   if (mergeKey === undefined) {
-    throw new PatchError("inapplicable", "cannot merge lists without merge key for this type");
+    throw unmergeable("cannot merge lists without merge key for this type");
   }
   let base = [...server];
   const plain: Json[] = [];
   let replace = false;
   for (const item of change) {
-    if (!isRecord(item)) throw new PatchError("inapplicable", "expecting an object in a list that merges by key");
     const directive = item[patchKey];
     if (directive === undefined) {
       plain.push(item);
@@ -205,9 +230,9 @@ function mergeList(server: readonly unknown[], change: readonly unknown[], meta:
     } else if (directive === "replace") {
       replace = true;
     } else if (directive === "merge") {
-      throw new PatchError("inapplicable", "merging lists cannot yet be specified in the patch");
+      throw unmergeable("merging lists cannot yet be specified in the patch");
     } else {
-      throw new PatchError("inapplicable", `unknown patch type found: ${printPlain(directive)}`);
+      throw unknownDirective(item);
     }
   }
   if (replace) return plain.map(withoutDirectives);

@@ -1,7 +1,8 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { pods } from "../../api/resources.ts";
 import type { WriteContext } from "../registry/context.ts";
-import { isTrue, type ResourceRequest } from "../request_info.ts";
+import { isTrue } from "../query.ts";
+import type { ResourceRequest } from "../request_info.ts";
 import type { Admitter } from "./admit.ts";
 
 const optionKinds: Readonly<Record<string, string>> = {

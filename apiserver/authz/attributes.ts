@@ -1,3 +1,5 @@
+import { parseFieldSelector } from "../../api/fields.ts";
+import { SelectorError } from "../../api/labels.ts";
 import type { RequestInfo } from "../request_info.ts";
 
 /** What a decision may look at. */
@@ -16,24 +18,19 @@ export type Attributes =
   | { readonly kind: "path"; readonly verb: string; readonly path: string };
 
 export function attributesOf(info: RequestInfo): Attributes {
-  if (info.kind === "remote") {
-    const { verb, group, resource, subresource, namespace } = info;
-    const fields = equalities(info.query.get("fieldSelector") ?? "");
-    const name = info.name !== "" ? info.name : fields["metadata.name"] ?? "";
-    return { kind: "resource", verb, group, resource, subresource, namespace, name, fields };
+  const target = info.kind === "unserved"
+    ? info.target
+    : info.kind === "resource"
+    ? { ...info, group: info.info.group, resource: info.info.resource }
+    : info;
+  if (target === undefined || !("verb" in target)) {
+    return { kind: "path", verb: info.method.toLowerCase(), path: info.path };
   }
-  if (info.kind !== "resource") return { kind: "path", verb: info.method.toLowerCase(), path: info.path };
+  const { verb, group, resource, subresource, namespace } = target;
   const fields = equalities(info.query.get("fieldSelector") ?? "");
-  return {
-    kind: "resource",
-    verb: info.verb,
-    group: info.info.group,
-    resource: info.info.resource,
-    subresource: info.subresource,
-    namespace: info.namespace,
-    name: info.name !== "" ? info.name : fields["metadata.name"] ?? "",
-    fields,
-  };
+  // Only a list or a watch is narrowed to the name: a create with such a selector may have any.
+  const selected = verb === "list" || verb === "watch" ? fields["metadata.name"] ?? "" : "";
+  return { kind: "resource", verb, group, resource, subresource, namespace, name: target.name || selected, fields };
 }
 
 /** What a request for `verb` on one object, without a subresource, would ask. */
@@ -49,9 +46,10 @@ export function attributesOn(
 /** `a=b,c==d,e!=f` -> {a: b, c: d}. Malformed selectors are refused later; here they grant nothing. */
 export function equalities(selector: string): Record<string, string> {
   const found: Record<string, string> = Object.create(null);
-  for (const term of selector.split(",")) {
-    const match = /^([^=!]+)==?([^=!]*)$/.exec(term);
-    if (match?.[1] !== undefined && match[2] !== undefined) found[match[1]] = match[2];
+  try {
+    for (const { field, operator, value } of parseFieldSelector(selector)) if (operator === "=") found[field] = value;
+  } catch (error) {
+    if (!(error instanceof SelectorError)) throw error;
   }
   return found;
 }
@@ -60,8 +58,6 @@ export function equalities(selector: string): Record<string, string> {
 export function deniedText(user: string, it: Attributes): string {
   if (it.kind === "path") return `User "${user}" cannot ${it.verb} path "${it.path}"`;
   const resource = it.subresource === "" ? it.resource : `${it.resource}/${it.subresource}`;
-  const where = it.namespace === "" || it.resource === "namespaces"
-    ? "at the cluster scope"
-    : `in the namespace "${it.namespace}"`;
+  const where = it.namespace === "" ? "at the cluster scope" : `in the namespace "${it.namespace}"`;
   return `User "${user}" cannot ${it.verb} resource "${resource}" in API group "${it.group}" ${where}`;
 }

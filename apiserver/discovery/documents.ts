@@ -1,4 +1,8 @@
+import { createHash } from "node:crypto";
+import { kinds } from "../../api/kinds/mod.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
+import type { Strategy } from "../registry/strategy.ts";
+import { isStored } from "../unstored_resources.ts";
 import type { RemoteVersion } from "../aggregation/remote.ts";
 import type { Json } from "../../api/json_value.ts";
 import { localPriority, type Priority } from "./priorities.ts";
@@ -11,6 +15,8 @@ export interface Served {
   readonly remotes: readonly RemoteVersion[];
   /** Whether definitions brought a group version. */
   isDynamic(group: string, version: string): boolean;
+  /** Of a custom resource. */
+  strategy(info: ResourceInfo): Strategy | undefined;
 }
 
 /** GET /api. @param address `host:port` that clients of this network reach */
@@ -80,8 +86,8 @@ function groupOf({ name, versions }: Group): Json {
 }
 
 /** GET /api/v1 and /apis/GROUP/VERSION; null when not served. */
-export function apiResourceList({ resources }: Served, group: string, version: string): Json | null {
-  const found = groupVersions(resources).find((it) => it.group === group && it.version === version);
+export function apiResourceList(served: Served, group: string, version: string): Json | null {
+  const found = groupVersions(served.resources).find((it) => it.group === group && it.version === version);
   if (found === undefined) return null;
   return {
     kind: "APIResourceList",
@@ -95,10 +101,18 @@ export function apiResourceList({ resources }: Served, group: string, version: s
         kind: info.kind,
         verbs: verbsOf(info),
         ...shortAndCategories(info),
+        ...(isStored(info) ? { storageVersionHash: storageVersionHash(served, info) } : {}),
       },
       ...info.subresources.map((name) => subresourceEntry(info, name)),
     ]),
   };
+}
+
+/** Changes when the version that is stored does: storage migrators look at it. */
+function storageVersionHash(served: Served, info: ResourceInfo): string {
+  const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ??
+    kinds.find((it) => it.info === info)?.storedAs?.kind.info ?? info;
+  return createHash("sha256").update(`${group}/${version}/${kind}`).digest().subarray(0, 8).toString("base64");
 }
 
 function subresourceEntry(info: ResourceInfo, name: string): Json {
@@ -131,24 +145,28 @@ export function aggregated(served: Served, core: boolean, version: "v2" | "v2bet
     apiVersion: `apidiscovery.k8s.io/${version}`,
     metadata: {},
     items: groupsOf(served).filter(({ name }) => (name === "") === core).map(({ name, versions }) => ({
-      metadata: { ...(name === "" ? {} : { name }), creationTimestamp: null },
+      metadata: name === "" ? {} : { name },
       versions: versions.map(({ version, local, remote }) => ({
         version,
-        resources: local?.resources.map(discoveryEntry) ?? remote?.resources ?? [],
+        resources: local?.resources.map((info) => discoveryEntry(info, served.isDynamic(name, version))) ??
+          remote?.resources ?? [],
         freshness: remote === null || remote.fresh ? "Current" : "Stale",
       })),
     })),
   };
 }
 
-function discoveryEntry(info: ResourceInfo): Json {
+function discoveryEntry(info: ResourceInfo, isCustom: boolean): Json {
+  // Of built-in kinds upstream names group and version only where they are not the resource's.
+  const responseKind = ({ group, version, kind }: Pick<ResourceInfo, "group" | "version" | "kind">) =>
+    isCustom || group !== info.group ? { group, version, kind } : { group: "", version: "", kind };
   const subresources = info.subresources.map((name) => {
-    const { group, version, kind, verbs } = subresourceOf(info, name);
-    return { subresource: name, responseKind: { group, version, kind }, verbs };
+    const sub = subresourceOf(info, name);
+    return { subresource: name, responseKind: responseKind(sub), verbs: sub.verbs };
   });
   return {
     resource: info.resource,
-    responseKind: { group: info.group, version: info.version, kind: info.kind },
+    responseKind: responseKind(info),
     scope: info.namespaced ? "Namespaced" : "Cluster",
     singularResource: info.singular,
     verbs: verbsOf(info),
@@ -163,6 +181,10 @@ export function versionDocument(gitVersion: string): Json {
   return {
     major,
     minor,
+    emulationMajor: major,
+    emulationMinor: minor,
+    minCompatibilityMajor: major,
+    minCompatibilityMinor: String(Number(minor) - 1),
     gitVersion,
     gitCommit: "",
     gitTreeState: "clean",

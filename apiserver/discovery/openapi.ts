@@ -1,5 +1,5 @@
+import { isCreateOnly } from "../unstored_resources.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
-import { isReview } from "../../api/resources.ts";
 import { schemaOf } from "../../api/schema.ts";
 import type { Catalog, DynamicResource } from "../catalog.ts";
 import type { IdleCache, Lazy } from "../idle_cache.ts";
@@ -187,7 +187,7 @@ function schemasOf(
 ): Schemas {
   const roots = all.flatMap((it) => it.resources).flatMap((info) => [
     info.type,
-    ...(isReview(info) ? [] : [`${info.type}List`]),
+    ...(isCreateOnly(info) ? [] : [`${info.type}List`]),
     ...info.subresources.map((name) => subresourceOf(info, name).type),
   ]);
   const schemas = new Map<string, () => Json>();

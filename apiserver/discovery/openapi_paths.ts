@@ -1,6 +1,7 @@
-import { isReview, pathOf, type ResourceInfo } from "../../api/resources.ts";
+import { pathOf, type ResourceInfo } from "../../api/resources.ts";
 import { findSchema } from "../../api/schema.ts";
 import type { Json } from "../../api/json_value.ts";
+import { componentStatuses, isCreateOnly } from "../unstored_resources.ts";
 import type { Dialect } from "./openapi_schema.ts";
 import { subresourceOf } from "./resources.ts";
 
@@ -59,7 +60,13 @@ export function openApiPaths(info: ResourceInfo, dialect: Dialect): Record<strin
   const make = (action: string, on: Target, options: Partial<OperationOptions> = {}) =>
     operation(action, on, { dialect, ...options });
   const post = make("post", target, { parameters: writes, body: target.type });
-  if (isReview(info)) return { [collection]: pathItem(dialect, placeholders, { post }) };
+  if (isCreateOnly(info)) return { [collection]: pathItem(dialect, placeholders, { post }) };
+  if (info === componentStatuses) {
+    return {
+      [collection]: pathItem(dialect, [], { get: make("list", target, { parameters: lists, answer: list.type }) }),
+      [`${collection}/{name}`]: pathItem(dialect, ["name"], { get: make("get", target) }),
+    };
+  }
   const paths: Record<string, Json> = {
     [collection]: pathItem(dialect, placeholders, {
       get: make("list", target, { parameters: lists, answer: list.type }),

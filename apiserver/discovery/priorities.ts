@@ -30,7 +30,7 @@ const builtin: ReadonlyMap<string, Priority> = new Map(
     ["discovery.k8s.io/v1", 16_200, 15],
     ["flowcontrol.apiserver.k8s.io/v1", 16_100, 21],
     ["internal.apiserver.k8s.io/v1alpha1", 16_000, 9],
-    ["resource.k8s.io/v1", 15_900, 15],
+    ["resource.k8s.io/v1", 16_200, 21],
     ["storagemigration.k8s.io/v1beta1", 15_800, 9],
   ] as const).map(([name, group, version]) => [name, { group, version }]),
 );

@@ -1,8 +1,10 @@
-import { isReview, type ResourceInfo } from "../../api/resources.ts";
+import type { ResourceInfo } from "../../api/resources.ts";
+import { componentStatuses, isCreateOnly } from "../unstored_resources.ts";
 
 /** The verbs that discovery lists for a resource. */
 export function verbsOf(info: ResourceInfo): readonly string[] {
-  if (isReview(info)) return ["create"];
+  if (isCreateOnly(info)) return ["create"];
+  if (info === componentStatuses) return ["get", "list"];
   return info.resource === "namespaces"
     ? ["create", "delete", "get", "list", "patch", "update", "watch"]
     : ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];

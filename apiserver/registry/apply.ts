@@ -1,6 +1,7 @@
 import {
   applyConfig,
   compareValues,
+  configProblems,
   conflictReport,
   decodeManagers,
   difference,
@@ -8,23 +9,26 @@ import {
   fieldSetOf,
   isEmpty,
   ownable,
+  restoreEmpty,
   trackUpdate,
   union,
 } from "../../api/apply/mod.ts";
 import type { FieldValidation } from "../../api/codec/mod.ts";
+import { kindOf } from "../../api/codec/typed.ts";
 import { JsonSyntaxError, jsonText, parseExact, parseJson } from "../../api/codec/json.ts";
 import { parseYaml, YamlSyntaxError } from "../../api/codec/yaml.ts";
-import { clone, dig, isRecord, items, type Json, text } from "../../api/json_value.ts";
+import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { apiVersionOf } from "../../api/resources.ts";
-import { ApiError, applyConflict, badRequest, plainFailure } from "../../api/status.ts";
+import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
+import { ApiError, applyConflict, badRequest, conflict, plainFailure } from "../../api/status.ts";
+import { withNulls } from "../../api/nulls.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Applying, WriteContext, Written } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
+import { checkName, revisionOf } from "./preconditions.ts";
+import type { Strategy } from "./strategy.ts";
 import { change, checkMayCreate, type UpdateTarget } from "./update.ts";
-
-export const applyPatchType = "application/apply-patch+yaml";
 
 export interface ApplyRequest {
   readonly body: Uint8Array;
@@ -46,7 +50,7 @@ export async function apply(
   target: UpdateTarget,
   request: ApplyRequest,
 ): Promise<Written> {
-  const config = readConfig(target, request);
+  const config = readConfig(target.strategy, target.strategy.info, request);
   const onExisting = () =>
     change(
       registry,
@@ -62,7 +66,13 @@ export async function apply(
   await checkMayCreate(registry, context, target);
   try {
     const object = merged(registry, context, target, {}, config, request.force);
-    const { managedFields } = object.metadata ?? {};
+    const { managedFields, uid = "" } = object.metadata ?? {};
+    if (uid !== "") {
+      const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
+      throw conflict(target.strategy.info, target.name, why);
+    }
+    revisionOf(object);
+    delete object.metadata?.resourceVersion;
     return await create(registry, context, target.strategy, target.namespace, object, managedFields);
   } catch (error) {
     // Someone was faster: then there is something to merge with.
@@ -71,43 +81,60 @@ export async function apply(
   }
 }
 
-function readConfig(target: UpdateTarget, request: ApplyRequest): KubeObject {
-  const { info } = target.strategy;
-  const value = parseConfig(request);
-  const decoded = target.strategy.codec.decodeValue(value, "Warn");
-  const config = decoded.object;
-  const name = config.metadata?.name ?? "";
-  if (decoded.warnings.length > 0) {
-    const place = `${target.namespace === "" ? "" : `${target.namespace}/`}${target.name}`;
-    const what = `${place}; ${apiVersionOf(info)}, Kind=${info.kind}`;
-    throw plainFailure(`failed to create typed patch object (${what}): ${undeclared(decoded.warnings, value)}`);
+/** An apply's body, decoded, but with its nulls and empty collections. @throws ApiError 400, and as upstream 500 */
+export function readConfig(
+  reader: Strategy,
+  expected: Pick<ResourceInfo, "group" | "version" | "kind">,
+  request: ApplyRequest,
+): KubeObject {
+  const { value, duplicates } = parseConfig(request.body);
+  const apiVersion = text(value["apiVersion"]);
+  const gvk = `${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${text(value["kind"])}`;
+  if (apiVersion !== apiVersionOf(expected) || value["kind"] !== expected.kind) {
+    throw badRequest(`invalid object type: ${gvk}`);
   }
-  if (config.metadata?.managedFields !== undefined) throw badRequest("metadata.managedFields must be nil");
-  checkNamespace(target.strategy, config, target.namespace);
-  if (name !== target.name) {
-    throw badRequest(`the name of the object (${name}) does not match the name on the URL (${target.name})`);
+  const meta = (name: string) => dig(value, "metadata", name);
+  if ((meta("managedFields") ?? null) !== null) throw badRequest("metadata.managedFields must be nil");
+  const what = `${text(meta("namespace"))}/${text(meta("name"))}; ${gvk}`;
+  const problems = configProblems(value, applyTypeFor(reader));
+  if (problems.length > 0) {
+    const why = problems.length === 1 ? problems[0] : ["errors:", ...problems].join("\n  ");
+    throw plainFailure(`failed to create typed patch object (${what}): ${why}`);
   }
+  let config: KubeObject;
+  try {
+    config = reader.codec.decodeValue(value, "Strict").object;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    const why = error.message.replace(/^.*? cannot be handled as a \S+: /, "");
+    const unknown = /^strict decoding error: unknown field "(.*?)"/.exec(why)?.[1];
+    throw plainFailure(
+      unknown === undefined
+        ? `failed to convert new object (${what}) to proper version: unable to convert unstructured object to ${gvk}: ${why}`
+        : `failed to create typed patch object (${what}): .${unknown}: field not declared in schema`,
+    );
+  }
+  if (duplicates.length > 0 && request.fieldValidation === "Strict") {
+    const why = ["yaml: unmarshal errors:", ...duplicates].join("\n  ");
+    throw badRequest(`error strict decoding YAML: error converting YAML to JSON: ${why}`);
+  }
+  if (request.fieldValidation === "Warn") request.warnings.push(...duplicates);
+  restoreEmpty(config, value);
   return config;
 }
 
-/** An apply's body. @throws ApiError 400 */
-export function parseConfig(request: ApplyRequest): Json {
-  let parsed: { readonly value: unknown; readonly duplicates: readonly string[] };
+function parseConfig(body: Uint8Array): { readonly value: Json; readonly duplicates: readonly string[] } {
+  let parsed: ReturnType<typeof parseYaml>;
   try {
-    parsed = parseText(fromUtf8(request.body));
+    parsed = parseText(fromUtf8(body));
   } catch (error) {
-    if (error instanceof YamlSyntaxError) throw badRequest(`error decoding YAML: ${error.message}`);
-    throw error;
+    if (!(error instanceof YamlSyntaxError)) throw error;
+    throw badRequest(`error decoding YAML: error converting YAML to JSON: ${error.message}`);
   }
-  if (parsed.duplicates.length > 0 && request.fieldValidation !== "Ignore") {
-    const why = `yaml: unmarshal errors:\n${parsed.duplicates.map((it) => `  ${it}`).join("\n")}`;
-    if (request.fieldValidation === "Strict") throw badRequest(`error strict decoding YAML: ${why}`);
-    request.warnings.push(why);
-  }
-  if (!isRecord(parsed.value)) {
-    throw badRequest("error decoding YAML: json: cannot unmarshal into Go value of type map[string]interface {}");
-  }
-  return parsed.value;
+  const value = parsed.value ?? {};
+  if (isRecord(value)) return { value, duplicates: parsed.duplicates };
+  const why = `json: cannot unmarshal ${kindOf(value)} into Go value of type map[string]interface {}`;
+  throw badRequest(`error decoding YAML: error unmarshaling JSON: while decoding JSON: ${why}`);
 }
 
 /** kubectl and client-go send JSON under the name of YAML, and JSON is read ten times faster. */
@@ -122,27 +149,6 @@ function parseText(body: string): ReturnType<typeof parseYaml> {
     }
   }
   return parseYaml(body);
-}
-
-/** `unknown field "spec.x"` in the words of the typed converter, whose paths name items by their keys. */
-function undeclared(problems: readonly string[], value: unknown): string {
-  const lines = problems.map((problem) => {
-    const path = /"(.*)"/.exec(problem)?.[1] ?? "";
-    return `.${namedPath(path, value)}: field not declared in schema`;
-  });
-  return lines.length === 1 ? lines[0] as string : `errors:\n${lines.map((line) => `  ${line}`).join("\n")}`;
-}
-
-function namedPath(path: string, value: unknown): string {
-  let at = value;
-  return path.split(".").map((part) => {
-    const [, name = part, index] = /^(.*?)\[(\d+)\]$/.exec(part) ?? [];
-    at = dig(at, name);
-    if (index === undefined) return part;
-    at = items(at)[Number(index)];
-    const key = text(dig(at, "name"));
-    return key === "" ? part : `${name}[name=${JSON.stringify(key)}]`;
-  }).join(".");
 }
 
 /** The object that the configuration leads to, with its managedFields. @param live {} to create one */
@@ -169,7 +175,7 @@ export function merged(
   const ignored = (field: string) =>
     subresource === "status" ? field !== "status" && field !== "metadata" : field === "status" && hasStatus;
   const run = (forced: boolean) =>
-    applyConfig(managers, { ...live } as Json, { ...config } as Json, type, {
+    applyConfig(managers, withNulls({ ...live }, strategy.info.type) as Json, { ...config } as Json, type, {
       writer,
       force: forced,
       ignored,
@@ -179,16 +185,23 @@ export function merged(
     applied = run(true);
   }
   if (applied.kind === "conflict") {
-    const { message, causes } = conflictReport(applied.conflicts);
+    const { message, causes } = conflictReport(
+      applied.conflicts.map((it) =>
+        subresource === "scale" ? { ...it, manager: { ...it.manager, apiVersion: "autoscaling/v1" } } : it
+      ),
+    );
     throw applyConflict(message, causes);
   }
-  const object = clone(applied.object) as KubeObject;
-  const meta = object.metadata = { ...object.metadata };
-  if (!exists) Object.assign(object, { apiVersion: config.apiVersion, kind: config.kind });
+  // Decoding drops the nulls and empty collections again.
+  const head = { apiVersion: config.apiVersion, kind: config.kind };
+  const { object } = strategy.codec.decodeValue({ ...head, ...applied.object }, "Ignore");
+  const meta = object.metadata ??= {};
   for (const name of ["name", "namespace", "resourceVersion", "uid"] as const) {
     const given = config.metadata?.[name];
-    if (given !== undefined && given !== "") meta[name] = given;
+    if (typeof given === "string") meta[name] = given;
   }
+  checkNamespace(strategy, object, target.namespace);
+  checkName(object, target.name);
   if (writer.manager === "kubectl" && live.metadata?.annotations?.[lastApplied] !== undefined) {
     meta.annotations = { ...meta.annotations, [lastApplied]: annotationOf(config) };
   }

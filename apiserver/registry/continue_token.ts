@@ -1,3 +1,5 @@
+import { parseJson } from "../../api/codec/json.ts";
+import { kindOf } from "../../api/codec/typed.ts";
 import { badRequest } from "../../api/status.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../api/json_value.ts";
@@ -15,26 +17,35 @@ export function encodeContinue(token: ContinueToken): string {
   return btoa(String.fromCharCode(...bytes)).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
 }
 
-export function decodeContinue(text: string): ContinueToken {
+/** @param namespace of the request, which the page must not leave @throws ApiError 400 */
+export function decodeContinue(text: string, namespace: string): ContinueToken {
+  const refusal = (why: string) => badRequest(`invalid continue token: continue key is not valid: ${why}`);
+  const bad = /[^\w-]/.exec(text)?.index ?? (text.length % 4 === 1 ? text.length - 1 : -1);
+  if (bad >= 0) throw refusal(`illegal base64 data at input byte ${bad}`);
   let parsed: unknown;
   try {
-    const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
-    parsed = JSON.parse(fromUtf8(Uint8Array.from(binary, (char) => char.charCodeAt(0))));
-  } catch {
-    throw badRequest("continue key is not valid: it cannot be decoded");
+    parsed = parseJson(fromUtf8(Uint8Array.fromBase64(text, { alphabet: "base64url" }))).value;
+  } catch (error) {
+    throw refusal(error instanceof Error ? error.message : "it cannot be decoded");
   }
-  if (!isRecord(parsed) || parsed["v"] !== "meta.k8s.io/v1") {
-    throw badRequest("continue key is not valid: server does not recognize this encoded version");
+  const mismatch = (value: unknown, target: string) =>
+    refusal(`json: cannot unmarshal ${kindOf(value)} into Go ${target}`);
+  if (!isRecord(parsed)) throw mismatch(parsed, "value of type storage.continueToken");
+  const { v = "", rv = 0, start: given = "" } = parsed;
+  if (typeof rv !== "number" || !Number.isSafeInteger(rv)) {
+    throw mismatch(rv, "struct field continueToken.rv of type int64");
   }
-  const { rv, start } = parsed;
-  if (typeof rv !== "number" || !Number.isSafeInteger(rv) || rv === 0) {
-    throw badRequest("continue key is not valid: incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
-  }
-  // A token is the client's word: it must not lead out of the resource's own keys.
-  if (typeof start !== "string" || start === "" || start.split("/").some(isTraversal)) {
-    throw badRequest("continue key is not valid: encoded start key empty or not clean (version meta.k8s.io/v1)");
-  }
-  return { revision: rv, start };
+  if (typeof given !== "string") throw mismatch(given, "struct field continueToken.start of type string");
+  if (v !== "meta.k8s.io/v1") throw refusal(`server does not recognize this encoded version ${v}`);
+  if (rv === 0) throw refusal("incorrect encoded start resourceVersion (version meta.k8s.io/v1)");
+  if (given === "") throw refusal("encoded start key empty (version meta.k8s.io/v1)");
+  // A token is the client's word: it must lead neither out of the resource's keys nor into another namespace.
+  const start = given.replace(/^\//, "");
+  if (start.split("/").some(isTraversal)) throw refusal(given);
+  return {
+    revision: rv,
+    start: namespace === "" || start.startsWith(`${namespace}/`) ? start : `${namespace}/${start}`,
+  };
 }
 
 function isTraversal(segment: string): boolean {

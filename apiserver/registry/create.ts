@@ -42,7 +42,6 @@ export async function create(
   checkNamespace(strategy, object, namespace);
   const given = object.metadata?.managedFields;
   const { resourceVersion = "" } = object.metadata ?? {};
-  if (resourceVersion !== "") throw plainFailure("resourceVersion should not be set on objects to be created");
   wipeServerFields(object);
   foldOwners(object, context);
   if (strategy.prepare !== undefined) await strategy.prepare();
@@ -66,6 +65,10 @@ export async function create(
         context.warnings.push(...strategy.warnings?.(object, null) ?? []);
         await registry.admission.review(admissionOf(strategy, namespace, object), context);
         reviewed = true;
+      }
+      // Upstream's storage layer refuses this, which a dry run never reaches.
+      if (/^\d*[1-9]\d*$/.test(resourceVersion.slice(0, 20)) && !context.dryRun) {
+        throw plainFailure("resourceVersion should not be set on objects to be created");
       }
       const result = await insert(registry, context, strategy, namespace, object);
       if (result !== "taken") return result;

@@ -4,12 +4,13 @@ import { ApiError, conflict, deletedStatus, forbidden, notFound, type Status } f
 import { formatTime } from "../../api/time.ts";
 import { dig, items } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { parseCached } from "../watchcache/cached.ts";
+import type { CachedObject } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
 import type { Reading, WriteContext, Writing, Written } from "./context.ts";
 import { type DeleteOptions, deletionStep, orphaningPolicy, podGraceSeconds } from "./deletion.ts";
-import { list } from "./list.ts";
+import { list, type Page } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
+import { mismatchText, unmet } from "./preconditions.ts";
 import type { Selection } from "./selection.ts";
 import type { Strategy } from "./strategy.ts";
 import { modify, type Next } from "./write.ts";
@@ -39,9 +40,7 @@ export async function remove(
   }
   const write = { operation: "DELETE", info, subresource: "", namespace, name, object: null, old: null } as const;
   await registry.admission.admit(write, dry);
-  const { warning = "" } = strategy.orphans ?? {};
-  const isTold = warning === "" || context.warnings.includes(warning);
-  if (!isTold && options.propagationPolicy === undefined) context.warnings.push(warning);
+  warnOfOrphans(context, strategy, options);
   let removed: KubeObject | null = null;
   const written = await modify(registry, dry, {
     strategy,
@@ -62,14 +61,21 @@ export async function remove(
   return { kind: "status", status: deletedStatus(strategy.info, name, uid) };
 }
 
+function warnOfOrphans({ warnings }: WriteContext, { orphans }: Strategy, options: DeleteOptions): void {
+  const { warning = "" } = orphans ?? {};
+  if (warning !== "" && options.propagationPolicy === undefined && !warnings.includes(warning)) warnings.push(warning);
+}
+
 function nextFor(registry: Writing, strategy: Strategy, object: KubeObject, options: DeleteOptions): Next {
   strategy.prepareForDelete?.(object);
   if (strategy.orphans !== undefined) options = { ...options, propagationPolicy: orphaningPolicy(object, options) };
   const grace = strategy.info === pods ? podGraceSeconds(object, options.gracePeriodSeconds) : 0;
   const step = deletionStep(object, options, grace, registry.clock.now());
   switch (step.kind) {
-    case "remove":
-      return { kind: "remove", object, side: sideWritesForRemoval(strategy, object) };
+    case "remove": {
+      const last = strategy.info === pods ? removedPod(object, registry.clock.now()) : object;
+      return { kind: "remove", object: last, side: sideWritesForRemoval(strategy, object) };
+    }
     case "mark":
       return { kind: "put", object: step.object };
     case "pending":
@@ -88,36 +94,32 @@ function nextForNamespace(registry: Writing, object: KubeObject, options: Delete
     if (step.kind === "remove") return { kind: "remove", object };
     return step.kind === "mark" ? { kind: "put", object: step.object } : { kind: "keep" };
   }
-  if (object.metadata?.deletionTimestamp !== undefined) {
-    throw conflict(
-      namespaces,
-      object.metadata.name ?? "",
-      "The system is ensuring all content is removed from this namespace.  " +
-        "Upon completion, this namespace will automatically be purged by the system.",
-    );
-  }
-  const marked = step.kind === "mark" ? step.object : markNow(object, registry.clock.now());
+  const meta = { ...(step.kind === "mark" ? step.object : object).metadata };
+  if (object.metadata?.deletionTimestamp !== undefined) return { kind: "keep" };
+  delete meta.deletionGracePeriodSeconds;
+  const marked = { ...object, metadata: { ...meta, deletionTimestamp: formatTime(registry.clock.now()) } };
   const status = { ...(dig(object, "status") as Record<string, unknown> | undefined), phase: "Terminating" };
   return { kind: "put", object: Object.assign({}, marked, { status }) };
 }
 
-function markNow(object: KubeObject, now: number): KubeObject {
-  const metadata = { ...object.metadata, deletionTimestamp: formatTime(now), deletionGracePeriodSeconds: 0 };
-  return { ...object, metadata };
+/** Upstream marks a pod as deleted even when it goes at once, and answers with that. */
+function removedPod(pod: KubeObject, now: number): KubeObject {
+  const meta = { ...pod.metadata, deletionTimestamp: formatTime(now), deletionGracePeriodSeconds: 0 };
+  if (pod.metadata?.deletionTimestamp === undefined && meta.generation !== undefined) meta.generation++;
+  return { ...pod, metadata: meta };
 }
 
 /** @throws ApiError 409 when it is not the object, or the version of it, that the client meant */
 export function checkPreconditions(strategy: Strategy, object: KubeObject, options: DeleteOptions): void {
-  const { name = "", uid = "", resourceVersion = "" } = object.metadata ?? {};
-  if (options.uid !== undefined && options.uid !== uid) {
-    const why = `Precondition failed: UID in precondition: ${options.uid}, UID in object meta: ${uid}`;
-    throw conflict(strategy.info, name, why);
-  }
-  if (options.resourceVersion !== undefined && options.resourceVersion !== resourceVersion) {
-    const why = `Precondition failed: ResourceVersion in precondition: ${options.resourceVersion}, ` +
-      `ResourceVersion in object meta: ${resourceVersion}`;
-    throw conflict(strategy.info, name, why);
-  }
+  const mismatch = unmet(options, object);
+  if (mismatch === undefined) return;
+  const { info } = strategy;
+  const name = object.metadata?.name ?? "";
+  if (info === namespaces) throw conflict(info, name, mismatchText(mismatch));
+  const { field, wanted, actual } = mismatch;
+  const why = `the ${field} in the precondition (${wanted}) does not match the ${field} in record (${actual}). ` +
+    `The object might have been ${field === "UID" ? "deleted and then recreated" : "modified"}`;
+  throw conflict({ group: info.group, resource: info.kind }, name, why);
 }
 
 /** DELETE of a collection: each selected object by itself; what vanishes meanwhile counts as deleted. Answers what it deleted. */
@@ -127,16 +129,17 @@ export async function removeCollection(
   strategy: Strategy,
   target: { namespace: string; selection: Selection; listOptions: ListOptions },
   options: DeleteOptions,
-): Promise<{ revision: number; objects: KubeObject[] }> {
+): Promise<Page> {
+  warnOfOrphans(context, strategy, options);
   const page = await list(registry, strategy.cache, target.namespace, target.selection, target.listOptions);
   const selected = page.objects.filter(({ name }) => !isSystemPriorityClass(strategy, name));
-  const objects: KubeObject[] = [];
+  const objects: CachedObject[] = [];
   // Many at once share the store's syncs.
   for (let at = 0; at < selected.length; at += limits.collectionDeletes) {
     const outcomes = await Promise.allSettled(
       selected.slice(at, at + limits.collectionDeletes).map(async (cached) => {
         await remove(registry, context, strategy, cached.namespace, cached.name, options);
-        return parseCached(cached);
+        return cached;
       }),
     );
     for (const outcome of outcomes) {
@@ -144,5 +147,5 @@ export async function removeCollection(
       else if (!(outcome.reason instanceof ApiError) || outcome.reason.reason !== "NotFound") throw outcome.reason;
     }
   }
-  return { revision: page.revision, objects };
+  return { ...page, objects };
 }

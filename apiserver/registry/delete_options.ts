@@ -1,9 +1,10 @@
 import { decodeRequest } from "../request_body.ts";
 import { type FieldError, invalid as invalidField, notSupported } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { badRequest, invalid } from "../../api/status.ts";
+import { ApiError, badRequest, invalid } from "../../api/status.ts";
 import { dig, isRecord, text } from "../../api/json_value.ts";
-import { isTrue } from "../request_info.ts";
+import { integerParameter, isTrue } from "../query.ts";
+import { dryRunProblems } from "../write_options.ts";
 import type { DeleteOptions } from "./deletion.ts";
 
 const type = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
@@ -19,21 +20,23 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
   const seconds = dig(given, "gracePeriodSeconds");
   const policy = dig(given, "propagationPolicy") ?? undefined;
   const orphan = dig(given, "orphanDependents");
-  const refusal = (problem: FieldError) => invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", [problem]);
+  const dryRuns = [...new Set([...dryRun, ...listOf(dig(given, "dryRun"))])];
+  const isKnown = policy === undefined || policy === "Orphan" || policy === "Background" || policy === "Foreground";
+  const problems: FieldError[] = [];
   if (policy !== undefined && orphan !== undefined) {
-    throw refusal(
+    problems.push(
       invalidField("propagationPolicy", policy, "orphanDependents and deletionPropagation cannot be both set"),
     );
   }
-  if (policy !== undefined && policy !== "Orphan" && policy !== "Background" && policy !== "Foreground") {
-    throw refusal(notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]));
-  }
+  if (!isKnown) problems.push(notSupported("propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]));
+  problems.push(...dryRunProblems(dryRuns));
+  if (!isKnown || problems.length > 0) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", problems);
   return {
     gracePeriodSeconds: typeof seconds === "number" ? seconds : undefined,
     propagationPolicy: policy ?? (orphan === undefined ? undefined : orphan ? "Orphan" : "Background"),
     uid: precondition(given, "uid"),
     resourceVersion: precondition(given, "resourceVersion"),
-    dryRun: isDryRun([...dryRun, ...listOf(dig(given, "dryRun"))]),
+    dryRun: dryRuns.length > 0,
   };
 }
 
@@ -48,7 +51,14 @@ function listOf(value: unknown): string[] {
 }
 
 function fromBody(body: Uint8Array, contentType: string): KubeObject {
-  const { object } = decodeRequest<KubeObject>(body, contentType, type, { fieldValidation: "Ignore" });
+  let object: KubeObject;
+  try {
+    object = decodeRequest<KubeObject>(body, contentType, type, { fieldValidation: "Ignore" }).object;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 400) throw error;
+    // Options are no object of a resource, which the decoder's message begins by naming.
+    throw badRequest(error.message.replace(/^.*?: /, ""));
+  }
   const kind = text(dig(object, "kind"));
   if (kind !== "" && kind !== "DeleteOptions") {
     throw badRequest(`the body of a DELETE must be DeleteOptions, not ${kind}`);
@@ -58,26 +68,11 @@ function fromBody(body: Uint8Array, contentType: string): KubeObject {
 
 function fromQuery(query: URLSearchParams): KubeObject {
   const options: Record<string, unknown> = {};
-  const grace = query.get("gracePeriodSeconds");
-  if (grace !== null) {
-    if (!/^[+-]?\d{1,15}$/.test(grace)) {
-      throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(grace)}: invalid syntax`);
-    }
-    options["gracePeriodSeconds"] = Number(grace);
-  }
+  options["gracePeriodSeconds"] = integerParameter(query, "gracePeriodSeconds");
   const policy = query.get("propagationPolicy");
   if (policy !== null) options["propagationPolicy"] = policy;
   const orphan = query.get("orphanDependents");
   if (orphan !== null) options["orphanDependents"] = isTrue(orphan);
   options["preconditions"] = { uid: query.get("uid") || null, resourceVersion: query.get("resourceVersion") || null };
   return options as KubeObject;
-}
-
-/** `dryRun=All` is the one value there is. @throws ApiError 422 */
-export function isDryRun(values: readonly string[]): boolean {
-  for (const value of values) {
-    if (value === "All") continue;
-    throw invalid({ group: "meta.k8s.io", kind: "Options" }, "", [notSupported("dryRun", value, ["All"])]);
-  }
-  return values.length > 0;
 }

@@ -83,12 +83,13 @@ async function nextPage(
   if (options.resourceVersion !== "" && options.resourceVersion !== "0") {
     throw badRequest("specifying resource version is not allowed when using continue");
   }
-  const token = decodeContinue(options.continueToken);
+  const token = decodeContinue(options.continueToken, namespace);
+  const limit = options.resourceVersion === "0" ? 0 : options.limit;
   const revision = token.revision < 0 ? await deps.gate.revision() : token.revision;
   await cacheAt(deps.feed, revision);
   try {
     if (token.revision > 0 && isUnchangedSince(deps.feed, cache, revision)) await checkHistory(deps.store, revision);
-    return await atRevision(deps, cache, namespace, selection, { revision, limit: options.limit, start: token.start });
+    return await atRevision(deps, cache, namespace, selection, { revision, limit, start: token.start });
   } catch (error) {
     if (!(error instanceof ApiError) || error.reason !== "Expired") throw error;
     throw continueExpired(token.start);

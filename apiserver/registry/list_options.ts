@@ -5,9 +5,8 @@ import {
   invalid as invalidField,
   notSupported,
 } from "../../api/field_errors.ts";
-import { quote } from "../../api/go_text.ts";
-import { ApiError, badRequest, failure, invalid } from "../../api/status.ts";
-import { isTrue } from "../request_info.ts";
+import { badRequest, invalid, plainFailure } from "../../api/status.ts";
+import { integerParameter, isTrue, unsignedProblem } from "../query.ts";
 
 export interface ListOptions {
   readonly resourceVersion: string;
@@ -36,7 +35,7 @@ export function listOptions(query: URLSearchParams, watch: boolean): ListOptions
     sendInitialEvents: send === null ? undefined : isTrue(send),
   };
   const problems = watch
-    ? watchProblems(match, options.sendInitialEvents)
+    ? watchProblems(match, options)
     : listProblems(match, resourceVersion, options.continueToken, options.sendInitialEvents);
   if (problems.length > 0) throw invalid({ group: "meta.k8s.io", kind: "ListOptions" }, "", problems);
   if (watch) checkRevision(resourceVersion);
@@ -47,30 +46,20 @@ export function listOptions(query: URLSearchParams, watch: boolean): ListOptions
   return { ...options, resourceVersionMatch: match as ListOptions["resourceVersionMatch"] };
 }
 
-/** Of a GET or watch. @throws ApiError 422, without details: what upstream makes of its storage's error */
+/** Of a GET or watch. @throws ApiError 500, without details: what upstream makes of its storage's error */
 export function checkRevision(resourceVersion: string): void {
   const problem = revisionProblem(resourceVersion);
-  if (problem !== null) throw new ApiError(failure("Invalid", problem));
+  if (problem !== null) throw plainFailure(problem);
 }
 
-const revisionMax = 2n ** 64n - 1n;
-
-/** What Go's strconv.ParseUint says of it; null when it is a revision, if only one of the far future. */
 function revisionProblem(text: string): string | null {
-  const isNumber = /^\d*$/.test(text);
-  if (isNumber && BigInt(text) <= revisionMax) return null;
-  const why = isNumber ? "value out of range" : "invalid syntax";
-  const detail = `strconv.ParseUint: parsing ${quote(text)}: ${why}`;
-  return fieldErrorText(invalidField("resourceVersion", text, detail));
+  const detail = unsignedProblem(text);
+  return detail === null ? null : fieldErrorText(invalidField("resourceVersion", text, detail));
 }
 
+/** 0 for absent and negative; beyond the bound a number is as good as any other, and a timer would overflow. */
 function wholeNumber(query: URLSearchParams, name: string): number {
-  const value = query.get(name) ?? "";
-  if (value === "") return 0;
-  if (!/^[+-]?\d{1,15}$/.test(value)) {
-    throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
-  }
-  return Math.max(0, Number(value));
+  return Math.min(Math.max(0, integerParameter(query, name) ?? 0), 2_000_000);
 }
 
 const matchField = "resourceVersionMatch";
@@ -96,9 +85,10 @@ function listProblems(match: string, version: string, token: string, send: boole
   return problems;
 }
 
-function watchProblems(match: string, send: boolean | undefined): FieldError[] {
+function watchProblems(match: string, options: Omit<ListOptions, "resourceVersionMatch">): FieldError[] {
+  const { sendInitialEvents: send, resourceVersion, continueToken } = options;
   const problems: FieldError[] = [];
-  if (send !== undefined && match === "") {
+  if (send !== undefined && match !== "NotOlderThan") {
     problems.push(
       forbidden(matchField, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"),
     );
@@ -110,6 +100,11 @@ function watchProblems(match: string, send: boolean | undefined): FieldError[] {
   }
   if (match !== "" && match !== "NotOlderThan") {
     problems.push(notSupported(matchField, match, ["NotOlderThan"]));
+  }
+  // Upstream takes a watch from the present state for one that asks for initial events and NotOlderThan.
+  const isImplied = send === undefined && (resourceVersion === "" || resourceVersion === "0");
+  if (continueToken !== "" && (match !== "" || isImplied)) {
+    problems.push(forbidden(matchField, "resourceVersionMatch is forbidden when continue is provided"));
   }
   return problems;
 }

@@ -16,6 +16,7 @@ import { type Bytes, respondBytes, respondParts, textBytes } from "../respond.ts
 import type { Printer } from "../../api/table/columns.ts";
 import { type IncludeObject, parseBytes, partialMetadata, table, type TableOptions, tableRow } from "../table/table.ts";
 import { type CachedObject, type ChangeType, jsonFrame } from "../watchcache/cached.ts";
+import { headOf } from "../watchcache/splice.ts";
 import type { Page } from "./list.ts";
 import type { WatchFormat } from "./watch.ts";
 
@@ -24,6 +25,8 @@ export interface OutputOptions {
   readonly include: IncludeObject;
   readonly printer: Printer;
   readonly clock: Clock;
+  /** Whether the items of a list say their kind and apiVersion. */
+  readonly typedItems: boolean;
 }
 
 function tableOptions(options: OutputOptions): TableOptions {
@@ -132,7 +135,12 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
       const message = listMessage(meta, objects.map(partialMessage));
       return respondBytes(200, negotiated.contentType, envelope(metaVersion, "PartialObjectMetadataList", message));
     }
-    const list = { kind: "PartialObjectMetadataList", apiVersion: metaVersion, metadata: meta, items: objects };
+    const list = {
+      kind: "PartialObjectMetadataList",
+      apiVersion: metaVersion,
+      metadata: meta,
+      items: objects.length === 0 ? null : objects,
+    };
     return respondValue(200, list, negotiated);
   }
   const head = { kind: listKindOf(info), apiVersion: apiVersionOf(info), metadata: meta };
@@ -141,19 +149,34 @@ export function respondList(info: ResourceInfo, page: Page, options: OutputOptio
     return respondBytes(200, negotiated.contentType, envelope(head.apiVersion, head.kind, message));
   }
   if (negotiated.encoding !== "json" || negotiated.pretty) {
-    return respondValue(200, { ...head, items: page.objects.map(read) }, negotiated);
+    const items = page.objects.map(read);
+    return respondValue(200, { ...head, items: options.typedItems ? items : items.map(untyped) }, negotiated);
   }
-  return respondParts(200, negotiated.contentType, jsonList(head, page.objects, negotiated));
+  return respondParts(
+    200,
+    negotiated.contentType,
+    jsonList(head, page.objects, negotiated, options.typedItems ? 0 : typeLength(info)),
+  );
 }
 
-const comma = textBytes(",");
+function untyped({ kind: _kind, apiVersion: _apiVersion, ...rest }: Json): Json {
+  return rest;
+}
+
+/** Of what every cached object has before its metadata. */
+function typeLength(info: ResourceInfo): number {
+  return headOf(info).length - '"metadata":{'.length;
+}
+
+const openers = [textBytes("{"), textBytes(",{")] as const;
 const listEnd = textBytes("]}\n");
 
-function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated): Bytes[] {
+/** @param skipped bytes at the start of each object */
+function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated, skipped: number): Bytes[] {
   const parts: Bytes[] = [textBytes(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
   for (const [index, object] of objects.entries()) {
-    if (index > 0) parts.push(comma);
-    parts.push(...wantedParts(object.bytes, negotiated));
+    const [first = object.bytes, ...rest] = wantedParts(object.bytes, negotiated);
+    parts.push(openers[index === 0 ? 0 : 1], first.subarray(Math.max(1, skipped)), ...rest);
   }
   parts.push(listEnd);
   return parts;

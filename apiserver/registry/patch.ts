@@ -1,4 +1,8 @@
-import { type FieldValidation, parsePatchBody } from "../../api/codec/mod.ts";
+import { JsonSyntaxError } from "../../api/codec/json.ts";
+import { codecLimits } from "../../api/codec/limits.ts";
+import { type Decoded, type FieldValidation, parseJson } from "../../api/codec/mod.ts";
+import { quote } from "../../api/go_text.ts";
+import { items, record } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import {
   applyJsonPatch,
@@ -8,11 +12,14 @@ import {
   patchFailure,
 } from "../../api/patch/mod.ts";
 import { findSchema } from "../../api/schema.ts";
-import { badRequest, unsupportedMediaType } from "../../api/status.ts";
+import { ApiError, badRequest, failure, unsupportedMediaType } from "../../api/status.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import type { WriteContext, Writing, Written } from "./context.ts";
-import { applyPatchType } from "./apply.ts";
+import { applyPatchType } from "../write_options.ts";
 import { checkNamespace } from "./create.ts";
 import { patchDecodeFailure } from "./patch_failure.ts";
+import { checkName } from "./preconditions.ts";
+import type { ObjectCodec } from "./strategy.ts";
 import { change, type UpdateTarget } from "./update.ts";
 
 export interface PatchRequest {
@@ -24,7 +31,7 @@ export interface PatchRequest {
 }
 
 /** From the present value to the wanted one. */
-export type Patcher = (current: unknown) => unknown;
+export type Patcher = (current: KubeObject) => KubeObject;
 
 /** What a 415 lists. */
 export const patchTypes = [
@@ -37,29 +44,70 @@ export const patchTypes = [
 /** What a custom resource takes: strategic merges need a type that is compiled in. */
 const customPatchTypes = patchTypes.filter((type) => type !== "application/strategic-merge-patch+json");
 
+/** @param type full type name @throws ApiError 415 */
+export function patchTypeOf(contentType: string, type: string): typeof patchTypes[number] {
+  const media = contentType.split(";")[0]?.trim();
+  const isBuiltIn = findSchema(type) !== undefined;
+  const found = (isBuiltIn ? patchTypes : customPatchTypes).find((each) => each === media);
+  if (found !== undefined) return found;
+  // Upstream's router answers for built-in kinds.
+  if (isBuiltIn) throw new ApiError(failure("UnsupportedMediaType", "415: Unsupported Media Type", {}));
+  throw unsupportedMediaType(customPatchTypes);
+}
+
+/** The patch, and what strict decoding has against its text. @throws ApiError 400 */
+function parsePatch(body: Uint8Array, media: string): { readonly patch: unknown; readonly strictErrors: string[] } {
+  try {
+    const { value: patch, duplicates } = parseJson(fromUtf8(body));
+    const strictErrors = duplicates.map((path) => `duplicate field ${quote(path)}`);
+    if (media !== "application/json-patch+json") return { patch, strictErrors };
+    const unknown = items(patch).flatMap((operation, i) =>
+      Object.keys(record(operation)).filter((key) => !/^(op|path|from|value)$/.test(key))
+        .map((key) => `unknown field ${quote(`[${i}].${key}`)}`)
+    );
+    const all = [...strictErrors, ...unknown].slice(0, codecLimits.strictErrorsMax);
+    return { patch, strictErrors: all.map((error) => `json patch ${error}`) };
+  } catch (error) {
+    if (!(error instanceof JsonSyntaxError)) throw error;
+    throw badRequest(media.includes("strategic") ? error.message : `error decoding patch: ${error.message}`);
+  }
+}
+
+function patched(current: KubeObject, patch: unknown, media: string, type: string): unknown {
+  try {
+    if (media === "application/json-patch+json") return applyJsonPatch(current, patch);
+    if (media === "application/merge-patch+json") return applyMergePatch(current, patch);
+    return { ...applyStrategicMergePatch(current, patch, type), kind: current.kind, apiVersion: current.apiVersion };
+  } catch (error) {
+    throw error instanceof PatchError ? patchFailure(error) : error;
+  }
+}
+
 /**
- * Reads a patch of any kind but apply, which is a way of its own (apply.ts).
- * @param type full type name, for strategic merges @throws ApiError 400, 413, 415, and from the patcher 422
+ * For a patch of any kind but apply (apply.ts). It is read when there is an object to patch: 404 comes first.
+ * @param type full type name, for strategic merges @throws ApiError 415, and from the patcher 400, 413, 422, 500
  */
-export function readPatch(body: Uint8Array, contentType: string, type: string): Patcher {
-  const media = (contentType.split(";")[0] as string).trim().toLowerCase();
-  const known = findSchema(type) === undefined ? customPatchTypes : patchTypes;
-  if (media === applyPatchType || !known.some((each) => each === media)) throw unsupportedMediaType(known);
-  const patch = parsePatchBody(body, false);
+export function readPatch(request: PatchRequest, type: string, codec: Pick<ObjectCodec, "decodeValue">): Patcher {
+  const media = patchTypeOf(request.contentType, type);
+  const { fieldValidation, warnings } = request;
+  let parsed: ReturnType<typeof parsePatch> | undefined;
   return (current) => {
+    const { patch, strictErrors } = parsed ??= parsePatch(request.body, media);
+    const result = patched(current, patch, media, type);
+    const refusal = (error: unknown) =>
+      patchDecodeFailure(error, { strategic: media.includes("strategic"), patch, result });
+    let decoded: Decoded<KubeObject>;
     try {
-      switch (media) {
-        case "application/json-patch+json":
-          return applyJsonPatch(current, patch);
-        case "application/merge-patch+json":
-          return applyMergePatch(current, patch);
-        default:
-          return applyStrategicMergePatch(current, patch, type);
-      }
+      decoded = codec.decodeValue(result, "Warn");
     } catch (error) {
-      if (error instanceof PatchError) throw patchFailure(error);
-      throw error;
+      throw refusal(error);
     }
+    const all = fieldValidation === "Ignore" ? [] : [...strictErrors, ...decoded.warnings];
+    if (all.length > 0 && fieldValidation === "Strict") {
+      throw refusal(badRequest(`strict decoding error: ${all.join(", ")}`));
+    }
+    warnings.push(...all.filter((warning) => !warnings.includes(warning)));
+    return decoded.object;
   };
 }
 
@@ -70,29 +118,12 @@ export async function patch(
   target: UpdateTarget,
   request: PatchRequest,
 ): Promise<Written> {
-  const { codec, info } = target.strategy;
-  const apply = readPatch(request.body, request.contentType, info.type);
-  let warnings: readonly string[] = [];
-  const strategic = request.contentType.includes("strategic-merge-patch");
-  const decode = (result: unknown) => {
-    try {
-      return codec.decodeValue(result, request.fieldValidation);
-    } catch (error) {
-      throw patchDecodeFailure(error, { strategic, patch: parsePatchBody(request.body, false), result });
-    }
-  };
-  const desired = (current: KubeObject): KubeObject => {
-    const decoded = decode(apply(current));
-    warnings = decoded.warnings;
-    const { object } = decoded;
-    checkNamespace(target.strategy, object, target.namespace);
-    if (object.metadata?.name !== target.name) {
-      const given = object.metadata?.name ?? "";
-      throw badRequest(`the name of the object (${given}) does not match the name on the URL (${target.name})`);
-    }
+  const { strategy } = target;
+  const apply = readPatch(request, strategy.info.type, strategy.codec);
+  return await change(registry, context, target, (current) => {
+    const object = apply(current);
+    checkNamespace(strategy, object, target.namespace);
+    checkName(object, target.name);
     return object;
-  };
-  const written = await change(registry, context, target, desired);
-  request.warnings.push(...warnings);
-  return written;
+  });
 }

@@ -1,7 +1,7 @@
 import { jsonText } from "../../api/codec/json.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import { ApiError, invalid } from "../../api/status.ts";
-import { compareStrings } from "../../api/go_text.ts";
+import { goValue } from "../../api/go_text.ts";
 
 /** What was patched, and how, for the words of a refusal. */
 export interface Patched {
@@ -20,10 +20,8 @@ export interface Patched {
  */
 export function patchDecodeFailure(error: unknown, { strategic, patch, result }: Patched): unknown {
   if (!(error instanceof ApiError) || error.status.reason !== "BadRequest") return error;
-  const why = /^\S+ in version "\S*" cannot be handled as a \S+: (json: .*|strict decoding error: .*)$/s
-    .exec(error.status.message ?? "")?.[1];
-  if (why === undefined) return error;
-  const value = strategic ? goMap(patch) : jsonText(result);
+  const why = error.message.replace(/^\S+ in version "\S*" cannot be handled as a \S+: /, "");
+  const value = strategic ? goValue(patch) : jsonText(result);
   const detail = strategic ? converterText(why) : why;
   return invalid({ group: "", kind: "" }, "", [invalidField("patch", value, detail)]);
 }
@@ -49,12 +47,4 @@ function converterText(why: string): string {
   // Go can turn an integer into a string, of one character, so that this pair fails later than the others.
   if (kind === "int64" && type === "string") return "cannot convert int64 to string";
   return `unrecognized type: ${type}`;
-}
-
-/** As Go's `%+v` prints a map of anything. */
-function goMap(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(goMap).join(" ")}]`;
-  if (typeof value !== "object" || value === null) return value === null ? "<nil>" : String(value);
-  const fields = Object.entries(value).sort(([a], [b]) => compareStrings(a, b));
-  return `map[${fields.map(([name, field]) => `${name}:${goMap(field)}`).join(" ")}]`;
 }

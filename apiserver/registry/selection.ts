@@ -1,9 +1,10 @@
-import { namespaces } from "../../api/resources.ts";
+import { jobs, pods, replicaSets, resourceSlices } from "../../api/resources.ts";
 import { type FieldSelector, matchesFields, parseFieldSelector, requiredValue } from "../../api/fields.ts";
 import { matchesSelector, parseSelector, type Selector, SelectorError } from "../../api/labels.ts";
 import { quote } from "../../api/go_text.ts";
 import { badRequest } from "../../api/status.ts";
 import { limits } from "../limits.ts";
+import { hasProtobuf } from "../protobuf/types.ts";
 import type { CachedObject, StoredResource } from "../watchcache/cached.ts";
 
 /** The label and field selectors of one request. */
@@ -34,7 +35,8 @@ export function selectionOf(resource: StoredResource, query: URLSearchParams): S
     throw badRequest(`selectors are limited to ${limits.selectorLength} characters`);
   }
   const labels = parsing(() => parseSelector(labelText));
-  const fields = parsing(() => parseFieldSelector(fieldText));
+  const fields = parsing(() => parseFieldSelector(fieldText))
+    .map((term) => resource.info === pods && term.field === "spec.host" ? { ...term, field: "spec.nodeName" } : term);
   checkFields(resource, fields);
   return {
     everything: labels.length === 0 && fields.length === 0,
@@ -60,28 +62,27 @@ function fieldOf(object: CachedObject, field: string): string {
   return object.fields[field] ?? "";
 }
 
-/** The names that a field selector of this resource may use. */
-function selectableNames({ info, fields }: StoredResource): ReadonlySet<string> {
-  const own = Object.keys(fields({}));
-  return new Set(["metadata.name", ...(info.namespaced || info === namespaces ? ["metadata.namespace"] : []), ...own]);
-}
-
-function checkFields(resource: StoredResource, fields: FieldSelector): void {
+function checkFields({ info, fields: fieldsOf }: StoredResource, fields: FieldSelector): void {
   if (fields.length === 0) return;
-  const known = selectableNames(resource);
+  // Upstream computes a ReplicaSet's status.replicas, and never lets a selector through to it.
+  const own = info === replicaSets ? [] : Object.keys(fieldsOf({}));
+  const isPlain = own.length === 0 && hasProtobuf(info);
   for (const { field } of fields) {
-    if (known.has(field)) continue;
-    // Kinds that have fields of their own to select by say so in their own way.
-    const only = [...known].every((name) => name.startsWith("metadata."));
-    throw badRequest(
-      only
-        ? `${quote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`
-        : `field label not supported: ${field}`,
-    );
+    if (field === "metadata.name" || own.includes(field)) continue;
+    if (field === "metadata.namespace" && (info.namespaced || isPlain)) continue;
+    // Upstream lets this one through, and has no value for it.
+    if (info === pods && field === "status.podIPs") continue;
+    if (isPlain) {
+      throw badRequest(`${quote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`);
+    }
+    if (info === jobs) throw badRequest(`field label ${quote(field)} not supported for Job`);
+    const kind = info === resourceSlices ? " for resource.k8s.io/v1, Kind=ResourceSlice" : "";
+    throw badRequest(`field label not supported${kind}: ${field}`);
   }
 }
 
-function parsing<T>(parse: () => T): T {
+/** @throws ApiError 400 for a selector that `parse` cannot read */
+export function parsing<T>(parse: () => T): T {
   try {
     return parse();
   } catch (error) {

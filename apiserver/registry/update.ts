@@ -1,8 +1,7 @@
-import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { keepField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
-import { badRequest, conflict, invalid, notFound } from "../../api/status.ts";
+import { invalid, notFound } from "../../api/status.ts";
 import type { Admission } from "../admission/plugin.ts";
 import { clone, dig } from "../../api/json_value.ts";
 import { attributesOn } from "../authz/attributes.ts";
@@ -10,8 +9,10 @@ import { decideLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
 import type { Applying, WriteContext, Writing, Written } from "./context.ts";
 import { checkNamespace, create, foldOwners } from "./create.ts";
+import { keepTimesIfUnchanged } from "./apply_times.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
+import { checkName, checkStored, checkVersion, revisionOf } from "./preconditions.ts";
 import type { Strategy } from "./strategy.ts";
 import { type Current, modify, type Next } from "./write.ts";
 
@@ -55,7 +56,10 @@ export async function update(
     const made = await createByUpdate(registry, context, target, object);
     if (made !== null) return made;
   }
-  return await change(registry, context, target, () => clone(object));
+  return await change(registry, context, target, (old) => {
+    checkStored(strategy, context, { uid: object.metadata?.uid || undefined }, old);
+    return clone(object);
+  });
 }
 
 /** Null when the object turned out to exist. */
@@ -66,8 +70,11 @@ async function createByUpdate(
   object: KubeObject,
 ): Promise<Written | null> {
   const { strategy, namespace, name } = target;
-  if ((object.metadata?.resourceVersion ?? "") !== "") return null;
+  // With a uid it means an object that was there. 404 and not upstream's 409, on which a kubelet creates no new Lease.
+  if ((object.metadata?.uid ?? "") !== "") return null;
+  revisionOf(object);
   const copy = clone(object);
+  delete copy.metadata?.resourceVersion;
   const exists = await registry.store.get(new TextEncoder().encode(strategy.cache.keyOf(namespace, name)));
   if (exists !== null) return null;
   await checkMayCreate(registry, context, target);
@@ -103,11 +110,12 @@ export async function change(
       if (old === null) throw notFound(strategy.info, name);
       strategy.upgradeStored?.(old);
       const object = await desired(old);
-      checkVersion(strategy, object, old, name);
+      checkVersion(strategy, object, old);
       await prepare(registry, context, target, object, old);
       if (isFinished(object)) {
         return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       }
+      if (target.applied === true) keepTimesIfUnchanged(object, old);
       validate(target, object, old);
       await registry.admission.review(admissionOf(target, object, old), context);
       if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
@@ -118,22 +126,6 @@ export async function change(
       return { kind: "put", object, side: allocation.side };
     },
   });
-}
-
-/** uid and resourceVersion, where the client says them, must be those of the object. */
-function checkVersion(strategy: Strategy, object: KubeObject, old: KubeObject, name: string): void {
-  const meta = object.metadata ?? {};
-  const version = meta.resourceVersion ?? "";
-  if ((meta.uid ?? "") !== "" && meta.uid !== old.metadata?.uid) {
-    const why = `Precondition failed: UID in precondition: ${meta.uid}, UID in object meta: ${old.metadata?.uid ?? ""}`;
-    throw conflict(strategy.info, name, why);
-  }
-  if (version === "" || version === "0") {
-    if (strategy.updatesUnconditionally) return;
-    const problem = invalidField("metadata.resourceVersion", 0, "must be specified for an update");
-    throw invalid(strategy.info, name, [problem]);
-  }
-  if (version !== old.metadata?.resourceVersion) throw conflict(strategy.info, name);
 }
 
 async function prepare(
@@ -227,14 +219,4 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject): vo
     ? strategy.validateApproval?.(object, old) ?? []
     : strategy.validateUpdate(object, old);
   if (problems.length > 0) throw invalid(strategy.info, target.name, problems);
-}
-
-function checkName(object: KubeObject, name: string): void {
-  const given = object.metadata?.name ?? "";
-  if (given === "") {
-    throw badRequest("name must be provided");
-  }
-  if (given !== name) {
-    throw badRequest(`the name of the object (${given}) does not match the name on the URL (${name})`);
-  }
 }

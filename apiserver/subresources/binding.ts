@@ -1,21 +1,23 @@
 import { podTopologyLabels, withTopology } from "../admission/pod_topology.ts";
 import type { ServerConfig } from "../config.ts";
 import { decodeRequest } from "../request_body.ts";
-import { required } from "../../api/field_errors.ts";
+import { aggregateText, notSupported, required } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { pods } from "../../api/resources.ts";
-import { conflict, invalid, notFound } from "../../api/status.ts";
+import { badRequest, conflict, notFound, plainFailure } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
 import { dig, items, type Json, record, text } from "../../api/json_value.ts";
 import type { Exchange } from "../exchange.ts";
 import type { Modifying } from "../registry/context.ts";
 import type { Clock } from "../../platform/mod.ts";
+import { checkNamespace } from "../registry/create.ts";
+import { checkStored } from "../registry/preconditions.ts";
 import { modify, type Next } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
 import { respondValue } from "../registry/output.ts";
 
-/** POST pods/NAME/binding: sets spec.nodeName, once and for all, and says so in the PodScheduled condition. */
+/** POST pods/NAME/binding, or bindings: sets spec.nodeName, once and for all, and says so in the PodScheduled condition. */
 export async function handleBinding(
   registry: Modifying & { readonly clock: Clock; readonly config: ServerConfig },
   exchange: Exchange,
@@ -32,14 +34,22 @@ export async function handleBinding(
     },
   );
   exchange.warnings.push(...warnings);
-  const node = text(dig(binding, "target", "name"));
-  if (node === "") throw invalid({ group: "", kind: "Binding" }, request.name, [required("target.name")]);
-  await modify(registry, writeContext(exchange), {
-    strategy: registry.strategy(pods),
+  const strategy = registry.strategy(pods);
+  const context = writeContext(exchange);
+  checkNamespace(strategy, binding, request.namespace);
+  const { name = "", uid, resourceVersion } = binding.metadata ?? {};
+  if (request.name !== "" && name !== request.name) {
+    throw badRequest("name in URL does not match name in Binding object");
+  }
+  const node = targetOf(binding);
+  if (name === "") throw badRequest("Name parameter required.");
+  await modify(registry, context, {
+    strategy,
     namespace: request.namespace,
-    name: request.name,
+    name,
     next: ({ object }): Next => {
-      if (object === null) throw notFound(pods, request.name);
+      if (object === null) throw notFound(pods, name);
+      checkStored(strategy, context, { uid: uid || undefined, resourceVersion: resourceVersion || undefined }, object);
       const pod = bound(object, binding, node, formatTime(registry.clock.now()));
       if (registry.config.admissionPlugins?.disable?.includes(podTopologyLabels.name) !== true) {
         pod.metadata = withTopology(registry, pod.metadata ?? {}, node);
@@ -54,15 +64,21 @@ export async function handleBinding(
   );
 }
 
+/** The node's name. @throws ApiError 500: upstream makes no Status of these errors */
+function targetOf(binding: KubeObject): string {
+  const [kind, name] = [text(dig(binding, "target", "kind")), text(dig(binding, "target", "name"))];
+  const problems = [
+    ...(kind === "" || kind === "Node" ? [] : [notSupported("target.kind", kind, ["Node", "<empty>"])]),
+    ...(name === "" ? [required("target.name")] : []),
+  ];
+  if (problems.length > 0) throw plainFailure(aggregateText(problems));
+  return name;
+}
+
 function bound(pod: KubeObject, binding: KubeObject, node: string, now: string): KubeObject {
   const meta = pod.metadata ?? {};
   const name = meta.name ?? "";
   const spec = record(dig(pod, "spec"));
-  const wanted = binding.metadata?.uid ?? "";
-  if (wanted !== "" && wanted !== meta.uid) {
-    const why = `Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${meta.uid ?? ""}`;
-    throw conflict(pods, name, why);
-  }
   if (meta.deletionTimestamp !== undefined) {
     throw conflict(bindings, name, `pod ${name} is being deleted, cannot be assigned to a host`);
   }
@@ -75,7 +91,7 @@ function bound(pod: KubeObject, binding: KubeObject, node: string, now: string):
   // Shallow: nothing of the present object is changed.
   return {
     ...pod,
-    metadata: withAnnotations(pod, binding),
+    metadata: withMetadataOf(binding, pod),
     spec: { ...spec, nodeName: node },
     status: { ...status, conditions: scheduled(items(status["conditions"]).map(record), now) },
   } as KubeObject;
@@ -83,10 +99,13 @@ function bound(pod: KubeObject, binding: KubeObject, node: string, now: string):
 
 const bindings = { group: "", resource: "pods/binding" };
 
-function withAnnotations(pod: KubeObject, binding: KubeObject): KubeObject["metadata"] {
-  const more = binding.metadata?.annotations;
-  if (more === undefined) return pod.metadata ?? {};
-  return { ...pod.metadata, annotations: { ...pod.metadata?.annotations, ...more } };
+function withMetadataOf(binding: KubeObject, pod: KubeObject): KubeObject["metadata"] {
+  const meta = { ...pod.metadata };
+  for (const field of ["annotations", "labels"] as const) {
+    const more = binding.metadata?.[field];
+    if (more !== undefined) meta[field] = { ...meta[field], ...more };
+  }
+  return meta;
 }
 
 function scheduled(conditions: readonly Json[], now: string): Json[] {

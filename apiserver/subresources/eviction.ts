@@ -3,11 +3,11 @@ import type { PodDisruptionBudget } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { podDisruptionBudgets, pods } from "../../api/resources.ts";
-import { ApiError, badRequest, failure, forbidden, notFound, timeout } from "../../api/status.ts";
+import { ApiError, badRequest, failure, forbidden, notFound, plainFailure, timeout } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
 import { admitToNamespace } from "../admission/namespace_lifecycle.ts";
 import { restrictEviction } from "../admission/node_restriction.ts";
-import { dig, items, record, text, whole } from "../../api/json_value.ts";
+import { dig, items, record, text, texts, whole } from "../../api/json_value.ts";
 import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
@@ -43,7 +43,13 @@ export async function handleEviction(
     throw badRequest("name in URL does not match name in Eviction object");
   }
   await admitToNamespace(registry, pods, namespace, name);
-  const options = deleteOptionsOf(dig(eviction, "deleteOptions"), exchange.url.searchParams.getAll("dryRun"));
+  const [inQuery, inBody] = [request.query.getAll("dryRun"), texts(dig(eviction, "deleteOptions", "dryRun"))];
+  if (inQuery.length > 0 && inBody.length > 0 && inQuery.join() !== inBody.join()) {
+    throw plainFailure(
+      `Non-matching dry-run options in request and content: [${inQuery.join(" ")}] and [${inBody.join(" ")}]`,
+    );
+  }
+  const options = deleteOptionsOf(dig(eviction, "deleteOptions"), inQuery);
   const context = { ...writeContext(exchange), dryRun: options.dryRun };
   await evict(registry, context, { namespace, name }, options);
   const success = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 };

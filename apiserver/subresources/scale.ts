@@ -6,23 +6,38 @@ import type { CustomResourceSubresourceScale as ScalePaths } from "../../api/gen
 import { clone, dig, isRecord, type Json, record, setOwn, text, whole } from "../../api/json_value.ts";
 import { formatSelector, lenientSelector } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { apiVersionOf } from "../../api/resources.ts";
-import { badRequest, invalid, notFound } from "../../api/status.ts";
+import { apiVersionOf, defineResource } from "../../api/resources.ts";
+import { validateMeta } from "../../api/rules/meta.ts";
+import { conflict, invalid, notFound } from "../../api/status.ts";
+import { columns, type Printer } from "../../api/table/columns.ts";
+import { textBytes } from "../respond.ts";
 import { parseJsonPath, plainNames } from "../crd/json_path.ts";
 import type { Exchange } from "../exchange.ts";
-import { isApply, patchOptions } from "../field_manager.ts";
-import { merged, parseConfig } from "../registry/apply.ts";
+import { isApply, writeOptions } from "../write_options.ts";
+import { merged, readConfig } from "../registry/apply.ts";
 import type { Applying, WriteContext } from "../registry/context.ts";
-import { respondValue } from "../registry/output.ts";
+import { checkNamespace } from "../registry/create.ts";
+import { checkName, checkStored, mismatchText, unmet } from "../registry/preconditions.ts";
+import { respondObject } from "../registry/output.ts";
 import { readPatch } from "../registry/patch.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { change, type Face, type UpdateTarget } from "../registry/update.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { agree, fieldValidation, writeContext } from "../resource_handler.ts";
+import { agree, output, writeContext } from "../resource_handler.ts";
 import { parseBytes } from "../table/table.ts";
 
-const scaleType = "io.k8s.api.autoscaling.v1.Scale";
+const scales = defineResource("autoscaling", "v1", "Scale", "scale");
+const scaleType = scales.type;
+
+const printer: Printer = {
+  columns: columns("Name", "Desired#", "Available#"),
+  cells: (scale) => [
+    text(dig(scale, "metadata", "name")),
+    whole(dig(scale, "spec", "replicas")),
+    whole(dig(scale, "status", "replicas")),
+  ],
+};
 
 /** GET, PUT and PATCH of `/scale`: spec.replicas seen through autoscaling/v1 Scale. */
 export async function handleScale(
@@ -30,13 +45,15 @@ export async function handleScale(
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
-  const negotiated = agree(exchange, { shapes: false });
+  const options = output(registry, exchange, agree(exchange), { printer, info: scales });
   const strategy = registry.strategy(request.info);
+  const respond = (object: KubeObject) =>
+    respondObject(200, scales, textBytes(JSON.stringify(scaleOf(object, strategy.scale))), options);
   if (request.verb === "get") {
     const key = keyOf(strategy, request.namespace, request.name);
     const { object } = await readCurrent(registry, key, strategy.cache.resource);
     if (object === null) throw notFound(strategy.info, request.name);
-    return respondValue(200, scaleOf(object, strategy.scale), negotiated);
+    return respond(object);
   }
   const context = writeContext(exchange);
   const target: UpdateTarget = {
@@ -50,21 +67,13 @@ export async function handleScale(
   const contentType = exchange.request.headers.get("content-type") ?? "";
   if (request.verb === "patch" && isApply(contentType)) {
     const desired = applied(registry, exchange, context, target);
-    const written = await change(registry, context, { ...target, applied: true }, desired);
-    return respondValue(200, scaleOf(parseBytes(written), strategy.scale), negotiated);
+    return respond(parseBytes(await change(registry, context, { ...target, applied: true }, desired)));
   }
-  const wanted = readWanted(exchange, request, strategy.scale);
-  const written = await change(
-    registry,
-    context,
-    target,
-    (current) => scaled(current, wanted(current), request, strategy.scale),
-  );
-  return respondValue(200, scaleOf(parseBytes(written), strategy.scale), negotiated);
+  const wanted = readWanted(exchange, context, target);
+  return respond(parseBytes(await change(registry, context, target, (old) => scaled(old, wanted(old), target))));
 }
 
 function faceOf(strategy: Strategy): Face {
-  const options = { fieldValidation: "Ignore" } as const;
   return {
     subresource: "scale",
     kind: { group: "autoscaling", version: "v1", kind: "Scale" },
@@ -72,8 +81,9 @@ function faceOf(strategy: Strategy): Face {
       ...strategy,
       applyType: applyTypeOf(scaleType),
       codec: {
-        decode: (body, contentType) => decodeRequest<KubeObject>(body, contentType, scaleType, options),
-        decodeValue: (value) => decodeValue<KubeObject>(value, scaleType, options),
+        decode: (body, contentType, fieldValidation) =>
+          decodeRequest<KubeObject>(body, contentType, scaleType, { fieldValidation }),
+        decodeValue: (value, fieldValidation) => decodeValue<KubeObject>(value, scaleType, { fieldValidation }),
       },
       setDefaults: () => {},
     },
@@ -92,23 +102,12 @@ function applied(
   context: WriteContext,
   target: UpdateTarget,
 ): (current: KubeObject) => KubeObject {
-  const { strategy, name } = target;
-  const validation = fieldValidation(exchange);
-  const { force } = patchOptions(exchange, exchange.request.headers.get("content-type") ?? "");
+  const { strategy } = target;
+  const { force, fieldValidation } = writeOptions(exchange);
   const { warnings, body } = exchange;
-  const parsed = parseConfig({ body, force, fieldValidation: validation, warnings });
-  const { object: scale } = decodeValue<KubeObject>(parsed, scaleType, { fieldValidation: validation });
-  if (scale.metadata?.name !== name) {
-    throw badRequest(
-      `the name of the object (${scale.metadata?.name ?? ""}) does not match the name on the URL (${name})`,
-    );
-  }
-  const { uid, resourceVersion } = scale.metadata;
-  const metadata = {
-    name,
-    ...(uid === undefined ? {} : { uid }),
-    ...(resourceVersion === undefined ? {} : { resourceVersion }),
-  };
+  const scale = readConfig(faceOf(strategy).reader, scales, { body, force, fieldValidation, warnings });
+  const { name, namespace, uid, resourceVersion } = scale.metadata ?? {};
+  const metadata = { name, namespace, uid, resourceVersion };
   const config: Json = { apiVersion: apiVersionOf(strategy.info), kind: strategy.info.kind, metadata };
   const replicas = dig(scale, "spec", "replicas");
   if (replicas !== undefined) setAt(config, namesOf(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
@@ -119,42 +118,53 @@ function applied(
 /** The Scale that the request wants, from the object as it is. */
 function readWanted(
   exchange: Exchange,
-  request: ResourceRequest,
-  paths: ScalePaths | undefined,
+  context: WriteContext,
+  target: UpdateTarget,
 ): (current: KubeObject) => KubeObject {
-  const contentType = exchange.request.headers.get("content-type") ?? "";
-  const options = { fieldValidation: fieldValidation(exchange) };
-  if (request.verb === "patch") {
-    const apply = readPatch(exchange.body, contentType, scaleType);
-    return (current) => decodeValue<KubeObject>(apply(scaleOf(current, paths)), scaleType, options).object;
+  const { strategy, name, namespace } = target;
+  const { codec } = faceOf(strategy).reader;
+  const { body, warnings, request } = exchange;
+  const contentType = request.headers.get("content-type") ?? "";
+  const { fieldValidation } = writeOptions(exchange);
+  const checked = (scale: KubeObject) => {
+    checkNamespace(strategy, scale, namespace);
+    checkName(scale, name);
+    return scale;
+  };
+  if (request.method === "PATCH") {
+    const apply = readPatch({ body, contentType, fieldValidation, warnings }, scaleType, codec);
+    return (current) => {
+      const scale = checked(apply(scaleOf(current, strategy.scale)));
+      const mismatch = unmet({ uid: scale.metadata?.uid || undefined }, current);
+      if (mismatch === undefined) return scale;
+      throw conflict(
+        { group: strategy.info.group, resource: `${strategy.info.resource}/scale` },
+        name,
+        mismatchText(mismatch),
+      );
+    };
   }
-  const { object, warnings } = decodeRequest<KubeObject>(exchange.body, contentType, scaleType, options);
-  exchange.warnings.push(...warnings);
-  return () => object;
+  const decoded = codec.decode(body, contentType, fieldValidation);
+  warnings.push(...decoded.warnings);
+  const scale = checked(decoded.object);
+  return (current) => {
+    checkStored(strategy, context, { uid: scale.metadata?.uid || undefined }, current);
+    return scale;
+  };
 }
 
-function scaled(
-  current: KubeObject,
-  scale: KubeObject,
-  request: ResourceRequest,
-  paths: ScalePaths | undefined,
-): KubeObject {
-  const { name } = request;
-  if ((scale.metadata?.name ?? name) !== name) {
-    throw badRequest(`the name of the object (${scale.metadata?.name}) does not match the name on the URL (${name})`);
-  }
+function scaled(current: KubeObject, scale: KubeObject, { strategy, name }: UpdateTarget): KubeObject {
   const replicas = whole(dig(scale, "spec", "replicas"));
-  if (replicas < 0) {
-    const problem = invalidField("spec.replicas", replicas, "must be greater than or equal to 0");
-    throw invalid({ group: "autoscaling", kind: "Scale" }, name, [problem]);
-  }
+  const problems = validateMeta(scale.metadata, { namespaced: strategy.info.namespaced, name: () => [] });
+  if (replicas < 0) problems.push(invalidField("spec.replicas", replicas, "must be greater than or equal to 0"));
+  if (problems.length > 0) throw invalid(scales, name, problems);
   const { uid, resourceVersion } = scale.metadata ?? {};
   const metadata = { ...current.metadata };
   if (uid !== undefined) metadata.uid = uid;
   if (resourceVersion === undefined) delete metadata.resourceVersion;
   else metadata.resourceVersion = resourceVersion;
   const next = clone(current);
-  setAt(next as Json, namesOf(paths?.specReplicasPath ?? ".spec.replicas"), replicas);
+  setAt(next as Json, namesOf(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
   return Object.assign(next, { metadata });
 }
 
@@ -186,12 +196,17 @@ function scaleOf(object: KubeObject | Json, paths: ScalePaths | undefined): Json
       resourceVersion: meta["resourceVersion"],
       creationTimestamp: meta["creationTimestamp"],
     },
-    spec: { replicas: whole(dig(object, "spec", "replicas")) },
+    spec: specOf(dig(object, "spec", "replicas")),
     status: {
       replicas: whole(dig(object, "status", "replicas")),
       selector: isRecord(selector) ? selectorText(object, selector) : text(selector),
     },
   };
+}
+
+/** Go leaves a zero out. */
+function specOf(replicas: unknown): Json {
+  return whole(replicas) === 0 ? {} : { replicas };
 }
 
 function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
@@ -202,7 +217,7 @@ function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
     kind: "Scale",
     apiVersion: "autoscaling/v1",
     metadata: { name, namespace, uid, resourceVersion, creationTimestamp },
-    spec: { replicas: whole(at(paths.specReplicasPath)) },
+    spec: specOf(at(paths.specReplicasPath)),
     status: { replicas: whole(at(paths.statusReplicasPath)), ...(selector === "" ? {} : { selector }) },
   };
 }

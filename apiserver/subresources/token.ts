@@ -50,6 +50,11 @@ export async function handleToken(
   checkNames(wanted, request);
   const account = await find(registry, serviceAccounts, request.namespace, request.name);
   const uid = account.metadata?.uid ?? "";
+  const askedUid = wanted.metadata?.uid ?? "";
+  if (askedUid !== "" && askedUid !== uid) {
+    const why = `the UID in the token request (${askedUid}) does not match the UID of the service account (${uid})`;
+    throw conflict({ group: "authentication.k8s.io", resource: "TokenRequest" }, request.name, why);
+  }
   const seconds = secondsOf(wanted);
   const audiences = texts(dig(wanted, "spec", "audiences"));
   const bound = await boundTo(registry, request.namespace, request.name, wanted);
@@ -94,7 +99,8 @@ function bindingClaims(registry: Needs, { kind, name, uid, node = "" }: Bound) {
 function checkNames(wanted: KubeObject, request: ResourceRequest): void {
   const { name = "", namespace = "" } = wanted.metadata ?? {};
   if (name !== "" && name !== request.name) {
-    throw badRequest(`the name of the object (${name}) does not match the name on the URL (${request.name})`);
+    const problem = invalidField("metadata.name", name, "must match the service account name if specified");
+    throw invalid({ group: "authentication.k8s.io", kind: "TokenRequest" }, request.name, [problem]);
   }
   if (namespace !== "" && namespace !== request.namespace) {
     throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
@@ -123,9 +129,14 @@ async function boundTo(
   const reference = record(dig(wanted, "spec", "boundObjectRef"));
   const name = text(reference["name"]);
   const kind = text(reference["kind"]);
-  if (kind === "") return undefined;
-  if (kind !== "Pod" && kind !== "Secret" && kind !== "Node") {
-    throw badRequest(`cannot bind token for serviceaccount "${account}" to object ${kind}`);
+  if (dig(wanted, "spec", "boundObjectRef") === undefined || dig(wanted, "spec", "boundObjectRef") === null) {
+    return undefined;
+  }
+  const apiVersion = text(reference["apiVersion"]);
+  if (apiVersion.includes("/") || (kind !== "Pod" && kind !== "Secret" && kind !== "Node")) {
+    throw badRequest(
+      `cannot bind token to object of type ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`,
+    );
   }
   const info = bindable[kind];
   const object = await find(registry, info, info.namespaced ? namespace : "", name);
@@ -133,7 +144,7 @@ async function boundTo(
   const asked = text(reference["uid"]);
   if (asked !== "" && asked !== uid) {
     throw conflict(
-      info,
+      { group: "", resource: kind },
       name,
       `the UID in the bound object reference (${asked}) does not match the UID in record. The object might have been ` +
         "deleted and then recreated",

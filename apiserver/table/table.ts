@@ -8,7 +8,7 @@ export type IncludeObject = "None" | "Metadata" | "Object";
 export interface TableRow {
   readonly cells: readonly Cell[];
   readonly conditions?: readonly RowCondition[];
-  readonly object?: Json;
+  readonly object: Json | null;
 }
 
 export interface Table {
@@ -34,7 +34,7 @@ export function tableRow(object: Json, options: TableOptions): TableRow {
   return {
     cells: options.printer.cells(object, options.now),
     ...(conditions.length > 0 ? { conditions } : {}),
-    ...(options.include === "None" ? {} : { object: rowObject(object, options) }),
+    object: options.include === "None" ? null : rowObject(object, options),
   };
 }
 

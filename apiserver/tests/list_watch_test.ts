@@ -58,7 +58,7 @@ Deno.test("limit and continue page through one revision, whatever happens meanwh
   const first = await server.get(`${configMaps}?limit=2`);
   assert.deepEqual(names(first), ["a", "b"]);
   assert.equal(first.body.metadata.remainingItemCount, 3);
-  const { revision, start: startKey } = decodeContinue(first.body.metadata.continue);
+  const { revision, start: startKey } = decodeContinue(first.body.metadata.continue, "");
   assert.equal(String(revision), first.body.metadata.resourceVersion);
   assert.equal(startKey, "default/b\0");
   await make(server, "bb");
@@ -118,7 +118,7 @@ Deno.test("a continue token whose revision is compacted is 410 with a token that
   assert.equal(expired.code, 410);
   assert.equal(expired.body.reason, "Expired");
   const token = expired.body.metadata.continue;
-  assert.deepEqual(decodeContinue(token), { revision: -1, start: "default/a\0" });
+  assert.deepEqual(decodeContinue(token, ""), { revision: -1, start: "default/a\0" });
   const rest = await server.get(`${configMaps}?continue=${token}`);
   assert.deepEqual(names(rest), ["b", "c", "d"]);
 });

@@ -304,10 +304,10 @@ const texts: readonly Target[] = [
   target(
     "continue token reads back",
     fc.record({ revision: fc.integer({ min: 1 }), start: fc.string({ minLength: 1 }) }, { noNullPrototype: true }),
-    (token) => equal(decodeContinue(encodeContinue(token)), token),
+    (token) => equal(decodeContinue(encodeContinue(token), ""), token),
     [ApiError],
   ),
-  target("continue token", tokenText, (input) => void decodeContinue(input), [ApiError]),
+  target("continue token", tokenText, (input) => void decodeContinue(input, ""), [ApiError]),
   target(
     "JSONPath of printer columns",
     textOf([".", "a", "[", "]", "*", "'b'", "?(", "@", "==", ")", "\\.", "0", ":", "{", "}"]),

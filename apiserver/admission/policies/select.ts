@@ -1,3 +1,4 @@
+import { isStored } from "../../unstored_resources.ts";
 import type { MatchResources, ParamKind, ParamRef } from "../../../api/gen/types.ts";
 import { lenientSelector, matchesSelector } from "../../../api/labels.ts";
 import { apiVersionOf, namespaces, type ResourceInfo } from "../../../api/resources.ts";
@@ -87,7 +88,7 @@ async function paramsOf(
   const info = needs.catalog.resources.find((each) =>
     each.kind === kind.kind && apiVersionOf(each) === kind.apiVersion
   );
-  if (info === undefined) return missing;
+  if (info === undefined || !isStored(info)) return missing;
   const { cache } = needs.strategy(info);
   if (!info.namespaced && ref.namespace !== undefined) {
     return { params: [], problem: "paramRef.namespace must not be provided for a cluster-scoped `paramKind`" };

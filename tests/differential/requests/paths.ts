@@ -1,3 +1,4 @@
+import { dig } from "../../../api/json_value.ts";
 import { type Case, only, single } from "./case.ts";
 import { apps, core } from "./fixtures.ts";
 
@@ -35,5 +36,8 @@ export const paths: readonly Case[] = [
   // No list of them: kube-apiserver would probe the fixed ports of a scheduler and a controller manager.
   single("POST", "/api/v1/componentstatuses", {}),
   ...[`${core}/bindings`, "/apis/authentication.k8s.io/v1/tokenreviews"].map((path) => single("GET", path)),
-  single("GET", "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking"),
+  only(
+    (it) => dig(it, "data"),
+    single("GET", "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking"),
+  ),
 );

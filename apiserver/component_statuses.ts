@@ -1,0 +1,66 @@
+import { matchesFields, parseFieldSelector } from "../api/fields.ts";
+import { dig, items, type Json, record, text, whole } from "../api/json_value.ts";
+import { matchesSelector, parseSelector } from "../api/labels.ts";
+import { leases } from "../api/resources.ts";
+import { methodNotAllowed, notFound } from "../api/status.ts";
+import { columns, type Printer } from "../api/table/columns.ts";
+import type { Clock } from "../platform/mod.ts";
+import type { Exchange } from "./exchange.ts";
+import type { Objects, Reading } from "./registry/context.ts";
+import { respondValue } from "./registry/output.ts";
+import { parsing } from "./registry/selection.ts";
+import type { ResourceRequest } from "./request_info.ts";
+import { agree } from "./resource_handler.ts";
+import { table } from "./table/table.ts";
+
+type Needs = Objects & Reading & { readonly clock: Clock };
+
+const printer: Printer = {
+  columns: columns("Name", "Status", "Message", "Error"),
+  cells(object) {
+    const { status, message, error } = record(items(object["conditions"])[0]);
+    const name = text(dig(object, "metadata", "name"));
+    return [name, status === "True" ? "Healthy" : "Unhealthy", text(message), text(error)];
+  },
+};
+
+/** `kubectl get componentstatuses`. Upstream probes fixed ports of its own machine; here a current leader counts. */
+export function handleComponentStatuses(needs: Needs, exchange: Exchange, request: ResourceRequest): Response {
+  exchange.warnings.push("v1 ComponentStatus is deprecated in v1.19+");
+  if (request.verb === "watch") throw methodNotAllowed(request.info, "watch");
+  const negotiated = agree(exchange);
+  const labels = parsing(() => parseSelector(request.query.get("labelSelector") ?? ""));
+  const fields = parsing(() => parseFieldSelector(request.query.get("fieldSelector") ?? ""));
+  const isWanted = (name: string) =>
+    request.name !== ""
+      ? name === request.name
+      : matchesSelector(labels, {}) && matchesFields(fields, (field) => field === "metadata.name" ? name : "");
+  const found = Object.entries({
+    "controller-manager": leaderProblem(needs, "kube-controller-manager"),
+    scheduler: leaderProblem(needs, "kube-scheduler"),
+    "etcd-0": needs.feed.synced ? "" : "the store cannot be reached",
+  }).filter(([name]) => isWanted(name)).map(([name, problem]) => statusOf(name, problem));
+  if (request.name !== "" && found.length === 0) {
+    throw notFound({ group: "", resource: "componentstatus" }, request.name);
+  }
+  if (negotiated.shape === "table") {
+    const apiVersion = `meta.k8s.io/${negotiated.metaVersion}`;
+    return respondValue(200, table(found, {}, { printer, apiVersion, include: "Metadata", now: 0 }), negotiated);
+  }
+  const value = request.name === ""
+    ? { kind: "ComponentStatusList", apiVersion: "v1", metadata: {}, items: found }
+    : { kind: "ComponentStatus", apiVersion: "v1", ...found[0] };
+  return respondValue(200, value, negotiated);
+}
+
+function statusOf(name: string, problem: string): Json {
+  const condition = { type: "Healthy", status: problem === "" ? "True" : "False", message: problem || "ok" };
+  return { metadata: { name }, conditions: [condition] };
+}
+
+/** "" while the component's Lease is held. */
+function leaderProblem(needs: Needs, lease: string): string {
+  const spec = record(dig(needs.strategy(leases).cache.get("kube-system", lease)?.parsed, "spec"));
+  const until = Date.parse(text(spec["renewTime"])) + whole(spec["leaseDurationSeconds"]) * 1000;
+  return text(spec["holderIdentity"]) !== "" && until > needs.clock.now() ? "" : `no leader holds the Lease ${lease}`;
+}

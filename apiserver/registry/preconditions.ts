@@ -1,0 +1,81 @@
+/** Whether a write is about the object, and the version of it, that is there. */
+import { invalid as invalidField } from "../../api/field_errors.ts";
+import { quote } from "../../api/go_text.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { type ApiError, badRequest, conflict, invalid, plainFailure } from "../../api/status.ts";
+import { unsignedProblem } from "../query.ts";
+import type { WriteContext } from "./context.ts";
+import type { Strategy } from "./strategy.ts";
+
+export interface Preconditions {
+  readonly uid?: string | undefined;
+  readonly resourceVersion?: string | undefined;
+}
+
+interface Mismatch {
+  readonly field: "UID" | "ResourceVersion";
+  readonly wanted: string;
+  readonly actual: string;
+}
+
+/** The first that `object` does not meet. */
+export function unmet(wanted: Preconditions, object: KubeObject): Mismatch | undefined {
+  const { uid = "", resourceVersion = "" } = object.metadata ?? {};
+  if (wanted.uid !== undefined && wanted.uid !== uid) return { field: "UID", wanted: wanted.uid, actual: uid };
+  if (wanted.resourceVersion === undefined || wanted.resourceVersion === resourceVersion) return undefined;
+  return { field: "ResourceVersion", wanted: wanted.resourceVersion, actual: resourceVersion };
+}
+
+export function mismatchText({ field, wanted, actual }: Mismatch): string {
+  return `Precondition failed: ${field} in precondition: ${wanted}, ${field} in object meta: ${actual}`;
+}
+
+/** Of a PUT or a binding, in the words of upstream's storage layer. @throws ApiError 409 */
+export function checkStored(strategy: Strategy, context: WriteContext, wanted: Preconditions, old: KubeObject): void {
+  const mismatch = unmet(wanted, old);
+  if (mismatch === undefined) return;
+  const { namespace = "", name = "" } = old.metadata ?? {};
+  const key = strategy.cache.keyOf(namespace, name).slice(context.dryRun ? "/registry".length : 0);
+  const head = `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg`;
+  throw conflict(strategy.info, name, `${head}: ${mismatchText(mismatch)}`);
+}
+
+/** @throws ApiError 500, as upstream, when it is no number */
+export function revisionOf(object: KubeObject): number {
+  const version = object.metadata?.resourceVersion ?? "";
+  const problem = unsignedProblem(version);
+  if (problem !== null) throw plainFailure(problem);
+  return Number(version);
+}
+
+/** The resourceVersion and the uid, where the client says them, must be those of the object. */
+export function checkVersion({ info, updatesUnconditionally }: Strategy, object: KubeObject, old: KubeObject): void {
+  const { name = "", uid: oldUid, resourceVersion } = old.metadata ?? {};
+  const revision = revisionOf(object);
+  if (revision === 0 && !updatesUnconditionally) {
+    const problem = invalidField("metadata.resourceVersion", 0, "must be specified for an update");
+    throw invalid({ group: info.group, kind: info.resource }, name, [problem]);
+  }
+  if (revision !== 0 && revision !== Number(resourceVersion)) throw conflict(info, name);
+  // Only a patch gets here with another uid: for a PUT it is a precondition.
+  const uid = object.metadata?.uid ?? "";
+  if (uid !== "" && uid !== oldUid) {
+    throw invalid(info, name, [invalidField("metadata.uid", uid, "field is immutable")]);
+  }
+}
+
+/** @throws ApiError 400 unless the object has the name of the URL */
+export function checkName(object: KubeObject, name: string): void {
+  const given = object.metadata?.name ?? "";
+  if (given === "") {
+    throw badRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`);
+  }
+  if (given !== name) {
+    throw badRequest(`the name of the object (${given}) does not match the name on the URL (${name})`);
+  }
+}
+
+/** For a name in a URL that no object can have; null for any other. */
+export function impossibleName(name: string): ApiError | null {
+  return name.includes("%") ? badRequest(`Name parameter invalid: ${quote(name)}: may not contain '%'`) : null;
+}
