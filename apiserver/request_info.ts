@@ -150,7 +150,7 @@ function resourceOf(
   if (!info.namespaced && namespace !== "") return null;
   const name = parts[1] ?? "";
   const subresource = parts[2] ?? "";
-  if (name !== "" && isCreateOnly(info)) return null;
+  if (isCreateOnly(info) && (name !== "" || (info.namespaced && namespace === ""))) return null;
   // A namespaced object is only reached through its namespace.
   if (info.namespaced && name !== "" && namespace === "") return null;
   if (subresource !== "" && !info.subresources.includes(subresource)) return null;

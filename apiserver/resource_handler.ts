@@ -76,7 +76,8 @@ export function agree(exchange: Exchange, options: { watch?: boolean; shapes?: b
   const { info } = exchange;
   const accept = exchange.request.headers.get("accept");
   const isBuiltIn = info.kind !== "resource" || hasProtobuf(info.info);
-  if (isBuiltIn && !namesServedType(accept)) {
+  // Upstream's aggregator, not its router, answers for a group.
+  if (isBuiltIn && !namesServedType(accept) && !/^\/apis\/[^/]+\/?$/.test(info.path)) {
     const streams = info.kind === "resource" && (info.verb === "list" || info.verb === "watch") ? streamTypes : [];
     const message = `406: Not Acceptable\n\nAvailable representations: ${[...acceptedTypes, ...streams].join(", ")}`;
     throw new ApiError(failure("NotAcceptable", message, {}));
@@ -269,7 +270,8 @@ async function handleDelete(registry: ResourceNeeds, exchange: Exchange, request
   const context = { user, dryRun: options.dryRun, warnings, ...annotating(exchange) };
   const deleted = await remove(registry, context, strategy, namespaceOf(request), request.name, options);
   if (deleted.kind === "status") return respondStatus(deleted.status, negotiated.encoding);
-  return respondObject(200, request.info, deleted.written.bytes, output(registry, exchange, negotiated, strategy));
+  const code = options.cascades === true && !deleted.isGone ? 202 : 200;
+  return respondObject(code, request.info, deleted.written.bytes, output(registry, exchange, negotiated, strategy));
 }
 
 async function handleDeleteCollection(

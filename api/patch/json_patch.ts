@@ -77,7 +77,9 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
         root = remove(root, operation.path, "remove");
         break;
       case "copy": {
-        const value = find(root, operation.from, "copy");
+        // Beyond RFC 6902, as upstream's library: a missing member of an object is copied as null.
+        const isMember = operation.from !== "" && isRecord(parentOf(root, operation.from, "copy").parent);
+        const value = isMember ? lookup(root, operation.from) : find(root, operation.from, "copy");
         copiedBytes += jsonText(value)?.length ?? 0;
         if (copiedBytes > patchLimits.copiedBytesMax) {
           throw new PatchError("too-large", `The copies of a JSON patch may add ${patchLimits.copiedBytesMax} bytes`);

@@ -46,14 +46,14 @@ Deno.test("applyJsonPatch() says what does not apply and bounds operations and c
     "inapplicable",
     /doc is missing path: "\/a\/b"/,
   );
-  fails(() => applyJsonPatch([1], [{ op: "add", path: "/01", value: 1 }]), "inapplicable", /add operation/);
+  fails(() => applyJsonPatch([1], [{ op: "add", path: "/x", value: 1 }]), "inapplicable", /add operation/);
   fails(
     () => applyJsonPatch({ a: 1 }, [{ op: "test", path: "/a", value: 2 }]),
     "inapplicable",
     "testing value /a failed: test failed",
   );
-  fails(() => applyJsonPatch({}, {}), "malformed", /must be an array/);
-  fails(() => applyJsonPatch({}, [{ op: "zap", path: "" }]), "malformed", "Unexpected kind: zap");
+  fails(() => applyJsonPatch({}, {}), "malformed", /cannot unmarshal object/);
+  fails(() => applyJsonPatch({}, [{ op: "zap", path: "" }]), "inapplicable", "Unexpected kind: zap");
   fails(
     () => applyJsonPatch({}, Array(10_001).fill({ op: "add", path: "/a", value: 1 })),
     "too-large",
@@ -172,7 +172,7 @@ Deno.test("applyStrategicMergePatch() puts new items first without an order, and
         }),
         deployment,
       ),
-    "inapplicable",
+    "unmergeable",
     /doesn't match \$setElementOrder/,
   );
 });
@@ -230,13 +230,13 @@ Deno.test("applyStrategicMergePatch() refuses items without their merge key and 
   fails(
     () =>
       applyStrategicMergePatch(live, { spec: { template: { spec: { containers: [{ image: "x" }] } } } }, deployment),
-    "inapplicable",
+    "unmergeable",
     /does not contain declared merge key: name/,
   );
   fails(
     () => applyStrategicMergePatch(live, { spec: { $patch: "zap" } }, deployment),
-    "inapplicable",
-    "unknown patch type found: zap",
+    "unmergeable",
+    "unknown patch type: zap in map: map[$patch:zap]",
   );
   // Found by fuzzing: a directive that has a toString of its own.
   fails(

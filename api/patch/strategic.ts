@@ -140,6 +140,8 @@ function setOrders(original: Json, patch: Json, schema: TypeSchema | undefined):
     const server = Array.isArray(before) ? before : undefined;
     if (change !== undefined && !Array.isArray(change)) continue;
     const mergeKey = meta.mergeKey;
+    const odd = mergeKey === undefined || change !== undefined ? -1 : order.findIndex((item) => !isRecord(item));
+    if (odd >= 0) throw unmergeable(`value for key ${odd} is not a map`);
     if (change !== undefined) checkOrder(change, order, mergeKey);
     delete patch[name];
     let merged: unknown[];

@@ -91,7 +91,7 @@ export function apiResourceList(served: Served, group: string, version: string):
   if (found === undefined) return null;
   return {
     kind: "APIResourceList",
-    apiVersion: "v1",
+    ...(group === "" ? {} : { apiVersion: "v1" }),
     groupVersion: groupVersionName(found),
     resources: found.resources.flatMap((info) => [
       {

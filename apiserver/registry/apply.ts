@@ -72,7 +72,7 @@ export async function apply(
       throw conflict(target.strategy.info, target.name, why);
     }
     revisionOf(object);
-    delete object.metadata?.resourceVersion;
+    if (!context.dryRun) delete object.metadata?.resourceVersion;
     return await create(registry, context, target.strategy, target.namespace, object, managedFields);
   } catch (error) {
     // Someone was faster: then there is something to merge with.
@@ -200,6 +200,7 @@ export function merged(
     const given = config.metadata?.[name];
     if (typeof given === "string") meta[name] = given;
   }
+  if (!exists && typeof config.metadata?.generation === "number") meta.generation = config.metadata.generation;
   checkNamespace(strategy, object, target.namespace);
   checkName(object, target.name);
   if (writer.manager === "kubectl" && live.metadata?.annotations?.[lastApplied] !== undefined) {

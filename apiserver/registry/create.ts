@@ -15,6 +15,8 @@ import {
   serverTimeout,
 } from "../../api/status.ts";
 import { formatTime } from "../../api/time.ts";
+import { jsonText } from "../../api/codec/json.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { limits } from "../limits.ts";
 import { convertedBytes, parseCached } from "../watchcache/cached.ts";
 import { encodeAtRest } from "../watchcache/splice.ts";
@@ -71,11 +73,18 @@ export async function create(
         throw plainFailure("resourceVersion should not be set on objects to be created");
       }
       const result = await insert(registry, context, strategy, namespace, object);
-      if (result !== "taken") return result;
+      if (result !== "taken") return context.dryRun ? withResourceVersion(result, resourceVersion) : result;
     }
     if (!generate) throw existsError(strategy, namespace, name);
     if (attempt >= limits.generateNameAttempts) throw generateNameConflict(info, name, 1);
   }
+}
+
+/** A dry run answers with the resourceVersion that it was sent. */
+function withResourceVersion(written: Written, resourceVersion: string): Written {
+  if (resourceVersion === "") return written;
+  const object = parseCached(written);
+  return { ...written, bytes: utf8(jsonText({ ...object, metadata: { ...object.metadata, resourceVersion } })) };
 }
 
 function admissionOf({ info }: Strategy, namespace: string, object: KubeObject): Admission {

@@ -17,7 +17,7 @@ import { modify, type Next } from "./write.ts";
 
 export type Deleted =
   /** Still there, or the kind answers with what was deleted. */
-  | { readonly kind: "object"; readonly written: Written }
+  | { readonly kind: "object"; readonly written: Written; readonly isGone: boolean }
   | { readonly kind: "status"; readonly status: Status };
 
 function isSystemPriorityClass({ info }: Strategy, name: string): boolean {
@@ -56,7 +56,7 @@ export async function remove(
       return next;
     },
   });
-  if (removed === null || strategy.returnsDeleted) return { kind: "object", written };
+  if (removed === null || strategy.returnsDeleted) return { kind: "object", written, isGone: removed !== null };
   const uid = (removed as KubeObject).metadata?.uid ?? "";
   return { kind: "status", status: deletedStatus(strategy.info, name, uid) };
 }

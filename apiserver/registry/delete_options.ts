@@ -37,6 +37,7 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
     uid: precondition(given, "uid"),
     resourceVersion: precondition(given, "resourceVersion"),
     dryRun: dryRuns.length > 0,
+    cascades: orphan === false,
   };
 }
 

@@ -9,6 +9,8 @@ export interface DeleteOptions {
   readonly uid: string | undefined;
   readonly resourceVersion: string | undefined;
   readonly dryRun: boolean;
+  /** `orphanDependents: false`, for which upstream answers 202 while the object is still there. */
+  readonly cascades?: boolean;
 }
 
 const orphan = "orphan";

@@ -74,7 +74,7 @@ async function createByUpdate(
   if ((object.metadata?.uid ?? "") !== "") return null;
   revisionOf(object);
   const copy = clone(object);
-  delete copy.metadata?.resourceVersion;
+  if (!context.dryRun) delete copy.metadata?.resourceVersion;
   const exists = await registry.store.get(new TextEncoder().encode(strategy.cache.keyOf(namespace, name)));
   if (exists !== null) return null;
   await checkMayCreate(registry, context, target);

@@ -12,6 +12,7 @@ import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import type { Reading, WriteContext, Writing } from "../registry/context.ts";
+import { checkNamespace } from "../registry/create.ts";
 import { checkPreconditions, remove } from "../registry/delete.ts";
 import { deleteOptionsOf } from "../registry/delete_options.ts";
 import type { DeleteOptions } from "../registry/deletion.ts";
@@ -39,6 +40,7 @@ export async function handleEviction(
   const { object: eviction, warnings } = readEviction(exchange);
   exchange.warnings.push(...warnings);
   const { namespace, name } = request;
+  checkNamespace(registry.strategy(pods), eviction, namespace);
   if ((eviction.metadata?.name ?? "") !== name) {
     throw badRequest("name in URL does not match name in Eviction object");
   }

@@ -9,6 +9,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, defineResource } from "../../api/resources.ts";
 import { validateMeta } from "../../api/rules/meta.ts";
 import { conflict, invalid, notFound } from "../../api/status.ts";
+import { age } from "../../api/table/cells.ts";
 import { columns, type Printer } from "../../api/table/columns.ts";
 import { textBytes } from "../respond.ts";
 import { parseJsonPath, plainNames } from "../crd/json_path.ts";
@@ -31,11 +32,12 @@ const scales = defineResource("autoscaling", "v1", "Scale", "scale");
 const scaleType = scales.type;
 
 const printer: Printer = {
-  columns: columns("Name", "Desired#", "Available#"),
-  cells: (scale) => [
+  columns: columns("Name", "Desired#", "Available#", "Age").map((column) => ({ ...column, format: "" })),
+  cells: (scale, now) => [
     text(dig(scale, "metadata", "name")),
     whole(dig(scale, "spec", "replicas")),
     whole(dig(scale, "status", "replicas")),
+    age(scale, now),
   ],
 };
 

@@ -164,13 +164,13 @@ Deno.test("apply refuses what it cannot do, in upstream's words", async () => {
       422,
       'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required for apply patch',
     ],
-    [config({}, { managedFields: [] }), "?fieldManager=me", 201, ""],
+    [config({}, { managedFields: null }), "?fieldManager=me", 201, ""],
     [config({}, { managedFields: [{ manager: "x" }] }), "?fieldManager=me", 400, "metadata.managedFields must be nil"],
     [
       config({ template: { spec: { containers: [{ name: "c", image: "i", nope: 1 }] } } }),
       "?fieldManager=me",
       500,
-      "failed to create typed patch object (default/web; apps/v1, Kind=Deployment): " +
+      "failed to create typed patch object (/web; apps/v1, Kind=Deployment): " +
       '.spec.template.spec.containers[name="c"].nope: field not declared in schema',
     ],
     [
@@ -195,4 +195,19 @@ Deno.test("apply refuses what it cannot do, in upstream's words", async () => {
   const strict = await apply(server, twice, "?fieldManager=me&fieldValidation=Strict", path);
   assert.equal(strict.code, 400);
   assert.match(strict.body.message, /^error strict decoding YAML: .*key "a" already set in map/s);
+});
+
+Deno.test("an applied null or empty value is owned, conflicts with another manager's value, and repeats without a write", async () => {
+  await using server = await start();
+  await apply(server, config({ replicas: 2 }), "?fieldManager=first");
+  const head = { apiVersion: "apps/v1", kind: "Deployment" };
+  assert.equal((await apply(server, { ...head, spec: { replicas: null } }, "?fieldManager=second")).code, 409);
+  const empty = { ...head, spec: { template: { spec: { nodeSelector: {} } } } };
+  const { metadata } = (await apply(server, empty, "?fieldManager=second")).body;
+  assert.deepEqual(
+    metadata.managedFields.find((it: Loose) => it.manager === "second").fieldsV1,
+    { "f:spec": { "f:template": { "f:spec": { "f:nodeSelector": {} } } } },
+  );
+  await server.time.advance(2000);
+  assert.deepEqual((await apply(server, empty, "?fieldManager=second")).body.metadata, metadata);
 });

@@ -24,8 +24,8 @@ const groupNames = [
   "coordination.k8s.io",
   "node.k8s.io",
   "discovery.k8s.io",
-  "flowcontrol.apiserver.k8s.io",
   "resource.k8s.io",
+  "flowcontrol.apiserver.k8s.io",
 ];
 
 interface Named {
@@ -60,6 +60,7 @@ Deno.test("/api/v1 names every resource and sub-resource with its verbs", async 
     verbs: ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
     shortNames: ["po"],
     categories: ["all"],
+    storageVersionHash: "xPOwRZ+Yhw8=",
   });
   assert.deepEqual(find("pods/exec"), {
     name: "pods/exec",
@@ -101,7 +102,7 @@ Deno.test("aggregated discovery by Accept, with ETag and 304", async () => {
   const deployments = apps.versions[0].resources.find((it: { resource: string }) => it.resource === "deployments");
   assert.equal(deployments.resource, "deployments");
   assert.equal(deployments.scope, "Namespaced");
-  assert.deepEqual(deployments.responseKind, { group: "apps", version: "v1", kind: "Deployment" });
+  assert.deepEqual(deployments.responseKind, { group: "", version: "", kind: "Deployment" });
   assert.equal(apps.versions[0].freshness, "Current");
 });
 
@@ -183,4 +184,18 @@ Deno.test("every reference in the OpenAPI documents leads somewhere", async () =
   const { body } = await server.get("/openapi/v2");
   assert.equal(body.swagger, "2.0");
   check(body, "#/definitions/", new Set(Object.keys(body.definitions)));
+});
+
+Deno.test("componentstatuses call a component healthy while its leader's Lease runs", async () => {
+  await using server = await start();
+  const spec = { holderIdentity: "a", leaseDurationSeconds: 15, renewTime: "2026-01-01T00:00:00.000000Z" };
+  const lease = { metadata: { name: "kube-scheduler" }, spec };
+  await server.post("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", lease);
+  const health = async () =>
+    (await server.get("/api/v1/componentstatuses")).body.items
+      .map((it: { metadata: Named; conditions: { status: string }[] }) => `${it.metadata.name} ${it.conditions[0]?.status}`);
+  await server.get("/apis/coordination.k8s.io/v1/leases");
+  assert.deepEqual(await health(), ["controller-manager False", "scheduler True", "etcd-0 True"]);
+  await server.time.advance(16_000);
+  assert.deepEqual(await health(), ["controller-manager False", "scheduler False", "etcd-0 True"]);
 });

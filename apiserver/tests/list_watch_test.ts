@@ -23,7 +23,7 @@ Deno.test("a list is in key order, at a revision not older than every write befo
   const list = await server.get(everywhere);
   assert.equal(list.body.kind, "ConfigMapList");
   assert.equal(list.body.apiVersion, "v1");
-  assert.deepEqual(names(list), ["a", "b", "c", "z"]);
+  assert.deepEqual(names(list), ["a", "b", "c", "kube-apiserver-legacy-service-account-token-tracking", "z"]);
   assert.ok(Number(list.body.metadata.resourceVersion) >= Number(last.metadata.resourceVersion));
   assert.deepEqual(names(await server.get(configMaps)), ["a", "b", "c"]);
   assert.deepEqual((await server.get("/api/v1/namespaces/nope/configmaps")).body.items, []);
@@ -165,13 +165,13 @@ function notRevision(text: string, why: string): string {
   return `resourceVersion: Invalid value: "${text}": strconv.ParseUint: parsing "${text}": ${why}`;
 }
 
-Deno.test("a GET at what is no revision is 422, at one of the far future 504", async () => {
+Deno.test("a GET at what is no revision is 500, at one of the far future 504", async () => {
   await using server = await start();
   await make(server, "a");
   const { code, body } = await server.get(`${configMaps}/a?resourceVersion=-1`);
-  assert.equal(code, 422);
+  assert.equal(code, 500);
   assert.deepEqual([body.reason, body.message, body.details], [
-    "Invalid",
+    undefined,
     notRevision("-1", "invalid syntax"),
     undefined,
   ]);
@@ -222,10 +222,10 @@ Deno.test("combinations of list options that mean nothing are refused in upstrea
     ],
     ["resourceVersion=abc", 400, `invalid resource version: ${notRevision("abc", "invalid syntax")}`],
     ["resourceVersion=-1&limit=1", 400, `invalid resource version: ${notRevision("-1", "invalid syntax")}`],
-    ["watch=1&resourceVersion=-1", 422, notRevision("-1", "invalid syntax")],
+    ["watch=1&resourceVersion=-1", 500, notRevision("-1", "invalid syntax")],
     [
       "watch=1&resourceVersion=18446744073709551616",
-      422,
+      500,
       notRevision("18446744073709551616", "value out of range"),
     ],
     ["limit=x", 400, 'strconv.ParseInt: parsing "x": invalid syntax'],
@@ -472,11 +472,11 @@ Deno.test("watches in msgpack are length-prefixed frames of the same events", as
   await reader?.cancel();
 });
 
-Deno.test("GET of one name with watch=1 watches that one alone", async () => {
+Deno.test("the watch path of one name watches that one alone", async () => {
   await using server = await start();
   await make(server, "a");
   await make(server, "b");
-  const watch = await server.watch(`${configMaps}/b?watch=1`);
+  const watch = await server.watch("/api/v1/watch/namespaces/default/configmaps/b");
   assert.deepEqual(await watch.names(1), ["ADDED b"]);
   await server.patch(`${configMaps}/a`, { data: { k: "v" } });
   await server.patch(`${configMaps}/b`, { data: { k: "v" } });
@@ -491,4 +491,33 @@ Deno.test("stopping the server ends its watches", async () => {
   await server[Symbol.asyncDispose]();
   await settle();
   assert.equal(await end, null);
+});
+
+Deno.test("a continue token that names another namespace lists nothing of it, also from history", async () => {
+  await using server = await start();
+  await make(server, "other");
+  const revision = Number((await make(server, "own", {}, "kube-public")).metadata.resourceVersion);
+  await make(server, "later");
+  const token = encodeContinue({ revision, start: "default/a" });
+  assert.deepEqual(names(await server.get(`/api/v1/namespaces/kube-public/configmaps?continue=${token}`)), ["own"]);
+});
+
+Deno.test("list items say their kind only to Sauropod's own components", async () => {
+  await using server = await start();
+  await make(server, "a");
+  const kind = async (agent: string) => (await server.get(configMaps, { headers: { "user-agent": agent } })).body.items[0].kind;
+  assert.deepEqual([await kind("kubectl/v1"), await kind("sauropod-scheduler")], [undefined, "ConfigMap"]);
+});
+
+Deno.test("a field selector stands for the name in the authorization of a list, and not of a create", async () => {
+  await using server = await start();
+  const rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+  const rules = [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["a"], verbs: ["*"] }];
+  await server.post(`${rbac}/roles`, { metadata: { name: "r" }, rules });
+  const subjects = [{ kind: "User", name: "jane" }];
+  await server.post(`${rbac}/rolebindings`, { metadata: { name: "r" }, subjects, roleRef: { kind: "Role", name: "r" } });
+  await server.get(`${rbac}/rolebindings`);
+  const [path, as] = [`${configMaps}?fieldSelector=metadata.name=a`, { commonName: "jane", organizations: [] }];
+  assert.equal((await server.get(path, { as })).code, 200);
+  assert.equal((await server.post(path, { metadata: { name: "b" } }, { as })).code, 403);
 });

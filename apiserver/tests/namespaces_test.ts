@@ -45,8 +45,7 @@ Deno.test("DELETE makes it Terminating; then nothing is created in it, and the l
   });
   assert.equal((await server.patch(`${namespaces}/n/configmaps/before`, { data: { k: "v" } })).code, 200);
   const again = await server.delete(`${namespaces}/n`);
-  assert.equal(again.code, 409);
-  assert.match(again.body.message, /The system is ensuring all content is removed from this namespace\./);
+  assert.deepEqual([again.code, again.body], [200, marked.body]);
   const finalized = await server.put(`${namespaces}/n/finalize`, {
     ...marked.body,
     metadata: { ...marked.body.metadata, labels: { sneaked: "in" } },

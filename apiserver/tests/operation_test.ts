@@ -69,7 +69,7 @@ Deno.test("/metrics has Kubernetes's names and labels, and promtool finds nothin
       `apiserver_request_total{code="200",${labels},scope="cluster",subresource="",verb="LIST",version="v1"} 1`,
       `apiserver_request_total{code="404",${labels},scope="resource",subresource="",verb="GET",version="v1"} 1`,
       'apiserver_current_inflight_requests{request_kind="readOnly"} 1',
-      'apiserver_storage_objects{resource="configmaps"} 1',
+      'apiserver_storage_objects{resource="configmaps"} 2',
       'apiserver_flowcontrol_nominal_limit_seats{priority_level="workload-low"} 245',
     ]
   ) assert.ok(lines.includes(line), `${line}\nis not in\n${text.slice(0, 4000)}`);

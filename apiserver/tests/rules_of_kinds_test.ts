@@ -141,7 +141,7 @@ Deno.test("a bound pod has its node's zone, and a token that lasts; tokens end w
   await make(server, r.nodes, { metadata: { name: "x", labels: { ...labels, other: "o" } } });
   await make(server, r.secrets, {});
   await make(server, r.pods, { spec: template.spec });
-  await server.post(at(r.pods, "x", "binding"), { target: { name: "x" } });
+  await server.post(at(r.pods, "x", "binding"), { metadata: { name: "x" }, target: { name: "x" } });
   assert.deepEqual((await server.get(at(r.pods, "x"))).body.metadata.labels, labels);
   assert.deepEqual(
     (await make(server, r.pods, { spec: { ...template.spec, nodeName: "x" } }, "y")).metadata.labels,
@@ -233,6 +233,6 @@ Deno.test("a new pod's label keys become requirements of its selectors; a bindin
   assert.deepEqual(labelSelector.matchExpressions, [{ key: "app", operator: "In", values: ["a"] }]);
   assert.match((await server.post(at(r.pods), pod({ labelSelector: selector }))).body.message, /exists in both/);
   await server.patch(at(r.pods, "x", "status"), { status: { nominatedNodeName: "n" } });
-  await server.post(at(r.pods, "x", "binding"), { target: { name: "n" } });
+  await server.post(at(r.pods, "x", "binding"), { metadata: { name: "x" }, target: { name: "n" } });
   assert.equal((await server.get(at(r.pods, "x"))).body.status.nominatedNodeName, undefined);
 });

@@ -302,7 +302,7 @@ Deno.test("as=Table answers rows with partial objects; includeObject chooses wha
   const whole = await server.get(`${configMaps}/a?includeObject=Object`, { headers: { accept: asTable } });
   assert.deepEqual(whole.body.rows[0].object.data, { k: "v" });
   const none = await server.get(`${configMaps}?includeObject=None`, { headers: { accept: asTable } });
-  assert.equal(none.body.rows[0].object, undefined);
+  assert.equal(none.body.rows[0].object, null);
   assert.equal((await server.get(`${configMaps}?includeObject=Some`, { headers: { accept: asTable } })).code, 400);
 });
 

@@ -13,12 +13,13 @@ Deno.test("drop=metadata.managedFields leaves them out for who asks, and for nob
   const { body } = await server.get(`${path}/a`);
   const { managedFields, ...metadata } = body.metadata;
   const wanted = { ...body, metadata };
+  const { kind: _kind, apiVersion: _apiVersion, ...item } = wanted;
   assert.equal(managedFields.length, 1);
   assert.deepEqual(made.body, wanted);
-  assert.deepEqual((await server.get(path, { headers })).body.items, [wanted]);
+  assert.deepEqual((await server.get(path, { headers })).body.items, [item]);
   assert.deepEqual([(await lean.next())?.object, (await whole.next())?.object], [wanted, body]);
   const packed = await server.raw("GET", path, { headers: { accept: headers.accept.replace("json", "vnd.msgpack") } });
-  assert.deepEqual((decodeMsgpack(await packed.bytes()) as Loose).items, [wanted]);
+  assert.deepEqual((decodeMsgpack(await packed.bytes()) as Loose).items, [item]);
 
   const updated = await server.put(`${path}/a?fieldManager=other`, { ...wanted, immutable: true });
   assert.deepEqual(

@@ -1,5 +1,6 @@
 /** Options, selectors, patches, deletes, subresources, headers, paths and discovery. */
 import { parseYaml } from "../../../api/codec/mod.ts";
+import { isRecord } from "../../../api/json_value.ts";
 import { decodeProtobuf } from "../../../apiserver/protobuf/decode.ts";
 import { typeOfKind } from "../../../apiserver/protobuf/types.ts";
 import { toLatin1 } from "../../../base/bytes.ts";
@@ -76,6 +77,10 @@ function compare(theirs: ApiResponse, ours: ApiResponse): Difference[] {
 
 function decoded(response: ApiResponse): ApiResponse {
   const { body, contentType } = response;
+  if (isRecord(body) && typeof body["message"] === "string") {
+    // Each server counts its own revisions.
+    return { ...response, body: { ...body, message: body["message"].replace(/(in record \(|in object meta: )\d+\b(?!-)/, "$1N") } };
+  }
   if (contentType.includes("yaml") && typeof body === "string") return { ...response, body: parseYaml(body).value };
   if (!(body instanceof Uint8Array)) return response;
   // The envelope begins with the apiVersion and the kind, each behind a tag and a length.
