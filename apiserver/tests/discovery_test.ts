@@ -193,7 +193,9 @@ Deno.test("componentstatuses call a component healthy while its leader's Lease r
   await server.post("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases", lease);
   const health = async () =>
     (await server.get("/api/v1/componentstatuses")).body.items
-      .map((it: { metadata: Named; conditions: { status: string }[] }) => `${it.metadata.name} ${it.conditions[0]?.status}`);
+      .map((it: { metadata: Named; conditions: { status: string }[] }) =>
+        `${it.metadata.name} ${it.conditions[0]?.status}`
+      );
   await server.get("/apis/coordination.k8s.io/v1/leases");
   assert.deepEqual(await health(), ["controller-manager False", "scheduler True", "etcd-0 True"]);
   await server.time.advance(16_000);

@@ -505,7 +505,8 @@ Deno.test("a continue token that names another namespace lists nothing of it, al
 Deno.test("list items say their kind only to Sauropod's own components", async () => {
   await using server = await start();
   await make(server, "a");
-  const kind = async (agent: string) => (await server.get(configMaps, { headers: { "user-agent": agent } })).body.items[0].kind;
+  const kind = async (agent: string) =>
+    (await server.get(configMaps, { headers: { "user-agent": agent } })).body.items[0].kind;
   assert.deepEqual([await kind("kubectl/v1"), await kind("sauropod-scheduler")], [undefined, "ConfigMap"]);
 });
 
@@ -515,7 +516,11 @@ Deno.test("a field selector stands for the name in the authorization of a list, 
   const rules = [{ apiGroups: [""], resources: ["configmaps"], resourceNames: ["a"], verbs: ["*"] }];
   await server.post(`${rbac}/roles`, { metadata: { name: "r" }, rules });
   const subjects = [{ kind: "User", name: "jane" }];
-  await server.post(`${rbac}/rolebindings`, { metadata: { name: "r" }, subjects, roleRef: { kind: "Role", name: "r" } });
+  await server.post(`${rbac}/rolebindings`, {
+    metadata: { name: "r" },
+    subjects,
+    roleRef: { kind: "Role", name: "r" },
+  });
   await server.get(`${rbac}/rolebindings`);
   const [path, as] = [`${configMaps}?fieldSelector=metadata.name=a`, { commonName: "jane", organizations: [] }];
   assert.equal((await server.get(path, { as })).code, 200);

@@ -37,4 +37,29 @@ export interface VersionDifference extends KnownDifference {
   readonly source: string;
 }
 
-export const versionDifferences: readonly VersionDifference[] = [];
+export const versionDifferences: readonly VersionDifference[] = [
+  {
+    cases: /^deletes: /,
+    detail: /^500 .* <there \| here> 400 /,
+    reason: "DeleteOptions that cannot be decoded are a bad request.",
+    source: "apiserver: pkg/endpoints/handlers/delete.go",
+  },
+  {
+    cases: /^label selectors: /,
+    detail: /(63 characters|a qualified name must).* <there \| here> .*(63 bytes|a valid label key must)/,
+    reason: "The messages about labels were reworded.",
+    source: "apimachinery: pkg/api/validate/content/kube.go",
+  },
+  {
+    cases: /^discovery: /,
+    detail: /resources\.mutatingadmissionpolic\w+: absent/,
+    reason: "MutatingAdmissionPolicy and its binding reached v1.",
+    source: "api: admissionregistration/v1/types.go",
+  },
+  {
+    cases: /^default roles: .*system:kube-scheduler$/,
+    detail: /podgroups(\/status)?: absent/,
+    reason: "The scheduler reads PodGroups, which 1.34 does not have.",
+    source: "api: scheduling/v1alpha2/types.go",
+  },
+];

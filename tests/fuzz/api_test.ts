@@ -29,8 +29,8 @@ async function answered(
   while (waits) await server.time.advance(50);
   const response = await answer;
   const text = await readSome(response);
-  // Upstream too answers 500 where a patch names a field that its schema does not know.
-  const known = text.includes("failed to create typed patch object");
+  // Upstream too answers 500, without a reason, to bad patches, bindings and resourceVersions. A bug has one.
+  const known = !text.includes("InternalError") && text.includes("Failure");
   ok(response.status !== 500 || known, `${method} ${path} ${JSON.stringify(body)}: ${text}`);
   return response.status;
 }

@@ -79,7 +79,10 @@ function decoded(response: ApiResponse): ApiResponse {
   const { body, contentType } = response;
   if (isRecord(body) && typeof body["message"] === "string") {
     // Each server counts its own revisions.
-    return { ...response, body: { ...body, message: body["message"].replace(/(in record \(|in object meta: )\d+\b(?!-)/, "$1N") } };
+    return {
+      ...response,
+      body: { ...body, message: body["message"].replace(/(in record \(|in object meta: )\d+\b(?!-)/, "$1N") },
+    };
   }
   if (contentType.includes("yaml") && typeof body === "string") return { ...response, body: parseYaml(body).value };
   if (!(body instanceof Uint8Array)) return response;

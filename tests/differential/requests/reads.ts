@@ -94,7 +94,14 @@ export const watches: readonly Case[] = [
     resourceVersionMatch: [undefined, "Exact", "NotOlderThan"],
     resourceVersion: [undefined, "$VERSION"],
   }).map((query) => afterList(`watch=1&${brief}&fieldSelector=metadata.name=a&${query}`)),
-  ...["resourceVersion=x", "resourceVersion=0", "resourceVersion=999999999", "limit=1&resourceVersion=0", "continue=x", "labelSelector=("]
+  ...[
+    "resourceVersion=x",
+    "resourceVersion=0",
+    "resourceVersion=999999999",
+    "limit=1&resourceVersion=0",
+    "continue=x",
+    "labelSelector=(",
+  ]
     .concat("fieldSelector=x=y", "sendInitialEvents=false&resourceVersionMatch=NotOlderThan&continue=x")
     .map((query) => single("GET", `${core}/secrets?watch=1&${brief}&${query}`)),
   ...["secrets?", "configmaps/a?", "configmaps/a?fieldSelector=metadata.name=b&", "configmaps/absent?"]

@@ -28,6 +28,8 @@ export interface Sink<T> {
 }
 
 interface Part<T> {
+  readonly kind?: string;
+  readonly apiVersion?: string;
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
   readonly columnDefinitions?: readonly Column[];
   readonly items?: readonly T[];
@@ -57,7 +59,9 @@ export async function follow<T>(source: Source, sink: Sink<T>, signal: AbortSign
       const next = await api<Part<T>>(withQuery(path, { ...selectors, ...from, limit: pageSize }), { accept, signal });
       if (part === undefined) sink.reset(next.columnDefinitions ?? []);
       part = next;
-      for (const item of part.rows ?? part.items ?? []) sink.put(item, false);
+      // The items of a list do not say what they are; those of a watch do.
+      const type = { apiVersion: part.apiVersion, kind: part.kind?.replace(/List$/, "") };
+      for (const item of part.rows ?? part.items?.map((each) => ({ ...type, ...each })) ?? []) sink.put(item, false);
     } while (part.metadata?.continue);
     version = part.metadata?.resourceVersion ?? "";
   }

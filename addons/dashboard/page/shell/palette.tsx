@@ -91,7 +91,7 @@ export function Palette({ onClose }: { onClose(): void }) {
 async function objectsOf(kind: Kind, namespace: string, signal: AbortSignal): Promise<Hit[]> {
   const accept = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
   const path = withQuery(pathOf(kind, { namespace }), { limit: objectsMax });
-  return (await api<{ items: KubeObject[] }>(path, { accept, signal })).items.map(({ metadata }) => ({
+  return ((await api<{ items: KubeObject[] | null }>(path, { accept, signal })).items ?? []).map(({ metadata }) => ({
     name: metadata?.name ?? "",
     aside: [kind.kind, metadata?.namespace].filter(Boolean).join(" · "),
     href: linkTo(kind.id, metadata),
