@@ -102,5 +102,7 @@ Deno.test("parseFieldSelector() and matchesFields() read =, == and !=", () => {
   equal(matchesFields(selector, (field) => field === "status.phase" ? "Failed" : fields[field] ?? ""), false);
   equal(requiredValue(selector, "spec.nodeName"), "n1");
   equal(requiredValue(selector, "status.phase"), undefined);
+  equal(requiredValue(parseFieldSelector("a=b\\,c\\=d\\\\,e=f"), "a"), "b,c=d\\");
+  throws(() => parseFieldSelector("a=b=c"), /unescaped character/);
   throws(() => parseFieldSelector("x"), { message: "invalid selector: 'x'; can't understand 'x'" });
 });

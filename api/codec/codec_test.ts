@@ -223,3 +223,7 @@ Deno.test("encode() writes YAML that decode() reads back", () => {
   const text = fromUtf8(encode(object, mediaTypes.yaml));
   deepEqual(read(text, pod, "Strict", mediaTypes.yaml).object, object);
 });
+
+Deno.test("parseYaml() reads a lone dot as text, as a key and as a value", () => {
+  deepEqual(parseYaml(".: {}\nworkingDir: .\n").value, { ".": {}, workingDir: "." });
+});

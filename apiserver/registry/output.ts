@@ -1,4 +1,5 @@
 import { jsonText } from "../../api/codec/json.ts";
+import { withNulls } from "../../api/nulls.ts";
 import { invariant } from "../../base/assert.ts";
 import { brief } from "../../base/byte_pool.ts";
 import { concatBytes } from "../../base/bytes.ts";
@@ -50,8 +51,14 @@ function wanted(bytes: Bytes, negotiated: Negotiated): Bytes {
   return parts.length === 1 ? bytes : brief.concat(parts);
 }
 
-function reader(negotiated: Negotiated): (object: CachedObject) => Json {
-  return ({ bytes }) => parseBytes({ bytes: wanted(bytes, negotiated) });
+/** JSON and YAML show the nulls that Go writes; the binary encodings have no use for them. */
+function reader(info: ResourceInfo, negotiated: Negotiated): (object: Pick<CachedObject, "bytes">) => Json {
+  const { encoding, shape } = negotiated;
+  const hasNulls = shape === "object" && (encoding === "json" || encoding === "yaml");
+  return ({ bytes }) => {
+    const object = parseBytes({ bytes: wanted(bytes, negotiated) });
+    return hasNulls ? withNulls(object, info.type) : object;
+  };
 }
 
 /** One object's answer. Its bytes go out as they are when JSON was asked for. */
@@ -61,7 +68,7 @@ export function respondObject(code: number, info: ResourceInfo, whole: Bytes, op
   if (negotiated.shape === "object" && negotiated.encoding === "json" && !negotiated.pretty) {
     return respondBytes(code, negotiated.contentType, bytes);
   }
-  const object = parseBytes({ bytes });
+  const object = reader(info, negotiated)({ bytes });
   if (negotiated.shape === "object" && negotiated.encoding === "protobuf") {
     return respondBytes(code, negotiated.contentType, encodeProtobuf(object, info.type));
   }
@@ -118,7 +125,7 @@ function partialMessage(object: Json): Bytes {
 /** A list's answer: the objects' own bytes, one after another. */
 export function respondList(info: ResourceInfo, page: Page, options: OutputOptions): Response {
   const { negotiated } = options;
-  const read = reader(negotiated);
+  const read = reader(info, negotiated);
   const meta: Json = {
     resourceVersion: String(page.revision),
     ...(page.continueToken === "" ? {} : { continue: page.continueToken }),
@@ -185,7 +192,7 @@ function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Nego
 /** How a watch's changes are written: shared frames for plain JSON and msgpack, a frame for each client for the rest. */
 export function watchFormat(info: ResourceInfo, options: OutputOptions): WatchFormat {
   const { negotiated } = options;
-  const read = reader(negotiated);
+  const read = reader(info, negotiated);
   const line = frameOf[negotiated.encoding];
   const bookmarkObject = (revision: number, initialEnd: boolean): Json => ({
     kind: info.kind,

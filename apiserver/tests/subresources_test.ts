@@ -234,6 +234,25 @@ Deno.test("exec joins the client's channel and the kubelet's, both ways, until o
   assert.equal(kubelet.sent.length, 1);
 });
 
+Deno.test("a kubelet that may be of the previous release is asked by both names, and a terminal has no stderr", async () => {
+  const dialled: string[] = [];
+  const webSocket = (url: string) => {
+    dialled.push(new URL(url).search);
+    return Promise.resolve(new FakeChannel());
+  };
+  await using server = await start({
+    kubelets: { fetch: () => Promise.reject(new Error("no")), webSocket, close() {} },
+  });
+  await makeNode(server, "n1");
+  await server.patch("/api/v1/nodes/n1/status", { status: { nodeInfo: { kubeletVersion: "v1.36.0" } } });
+  await makePod(server, "p", { nodeName: "n1" });
+  await server.raw("GET", `${pods}/p/attach?container=c&stdout=true&stderr=true&tty=true`, {
+    headers: execHeaders("v5.channel.k8s.io"),
+    upgrade: () => ({ response: new Response(null, { status: 299 }), channel: new FakeChannel() }),
+  });
+  assert.deepEqual(dialled, ["?output=1&stdout=true&tty=1"]);
+});
+
 Deno.test("a side that does not read ends the session", async () => {
   const client = new FakeChannel();
   const kubelet = new FakeChannel();

@@ -373,6 +373,11 @@ Deno.test("Maintenance: Status announces a version whose progress requests a kub
     assert.deepEqual([hash.hash_revision, hash.compact_revision, hash.hash > 0], [2, -1, true]);
     const alarms = await bench.call(path("Alarm"), ["AlarmRequest", "AlarmResponse"], {});
     assert.deepEqual(alarms.alarms, []);
+    // Raised, then taken back, for a number that is no member's.
+    for (const action of [1, 2]) {
+      const changed = await bench.call(path("Alarm"), ["AlarmRequest", "AlarmResponse"], { action, alarm: 1 });
+      assert.deepEqual(changed.alarms.map((each) => [each.memberID, each.alarm]), [[0n, 1]]);
+    }
     const members = await bench.call(
       "/etcdserverpb.Cluster/MemberList",
       ["MemberListRequest", "MemberListResponse"],

@@ -79,6 +79,7 @@ import { decodeGrpcMessage, parseGrpcTimeout } from "../../platform/grpc/status.
 import { DiskError, NetworkError } from "../../platform/mod.ts";
 import { createSimTree } from "../../platform/sim/file_tree.ts";
 import { FrameReader } from "../../platform/deno/framing.ts";
+import { RequestSplitter } from "../../platform/deno/request_splitter.ts";
 import { decodeHuffman } from "../../platform/http2/huffman.ts";
 import { etcdCodec } from "../../store/etcd/messages.ts";
 import { decodePeerFrame, encodePeerFrame } from "../../store/peer/codec.ts";
@@ -306,6 +307,15 @@ const texts: readonly Target[] = [
     fc.record({ revision: fc.integer({ min: 1 }), start: fc.string({ minLength: 1 }) }, { noNullPrototype: true }),
     (token) => equal(decodeContinue(encodeContinue(token), ""), token),
     [ApiError],
+  ),
+  target(
+    "HTTP/1.1 request boundaries lose no byte",
+    fc.array(textOf(["GET / HTTP/1.1", "\r\n", "\n", "Content-Length: ", "Transfer-Encoding: chunked", "0", "3", "a"])),
+    (chunks) => {
+      const splitter = new RequestSplitter();
+      const forwarded = chunks.map((chunk) => new TextDecoder().decode(splitter.push(text.encode(chunk)).forward));
+      ok(chunks.join("").startsWith(forwarded.join("")));
+    },
   ),
   target("continue token", tokenText, (input) => void decodeContinue(input, ""), [ApiError]),
   target(

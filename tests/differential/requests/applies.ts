@@ -8,6 +8,7 @@ interface Kind {
 }
 
 const configMap = { path: `${scratch}/configmaps`, head: { apiVersion: "v1", kind: "ConfigMap" } };
+const service = { path: `${scratch}/services`, head: { apiVersion: "v1", kind: "Service" } };
 const workload = { path: `${scratchApps}/deployments`, head: { apiVersion: "apps/v1", kind: "Deployment" } };
 
 /** A manager, with `!` to force or `~` for a merge patch, and what it sends. */
@@ -18,7 +19,7 @@ function story({ path, head }: Kind, first: Step, ...rest: readonly Step[]): Cas
   const send = ([manager, config]: Step): ApiRequest =>
     request(
       "PATCH",
-      `${path}/${name}?fieldManager=${manager[0]}${manager.endsWith("!") ? "&force=true" : ""}`,
+      `${path}/${name}?fieldManager=${manager.replace(/[!~]$/, "")}${manager.endsWith("!") ? "&force=true" : ""}`,
       { ...head, ...config, metadata: { name, ...config.metadata } },
       manager.endsWith("~") ? patchTypes.merge : patchTypes.apply,
     );
@@ -58,6 +59,18 @@ const specs = [
   ].map(inContainer),
 ];
 
+const headless = (ports: unknown) => ({ spec: { clusterIP: "None", selector: { a: "b" }, ports } });
+const http = { name: "http", port: 80 };
+const ports = [[], [http], [{ ...http, protocol: "UDP" }], [{ ...http, targetPort: "web" }], [{
+  name: "https",
+  port: 443,
+}]];
+const lastApplied = (data: object) => ({
+  metadata: {
+    annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify({ ...configMap.head, data }) },
+  },
+});
+
 const heads = [{}, { kind: "ConfigMap" }, { apiVersion: "v1" }, { apiVersion: "v1", kind: "Secret" }]
   .concat({ apiVersion: "v2", kind: "ConfigMap" }, configMap.head);
 
@@ -95,4 +108,18 @@ export const applies: readonly Case[] = [
       )
     )
   ),
+  ...ports.flatMap((next) =>
+    ["a", "b", "b!"].map((manager) => story(service, ["a", headless([http])], [manager, headless(next)]))
+  ),
+  ...["v", "other"].map((k) =>
+    story(configMap, ["a", {}], ["u~", { ...lastApplied({ k }), data: { k: "v" } }], ["kubectl", {
+      data: { k: "new" },
+    }])
+  ),
+  story(configMap, ["a", filled], ["u~", { metadata: { managedFields: [{}] } }], ["b", { data: { k: "new" } }]),
+  story(configMap, ["a", filled], ["u~", { data: { k: "new", l: "1" } }], ["w~", { data: { m: "1" } }], ["a", {
+    data: { k: "", l: "", m: "" },
+  }]),
+  story(configMap, ["a", filled], ["b", filled], ["a", {}]),
+  story(configMap, ["a", filled], ["u~", { data: null }], ["a", filled]),
 ];

@@ -32,7 +32,11 @@ export const paths: readonly Case[] = [
   ...["/apis", "/apis/apps", "/apis/apps/", "/apis/apps/v1", "/apis/apps/v9", "/apis/apps/v9/deployments"],
   ...["/apis/apps/v1/unknown", `${apps}/deployments/absent/scale`, apps, "/apis/unknown", "/apis/unknown/v1"],
   ...["/apis/unknown/v1/things", "/apis/authentication.k8s.io/v1/tokenreviews/a", "/version", "/healthz", "/unknown"],
+  ...["/api/v1/watch/configmaps/a/b", "/api/v1/nodes/absent/status", "/api/v1/namespaces/requests-absent/status"],
+  ...["/openapi/v3/apis/unknown/v1", "/openapi/v9", "/livez/ping", "/readyz/unknown", "/version/", "/version/x"],
 ].flatMap(byEachMethod).concat(
+  ...["pods/absent", "pods/unbound", "services/absent", "pods/a:b:c:d", "services/ftp:a:80"]
+    .map((path) => single("GET", `${core}/${path}/proxy/`)),
   // No list of them: kube-apiserver would probe the fixed ports of a scheduler and a controller manager.
   single("POST", "/api/v1/componentstatuses", {}),
   ...[`${core}/bindings`, "/apis/authentication.k8s.io/v1/tokenreviews"].map((path) => single("GET", path)),

@@ -96,6 +96,11 @@ const podChanges = [
 ).map(part("spec"));
 
 const views = [
+  ...["timeout=x", "resourceVersion=0", "watch=true"].flatMap((query) =>
+    ["scale", "status"].map((it) => part("kind")(single("GET", `${apps}/deployments/a/${it}?${query}`)))
+  ),
+  ...[{ status: { replicas: 1 }, spec: { replicas: 9 } }, { status: null }, { metadata: { labels: { a: "b" } } }]
+    .flatMap((body) => ["", "/status"].map((it) => single("PATCH", `${apps}/deployments/a${it}${dry}`, body))),
   ...[[], ["kubernetes", "example.com/a"], ["unqualified"]].map((finalizers) =>
     part("spec")(single("PUT", `${core}/finalize${dry}`, { metadata: { name: "requests" }, spec: { finalizers } }))
   ),

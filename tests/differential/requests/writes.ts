@@ -1,5 +1,7 @@
-import { pathOf } from "../../../api/resources.ts";
-import { type Case, parameters, patchTypes, request, sequence, single } from "./case.ts";
+import { dig } from "../../../api/json_value.ts";
+import { configMaps, pathOf } from "../../../api/resources.ts";
+import { encodeProtobuf } from "../../../apiserver/protobuf/encode.ts";
+import { type Case, only, parameters, patchTypes, request, sequence, single } from "./case.ts";
 import { core, scratch, uniqueName } from "./fixtures.ts";
 import { comparable } from "./selectors.ts";
 
@@ -52,6 +54,13 @@ function afterCreate(method: string, change: object): Case {
   );
 }
 
+function isNotFound({ name, run }: Case): Case {
+  return {
+    name,
+    run: async (server) => ({ code: 200, contentType: "", warnings: [], body: (await run(server)).code === 404 }),
+  };
+}
+
 export const writes: readonly Case[] = [
   ...options.flatMap((query) => byEachVerb(query)),
   ...["Ignore", "Warn", "Strict"].flatMap((mode) =>
@@ -85,4 +94,33 @@ export const writes: readonly Case[] = [
   single("POST", "/api/v1/namespaces/requests-absent/configmaps", { metadata: { name: "a" } }),
   single("POST", `${maps}?dryRun=All`, `{"data":{"a":"${"x".repeat(3 << 20)}"}}`),
   ...comparable.map((info) => single("PATCH", `${pathOf(info, "requests", "absent")}?dryRun=All`, {})),
+  // Which kinds a PUT creates; what is then wrong with the object is another suite's matter.
+  ...comparable.map((info) =>
+    isNotFound(single("PUT", `${pathOf(info, "requests", "absent")}?dryRun=All`, { metadata: { name: "absent" } }))
+  ),
+  ...[{ metadata: { name: "new" }, data: { a: "b" } }, { metadata: { name: "a", uid: "other" } }, {}].flatMap(
+    (object) => {
+      const body = encodeProtobuf({ ...head, ...object }, configMaps.type);
+      const type = { "content-type": "application/vnd.kubernetes.protobuf" };
+      return [single("POST", `${maps}?dryRun=All`, body, type), single("PUT", `${maps}/a?dryRun=All`, body, type)];
+    },
+  ),
+  ...[
+    "a: 1\na: 2",
+    "---\nmetadata: {name: new}\n---\nmetadata: {name: other}",
+    "metadata: {name: new}\ndata: {a: ., b: on}",
+  ]
+    .concat("metadata: {name: new}\ndata: {a: ., 1: x}").map((body) =>
+      single("POST", `${maps}?dryRun=All`, body, { "content-type": "application/yaml" })
+    ),
+  ...["dryRun=All", "dryRun=x", "fieldValidation=Strict", "timeout=x"].map((query) =>
+    only(
+      (it) => dig(it, "status", "authenticated"),
+      single("POST", `/apis/authentication.k8s.io/v1/tokenreviews?${query}`, { spec: { token: "x" }, unknown: 1 }),
+    )
+  ),
+  single("POST", "/apis/node.k8s.io/v1/runtimeclasses?dryRun=All", {
+    metadata: { name: "a", namespace: "x" },
+    handler: "h",
+  }),
 ];
