@@ -61,6 +61,7 @@ export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
     case "/metrics":
       return respondBytes(200, metricsContentType, textBytes(deps.metrics()));
   }
+  if (parts[0] === "version") throw pathNotFound();
   return pageNotFound();
 }
 
@@ -208,7 +209,7 @@ function handleOpenApi(deps: PlainDeps, exchange: Exchange, parts: readonly stri
   }
   const name = parts.slice(2).join("/");
   const document = deps.openApi.groupVersion(name);
-  if (document === undefined) return pageNotFound();
+  if (document === undefined) return new Response(null, { status: 404 });
   const asked = exchange.url.searchParams.get("hash");
   if (asked !== null && asked !== document.hash) {
     const location = `/openapi/v3/${name}?hash=${document.hash}`;

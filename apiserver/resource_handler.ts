@@ -9,7 +9,7 @@ import type { Applying, Reading, WriteContext } from "./registry/context.ts";
 import type { LongRunning } from "./long_running.ts";
 import type { ServerConfig } from "./config.ts";
 import type { WatchPacers } from "./watchcache/pacer.ts";
-import { checkTimeout, isTrue } from "./query.ts";
+import { isTrue } from "./query.ts";
 import { isApply, writeOptions } from "./write_options.ts";
 import { apply } from "./registry/apply.ts";
 import { create } from "./registry/create.ts";
@@ -47,7 +47,6 @@ export async function handleResource(
 ): Promise<Response> {
   const strategy = registry.strategy(request.info);
   if (strategy.warning !== undefined) exchange.warnings.push(strategy.warning);
-  checkTimeout(request.query);
   // A PUT first compares the name with its object's.
   const refusal = request.verb === "update" ? null : impossibleName(request.name);
   if (refusal !== null) throw refusal;

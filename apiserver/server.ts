@@ -44,6 +44,7 @@ import { IdleCache } from "./idle_cache.ts";
 import { limits } from "./limits.ts";
 import { handlePlain, type PlainDeps, unknownPath } from "./plain_handler.ts";
 import { makeParts, type Parts, withEncryption } from "./parts.ts";
+import { checkTimeout } from "./query.ts";
 import { strategiesOf } from "./strategies.ts";
 import { requestInfo, whyPath } from "./request_info.ts";
 import { handleResource } from "./resource_handler.ts";
@@ -272,6 +273,7 @@ function route(own: Parts, deps: ServerDeps, plain: PlainDeps): Handler {
         if (info.problem === "badPath") throw badRequest("the path is not valid");
         throw methodNotServed();
       case "resource":
+        if (info.subresource !== "proxy") checkTimeout(info.query);
         if (isReview(info.info)) return await handleReview(parts, exchange, info);
         if (info.info === bindings) return await handleBinding(parts, exchange, info);
         if (info.info === componentStatuses) return handleComponentStatuses(parts, exchange, info);

@@ -153,7 +153,12 @@ function typed<T>(
     throw cannotHandle(given, expect, `strict decoding error: ${strictErrors.join(", ")}`);
   }
   // decodeTyped has checked every field against the schema that T was generated from.
-  return { object: object as T, warnings: fieldValidation === "Warn" ? strictErrors : [] };
+  return { object: object as T, warnings: fieldValidation === "Warn" ? strictErrors.flatMap(warningsOf) : [] };
+}
+
+/** A header holds one line: YAML's list of repeated keys becomes a warning for each. */
+function warningsOf(strictError: string): string[] {
+  return strictError.startsWith("yaml: unmarshal errors:") ? strictError.split("\n  ").slice(1) : [strictError];
 }
 
 interface Head {

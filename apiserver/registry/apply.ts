@@ -237,7 +237,9 @@ function ownsByAnnotation(
 function annotationOf(config: KubeObject): string {
   const { annotations, ...meta } = config.metadata ?? {};
   const { [lastApplied]: _itself, ...others } = annotations ?? {};
-  return `${jsonText(sorted({ ...config, metadata: { ...meta, annotations: others } }))}\n`;
+  return `${
+    jsonText(sorted({ ...config, metadata: annotations === undefined ? meta : { ...meta, annotations: others } }))
+  }\n`;
 }
 
 function sorted(value: unknown): unknown {

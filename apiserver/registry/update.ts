@@ -112,7 +112,8 @@ export async function change(
       const object = await desired(old);
       checkVersion(strategy, object, old);
       await prepare(registry, context, target, object, old);
-      if (isFinished(object)) {
+      // An update that itself sets deletionTimestamp is invalid, and must delete nothing.
+      if (old.metadata?.deletionTimestamp !== undefined && isFinished(object)) {
         return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       }
       if (target.applied === true) keepTimesIfUnchanged(object, old);
@@ -210,7 +211,6 @@ function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
 
 function validate(target: UpdateTarget, object: KubeObject, old: KubeObject): void {
   const { strategy, subresource } = target;
-  if (subresource === "finalize") return;
   const problems = subresource === "status"
     ? strategy.validateStatusUpdate(object, old)
     : strategy.views?.[subresource] !== undefined

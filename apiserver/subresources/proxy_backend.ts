@@ -26,7 +26,7 @@ interface Target {
 }
 
 /** @throws ApiError 400 */
-function parseTarget(segment: string): Target {
+function parseTarget(segment: string, kind: string): Target {
   const parts = segment.split(":");
   const [a = "", b = "", c = ""] = parts;
   if (parts.length === 1) return { scheme: "http", name: a, port: "" };
@@ -34,7 +34,7 @@ function parseTarget(segment: string): Target {
   if (parts.length === 3 && (a === "http" || a === "https" || a === "")) {
     return { scheme: a === "https" ? "https" : "http", name: b, port: c };
   }
-  throw badRequest(`invalid service request ${JSON.stringify(segment)}`);
+  throw badRequest(`invalid ${kind} request ${JSON.stringify(segment)}`);
 }
 
 /** @throws ApiError 400, 404, 503 */
@@ -43,7 +43,7 @@ export async function findBackend(
   deps: ServerDeps,
   request: ResourceRequest,
 ): Promise<Backend> {
-  const target = parseTarget(request.name);
+  const target = parseTarget(request.name, request.info.singular);
   if (request.info === nodes) return await nodeBackend(registry, deps, target);
   if (deps.backends === undefined) throw unavailable("this apiserver has no connection to pods");
   const at = request.info === pods

@@ -524,3 +524,11 @@ Deno.test("an Event goes soon after the time that it was given, and not before",
   await server.time.advance(3_000);
   assert.equal((await server.get(`${events}/a`)).code, 404);
 });
+
+Deno.test("an update that sets deletionTimestamp is 422 and deletes nothing", async () => {
+  await using server = await start();
+  await server.post(configMaps, { metadata: { name: "a" } });
+  const patch = { metadata: { deletionTimestamp: "2020-01-01T00:00:00Z" } };
+  assert.equal((await server.patch(`${configMaps}/a`, patch)).code, 422);
+  assert.equal((await server.get(`${configMaps}/a`)).code, 200);
+});

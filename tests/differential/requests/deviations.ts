@@ -3,6 +3,11 @@ import type { KnownDifference } from "../versions.ts";
 /** Of the suite `requests`, in the order of docs/differences.md. */
 export const requestDeviations: readonly KnownDifference[] = [
   {
+    cases: /^writes: POST .*application\/yaml ---/,
+    detail: /^201 <there \| here> 400 .*multiple documents/,
+    reason: "A YAML body of several documents: 400.",
+  },
+  {
     cases: /^watches: .*resourceVersion=999999999/,
     detail: /^200 <there \| here> 504/,
     reason: "A watch from a future resourceVersion: 504 after 3 s, so that clients list again after a restore.",

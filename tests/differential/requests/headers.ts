@@ -33,7 +33,7 @@ export const headers: readonly Case[] = [
       [`${maps}/a`, maps].map((path) => single("GET", `${path}?includeObject=${include}`, undefined, { accept }))
     )
   ),
-  single("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/view", undefined, { accept: yaml }),
+  single("POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles?dryRun=All", created, { accept: yaml }),
   single("GET", `${apps}/daemonsets`, undefined, { accept: as("PartialObjectMetadataList") }),
   ...["", `${json}; charset=utf-8`, "APPLICATION/JSON", yaml, protobuf, "text/plain", "text/yaml", "application/cbor"]
     .flatMap((type) =>

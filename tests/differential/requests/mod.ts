@@ -68,8 +68,11 @@ async function inTime(response: Promise<ApiResponse>): Promise<ApiResponse> {
   }
 }
 
+/** The fixtures of the two sides are not of the same second. */
+const ages = /cells\[\d\]: "[\dms]+s" <there \| here> "[\dms]+s"$/;
+
 function compare(theirs: ApiResponse, ours: ApiResponse): Difference[] {
-  const differences = compareResponses(decoded(theirs), decoded(ours));
+  const differences = compareResponses(decoded(theirs), decoded(ours)).filter(({ detail }) => !ages.test(detail));
   if (theirs.code !== ours.code || theirs.contentType === ours.contentType) return differences;
   const detail = `Content-Type: ${theirs.contentType} <there | here> ${ours.contentType}`;
   return [{ category: "object", detail }, ...differences];

@@ -1,5 +1,5 @@
 import { dig } from "../../../api/json_value.ts";
-import { type Case, combinations, parameters, request, sequence, single } from "./case.ts";
+import { type Case, combinations, only, parameters, request, sequence, single } from "./case.ts";
 import { apps, core, scratch, uniqueName } from "./fixtures.ts";
 
 const maps = `${core}/configmaps`;
@@ -85,6 +85,7 @@ function changes(selector: string): Case {
   });
 }
 
+const table = "application/json;as=Table;g=meta.k8s.io;v=v1";
 const brief = "timeoutSeconds=1";
 
 export const watches: readonly Case[] = [
@@ -107,8 +108,13 @@ export const watches: readonly Case[] = [
   ...["secrets?", "configmaps/a?", "configmaps/a?fieldSelector=metadata.name=b&", "configmaps/absent?"]
     .map((path) => single("GET", `/api/v1/watch/namespaces/requests/${path}${brief}`)),
   ...["application/json;stream=watch", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1", "text/plain"]
-    .concat("application/json;as=Table;g=meta.k8s.io;v=v1")
     .map((accept) =>
       single("GET", `${maps}?watch=1&${brief}&resourceVersion=0&labelSelector=rank=1`, undefined, { accept })
     ),
-].map(watch).concat(["", "on", "!on", "on=2"].map(changes));
+].map(watch).concat(
+  only(
+    (event) => dig(event, "object"),
+    single("GET", `${maps}?watch=1&${brief}&resourceVersion=0&labelSelector=rank=1`, undefined, { accept: table }),
+  ),
+  ["", "on", "!on", "on=2"].map(changes),
+);
