@@ -12,7 +12,7 @@ import { catchUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
-/** Made with the first token that could be retired: a cluster of an older version has recorded no uses. */
+/** Made by the apiserver; here only if it was deleted, or the apiserver is of an older version. */
 const metadata = { namespace: "kube-system", name: "kube-apiserver-legacy-service-account-token-tracking" };
 
 /** Retires unused tokens that their ServiceAccount lists in `secrets`, as Kubernetes made them before 1.24. */

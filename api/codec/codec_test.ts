@@ -191,7 +191,7 @@ Deno.test("parseYaml() reads YAML 1.1 as Kubernetes does and bounds aliases", ()
     h: { g: 1 },
   });
   const decoded = read("kind: Pod\nmetadata:\n  name: a\n  name: b\n", pod, "Warn", mediaTypes.yaml);
-  deepEqual(decoded.warnings, ['yaml: unmarshal errors:\n  line 4: key "name" already set in map']);
+  deepEqual(decoded.warnings, ['line 4: key "name" already set in map']);
   equal(decoded.object.metadata?.name, "b");
   const lines = ["a: &a [x,x,x,x,x,x,x,x,x,x]"];
   for (let i = 1; i < 9; i++) {

@@ -241,10 +241,10 @@ Deno.test("applyStrategicMergePatch() refuses items without their merge key and 
   // Found by fuzzing: a directive that has a toString of its own.
   fails(
     () => applyStrategicMergePatch(live, { spec: { $patch: { toString: 1 } } }, deployment),
-    "inapplicable",
-    'unknown patch type found: {"toString":1}',
+    "unmergeable",
+    "unknown patch type: map[toString:1] in map: map[$patch:map[toString:1]]",
   );
-  fails(() => applyStrategicMergePatch(live, [], deployment), "malformed", /must be an object/);
+  fails(() => applyStrategicMergePatch(live, [], deployment), "malformed", /cannot unmarshal array/);
 });
 
 Deno.test("applyStrategicMergePatch() equals a dumb twin over random lists: every item once, patched, others kept", () => {

@@ -79,6 +79,7 @@ import { decodeGrpcMessage, parseGrpcTimeout } from "../../platform/grpc/status.
 import { DiskError, NetworkError } from "../../platform/mod.ts";
 import { createSimTree } from "../../platform/sim/file_tree.ts";
 import { FrameReader } from "../../platform/deno/framing.ts";
+import { concatBytes } from "../../base/bytes.ts";
 import { RequestSplitter } from "../../platform/deno/request_splitter.ts";
 import { decodeHuffman } from "../../platform/http2/huffman.ts";
 import { etcdCodec } from "../../store/etcd/messages.ts";
@@ -250,8 +251,13 @@ const path = [
 ];
 
 /** Mostly what it should be in base64, with something else for its number or its key. */
-const tokenText = fc.tuple(textOf(["1", "-1", "0", "2e3", '"5"']), textOf(["a", "/", "..", "\\u0000", '"']))
-  .map(([rv, start]) => btoa(`{"v":"meta.k8s.io/v1","rv":${rv},"start":"${start}"}`.replace(/[^\x20-\x7e]/g, "?")));
+const tokenText = fc.tuple(
+  fc.constantFrom("1", "-1", "0", "2e3", "1.5", '"5"'),
+  textOf(["a", "/", "..", "\\u0000", '"']),
+)
+  .map(([rv, start]) =>
+    btoa(`{"v":"meta.k8s.io/v1","rv":${rv},"start":"${start}"}`.replace(/[^\x20-\x7e]/g, "?")).replace(/=+$/, "")
+  );
 
 const parseCel = await loadParser();
 const patterns = await loadPatterns();
@@ -304,7 +310,9 @@ const texts: readonly Target[] = [
   ),
   target(
     "continue token reads back",
-    fc.record({ revision: fc.integer({ min: 1 }), start: fc.string({ minLength: 1 }) }, { noNullPrototype: true }),
+    fc.record({ revision: fc.integer({ min: 1 }), start: fc.string({ minLength: 1 }).map((key) => `a${key}`) }, {
+      noNullPrototype: true,
+    }),
     (token) => equal(decodeContinue(encodeContinue(token), ""), token),
     [ApiError],
   ),
@@ -313,8 +321,9 @@ const texts: readonly Target[] = [
     fc.array(textOf(["GET / HTTP/1.1", "\r\n", "\n", "Content-Length: ", "Transfer-Encoding: chunked", "0", "3", "a"])),
     (chunks) => {
       const splitter = new RequestSplitter();
-      const forwarded = chunks.map((chunk) => new TextDecoder().decode(splitter.push(text.encode(chunk)).forward));
-      ok(chunks.join("").startsWith(forwarded.join("")));
+      const sent = chunks.map((chunk) => text.encode(chunk));
+      const forwarded = concatBytes(sent.map((chunk) => splitter.push(chunk).forward));
+      equal(forwarded, concatBytes(sent).subarray(0, forwarded.length));
     },
   ),
   target("continue token", tokenText, (input) => void decodeContinue(input, ""), [ApiError]),

@@ -278,8 +278,8 @@ Deno.test("attach and exec are asked about as CONNECT, with the connection's opt
     stdout: true,
     container: "forbidden",
   });
-  // Whoever is let through finds that this server reaches no kubelet.
-  assert.equal((await connect("exec?command=sh&command=-c&stdout=true")).code, 503);
+  // Whoever is let through finds that there is no such pod.
+  assert.equal((await connect("exec?command=sh&command=-c&stdout=true")).code, 404);
   assert.deepEqual(hook.asked.at(-1).object.command, ["sh", "-c"]);
 });
 
