@@ -49,6 +49,8 @@ export interface EventRecorderDeps {
   readonly timers: Timers;
   readonly random: Pick<Random, "next" | "int">;
   readonly log: Log;
+  /** Only repetitions of a message are limited, as with the API events.k8s.io. */
+  readonly limitsByMessage?: boolean;
 }
 
 /** A reference to `object` for {@linkcode EventRecorder.event}. */
@@ -82,8 +84,8 @@ interface Pending {
 
 /**
  * Records Events as client-go's broadcaster does: an Event that repeats another is a PATCH of its count; more than ten
- * within ten minutes that differ only in their message become one "(combined from similar events)"; per object a burst of
- * 25, then one every five minutes.
+ * within ten minutes that differ only in their message become one "(combined from similar events)"; per object and type a
+ * burst of 25, then one every five minutes.
  * @param source the component, and the node it runs on when it belongs to one
  * @param seriesMax to remember and queue fewer than usual
  */
@@ -127,7 +129,7 @@ class Recorder implements EventRecorder {
 
   event(object: ObjectReference, type: "Normal" | "Warning", reason: string, message: string): void {
     if (this.#stop.signal.aborted) return;
-    if (this.#queue.size >= this.#queuedMax || !this.#admit(object)) {
+    if (this.#queue.size >= this.#queuedMax || !this.#admit(object, this.#deps.limitsByMessage ? message : type)) {
       this.#dropped++;
       return;
     }
@@ -169,10 +171,10 @@ class Recorder implements EventRecorder {
     return round;
   }
 
-  /** A token bucket per object. */
-  #admit(object: ObjectReference): boolean {
+  /** A token bucket per object and `subject`, so that a flood of warnings does not hide the success that ends it. */
+  #admit(object: ObjectReference, subject: string): boolean {
     const now = this.#deps.clock.monotonic();
-    const key = identify(object);
+    const key = `${identify(object)} ${subject}`;
     const bucket = this.#tokens.get(key) ?? { tokens: limits.eventBurst, at: now };
     bucket.tokens = Math.min(limits.eventBurst, bucket.tokens + (now - bucket.at) / limits.eventRefillMs);
     bucket.at = now;

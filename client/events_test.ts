@@ -85,3 +85,12 @@ Deno.test("createEventRecorder() with a small bound lets no more than that wait"
   // The first was being written, not waiting.
   assert.deepEqual([written().length, recorder.dropped], [6, 14]);
 });
+
+Deno.test("createEventRecorder() lets a success pass after a flood of warnings", async () => {
+  const { time, recorder, reference, written } = setUp();
+  for (let i = 0; i < limits.eventBurst; i++) recorder.event(reference, "Warning", "Failed", "not yet");
+  recorder.event(reference, "Normal", "Done", "at last");
+  await time.advance(0);
+  await recorder.flush();
+  assert.deepEqual(written().map(({ reason }) => reason), ["Failed", "Done"]);
+});

@@ -42,7 +42,11 @@ export class Lane {
     const { client, clock, log, sources: { around, caughtUp }, onPluginChange } = deps;
     const modules = () => must(deps.modules, "who names modules gives a way to load them");
     this.metrics = schedulerMetrics(deps.metrics, name);
-    this.recorder = createEventRecorder({ component: name }, { ...deps, client: deps.eventClient ?? client });
+    this.recorder = createEventRecorder({ component: name }, {
+      ...deps,
+      client: deps.eventClient ?? client,
+      limitsByMessage: true,
+    });
     this.guests = userPlugins.map((each) =>
       new Guest(each, {
         modules: modules(),

@@ -21,7 +21,8 @@ export async function endVictims(
   await Promise.all(
     victims.filter(({ isTerminating }) => !isTerminating).map(async ({ name, namespace, uid, pod }) => {
       try {
-        const body = { metadata: { uid }, status: { conditions: [condition] } };
+        const conditions = [{ ...condition, observedGeneration: pod.metadata?.generation }];
+        const body = { metadata: { uid }, status: { conditions } };
         await client.patch(pods, { name, namespace, subresource: "status" }, "strategic", body);
         await client.delete(pods, name, namespace, { preconditions: { uid } });
         recorder.event(

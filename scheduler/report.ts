@@ -19,7 +19,7 @@ export interface Reporter {
   /** Whether enough of its pods have nodes. Once they had, that stands. */
   group(group: Readonly<V1alpha2PodGroup>, isScheduled: boolean): void;
   /** The pod has a node: that it had none must not be written after its binding. @returns what is under way, if anything */
-  withdraw(uid: string): Promise<void> | undefined;
+  withdraw(uid: string): Promise<unknown> | undefined;
   /** Resolves when no PATCH is under way. */
   idle(): Promise<void>;
 }
@@ -35,29 +35,32 @@ export interface ReporterDeps {
 }
 
 export function createReporter(deps: ReporterDeps): Reporter {
-  const patching = new Map<string, Promise<void>>();
-  const waiting = new Map<string, () => Promise<void>>();
+  const patching = new Map<string, Promise<unknown>>();
+  const waiting = new Map<string, () => Promise<unknown>>();
+  /** The last verdict that was written about each version of a pod. */
+  const sent = new WeakMap<object, string>();
 
-  async function patch(info: ResourceInfo, { metadata }: Readonly<KubeObject>, status: object): Promise<void> {
+  /** @returns whether it was written */
+  async function patch(info: ResourceInfo, { metadata }: Readonly<KubeObject>, status: object): Promise<boolean> {
     const { name = "", namespace = "", uid } = metadata ?? {};
     const target = { name, namespace, subresource: "status" };
     const body = { metadata: { uid }, status };
     for (let tries = 1;; tries++) {
       try {
         await deps.client.patch(info, target, "strategic", body);
-        return;
+        return true;
       } catch (error) {
         // Gone, or made anew under its name: nobody is left to tell.
-        if (isNotFound(error) || isConflict(error) || deps.stop.aborted) return;
+        if (isNotFound(error) || isConflict(error) || deps.stop.aborted) return false;
         if (tries === limits.maxConditionTries) {
           deps.log.warn(`Cannot write the condition of a ${info.kind}`, { namespace, name, error: String(error) });
-          return;
+          return false;
         }
       }
       try {
         await deps.timers.sleep(100 * 2 ** tries, deps.stop);
       } catch {
-        return;
+        return false;
       }
     }
   }
@@ -66,7 +69,11 @@ export function createReporter(deps: ReporterDeps): Reporter {
     const before = podCondition(info.pod, "PodScheduled");
     const unchanged = before?.status === "False" && before.reason === reason && before.message === message &&
       (info.pod.status?.nominatedNodeName ?? "") === nominated;
-    if (unchanged && !patching.has(info.uid)) return void waiting.delete(info.uid);
+    if (unchanged && !patching.has(info.uid) && !sent.has(info.pod)) return void waiting.delete(info.uid);
+    // The informer has yet to show this write.
+    const verdict = [reason, message, nominated].join();
+    if (sent.get(info.pod) === verdict) return;
+    sent.set(info.pod, verdict);
     const { generation } = info.pod.metadata ?? {};
     const condition: PodCondition = {
       type: "PodScheduled",
@@ -78,10 +85,10 @@ export function createReporter(deps: ReporterDeps): Reporter {
         : formatTime(deps.clock.now()),
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
-    waiting.set(
-      info.uid,
-      () => patch(pods, info.pod, { conditions: [condition], nominatedNodeName: nominated || null }),
-    );
+    waiting.set(info.uid, async () => {
+      const status = { conditions: [condition], nominatedNodeName: nominated || null };
+      if (!await patch(pods, info.pod, status)) sent.delete(info.pod);
+    });
     send();
   }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nodes, pods } from "../api/resources.ts";
+import { nodes, persistentVolumeClaims, pods } from "../api/resources.ts";
 import type { Node, Pod } from "../api/gen/types.ts";
 import { conflict } from "../api/status.ts";
 import { TransportError } from "../client/mod.ts";
@@ -261,4 +261,17 @@ Deno.test("startScheduler() tells each of a hundred pods at once why it waits", 
     100,
   );
   await stop(scheduler);
+});
+
+Deno.test("a new reason is recorded however often the old one was", async () => {
+  const it = setUp();
+  await it.addNode("a");
+  const scheduler = it.start();
+  await it.addPod("p", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] } });
+  for (const name of [...Array(30).keys(), "data"]) {
+    await it.api.client.create(persistentVolumeClaims, { metadata: { name: `${name}`, namespace: "default" } });
+    await it.time.advance(11_000);
+  }
+  assert.match(it.eventsOf("p").map(({ message }) => message).join(), /not found.*unbound immediate/);
+  await it.stop(scheduler);
 });

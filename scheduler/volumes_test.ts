@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { PersistentVolumeClaim } from "../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim } from "../api/gen/types.ts";
 import * as resources from "../api/resources.ts";
 import { bindingMarks } from "../api/volume_binding.ts";
 import { setUp } from "./test_cluster.ts";
@@ -40,13 +40,15 @@ async function withClass(storageClass: object) {
   };
 }
 
-Deno.test("a free volume is counted on by one claim", async () => {
+Deno.test("a free volume is reserved for one claim", async () => {
   await using it = await withClass({ provisioner: "kubernetes.io/no-provisioner" });
   await it.create(resources.persistentVolumes, "only", {
     spec: { storageClassName: "disk", capacity: { storage: "1Gi" } },
     status: { phase: "Available" },
   });
-  assert.match(await it.verdict("first"), /^[ab]$/);
+  await it.verdict("first");
+  const { spec } = await it.api.client.get<PersistentVolume>(resources.persistentVolumes, "only");
+  assert.equal(spec?.claimRef?.name, "first");
   assert.match(await it.verdict("second"), /2 node\(s\) didn't find available persistent volumes/);
 });
 

@@ -13,7 +13,7 @@ export interface BinderDeps {
   readonly log: Log;
   readonly stop: AbortSignal;
   /** What is being written of the pod and has to arrive first. */
-  readonly settle: (uid: string) => Promise<void> | undefined;
+  readonly settle: (uid: string) => Promise<unknown> | undefined;
   /** `size` has become less. */
   readonly onRoom: () => void;
 }

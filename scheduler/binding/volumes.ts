@@ -1,13 +1,42 @@
-import { persistentVolumeClaims } from "../../api/resources.ts";
-import { bindingMarks } from "../../api/volume_binding.ts";
+import type { PersistentVolume } from "../../api/gen/types.ts";
+import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
+import { bindingMarks, isKeptFor } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { UnboundClaim, VolumeSources } from "../core/volumes.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
 
-/** Tells who makes volumes where the pod will run, and waits until all of its claims have theirs. */
-export function volumeBinder(client: RestClient, { claims }: VolumeSources): BindPlugin {
-  async function bind({ key, claim }: UnboundClaim, { node, until }: Binding): Promise<void> {
+/**
+ * Reserves the free volumes that were chosen, tells provisioners where to make the others, and waits until all of the
+ * pod's claims are bound.
+ */
+export function volumeBinder(client: RestClient, { claims, volumes, promised }: VolumeSources): BindPlugin {
+  async function reserve(volume: Readonly<PersistentVolume>, { claim }: UnboundClaim): Promise<void> {
+    const { name, namespace, uid, resourceVersion } = claim.metadata ?? {};
+    await client.patch(persistentVolumes, { name: volume.metadata?.name ?? "" }, "merge", {
+      metadata: {
+        resourceVersion: volume.metadata?.resourceVersion,
+        annotations: { [bindingMarks.byController]: "yes" },
+      },
+      spec: { claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid, resourceVersion } },
+    });
+  }
+
+  async function bindFree(name: string, unbound: UnboundClaim, { until }: Binding): Promise<void> {
+    const isBound = () => claims.get(unbound.key)?.status?.phase === "Bound";
+    const isLost = () => {
+      const volume = volumes.get(name);
+      return volume === undefined || (volume.spec?.claimRef !== undefined && !isKeptFor(volume, unbound.claim));
+    };
+    const volume = volumes.get(name);
+    if (volume !== undefined && volume.spec?.claimRef === undefined) await reserve(volume, unbound);
+    await until(() => isBound() || isLost(), limits.volumeBindMs);
+    if (claims.get(unbound.key)?.spec?.volumeName !== name) {
+      throw new Error(`binding volumes: PV "${name}" was not bound to PVC "${unbound.claim.metadata?.name}"`);
+    }
+  }
+
+  async function provision({ key, claim }: UnboundClaim, { node, until }: Binding): Promise<void> {
     const { name = "", namespace = "", uid } = claim.metadata ?? {};
     const metadata = { uid, annotations: { [bindingMarks.selectedNode]: node } };
     await client.patch(persistentVolumeClaims, { name, namespace }, "merge", { metadata });
@@ -18,6 +47,12 @@ export function volumeBinder(client: RestClient, { claims }: VolumeSources): Bin
     await until(() => isBound() || !isMarked(), limits.volumeBindMs);
     if (!isBound()) throw new Error(`binding volumes: provisioning failed for PVC "${name}"`);
   }
+
+  function bind(unbound: UnboundClaim, binding: Binding): Promise<void> {
+    const free = promised.get(unbound.key)?.volume;
+    return free === undefined ? provision(unbound, binding) : bindFree(free, unbound, binding);
+  }
+
   return {
     name: "VolumeBinding",
     preBind(binding) {
