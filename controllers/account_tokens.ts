@@ -3,7 +3,7 @@ import * as limits from "./limits.ts";
 import type { Secret, ServiceAccount } from "../api/gen/types.ts";
 import { dig, text } from "../api/json_value.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { accountNameOf, belongsTo, fillSecret } from "./core/account_token.ts";
+import { accountNameOf, belongsTo, fillSecret, forgetSecret } from "./core/account_token.ts";
 import { decide } from "./core/action.ts";
 import { index, type Informers } from "./informers.ts";
 import { lookUp } from "./look_up.ts";
@@ -20,6 +20,8 @@ export function accountTokenController(
   clusterCaPem: string,
 ): Controller {
   const concerns = (secret: Readonly<Secret>) => accountNameOf(secret) !== undefined;
+  /** Until their accounts no longer list them. */
+  const deleted = new Map<string, Readonly<Secret>>();
 
   async function issue({ metadata }: Readonly<Secret>, account: string): Promise<string> {
     const { name, namespace = "", uid } = metadata ?? {};
@@ -38,18 +40,25 @@ export function accountTokenController(
     keys: () => secrets.list().filter(concerns).map(keyOf),
     subscribe(enqueue) {
       const wake = (secret: Readonly<Secret>) => concerns(secret) && enqueue(keyOf(secret));
+      secrets.subscribe({ deleted: (secret) => concerns(secret) && deleted.set(keyOf(secret), secret) });
       onAnyChange(secrets, wake);
       serviceAccounts.subscribe({
         deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(wake),
       });
     },
     async sync(key, turn) {
-      const secret = secrets.get(key) ?? {};
+      const present = secrets.get(key);
+      if (present !== undefined) deleted.delete(key);
+      const secret = present ?? deleted.get(key) ?? {};
       const name = accountNameOf(secret);
       if (name === undefined) return;
       const namespace = secret.metadata?.namespace ?? "";
       // Live: an account and its Secret usually come in one manifest.
       const account = await lookUp<ServiceAccount>(client, resources.serviceAccounts, name, namespace);
+      if (present === undefined) {
+        await turn.carryOut(forgetSecret(secret, account));
+        return void deleted.delete(key);
+      }
       if (!belongsTo(secret, account)) {
         return await turn.carryOut(decide([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
       }

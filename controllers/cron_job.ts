@@ -2,11 +2,12 @@ import type { Job } from "../api/gen/types.ts";
 import { controllerOf } from "../api/pods.ts";
 import { cronJobs as info } from "../api/resources.ts";
 import { keyOf } from "../client/mod.ts";
-import { reconcileCronJob } from "./core/cron_job.ts";
+import type { Clock } from "../platform/mod.ts";
+import { reconcileCronJob, waitAfterChange } from "./core/cron_job.ts";
 import { index, type Informers } from "./informers.ts";
 import type { Controller } from "./runner.ts";
 
-export function cronJobController({ cronJobs, jobs }: Informers): Controller {
+export function cronJobController({ cronJobs, jobs }: Informers, clock: Clock): Controller {
   return {
     name: info.singular,
     objects: cronJobs,
@@ -18,7 +19,7 @@ export function cronJobController({ cronJobs, jobs }: Informers): Controller {
       }
       cronJobs.subscribe({
         added: (cronJob) => enqueue(keyOf(cronJob)),
-        updated: (_, cronJob) => enqueue(keyOf(cronJob)),
+        updated: (old, cronJob) => enqueue(keyOf(cronJob), waitAfterChange(old, cronJob, clock.now())),
         deleted: () => {},
       });
       jobs.subscribe({ added: enqueueFor, updated: (_, job) => enqueueFor(job), deleted: enqueueFor });

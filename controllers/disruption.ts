@@ -8,7 +8,8 @@ import type {
 } from "../api/gen/types.ts";
 import { matchesLabelSelector } from "../api/labels.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { reconcileBudget, type Scale } from "./core/disruption.ts";
+import { needsScales, reconcileBudget, type Scale } from "./core/disruption.ts";
+import { expireDisruption, pendingDisruption } from "./core/disruption_target.ts";
 import { scalesOf } from "./scales.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
@@ -62,11 +63,27 @@ export function disruptionController(informers: Informers, client: RestClient): 
       if (budget === undefined) return;
       const namespace = budget.metadata?.namespace ?? "";
       const selected = podsOf(budget);
-      // Some budgets only count the pods that there are.
-      const { maxUnavailable, minAvailable } = budget.spec ?? {};
-      const asks = maxUnavailable !== undefined || typeof minAvailable === "string";
-      const scales = asks ? await scalesOf(selected, namespace, informers, client) : new Map<string, Scale>();
+      const scales = needsScales(budget)
+        ? await scalesOf(selected, namespace, informers, client)
+        : new Map<string, Scale>();
       await turn.carryOut(reconcileBudget({ budget, pods: selected, scales }, turn.now));
+    },
+  };
+}
+
+export function staleDisruptionController({ pods }: Informers): Controller {
+  return {
+    name: "stale-pod-disruption",
+    queueName: "stale_pod_disruption",
+    objects: pods,
+    keys: () => pods.list().filter(pendingDisruption).map(keyOf),
+    subscribe(enqueue) {
+      const wake = (pod: Readonly<Pod>) => pendingDisruption(pod) && enqueue(keyOf(pod));
+      pods.subscribe({ added: wake, updated: (_, pod) => wake(pod) });
+    },
+    async sync(key, turn) {
+      const pod = pods.get(key);
+      if (pod !== undefined) await turn.carryOut(expireDisruption(pod, turn.now));
     },
   };
 }

@@ -3,12 +3,14 @@ import { matchesSelector, selectorFromLabels } from "../api/labels.ts";
 import { keyOf } from "../client/mod.ts";
 import { trafficWeight, wantsTopologyHints, zoneLabel } from "./core/endpoint_hints.ts";
 import { managedByLabel, managedByUs, reconcileEndpointSlices, serviceNameLabel } from "./core/endpoint_slice.ts";
+import { nextTriggers, type Triggers } from "./core/trigger_time.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Controller } from "./runner.ts";
 
 export function endpointSliceController(informers: Informers): Controller {
   const { endpointSlices, nodes, pods, services } = informers;
+  const triggers = new Map<string, Triggers>();
 
   function selects(service: Readonly<Service>, pod: Readonly<Pod>): boolean {
     const selector = service.spec?.selector ?? {};
@@ -29,6 +31,7 @@ export function endpointSliceController(informers: Informers): Controller {
       services.subscribe({
         added: (object) => enqueue(keyOf(object)),
         updated: (_, object) => enqueue(keyOf(object)),
+        deleted: (object) => enqueue(keyOf(object)),
       });
       pods.subscribe({
         added: enqueueFor,
@@ -61,7 +64,7 @@ export function endpointSliceController(informers: Informers): Controller {
     },
     async sync(key, turn) {
       const service = services.get(key);
-      if (service === undefined) return;
+      if (service === undefined) return void triggers.delete(key);
       const zones = new Map<string, string>();
       const selected = pods.byIndex(index.namespace, service.metadata?.namespace ?? "").filter((pod) =>
         selects(service, pod)
@@ -71,6 +74,7 @@ export function endpointSliceController(informers: Informers): Controller {
         const zone = nodes.get(name)?.metadata?.labels?.[zoneLabel];
         if (zone !== undefined) zones.set(name, zone);
       }
+      const next = nextTriggers(triggers.get(key), service, selected);
       await turn.carryOut(reconcileEndpointSlices({
         service,
         pods: selected,
@@ -78,7 +82,9 @@ export function endpointSliceController(informers: Informers): Controller {
         slices: endpointSlices.byIndex(index.service, key)
           .filter((slice) => slice.metadata?.labels?.[managedByLabel] === managedByUs),
         zones,
+        triggerTime: next.time,
       }));
+      triggers.set(key, next);
     },
   };
 }

@@ -2,6 +2,7 @@ import type { Pod, Service } from "../api/gen/types.ts";
 import { matchesSelector, selectorFromLabels } from "../api/labels.ts";
 import { keyOf } from "../client/mod.ts";
 import { reconcileEndpoints } from "./core/endpoints.ts";
+import { nextTriggers, type Triggers } from "./core/trigger_time.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { Controller } from "./runner.ts";
@@ -9,6 +10,9 @@ import type { Controller } from "./runner.ts";
 /** Keeps the Endpoints object of each Service that has a selector. */
 export function endpointsController(informers: Informers): Controller {
   const { endpoints, pods, services } = informers;
+  /** Uids of the Endpoints that were there when their Service was deleted. */
+  const left = new Map<string, string | undefined>();
+  const triggers = new Map<string, Triggers>();
 
   function selects(service: Readonly<Service>, pod: Readonly<Pod>): boolean {
     const selector = service.spec?.selector ?? {};
@@ -30,7 +34,10 @@ export function endpointsController(informers: Informers): Controller {
       services.subscribe({
         added: (object) => enqueue(keyOf(object)),
         updated: (_, object) => enqueue(keyOf(object)),
-        deleted: (object) => enqueue(keyOf(object)),
+        deleted(object) {
+          left.set(keyOf(object), endpoints.get(keyOf(object))?.metadata?.uid);
+          enqueue(keyOf(object));
+        },
       });
       pods.subscribe({
         added: enqueueFor,
@@ -47,10 +54,19 @@ export function endpointsController(informers: Informers): Controller {
     },
     async sync(key, turn) {
       const service = services.get(key);
-      const found = service === undefined
-        ? []
-        : pods.byIndex(index.namespace, service.metadata?.namespace ?? "").filter((pod) => selects(service, pod));
-      await turn.carryOut(reconcileEndpoints({ service, pods: found, current: endpoints.get(key) }));
+      const current = endpoints.get(key);
+      if (service === undefined) {
+        triggers.delete(key);
+        const isLeft = left.has(key) && left.get(key) === current?.metadata?.uid;
+        await turn.carryOut(reconcileEndpoints({ service, pods: [], current, isLeft }));
+        return void left.delete(key);
+      }
+      left.delete(key);
+      const found = pods.byIndex(index.namespace, service.metadata?.namespace ?? "")
+        .filter((pod) => selects(service, pod));
+      const next = nextTriggers(triggers.get(key), service, found);
+      await turn.carryOut(reconcileEndpoints({ service, pods: found, current, triggerTime: next.time }));
+      triggers.set(key, next);
     },
   };
 }

@@ -18,6 +18,7 @@ import type { OwnWrites } from "./own_writes.ts";
 export interface ExecuteDeps {
   readonly client: RestClient;
   readonly recorder: EventRecorder;
+  readonly recorderOf?: (source: string) => EventRecorder;
   readonly clock: Clock;
   readonly watched: readonly Watched[];
 }
@@ -40,10 +41,14 @@ export async function execute(
   deps: ExecuteDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const action of actions) {
+  let written: KubeObject | void = undefined;
+  for (const planned of actions) {
     if (signal.aborted) return;
+    const action: Action = planned.kind === "patch" && planned.followsLast && written
+      ? { ...planned, object: written }
+      : planned;
     try {
-      await run(key, action, writes, deps, signal);
+      written = await run(key, action, writes, deps, signal);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
       if (!isRefusal(error)) doubtWrite(key, action, writes, deps);
@@ -58,7 +63,7 @@ async function run(
   writes: OwnWrites,
   deps: ExecuteDeps,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<KubeObject | void> {
   const { client } = deps;
   switch (action.kind) {
     case "announce":
@@ -112,10 +117,11 @@ async function run(
       });
   }
 
-  function wrote(object: KubeObject): void {
+  function wrote(object: KubeObject): KubeObject {
     const informer = informerOf(action, deps);
     const now = deps.clock.monotonic();
     if (informer !== undefined) writes.wrote(key, informer, object.metadata?.resourceVersion, now);
+    return object;
   }
 }
 
@@ -197,7 +203,8 @@ async function announced(
 
 function announce(deps: ExecuteDeps, event: Announcement, values: { name?: string; error?: string }): void {
   const message = event.message.replace(/\{(name|error)\}/g, (_, field: "name" | "error") => values[field] ?? "");
-  deps.recorder.event(referenceTo(event.info, event.about), event.type, event.reason, message);
+  const own = event.source === undefined ? undefined : deps.recorderOf?.(event.source);
+  (own ?? deps.recorder).event(referenceTo(event.info, event.about), event.type, event.reason, message);
 }
 
 /** Creating in a namespace that is going away is pointless, not a failure. */

@@ -19,6 +19,8 @@ export const index = {
   freeClass: "freeClass",
   /** Storage class of a claim that has no volume yet. */
   pendingClass: "pendingClass",
+  /** The volume that a claim names. */
+  namedVolume: "namedVolume",
   /** Cluster addresses of a Service. */
   clusterAddress: "clusterAddress",
   /** Addresses of a Service's load balancer. */

@@ -192,6 +192,7 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     persistentVolumeClaims: inform<PersistentVolumeClaim>(resources.persistentVolumeClaims, {
       indexers: {
         ...storageIndexers.claims,
+        [index.namedVolume]: ({ spec }) => spec?.volumeName ? [spec.volumeName] : [],
         [index.pendingClass]: (claim) => claim.status?.phase === "Bound" ? [] : [classOf(claim) ?? ""],
       },
     }),

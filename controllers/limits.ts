@@ -96,3 +96,7 @@ export const secretTokenSeconds = 2 ** 32;
 export const overdueRecheckMs = 1_000;
 /** How long a node may be silent whose kubelet is known to run: upstream's grace period. */
 export const runningKubeletGraceMs = 50_000;
+/** A claim names the pod that it waits for when that is unscheduled for so long (half of upstream's resync period). */
+export const consumerWaitMs = 7_500;
+/** A pod that was marked as disrupted and is not deleted within this loses the mark (upstream's). */
+export const staleDisruptionMs = 120_000;

@@ -1,6 +1,6 @@
 import type { FeatureGate } from "../api/feature_gates.ts";
 import type { Component, Platform } from "../platform/mod.ts";
-import { createEventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
+import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
 import { accountTokenController } from "./account_tokens.ts";
 import { autoscalerController } from "./autoscaler.ts";
 import { bootstrapSigner, tokenCleaner } from "./bootstrap_tokens.ts";
@@ -9,7 +9,7 @@ import { clusterRoleAggregationController } from "./cluster_role_aggregation.ts"
 import { cronJobController } from "./cron_job.ts";
 import { daemonSetController } from "./daemon_set.ts";
 import { deploymentController } from "./deployment.ts";
-import { disruptionController } from "./disruption.ts";
+import { disruptionController, staleDisruptionController } from "./disruption.ts";
 import { endpointsController } from "./endpoints.ts";
 import { endpointSliceMirroringController } from "./endpoint_slice_mirroring.ts";
 import { endpointSliceController } from "./endpoint_slice.ts";
@@ -20,6 +20,7 @@ import { legacyTokenCleaner } from "./legacy_tokens.ts";
 import { loadBalancerController } from "./load_balancer.ts";
 import { namespaceController } from "./namespace.ts";
 import { nodeLifecycleController } from "./node_lifecycle.ts";
+import { nodeMetadataController } from "./node_metadata.ts";
 import { nodeRangeController, type NodeRanges } from "./node_ranges.ts";
 import { podCertificateControllers } from "./pod_certificates.ts";
 import { podGarbageCollector } from "./pod_gc.ts";
@@ -108,13 +109,17 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const informers = createInformers(client, { clock, timers, random, log }, config.featureGates);
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
   const storage = storageControllers(informers, client, config);
-  const sources = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
-    .map(([component, controllers]) => ({ controllers, recorder: createEventRecorder({ component }, recorderDeps) }));
-  const runners = sources.flatMap(({ controllers, recorder }) =>
-    controllers.flatMap((each) =>
-      each ? createRunner(each, { client, informers, clock, timers, log, metrics, recorder }) : []
-    )
-  );
+  const recorders = new Map<string, EventRecorder>();
+  function recorderOf(component: string): EventRecorder {
+    const recorder = recorders.get(component) ?? createEventRecorder({ component }, recorderDeps);
+    recorders.set(component, recorder);
+    return recorder;
+  }
+  const runnerDeps = { client, informers, clock, timers, log, metrics, recorderOf };
+  const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
+    .flatMap(([source, controllers]) =>
+      controllers.flatMap((each) => each ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source) }) : [])
+    );
   const led = Promise.withResolvers<void>();
   const working = new Set<Promise<unknown>>();
   const election = runLeaderElection({
@@ -151,7 +156,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     await election.stop();
     informers.stop();
     storage.drivers.close();
-    for (const { recorder } of sources) recorder.stop();
+    for (const recorder of recorders.values()) recorder.stop();
     await Promise.all(working);
   }
   return { ready: led.promise, stop: () => stopped ??= stop() };
@@ -172,7 +177,7 @@ function controllersBySource(
     "deployment-controller": [deploymentController(informers)],
     "daemonset-controller": [daemonSetController(informers)],
     "job-controller": [jobController(informers)],
-    "cronjob-controller": [cronJobController(informers)],
+    "cronjob-controller": [cronJobController(informers, clock)],
     "replicaset-controller": [replicaSetController(informers)],
     "replication-controller": [replicationController(informers)],
     "statefulset-controller": [statefulSetController(informers)],
@@ -184,7 +189,6 @@ function controllersBySource(
         { periodMs, graceMs, podEvictionMs, hollowSlowness, isKubeletRunning },
         platform,
       ),
-      nodeRanges && nodeRangeController(informers, nodeRanges),
       podGarbageCollector(informers, client, { periodMs: 4 * periodMs, quarantineMs: graceMs }, clock),
     ],
     "service-controller": [loadBalancerCidr !== undefined && loadBalancerController(informers, loadBalancerCidr)],
@@ -193,15 +197,20 @@ function controllersBySource(
       volumeController(informers, client),
       ...storage.controllers,
     ],
+    "cidrAllocator": [nodeRanges && nodeRangeController(informers, nodeRanges)],
+    "garbage-collector-controller": [garbageCollector(informers, client)],
+    "endpoint-slice-controller": [endpointSliceController(informers)],
+    "endpoint-slice-mirroring-controller": [endpointSliceMirroringController(informers)],
+    "endpoint-controller": [endpointsController(informers)],
+    "controllermanager": [disruptionController(informers, client), staleDisruptionController(informers)],
+    "resource_claim": [podClaimsController(informers), resourceClaimController(informers, client)],
+    "ephemeral_volume": [ephemeralVolumeController(informers)],
     "kube-controller-manager": [
+      nodeMetadataController(informers),
       ttlAfterFinishedController(informers),
       recommenderController(informers, client, autoscalerPeriodMs),
       namespaceController(informers, client),
       serviceAccountController(informers, clusterCaPem),
-      garbageCollector(informers, client),
-      endpointSliceController(informers),
-      endpointSliceMirroringController(informers),
-      endpointsController(informers),
       serviceCidrController(informers, client),
       addressRepair(informers, client),
       accountTokenController(informers, client, clusterCaPem),
@@ -209,14 +218,10 @@ function controllersBySource(
       tokenCleaner(informers),
       bootstrapSigner(informers),
       clusterRoleAggregationController(informers),
-      disruptionController(informers, client),
       resourceQuotaController(informers, client),
       claimProtection(informers, client),
       volumeProtection(informers),
       attributesClassProtection(informers, client),
-      podClaimsController(informers),
-      resourceClaimController(informers, client),
-      ephemeralVolumeController(informers),
       signing && certificateRequestController(informers, client, random, signing),
       ...podCertificateControllers({ informers, client, random, clusterCaPem, certificates: signing?.certificates }),
       informers.storageMigrations && storageMigrator(informers.storageMigrations, informers, client),

@@ -1,9 +1,17 @@
-import type { Lease, Node } from "../api/gen/types.ts";
+import type { Lease, Node, Taint } from "../api/gen/types.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
 import type { Clock, Metrics } from "../platform/mod.ts";
 import { keyOf } from "../client/mod.ts";
-import { decide, sooner } from "./core/action.ts";
-import { condemns, isNodeReady as isReady, type NodeTimers, reconcileNode, taintText } from "./core/node_lifecycle.ts";
+import { type Action, decide, sooner } from "./core/action.ts";
+import {
+  condemns,
+  isNodeReady as isReady,
+  membershipEvent,
+  type NodeTimers,
+  reconcileNode,
+  reprieves,
+  taintText,
+} from "./core/node_lifecycle.ts";
 import { condemnationIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
@@ -48,6 +56,13 @@ export function nodeLifecycleController(
   let heardAt = clock.monotonic();
   let survey: { readonly at: number; readonly zones: ReadonlyMap<string, ZoneHealth> } | undefined;
   let wake: Enqueue = () => {};
+  /** Events that the node's next turn records. */
+  const news = new Map<string, Action[]>();
+
+  function tell(node: Readonly<Node>, events: readonly Action[]): void {
+    if (events.length > 0) news.set(keyOf(node), [...news.get(keyOf(node)) ?? [], ...events]);
+    wake(keyOf(node));
+  }
 
   function notice(name: string): void {
     const node = nodes.get(name);
@@ -65,7 +80,7 @@ export function nodeLifecycleController(
       memory.sign = sign;
       memory.signAt = memory.seenAt = now;
     }
-    const taints = new Set((node.spec?.taints ?? []).filter((each) => each.effect === "NoExecute").map(taintText));
+    const taints = new Set(evictingTaints(node).map(taintText));
     for (const taint of taints) if (!memory.taintedAt.has(taint)) memory.taintedAt.set(taint, now);
     for (const taint of [...memory.taintedAt.keys()]) if (!taints.has(taint)) memory.taintedAt.delete(taint);
   }
@@ -131,13 +146,17 @@ export function nodeLifecycleController(
       nodes.subscribe({
         added(node) {
           notice(keyOf(node));
-          enqueue(keyOf(node));
+          tell(node, [membershipEvent(node, "RegisteredNode")]);
         },
-        updated(_, node) {
+        updated(old, node) {
           notice(keyOf(node));
-          enqueue(keyOf(node));
+          const lifted = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
+          tell(node, lifted.length === 0 ? [] : reprieves(pods.byIndex(index.node, keyOf(node)), lifted, timers));
         },
-        deleted: (node) => memories.delete(keyOf(node)),
+        deleted(node) {
+          memories.delete(keyOf(node));
+          tell(node, [membershipEvent(node, "RemovingNode")]);
+        },
       });
       const noticeLease = (lease: Readonly<Lease>) => {
         if (lease.metadata?.namespace === leaseNamespace) notice(lease.metadata.name ?? "");
@@ -146,6 +165,8 @@ export function nodeLifecycleController(
     },
     async sync(key, turn) {
       if (key === rollCall) return await turn.carryOut(decide([], callRoll()));
+      const events = news.get(key);
+      if (events !== undefined && news.delete(key)) await turn.carryOut(decide(events));
       const node = nodes.get(key);
       if (node === undefined) return;
       notice(key);
@@ -180,6 +201,10 @@ export function nodeLifecycleController(
       shown.updated((clock.monotonic() - now) / 1000);
     },
   };
+}
+
+function evictingTaints({ spec }: Readonly<Node>): Taint[] {
+  return (spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
 }
 
 function signOf(node: Readonly<Node>, lease: Readonly<Lease> | undefined): string {

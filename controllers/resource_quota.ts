@@ -4,7 +4,7 @@ import { countsIn, usageOf } from "../api/quota.ts";
 import { persistentVolumeClaims, pods, preferred, type ResourceInfo, services } from "../api/resources.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileQuota } from "./core/resource_quota.ts";
-import { index, type Informers } from "./informers.ts";
+import { index, type Informers, type Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
@@ -15,11 +15,11 @@ import type { Controller } from "./runner.ts";
  * before it counts, which also finds what was charged and then not written.
  */
 export function resourceQuotaController(informers: Informers, client: RestClient): Controller {
-  const { resourceQuotas, all } = informers;
-  const watched = new Map(all.map(({ info, informer }) => [info, informer]));
+  const { resourceQuotas } = informers;
+  const informerOf = (info: ResourceInfo) => informers.all.find((each) => each.info === info)?.informer;
 
   async function objectsOf(info: ResourceInfo, namespace: string): Promise<readonly Readonly<KubeObject>[]> {
-    const informer = watched.get(info);
+    const informer = informerOf(info);
     if (informer !== undefined) return informer.byIndex(index.namespace, namespace);
     return (await client.list<KubeObject>(info, { namespace })).items;
   }
@@ -34,8 +34,13 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         added: (quota) => enqueue(keyOf(quota)),
         updated: (old, quota) => enqueue(keyOf(quota), equalJson(old.spec, quota.spec) ? limits.quotaRecountMs : 0),
       });
-      for (const { info, informer } of all) {
-        if (!info.namespaced) continue;
+      const kindChanged = ({ info }: Watched) => {
+        for (const quota of resourceQuotas.list()) if (limitsKind(quota.spec?.hard, info)) enqueue(keyOf(quota));
+      };
+      informers.onUndefined(kindChanged);
+      informers.onWatched(({ info, informer }) => {
+        if (!info.namespaced) return;
+        void informer.synced.then(() => kindChanged({ info, informer }));
         const quotasOf = ({ metadata }: Readonly<KubeObject>) =>
           resourceQuotas.byIndex(index.namespace, metadata?.namespace ?? "");
         const recount = (object: Readonly<KubeObject>) => {
@@ -48,13 +53,16 @@ export function resourceQuotaController(informers: Informers, client: RestClient
           updated: (old, object) =>
             variable.has(info) && quotasOf(object).length > 0 && usesOther(info, old, object) && recount(object),
         });
-      }
+      });
     },
     async sync(key, turn) {
       const quota = resourceQuotas.get(key);
       if (quota === undefined) return;
       const namespace = quota.metadata?.namespace ?? "";
-      const kinds = preferred.filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
+      // Custom resources too, once they are listed.
+      const listed = informers.all.filter(({ informer }) => informer.hasSynced).map(({ info }) => info);
+      const kinds = [...new Set([...preferred, ...listed])]
+        .filter((info) => info.namespaced && limitsKind(quota.spec?.hard, info));
       const recount = async () => {
         const counted = await Promise.all(
           kinds.map(async (info) => ({ info, objects: await objectsOf(info, namespace) })),
@@ -64,7 +72,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       let decision = await recount();
       if (decision.actions.length > 0) {
         // Counting by an informer that lacks what admission has charged would give that room away again.
-        await catchUp(client, kinds.flatMap((info) => watched.get(info) ?? []));
+        await catchUp(client, kinds.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }
       await turn.carryOut(decision);

@@ -53,6 +53,8 @@ export interface ControllerDeps {
   readonly client: RestClient;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
+  /** For Events that name a source of their own. */
+  readonly recorderOf?: (source: string) => EventRecorder;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;

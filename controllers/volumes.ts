@@ -1,4 +1,5 @@
 import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from "../api/gen/types.ts";
+import { compareStrings } from "../api/go_text.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
 import { bindingMarks, claimKeysOf, classOf } from "../api/volume_binding.ts";
@@ -8,12 +9,17 @@ import { reconcileVolume } from "./core/volume.ts";
 import { reconcileClaim } from "./core/volume_claim.ts";
 import { attributesClassesOf, protectAttributesClass, protectClaim, protectVolume } from "./core/volume_protection.ts";
 import { index, type Informers } from "./informers.ts";
+import * as limits from "./limits.ts";
 import { catchUp, lookUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import type { Drivers } from "./storage/drivers.ts";
 
-const isDefault = "storageclass.kubernetes.io/is-default-class";
+/** Of several classes with one of these, the newest is the default. */
+const defaultMarks = [
+  "storageclass.kubernetes.io/is-default-class",
+  "storageclass.beta.kubernetes.io/is-default-class",
+];
 
 /** Finds a volume for each claim, or asks its class's provisioner for one. */
 export function claimController(informers: Informers, drivers: Pick<Drivers, "serves">): Controller {
@@ -31,6 +37,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
       const wakePending = (className: string) => pendingOf(className).forEach((claim) => enqueue(keyOf(claim)));
       const wakeFor = (volume: Readonly<PersistentVolume>) => {
         const { claimRef } = volume.spec ?? {};
+        claims.byIndex(index.namedVolume, keyOf(volume)).forEach((claim) => enqueue(keyOf(claim)));
         if (claimRef === undefined) wakePending(classOf(volume) ?? "");
         else enqueue(`${claimRef.namespace}/${claimRef.name}`);
       };
@@ -45,13 +52,19 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
         wakePending("");
       };
       storageClasses.subscribe({ added: classChanged, updated: (_, next) => classChanged(next), deleted: () => {} });
+      // A claim says which pod it waits for, once that pod has had time to be scheduled.
+      pods.subscribe({
+        added: (pod) => !pod.spec?.nodeName && claimKeysOf(pod).forEach((key) => enqueue(key, limits.consumerWaitMs)),
+      });
     },
     async sync(key, turn) {
       const claim = claims.get(key);
       if (claim === undefined) return;
       const className = classOf(claim);
       const nodeName = claim.metadata?.annotations?.[bindingMarks.selectedNode];
-      const defaults = storageClasses.list().filter((each) => each.metadata?.annotations?.[isDefault] === "true");
+      const defaults = storageClasses.list()
+        .filter(({ metadata }) => defaultMarks.some((name) => metadata?.annotations?.[name] === "true"))
+        .sort((a, b) => compareStrings(b.metadata?.creationTimestamp ?? "", a.metadata?.creationTimestamp ?? ""));
       const decision = reconcileClaim({
         claim,
         named: volumes.get(claim.spec?.volumeName ?? ""),

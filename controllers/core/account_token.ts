@@ -1,6 +1,6 @@
 import { encodeBase64 } from "../../api/base64.ts";
 import type { Secret, ServiceAccount } from "../../api/gen/types.ts";
-import { secrets } from "../../api/resources.ts";
+import { secrets, serviceAccounts } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { decide, type Decision } from "./action.ts";
 
@@ -31,4 +31,12 @@ export function fillSecret(
   if (Object.entries(data).every(([key, value]) => secret.data?.[key] === value)) return decide([]);
   const patch = { metadata: { annotations: { [uidAnnotation]: account.metadata?.uid } }, data };
   return decide([{ kind: "patch", info: secrets, object: secret, patch }]);
+}
+
+/** Takes a token Secret that is gone off its account's list. */
+export function forgetSecret(secret: Readonly<Secret>, account: Readonly<ServiceAccount> | undefined): Decision {
+  if (!belongsTo(secret, account)) return decide([]);
+  const kept = (account.secrets ?? []).filter(({ name }) => name !== secret.metadata?.name);
+  if (kept.length === (account.secrets ?? []).length) return decide([]);
+  return decide([{ kind: "patch", info: serviceAccounts, object: account, patch: { secrets: kept } }]);
 }

@@ -8,6 +8,8 @@ export interface Announcement {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
+  /** The component to name, where upstream has another one than the controller's for this. */
+  readonly source?: string;
 }
 
 /** Makes what is announced about one object. */
@@ -46,6 +48,8 @@ export type Action =
     readonly patch: Readonly<Record<string, unknown>>;
     readonly subresource?: string;
     readonly anyVersion?: boolean;
+    /** The precondition is the version that the action before this one wrote, of the same object. */
+    readonly followsLast?: boolean;
     /** Who becomes the owner by it: one more precondition is that he is not deleted. */
     readonly adopter?: Adopter;
   } & Announced)

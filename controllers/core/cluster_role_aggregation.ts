@@ -7,7 +7,8 @@ import { decide, type Decision } from "./action.ts";
 
 /**
  * A ClusterRole with an aggregationRule has the rules of all those that its selectors match, each rule once, in the
- * order of the roles' names; so what is added to `view` for a new kind is in `edit` and `admin` too.
+ * order of the selectors and then of the roles' names; so what is added to `view` for a new kind is in `edit` and
+ * `admin` too.
  * @param all every ClusterRole
  * @see kubernetes pkg/controller/clusterroleaggregation
  */
@@ -18,10 +19,11 @@ export function reconcileAggregation(role: Readonly<ClusterRole>, all: readonly 
   const rules: NonNullable<ClusterRole["rules"]> = [];
   // An aggregated source stands for its own sources. By its stored rules, two roles that select each other would swap for ever.
   function gather({ aggregationRule }: Readonly<ClusterRole>): void {
-    const selectors = aggregationRule?.clusterRoleSelectors ?? [];
-    for (const source of sorted) {
-      const { name, labels } = source.metadata ?? {};
-      if (visited.has(name) || !selectors.some((selector) => matchesLabelSelector(selector, labels))) continue;
+    const sources = (aggregationRule?.clusterRoleSelectors ?? [])
+      .flatMap((selector) => sorted.filter(({ metadata }) => matchesLabelSelector(selector, metadata?.labels)));
+    for (const source of sources) {
+      const { name } = source.metadata ?? {};
+      if (visited.has(name)) continue;
       visited.add(name);
       if (isAggregated(source)) gather(source);
       else for (const rule of source.rules ?? []) if (!rules.some((known) => equalJson(known, rule))) rules.push(rule);

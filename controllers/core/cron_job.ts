@@ -3,6 +3,7 @@ import type { CronJob, CronJobStatus, Job, ObjectReference } from "../../api/gen
 import { isTimeZone, parseSchedule } from "../../api/cron.ts";
 import { cronJobs, jobs as jobsInfo } from "../../api/resources.ts";
 import { formatTime, formatZonedTime, parseTime } from "../../api/time.ts";
+import { requestLookMs } from "../limits.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { due, nextLook } from "./cron_time.ts";
@@ -25,11 +26,12 @@ export interface CronJobView {
 export function reconcileCronJob(view: CronJobView, now: number): Decision {
   const { cronJob, jobs } = view;
   const actions: Action[] = [];
-  const known = follow(cronJob, jobs, actions);
+  const surplus = surplusHistory(cronJob, jobs);
+  const known = follow(cronJob, jobs, surplus, actions);
   const start = cronJob.metadata?.deletionTimestamp === undefined
     ? startDue({ ...cronJob, status: known }, view, now)
     : { actions: [] };
-  actions.push(...(start.before ?? []), ...trimHistory(cronJob, jobs));
+  actions.push(...(start.before ?? []), ...(surplus.length === 0 ? [] : [removal(cronJob, surplus)]));
   const { active = [], ...rest } = known;
   const left = start.replaced === undefined ? active : active.filter(({ uid }) => !start.replaced?.has(uid ?? ""));
   const status: CronJobStatus = left.length === 0 ? rest : { ...rest, active: left };
@@ -40,8 +42,21 @@ export function reconcileCronJob(view: CronJobView, now: number): Decision {
   return decide([...actions, ...start.actions], start.waitMs);
 }
 
-/** The status that the Jobs there are make; events about what changed go to `actions`. */
-function follow(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[], actions: Action[]): CronJobStatus {
+/** Milliseconds until a changed CronJob is looked at: a new schedule begins with its next time, not with a missed one. */
+export function waitAfterChange(old: Readonly<CronJob>, cronJob: Readonly<CronJob>, now: number): number {
+  const { schedule, timeZone } = cronJob.spec;
+  if (old.spec.schedule === schedule && old.spec.timeZone === timeZone) return 0;
+  const parsed = timeZone === undefined || isTimeZone(timeZone) ? parseSchedule(schedule, timeZone) : undefined;
+  return parsed?.ok ? Math.min(nextLook(cronJob, parsed.schedule, now) ?? 0, requestLookMs) : 0;
+}
+
+/** The status that the Jobs there are make; events about what changed go to `actions`, but none about the `surplus`. */
+function follow(
+  cronJob: Readonly<CronJob>,
+  jobs: readonly Readonly<Job>[],
+  surplus: readonly Readonly<Job>[],
+  actions: Action[],
+): CronJobStatus {
   const { active: before = [], ...rest } = cronJob.status ?? {};
   const announce = announcer(cronJobs, cronJob);
   const tell = (...event: Parameters<typeof announce>) => actions.push({ kind: "announce", event: announce(...event) });
@@ -53,7 +68,9 @@ function follow(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[], acti
     const end = job === undefined ? undefined : endOf(job);
     if (job === undefined) tell("Normal", "MissingJob", `Active job went missing: ${reference.name}`);
     else if (end === undefined) active.push(reference);
-    else tell("Normal", "SawCompletedJob", `Saw completed job: ${reference.name}, condition: ${end}`);
+    else if (!surplus.includes(job)) {
+      tell("Normal", "SawCompletedJob", `Saw completed job: ${reference.name}, condition: ${end}`);
+    }
   }
   for (const job of jobs) {
     const { uid = "", name = "" } = job.metadata ?? {};
@@ -150,13 +167,12 @@ function jobOf(cronJob: Readonly<CronJob>, name: string, at: number): Job {
   };
 }
 
-function trimHistory(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[]): Action[] {
+function surplusHistory(cronJob: Readonly<CronJob>, jobs: readonly Readonly<Job>[]): Readonly<Job>[] {
   const { successfulJobsHistoryLimit, failedJobsHistoryLimit } = cronJob.spec;
-  const surplus = [
+  return [
     ...oldest(jobs.filter((job) => endOf(job) === "Complete"), successfulJobsHistoryLimit),
     ...oldest(jobs.filter((job) => endOf(job) === "Failed"), failedJobsHistoryLimit),
   ].filter((job) => job.metadata?.deletionTimestamp === undefined);
-  return surplus.length === 0 ? [] : [removal(cronJob, surplus)];
 }
 
 /** All but the `keep` that started last; what never started is the last of all. */

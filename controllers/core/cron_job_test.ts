@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { CronJobSpec } from "../../api/gen/types.ts";
+import { waitAfterChange } from "./cron_job.ts";
 import { CronWorld, midnight } from "./cron_testing.ts";
 
 const minuteMs = 60_000;
@@ -111,4 +112,20 @@ Deno.test("reconcileCronJob() forgets a Job that went missing, and tells of one 
     `MissingJob: Active job went missing: ${nameAt(1)}`,
     "UnexpectedJob: Saw a job that the controller did not create or forgot: by-hand",
   ]);
+});
+
+Deno.test("reconcileCronJob() says nothing of the end of a Job that it deletes at once", () => {
+  const world = new CronWorld({ failedJobsHistoryLimit: 0 });
+  world.now += minuteMs;
+  world.rest();
+  world.finish("Failed");
+  world.rest();
+  assert.deepEqual([world.jobs, world.events, world.cronJob.status?.active], [[], [], undefined]);
+});
+
+Deno.test("waitAfterChange() has a new schedule wait for its next time, and nothing else", () => {
+  const of = (spec: Partial<CronJobSpec>) => new CronWorld(spec).cronJob;
+  const wait = (spec: Partial<CronJobSpec>) => waitAfterChange(of({}), of(spec), midnight + 7 * minuteMs);
+  assert.equal(wait({ schedule: "*/5 * * * *" }), 3 * minuteMs + 100);
+  assert.deepEqual([wait({ suspend: false }), wait({ schedule: "never" })], [0, 0]);
 });

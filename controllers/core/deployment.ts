@@ -22,7 +22,14 @@ import {
   type Sets,
   setsOf,
 } from "./deployment_sets.ts";
-import { countedStatus, isComplete, pausedConditions, rolloutStatus, withCondition } from "./deployment_status.ts";
+import {
+  countedStatus,
+  hasDeadline,
+  isComplete,
+  pausedConditions,
+  rolloutStatus,
+  withCondition,
+} from "./deployment_status.ts";
 import { fencepostsOf, newShareSize, scaleProportionally, type Share, shrinkOld } from "./rolling.ts";
 
 export interface DeploymentView {
@@ -150,7 +157,7 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
     ),
   };
   const failed = createFailure !== null;
-  const conditions = hasProgressDeadline(deployment)
+  const conditions = hasDeadline(deployment)
     ? withCondition(pausedConditions(deployment, now), {
       type: "Progressing",
       status: failed ? "False" : "True",
@@ -160,7 +167,10 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
         : `Created new replica set ${quote(name)}`,
     }, now)
     : pausedConditions(deployment, now);
-  const status = countedStatus(deployment, sets, conditions, now);
+  // A generation whose ReplicaSet cannot be made is not observed yet.
+  const status = failed
+    ? { ...deployment.status, ...(conditions.length === 0 ? {} : { conditions }) }
+    : countedStatus(deployment, sets, conditions, now);
   // The revision goes with the status, which spares a write of its own.
   const annotations = { ...deployment.metadata?.annotations, [revisionAnnotation]: String(revision) };
   const revised = failed ? deployment : { ...deployment, metadata: { ...deployment.metadata, annotations } };
@@ -172,10 +182,6 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
 function isOurs(deployment: Readonly<Deployment>, replicaSet: Readonly<ReplicaSet>): boolean {
   return controllerOf(replicaSet.metadata)?.uid === deployment.metadata?.uid &&
     sameTemplate(replicaSet.spec?.template, deployment.spec?.template);
-}
-
-function hasProgressDeadline(deployment: Readonly<Deployment>): boolean {
-  return deployment.spec?.progressDeadlineSeconds !== undefined;
 }
 
 /** Ends the step: the changes decided, then the Deployment's own revision or, once that is right, its status. */
@@ -207,7 +213,7 @@ function finish(
 function foundConditions(deployment: Readonly<Deployment>, sets: Sets, now: number): DeploymentCondition[] {
   const conditions = pausedConditions(deployment, now);
   const known = conditions.some((condition) => condition.type === "Progressing");
-  if (known || sets.current === null || !hasProgressDeadline(deployment)) return conditions;
+  if (known || sets.current === null || !hasDeadline(deployment)) return conditions;
   return withCondition(conditions, {
     type: "Progressing",
     status: "True",

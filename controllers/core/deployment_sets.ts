@@ -161,12 +161,13 @@ export function annotateCurrent(deployment: Readonly<Deployment>, current: Membe
 
 /** Whether an active ReplicaSet was last sized for another size of the Deployment. */
 export function isScaling(deployment: Readonly<Deployment>, { current, olds }: Sets): boolean {
-  const desired = String(deployment.spec?.replicas ?? 1);
-  return [...olds, ...(current === null ? [] : [current])].some(({ replicaSet }) => {
-    if ((replicaSet.spec?.replicas ?? 1) === 0) return false;
-    const recorded = replicaSet.metadata?.annotations?.[desiredAnnotation];
-    return recorded !== undefined && recorded !== desired;
-  });
+  const members = current === null ? olds : [...olds, current];
+  return members.some(({ replicaSet }) => isSizedForOther(deployment, replicaSet));
+}
+
+function isSizedForOther(deployment: Readonly<Deployment>, { metadata, spec }: Readonly<ReplicaSet>): boolean {
+  const recorded = metadata?.annotations?.[desiredAnnotation];
+  return (spec?.replicas ?? 1) > 0 && recorded !== undefined && recorded !== String(deployment.spec?.replicas ?? 1);
 }
 
 /** Whether the current ReplicaSet has all the replicas wanted, all of them available: the old ones may go. */
@@ -185,10 +186,9 @@ export function patchesOf(deployment: Readonly<Deployment>, sets: Sets): Action[
     const { replicaSet, share } = member;
     const before = replicaSet.spec?.replicas ?? 1;
     const resized = share.replicas !== before;
-    // A ReplicaSet that stays at 0 takes no part in the arithmetic and keeps its old notes.
-    const sizes = share.replicas === 0 && before === 0 ? {} : sizeAnnotations(deployment);
-    const stale = Object.entries(sizes).some(([key, value]) => replicaSet.metadata?.annotations?.[key] !== value);
-    const annotations = { ...member.annotations, ...(resized || stale ? sizes : {}) };
+    // One that keeps its size keeps its annotations, unless they would be taken for a scaling again and again.
+    const sizes = resized || isSizedForOther(deployment, replicaSet) ? sizeAnnotations(deployment) : {};
+    const annotations = { ...member.annotations, ...sizes };
     const spec = {
       ...(resized ? { replicas: share.replicas } : {}),
       ...(member.minReadySeconds === undefined ? {} : { minReadySeconds: member.minReadySeconds }),

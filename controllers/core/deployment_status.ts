@@ -17,7 +17,7 @@ const countFields = [
   "unavailableReplicas",
 ] as const;
 
-function hasDeadline(deployment: Readonly<Deployment>): boolean {
+export function hasDeadline(deployment: Readonly<Deployment>): boolean {
   const seconds = deployment.spec?.progressDeadlineSeconds;
   return seconds !== undefined && seconds !== noDeadlineSeconds;
 }

@@ -1,10 +1,11 @@
 import { equalJson } from "../../api/json_value.ts";
-import type { Pod, PodDisruptionBudget } from "../../api/gen/types.ts";
+import type { LabelSelector, Pod, PodDisruptionBudget } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../api/pods.ts";
-import { podDisruptionBudgets } from "../../api/resources.ts";
-import { formatTime, parseTime } from "../../api/time.ts";
-import { decide, type Decision, sooner } from "./action.ts";
+import { podDisruptionBudgets, pods as podsInfo } from "../../api/resources.ts";
+import { parseTime } from "../../api/time.ts";
+import { type Action, announcer, decide, type Decision, sooner } from "./action.ts";
+import { withVerdicts } from "./conditions.ts";
 
 export interface DisruptionView {
   readonly budget: Readonly<PodDisruptionBudget>;
@@ -27,10 +28,9 @@ const deletionTimeoutMs = 120_000;
  * @see kubernetes pkg/controller/disruption
  */
 export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: number): Decision {
-  if (budget.metadata?.deletionTimestamp !== undefined) return decide([]);
   const expected = expectation(budget, pods, scales);
   if (typeof expected === "string") return failed(budget, expected, now);
-  const { disrupted, wakeAfterMs } = stillDisrupted(budget, pods, now);
+  const { disrupted, notDeleted, wakeAfterMs } = stillDisrupted(budget, pods, now);
   const living = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
   const healthy = living.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
   const spare = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
@@ -41,9 +41,35 @@ export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: n
     currentHealthy: healthy,
     desiredHealthy: expected.healthy,
     expectedPods: expected.pods,
-    conditions: [condition(budget, spare > 0, spare > 0 ? "SufficientPods" : "InsufficientPods", "", now)],
+    conditions: conditionsOf(budget, spare > 0 ? "SufficientPods" : "InsufficientPods", "", now),
   };
-  return decide(sameStatus(status, budget.status) ? [] : [update(budget, status)], wakeAfterMs);
+  const write = sameStatus(status, budget.status) ? [] : [update(budget, status)];
+  return decide([...write, ...notDeleted, ...remarks(budget, pods)], wakeAfterMs);
+}
+
+/** Whether the budget is a share of what the pods' controllers ask for, not a count of the pods that there are. */
+export function needsScales({ spec }: Readonly<PodDisruptionBudget>): boolean {
+  return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === "string";
+}
+
+function remarks(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[]): Action[] {
+  const announce = announcer(podDisruptionBudgets, budget);
+  if (pods.length === 0) return [{ kind: "announce", event: announce("Normal", "NoPods", "No matching pods found") }];
+  if (!needsScales(budget) || pods.every(({ metadata }) => controllerOf(metadata) !== undefined)) return [];
+  const message = `Pods selected by this PodDisruptionBudget (selector: ${goText(budget.spec?.selector ?? {})}) were ` +
+    "found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in " +
+    'undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.';
+  return [{ kind: "announce", event: announce("Warning", "UnmanagedPods", message) }];
+}
+
+/** As Go prints it. */
+function goText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
+  const labels = Object.keys(matchLabels).sort().map((key) => `${key}: ${matchLabels[key]},`);
+  const expressions = matchExpressions.map(({ key, operator, values = [] }) =>
+    `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`
+  );
+  return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},` +
+    `MatchExpressions:[]LabelSelectorRequirement{${expressions.join("")}},}`;
 }
 
 function nameOf(pod: Readonly<Pod>): string {
@@ -82,18 +108,27 @@ function share(value: number | string, total: number): number {
 }
 
 /** Evicted pods that are still to go, and when to look whether they went. */
-function stillDisrupted({ status }: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[], now: number) {
+function stillDisrupted(
+  { metadata, status }: Readonly<PodDisruptionBudget>,
+  pods: readonly Readonly<Pod>[],
+  now: number,
+) {
   const disrupted: Record<string, string> = {};
+  const notDeleted: Action[] = [];
   let wakeAfterMs: number | undefined;
   for (const pod of pods) {
     const since = status?.disruptedPods?.[nameOf(pod)];
     if (since === undefined || pod.metadata?.deletionTimestamp !== undefined) continue;
     const left = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
-    if (left < 0) continue;
+    if (left < 0) {
+      const message = `Pod was expected by PDB ${metadata?.namespace}/${metadata?.name} to be deleted but it wasn't`;
+      notDeleted.push({ kind: "announce", event: announcer(podsInfo, pod)("Warning", "NotDeleted", message) });
+      continue;
+    }
     disrupted[nameOf(pod)] = since;
     wakeAfterMs = sooner(wakeAfterMs, left + 1);
   }
-  return { disrupted, wakeAfterMs };
+  return { disrupted, notDeleted, wakeAfterMs };
 }
 
 /** What cannot be judged may not be disrupted. */
@@ -101,23 +136,24 @@ function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number)
   const status = {
     ...budget.status,
     disruptionsAllowed: 0,
-    conditions: [condition(budget, false, "SyncFailed", why, now)],
+    conditions: conditionsOf(budget, "SyncFailed", why, now),
   };
-  return decide(sameStatus(status, budget.status) ? [] : [update(budget, status)]);
+  const message = `Failed to calculate the number of expected pods: ${why}`;
+  const event = announcer(podDisruptionBudgets, budget)("Warning", "CalculateExpectedPodCountFailed", message);
+  return decide([...sameStatus(status, budget.status) ? [] : [update(budget, status)], { kind: "announce", event }]);
 }
 
-function condition(
-  budget: Readonly<PodDisruptionBudget>,
-  allowed: boolean,
-  reason: string,
+/** Those of other controllers stay. A generation that could not be judged is not observed. */
+function conditionsOf(
+  { metadata, status: stored }: Readonly<PodDisruptionBudget>,
+  reason: "SufficientPods" | "InsufficientPods" | "SyncFailed",
   message: string,
   now: number,
 ) {
-  const status = allowed ? "True" : "False";
-  const before = budget.status?.conditions?.find((it) => it.type === "DisruptionAllowed");
-  const since = before?.status === status ? before.lastTransitionTime : formatTime(now);
-  const observedGeneration = budget.metadata?.generation ?? 0;
-  return { type: "DisruptionAllowed", status, observedGeneration, lastTransitionTime: since, reason, message };
+  const [type, status] = ["DisruptionAllowed", reason === "SufficientPods" ? "True" : "False"];
+  const observedGeneration = (reason === "SyncFailed" ? stored?.observedGeneration : metadata?.generation) ?? 0;
+  return withVerdicts(stored?.conditions, [{ type, status, reason, message }], now)
+    .map((each) => each.type === type && observedGeneration > 0 ? { ...each, observedGeneration } : each);
 }
 
 /** Zeros may be left out of what was stored. */

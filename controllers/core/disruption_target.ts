@@ -1,7 +1,9 @@
 import type { Pod, PodCondition } from "../../api/gen/types.ts";
+import { isPodActive, podCondition } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
-import { formatTime } from "../../api/time.ts";
-import type { Action, Announcement } from "./action.ts";
+import { formatTime, parseTime } from "../../api/time.ts";
+import { staleDisruptionMs } from "../limits.ts";
+import { type Action, type Announcement, decide, type Decision } from "./action.ts";
 
 const type = "DisruptionTarget";
 
@@ -15,12 +17,14 @@ export function disruptedConditions(
   now: number,
 ): PodCondition[] | null {
   const before = pod.status?.conditions ?? [];
+  const { generation } = pod.metadata ?? {};
   const known = before.find((each) => each.type === type);
   if (known?.status === "True" && known.reason === why.reason) return null;
   return [...before.filter((each) => each !== known), {
     type,
     status: "True",
     ...why,
+    ...(generation === undefined ? {} : { observedGeneration: generation }),
     lastTransitionTime: formatTime(now),
   }];
 }
@@ -39,4 +43,28 @@ export function disrupt(
     { kind: "patch", info: pods, object: pod, patch: { status: { conditions } }, subresource: "status" },
     deletion,
   ];
+}
+
+/** The condition of a pod that was to be deleted and is not. A kubelet that ends a pod does not delete it. */
+export function pendingDisruption(pod: Readonly<Pod>): PodCondition | undefined {
+  const condition = podCondition(pod, type);
+  return condition?.status === "True" && condition.reason !== "TerminationByKubelet" && isPodActive(pod)
+    ? condition
+    : undefined;
+}
+
+/** Takes back the condition when whoever set it has not gone on to delete the pod: a Job would excuse its next failure. */
+export function expireDisruption(pod: Readonly<Pod>, now: number): Decision {
+  const pending = pendingDisruption(pod);
+  if (pending === undefined) return decide([]);
+  const leftMs = (parseTime(pending.lastTransitionTime ?? "") ?? 0) + staleDisruptionMs - now;
+  if (leftMs > 0) return decide([], leftMs);
+  const withdrawn = {
+    type,
+    status: "False",
+    observedGeneration: pod.metadata?.generation,
+    lastTransitionTime: formatTime(now),
+  };
+  const conditions = pod.status?.conditions?.map((each) => each === pending ? withdrawn : each);
+  return decide([{ kind: "patch", info: pods, object: pod, patch: { status: { conditions } }, subresource: "status" }]);
 }

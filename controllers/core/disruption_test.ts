@@ -72,3 +72,20 @@ Deno.test("reconcileBudget() allows nothing when it cannot tell how many there s
   assert.ok(said?.kind === "updateStatus");
   assert.equal((said.object as PodDisruptionBudget).status?.conditions?.[0]?.message, problem);
 });
+
+Deno.test("reconcileBudget() tells of missing, unmanaged, uncountable and undeleted pods", () => {
+  function told(spec: PodDisruptionBudgetSpec, pods: Pod[], status?: PodDisruptionBudget["status"]): string {
+    const budget = { metadata: { name: "b", namespace: "d" }, spec, ...(status && { status }) };
+    return reconcileBudget({ budget, pods, scales: new Map() }, now).actions
+      .flatMap((each) => each.kind === "announce" ? `${each.event.reason}: ${each.event.message}` : []).join();
+  }
+  const bare = { metadata: { name: "a" } };
+  assert.equal(told({ minAvailable: 1 }, []), "NoPods: No matching pods found");
+  assert.equal(told({ minAvailable: 1 }, [bare]), "");
+  const selector = { matchLabels: { app: "web" } };
+  assert.match(told({ maxUnavailable: 1, selector }, [bare]), /^UnmanagedPods: .*map\[string\]string\{app: web,\}/);
+  assert.match(told({ maxUnavailable: 1 }, [pod("a")]), /^CalculateExpectedPodCountFailed: .*found no controllers/);
+  const counts = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
+  const evicted = { ...counts, disruptedPods: { a: "2026-01-01T00:00:00Z" } };
+  assert.match(told({ minAvailable: 1 }, [bare], evicted), /^NotDeleted: Pod was expected by PDB d\/b /);
+});

@@ -6,6 +6,7 @@ import { endpointsPerSlice } from "../limits.ts";
 import { type Action, announcer, byCreation, decide, type Decision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { addHints, wantsTopologyHints } from "./endpoint_hints.ts";
+import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 export const serviceNameLabel = "kubernetes.io/service-name";
 export const managedByLabel = "endpointslice.kubernetes.io/managed-by";
@@ -22,6 +23,7 @@ export interface EndpointSliceView {
   readonly zones: ReadonlyMap<string, string>;
   /** All nodes, for a Service that is annotated for topology-aware routing. */
   readonly nodes?: readonly Readonly<Node>[];
+  readonly triggerTime?: string | undefined;
 }
 
 /** Endpoints that resolve the Service's ports alike: a named port may be another number in another pod. */
@@ -38,7 +40,6 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
   const { service, pods, slices, zones } = view;
   const selector = service.spec?.selector ?? {};
   if (Object.keys(selector).length === 0 || service.spec?.type === "ExternalName") return decide([]);
-  if (service.metadata?.deletionTimestamp !== undefined) return decide([]);
   const groups = new Map<string, Group>();
   for (const pod of [...pods].sort(byCreation)) {
     if (isPodTerminal(pod) || addressOf(pod) === undefined) continue;
@@ -63,14 +64,15 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
       byPorts.set(key, [...byPorts.get(key) ?? [], slice]);
     } else unused.push(slice);
   }
-  let kept = 0;
-  for (const [key, group] of [...groups].sort(([a], [b]) => a < b ? -1 : 1)) {
-    kept += place(service, group, byPorts.get(key) ?? [], unused, actions);
-  }
-  if (kept === 0) {
-    const placeholder = unused.shift();
-    if (placeholder === undefined) actions.push(create(service, [], []));
-    else update(service, placeholder, [], [], actions);
+  const contents = [...groups].sort(([a], [b]) => a < b ? -1 : 1)
+    .flatMap(([key, group]) => place(group, byPorts.get(key) ?? [], unused));
+  if (contents.length === 0) contents.push({ ports: [], endpoints: [] });
+  for (const content of contents) {
+    // Rewriting a slice that would go is one write instead of two, and leaves no moment without its endpoints.
+    const slice = content.slice ?? takeSpare(unused, addressTypeOf(service));
+    if (slice !== undefined) actions.push(...update(view, slice, content));
+    // The garbage collector would remove it again.
+    else if (service.metadata?.deletionTimestamp === undefined) actions.push(create(view, content));
   }
   if (unused.length > 0) actions.push({ kind: "delete", info: endpointSlices, objects: unused });
   if (actions.length > 0 && wantsTopologyHints(service)) actions.push(...hintNews(view, unhinted));
@@ -87,14 +89,23 @@ function hintNews({ service, slices }: EndpointSliceView, unhinted: string | und
   return had ? [] : [{ kind: "announce", event: say("Normal", "TopologyAwareHintsEnabled", message) }];
 }
 
-/** Puts a group's endpoints into slices; returns how many slices hold them. Empty slices go to `unused`. */
-function place(
-  service: Readonly<Service>,
-  group: Group,
-  slices: readonly Readonly<EndpointSlice>[],
-  unused: Readonly<EndpointSlice>[],
-  actions: Action[],
-): number {
+/** Takes a slice of this address type, which cannot be changed, out of `unused`. */
+export function takeSpare(unused: Readonly<EndpointSlice>[], addressType: string): Readonly<EndpointSlice> | undefined {
+  const at = unused.findIndex((slice) => slice.addressType === addressType);
+  return at < 0 ? undefined : unused.splice(at, 1)[0];
+}
+
+/** What a slice is to hold. */
+interface Content {
+  /** Absent where none is there for it yet. */
+  readonly slice?: Readonly<EndpointSlice>;
+  readonly ports: DiscoveryV1EndpointPort[];
+  readonly endpoints: Endpoint[];
+}
+
+/** Spreads a group's endpoints over slices. Those that are left empty go to `unused`. */
+function place(group: Group, slices: readonly Readonly<EndpointSlice>[], unused: Readonly<EndpointSlice>[]): Content[] {
+  const { ports } = group;
   const left = new Map(group.endpoints);
   const contents = slices.map((slice) => {
     const endpoints: Endpoint[] = [];
@@ -105,54 +116,46 @@ function place(
       endpoints.push(wanted);
       left.delete(uid);
     }
-    return { slice, endpoints };
+    return { slice, ports, endpoints };
   });
   const rest = [...left.values()];
   // The fullest slices are filled first, so that few remain half empty.
   for (const { endpoints } of [...contents].sort((a, b) => b.endpoints.length - a.endpoints.length)) {
     endpoints.push(...rest.splice(0, Math.max(0, endpointsPerSlice - endpoints.length)));
   }
-  let used = 0;
-  for (const { slice, endpoints } of contents) {
-    if (endpoints.length === 0) {
-      unused.push(slice);
-      continue;
-    }
-    used++;
-    update(service, slice, group.ports, endpoints, actions);
-  }
-  while (rest.length > 0) {
-    used++;
-    actions.push(create(service, group.ports, rest.splice(0, endpointsPerSlice)));
-  }
+  unused.push(...contents.filter(({ endpoints }) => endpoints.length === 0).map(({ slice }) => slice));
+  const used: Content[] = contents.filter(({ endpoints }) => endpoints.length > 0);
+  while (rest.length > 0) used.push({ ports, endpoints: rest.splice(0, endpointsPerSlice) });
   return used;
 }
 
 function update(
-  service: Readonly<Service>,
+  { service, triggerTime }: EndpointSliceView,
   slice: Readonly<EndpointSlice>,
-  ports: DiscoveryV1EndpointPort[],
-  endpoints: Endpoint[],
-  actions: Action[],
-): void {
+  { ports, endpoints }: Content,
+): Action[] {
   const labels = labelsOf(service);
   const sameLabels = equalJson(slice.metadata?.labels, labels);
-  if (sameLabels && equalJson(slice.ports ?? [], ports) && equalJson(slice.endpoints ?? [], endpoints)) return;
+  if (sameLabels && equalJson(slice.ports ?? [], ports) && equalJson(slice.endpoints ?? [], endpoints)) return [];
   const gone = Object.keys(slice.metadata?.labels ?? {}).filter((key) => !(key in labels)).map((key) => [key, null]);
   const patch = {
-    ...(sameLabels ? {} : { metadata: { labels: { ...Object.fromEntries(gone), ...labels } } }),
+    metadata: {
+      ...(sameLabels ? {} : { labels: { ...Object.fromEntries(gone), ...labels } }),
+      annotations: { [triggerTimeAnnotation]: triggerTime ?? null },
+    },
     ports,
     endpoints,
   };
-  actions.push({ kind: "patch", info: endpointSlices, object: slice, patch });
+  return [{ kind: "patch", info: endpointSlices, object: slice, patch }];
 }
 
-function create(service: Readonly<Service>, ports: DiscoveryV1EndpointPort[], endpoints: Endpoint[]): Action {
+function create({ service, triggerTime }: EndpointSliceView, { ports, endpoints }: Content): Action {
   const object: EndpointSlice = {
     metadata: {
       generateName: `${service.metadata?.name ?? ""}-`,
       ...(service.metadata?.namespace === undefined ? {} : { namespace: service.metadata.namespace }),
       labels: labelsOf(service),
+      ...(triggerTime === undefined ? {} : { annotations: { [triggerTimeAnnotation]: triggerTime } }),
       ownerReferences: [controllerReference(services, service)],
     },
     addressType: addressTypeOf(service),

@@ -12,7 +12,8 @@ import { endpoints as endpointsInfo, endpointSlices } from "../../api/resources.
 import { mirroredAddressesPerSubset } from "../limits.ts";
 import { type Action, byCreation, decide, type Decision } from "./action.ts";
 import { controllerReference } from "./claim.ts";
-import { managedByLabel, serviceNameLabel } from "./endpoint_slice.ts";
+import { managedByLabel, serviceNameLabel, takeSpare } from "./endpoint_slice.ts";
+import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 export const mirroredBy = "endpointslicemirroring-controller.k8s.io";
 const skipLabel = "endpointslice.kubernetes.io/skip-mirror";
@@ -20,7 +21,7 @@ const skipLabel = "endpointslice.kubernetes.io/skip-mirror";
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 /** Said of the Endpoints alone. */
 const notCopied: ReadonlySet<string> = new Set([
-  "endpoints.kubernetes.io/last-change-trigger-time",
+  triggerTimeAnnotation,
   "kubectl.kubernetes.io/last-applied-configuration",
 ]);
 
@@ -51,11 +52,14 @@ export function reconcileMirroring({ endpoints, service, slices }: MirroringView
   }
   const actions: Action[] = [];
   const left = [...present].sort(byCreation);
-  for (const wanted of wantedSlices(endpoints)) {
+  const matched = wantedSlices(endpoints).map((wanted) => {
     const at = left.findIndex((slice) =>
       slice.addressType === wanted.addressType && equalJson(slice.ports ?? [], wanted.ports)
     );
-    const [slice] = at < 0 ? [] : left.splice(at, 1);
+    return { wanted, match: at < 0 ? undefined : left.splice(at, 1)[0] };
+  });
+  for (const { wanted, match } of matched) {
+    const slice = match ?? takeSpare(left, wanted.addressType);
     const action = slice === undefined ? create(endpoints, wanted) : update(endpoints, slice, wanted);
     if (action !== null) actions.push(action);
   }
@@ -145,11 +149,17 @@ function update(endpoints: Readonly<Endpoints>, slice: Readonly<EndpointSlice>, 
   const annotations = annotationsOf(endpoints);
   const { labels: oldLabels = {}, annotations: oldAnnotations = {} } = slice.metadata ?? {};
   const same = equalJson(oldLabels, labels) && equalJson(oldAnnotations, annotations) &&
-    equalJson(slice.endpoints ?? [], wanted.endpoints);
+    equalJson(slice.endpoints ?? [], wanted.endpoints) && equalJson(slice.ports ?? [], wanted.ports);
   if (same) return null;
   const patch = {
-    metadata: { labels: replaced(oldLabels, labels), annotations: replaced(oldAnnotations, annotations) },
+    // Upstream writes a new object under the old name.
+    metadata: {
+      generateName: null,
+      labels: replaced(oldLabels, labels),
+      annotations: replaced(oldAnnotations, annotations),
+    },
     endpoints: wanted.endpoints,
+    ports: wanted.ports,
   };
   return { kind: "patch", info: endpointSlices, object: slice, patch };
 }

@@ -32,7 +32,7 @@ Deno.test("reconcileMirroring() makes one slice for each family of addresses, an
   assert.deepEqual(reconcileMirroring({ endpoints: object, service, slices }).actions, []);
 });
 
-Deno.test("reconcileMirroring() patches the slice whose ports stay, and replaces it when they change", () => {
+Deno.test("reconcileMirroring() patches a slice, also when its ports change", () => {
   const slices = made(endpoints(["10.0.0.1"]));
   const moved = reconcileMirroring({ endpoints: endpoints(["10.0.0.2"]), service, slices }).actions;
   assert.deepEqual(moved.map(({ kind }) => kind), ["patch"]);
@@ -41,7 +41,7 @@ Deno.test("reconcileMirroring() patches the slice whose ports stay, and replaces
     subsets: [{ notReadyAddresses: [{ ip: "10.0.0.1" }], ports: [{ port: 81 }] }],
   };
   const { actions } = reconcileMirroring({ endpoints: other, service, slices });
-  assert.deepEqual(actions.map(({ kind }) => kind), ["create", "delete"]);
+  assert.deepEqual(actions.map(({ kind }) => kind), ["patch"]);
 });
 
 Deno.test("reconcileMirroring() leaves alone what is another controller's, and takes back what it made of it", () => {

@@ -94,11 +94,11 @@ Deno.test("reconcileEndpointSlices() keeps a placeholder, writes nothing twice, 
   assert.deepEqual(slices.all[0]?.endpoints, []);
   slices.reconcile(service(), [pod(1), pod(2)]);
   slices.reconcile(service(), [pod(2), pod(1)]);
-  assert.equal(slices.writes, 3);
+  assert.equal(slices.writes, 2);
   assert.equal(slices.all.length, 1);
   slices.reconcile(service({ selector: {} }), []);
   slices.reconcile(service({ type: "ExternalName" }), []);
-  assert.equal(slices.writes, 3);
+  assert.equal(slices.writes, 2);
 });
 
 Deno.test("reconcileEndpointSlices() splits by how a named port resolves, and marks headless Services", () => {
@@ -139,4 +139,14 @@ Deno.test("reconcileEndpointSlices() holds every pod once, in slices within the 
     slices.reconcile(service(), pods);
     assert.equal(slices.writes, before, "settled");
   }
+});
+
+Deno.test("reconcileEndpointSlices() keeps the slices of a Service in deletion current, and makes no new one", () => {
+  const going = { ...service(), metadata: { ...service().metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  const slices = new Slices();
+  slices.reconcile(going, [pod(1)]);
+  assert.equal(slices.writes, 0);
+  slices.reconcile(service(), [pod(1)]);
+  slices.reconcile(going, [pod(2)]);
+  assert.deepEqual(slices.names, ["p2"]);
 });

@@ -12,6 +12,7 @@ import { endpoints as endpointsInfo } from "../../api/resources.ts";
 import { endpointAddresses } from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
 import { addressOf, headlessLabel, portsOf } from "./endpoint_slice.ts";
+import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 const managedByLabel = "endpoints.kubernetes.io/managed-by";
 const managedByUs = "endpoint-controller";
@@ -24,18 +25,21 @@ export interface EndpointsView {
   readonly pods: readonly Readonly<Pod>[];
   /** The object of the Service's name. */
   readonly current: Readonly<Endpoints> | undefined;
+  /** `current` was there when the Service was deleted: it goes too, whoever wrote it. */
+  readonly isLeft?: boolean;
+  readonly triggerTime?: string | undefined;
 }
 
 /**
  * The Endpoints object of a Service, for those who still read the old kind: the pods behind it in one object, those that
  * are ready apart from those that are not. It goes with its Service. What the users of a Service without a selector
- * wrote is left alone.
+ * wrote is not changed.
  */
 export function reconcileEndpoints(view: EndpointsView): Decision {
-  const { service, current } = view;
-  if (service === undefined || service.metadata?.deletionTimestamp !== undefined) {
-    const ours = current?.metadata?.labels?.[managedByLabel] === managedByUs;
-    return decide(ours ? [{ kind: "delete", info: endpointsInfo, objects: [current] }] : []);
+  const { service, current, triggerTime } = view;
+  if (service === undefined) {
+    const goes = view.isLeft === true || current?.metadata?.labels?.[managedByLabel] === managedByUs;
+    return decide(goes && current !== undefined ? [{ kind: "delete", info: endpointsInfo, objects: [current] }] : []);
   }
   if (Object.keys(service.spec?.selector ?? {}).length === 0 || service.spec?.type === "ExternalName") {
     return decide([]);
@@ -44,12 +48,16 @@ export function reconcileEndpoints(view: EndpointsView): Decision {
   const labels = labelsOf(service);
   if (current === undefined) {
     const { name = "", namespace } = service.metadata ?? {};
+    const annotations = {
+      ...(truncated ? { [overCapacity]: "truncated" } : {}),
+      ...(triggerTime === undefined ? {} : { [triggerTimeAnnotation]: triggerTime }),
+    };
     const object: Endpoints = {
       metadata: {
         name,
         ...(namespace === undefined ? {} : { namespace }),
         labels,
-        ...(truncated ? { annotations: { [overCapacity]: "truncated" } } : {}),
+        ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
       },
       ...(subsets.length === 0 ? {} : { subsets }),
     };
@@ -62,7 +70,7 @@ export function reconcileEndpoints(view: EndpointsView): Decision {
   const patch = {
     metadata: {
       labels: { ...Object.fromEntries(gone), ...labels },
-      ...(sameMark ? {} : { annotations: { [overCapacity]: truncated ? "truncated" : null } }),
+      annotations: { [overCapacity]: truncated ? "truncated" : null, [triggerTimeAnnotation]: triggerTime ?? null },
     },
     subsets: subsets.length === 0 ? null : subsets,
   };
@@ -77,30 +85,46 @@ function labelsOf(service: Readonly<Service>): Record<string, string> {
   };
 }
 
-/** A subset for each list of ports: a named port may be another number in another pod. */
+interface Member {
+  readonly address: EndpointAddress;
+  readonly isReady: boolean;
+}
+
+/** Ports that the same pods serve share a subset: a named port may be another number in another pod, or missing. */
 function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): EndpointSubset[] {
   const everyone = service.spec?.publishNotReadyAddresses === true;
-  const subsets = new Map<
-    string,
-    { ports: CoreV1EndpointPort[]; ready: EndpointAddress[]; other: EndpointAddress[] }
-  >();
+  const byPort = new Map<string, { readonly ports: CoreV1EndpointPort[]; readonly members: Member[] }>();
   for (const pod of pods) {
     const ip = addressOf(pod);
     if (ip === undefined || isPodTerminal(pod)) continue;
     if (pod.metadata?.deletionTimestamp !== undefined && !everyone) continue;
-    const ports = portsOf(service, pod).map(oldPort);
+    const member = { address: endpointAddress(service, pod, ip), isReady: everyone || isPodReady(pod) };
     // Only a headless Service may have endpoints without ports.
-    if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
-    const key = JSON.stringify(ports);
-    const subset = subsets.get(key) ?? { ports, ready: [], other: [] };
-    subsets.set(key, subset);
-    (everyone || isPodReady(pod) ? subset.ready : subset.other).push(endpointAddress(service, pod, ip));
+    const lists = service.spec?.ports?.length ? portsOf(service, pod).map((port) => [oldPort(port)]) : [[]];
+    for (const ports of lists) {
+      const key = JSON.stringify(ports);
+      const served = byPort.get(key) ?? { ports, members: [] };
+      byPort.set(key, served);
+      served.members.push(member);
+    }
   }
-  return [...subsets].sort(([a], [b]) => a < b ? -1 : 1).map(([, { ports, ready, other }]) => ({
-    ...(ready.length === 0 ? {} : { addresses: ready.sort(byAddress) }),
-    ...(other.length === 0 ? {} : { notReadyAddresses: other.sort(byAddress) }),
-    ...(ports.length === 0 ? {} : { ports }),
-  }));
+  const merged: { readonly ports: CoreV1EndpointPort[]; readonly members: Member[] }[] = [];
+  for (const [, served] of [...byPort].sort(([a], [b]) => a < b ? -1 : 1)) {
+    const same = merged.find(({ members }) =>
+      members.length === served.members.length && members.every((member, i) => member === served.members[i])
+    );
+    if (same === undefined) merged.push(served);
+    else same.ports.push(...served.ports);
+  }
+  return merged.map(({ ports, members }) => {
+    const addresses = (wanted: boolean) =>
+      members.filter(({ isReady }) => isReady === wanted).map(({ address }) => address).sort(byAddress);
+    return {
+      addresses: addresses(true),
+      notReadyAddresses: addresses(false),
+      ...(ports.length === 0 ? {} : { ports }),
+    };
+  });
 }
 
 /** A Service's only port may have no name; then there is none here, where a slice has an empty one. */

@@ -39,6 +39,8 @@ function made(pods: readonly Pod[], of: Service = service()): Endpoints {
 }
 
 const labels = { team: "x", "endpoints.kubernetes.io/managed-by": "endpoint-controller" };
+const triggerTime = "endpoints.kubernetes.io/last-change-trigger-time";
+const annotations = { [triggerTime]: null, "endpoints.kubernetes.io/over-capacity": null };
 const address = (i: number) => ({
   ip: `10.1.0.${i}`,
   nodeName: "n",
@@ -81,7 +83,7 @@ Deno.test("reconcileEndpoints() writes what has changed, and nothing else", () =
   const [fewer] = decideOn([pod(1)], service(), current);
   assert.ok(fewer?.kind === "patch");
   assert.deepEqual(fewer.patch, {
-    metadata: { labels },
+    metadata: { labels, annotations },
     subsets: [{ addresses: [address(1)], ports: [{ port: 8080, protocol: "TCP" }] }],
   });
   const [none] = decideOn([], service(), current);
@@ -92,6 +94,7 @@ Deno.test("reconcileEndpoints() writes what has changed, and nothing else", () =
   assert.ok(relabelled?.kind === "patch");
   assert.deepEqual(relabelled.patch["metadata"], {
     labels: { team: null, crew: "y", "endpoints.kubernetes.io/managed-by": "endpoint-controller" },
+    annotations,
   });
 });
 
@@ -122,6 +125,29 @@ Deno.test("reconcileEndpoints() keeps at most the bound of addresses, the ready 
   assert.ok(action?.kind === "patch");
   assert.deepEqual(
     (action.patch["metadata"] as Record<string, unknown>)["annotations"],
-    { "endpoints.kubernetes.io/over-capacity": null },
+    annotations,
   );
+});
+
+Deno.test("reconcileEndpoints() lists a port once, with all the pods that serve it", () => {
+  const ports = [{ name: "web", port: 80, targetPort: "http" }, { name: "dns", port: 53 }];
+  const portsAndPods = (...pods: Pod[]) =>
+    made(pods, service({ ports })).subsets?.map((it) =>
+      `${it.ports?.map(({ port }) => port)}: ${it.addresses?.length}`
+    );
+  assert.deepEqual(portsAndPods(pod(1), pod(2)), ["53,8080: 2"]);
+  assert.deepEqual(portsAndPods(pod(1), pod(2, true, 9090)), ["53: 2", "8080: 1", "9090: 1"]);
+});
+
+Deno.test("reconcileEndpoints() serves a Service until it is gone, and then deletes whatever it had", () => {
+  const going = { ...service(), metadata: { ...service().metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  assert.deepEqual(decideOn([pod(1)], going, made([pod(1)])), []);
+  const { actions } = reconcileEndpoints({ service: undefined, pods: [], current: {}, isLeft: true });
+  assert.deepEqual(actions.map(({ kind }) => kind), ["delete"]);
+});
+
+Deno.test("reconcileEndpoints() says when the change happened that it follows", () => {
+  const [action] = reconcileEndpoints({ service: service(), pods: [], current: undefined, triggerTime: "T" }).actions;
+  assert.ok(action?.kind === "create");
+  assert.deepEqual(action.object.metadata?.annotations, { [triggerTime]: "T" });
 });

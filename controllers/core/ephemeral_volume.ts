@@ -22,7 +22,7 @@ export function reconcileEphemeralVolumes(
       const namespace = pod.metadata?.namespace;
       const message = `ephemeral volume ${volume.name}: PVC ${namespace}/${name} was not created for pod ` +
         `${namespace}/${pod.metadata?.name} (pod is not owner)`;
-      return [{ kind: "announce", event: announce("Warning", "ConflictingPersistentVolumeClaim", message) }];
+      return [{ kind: "announce", event: announce("Warning", "FailedBinding", message) }];
     }
     const { namespace } = pod.metadata ?? {};
     const object: PersistentVolumeClaim = {
@@ -34,7 +34,7 @@ export function reconcileEphemeralVolumes(
       },
       spec: template.spec,
     };
-    const failed = announce("Warning", "FailedBinding", `ephemeral volume: create PVC ${name}: {error}`);
+    const failed = announce("Warning", "FailedBinding", `ephemeral volume ${volume.name}: create PVC ${name}: {error}`);
     return [{ kind: "create", info: persistentVolumeClaims, object, failed }];
   });
   return decide(actions);

@@ -115,7 +115,8 @@ Deno.test("reconcileServiceAccount() makes both, mends the CA, and leaves a Term
   const [mend, ...more] = reconcileServiceAccount({ ...view, defaultAccount: {}, rootCa }).actions;
   assert.equal(more.length, 0);
   assert.ok(mend?.kind === "patch" && mend.info === configMaps);
-  assert.deepEqual(mend.patch, { data: { extra: null, "ca.crt": "CA" } });
+  assert.deepEqual(mend.patch["data"], { extra: null, "ca.crt": "CA" });
+  assert.match(JSON.stringify(mend.patch["metadata"]), /"kubernetes.io\/description":"Contains a CA bundle/);
   const terminating = { metadata: { name: "n", deletionTimestamp: "x" } };
   assert.deepEqual(reconcileServiceAccount({ ...view, namespace: terminating }).actions, []);
 });

@@ -17,7 +17,7 @@ import {
   targetOf,
   trackingFinalizer,
 } from "./job_observation.ts";
-import { managePods } from "./job_pods.ts";
+import { managePods, removeUncounted } from "./job_pods.ts";
 import { podDeletion } from "./replica_pods.ts";
 
 const ownManager = "kubernetes.io/job-controller";
@@ -83,7 +83,10 @@ function planOf(view: JobView, seen: Observation, record: BackoffRecord, now: nu
   const { job, burst } = view;
   const target = targetOf(job, seen, now);
   if (target !== undefined) {
-    const actions = seen.active.length === 0 ? [] : [podDeletion(jobs, job, seen.active)];
+    if (seen.active.length === 0) return { target, actions: [], managed: false };
+    // Pods that are stopped because the Job has succeeded are no failures.
+    const succeeded = target.type === "SuccessCriteriaMet";
+    const actions = succeeded ? removeUncounted(job, seen.active) : [podDeletion(jobs, job, seen.active)];
     return { target, actions, managed: false };
   }
   if (job.metadata?.deletionTimestamp !== undefined) return { target, actions: [], managed: false };
@@ -109,12 +112,12 @@ function statusOf(
 ): { readonly status: JobStatus; readonly events: Action[] } {
   const { account, target, managed } = plan;
   const suspended = job.spec?.suspend === true;
-  const before = job.status ?? {};
+  const { startTime: startedAt, completedIndexes: _, ...before } = job.status ?? {};
   const events: Action[] = [];
   const announce = announcer(jobs, job);
   const tell = (...event: Parameters<typeof announce>) => events.push({ kind: "announce", event: announce(...event) });
   let conditions = before.conditions ?? [];
-  let startTime = before.startTime ?? (suspended ? undefined : formatTime(now));
+  let startTime = startedAt ?? (suspended ? undefined : formatTime(now));
   let completionTime = before.completionTime;
 
   const known = conditions.find(({ type }) => type === "Suspended");
@@ -122,7 +125,7 @@ function statusOf(
     const [reason, message] = suspended ? ["JobSuspended", "Job suspended"] : ["JobResumed", "Job resumed"];
     const condition = newCondition("Suspended", reason, message, now, suspended ? "True" : "False");
     conditions = [...conditions.filter((each) => each !== known), condition];
-    if (!suspended) startTime = formatTime(now);
+    startTime = suspended ? undefined : formatTime(now);
     tell("Normal", suspended ? "Suspended" : "Resumed", message);
   }
   if (target !== undefined && jobCondition(job, target.type) === undefined) conditions = [...conditions, target];

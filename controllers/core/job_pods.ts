@@ -115,7 +115,7 @@ function create(job: Readonly<Job>, objects: Pod[]): PodChanges {
 }
 
 /** Pods that are removed because they are not needed are no failures: they are let go before they are deleted. */
-function removeUncounted(job: Readonly<Job>, surplus: readonly Readonly<Pod>[]): Action[] {
+export function removeUncounted(job: Readonly<Job>, surplus: readonly Readonly<Pod>[]): Action[] {
   return [...surplus.filter(isTracked).map(release), podDeletion(jobs, job, surplus)];
 }
 

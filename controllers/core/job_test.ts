@@ -339,3 +339,31 @@ function check(world: JobWorld, truth: ReadonlyMap<string, "Succeeded" | "Failed
   if (world.job.spec?.completionMode === "Indexed") return;
   assert.equal((status?.succeeded ?? 0) + succeeded.length + waiting.Succeeded, total.Succeeded, `${where}: successes`);
 }
+
+Deno.test("reconcileJob() does not count the pods that it stops for its success policy", () => {
+  const successPolicy = { rules: [{ succeededIndexes: "0" }] };
+  const world = new JobWorld({ completionMode: "Indexed", completions: 3, parallelism: 3, successPolicy });
+  world.rest();
+  world.finish(only(world.running.slice(0, 1)), "Succeeded");
+  world.rest();
+  assert.equal(world.conditions().at(-1), "Complete=True SuccessPolicy");
+  assert.deepEqual([world.job.status?.succeeded, world.job.status?.failed], [1, undefined]);
+});
+
+Deno.test("reconcileJob() forgets the completed indexes that a Job loses by shrinking", () => {
+  const world = new JobWorld({ completionMode: "Indexed", completions: 2, parallelism: 2 });
+  world.rest();
+  world.finish(only(world.running.slice(1)), "Succeeded");
+  world.rest();
+  world.edit((spec) => spec.completions = spec.parallelism = 1);
+  world.rest();
+  assert.deepEqual([world.job.status?.succeeded, world.job.status?.completedIndexes], [undefined, undefined]);
+});
+
+Deno.test("reconcileJob() clears the start time of a Job that is suspended", () => {
+  const world = new JobWorld({});
+  world.rest();
+  world.edit((spec) => spec.suspend = true);
+  world.rest();
+  assert.deepEqual([world.conditions(), world.job.status?.startTime], [["Suspended=True JobSuspended"], undefined]);
+});

@@ -1,5 +1,5 @@
 import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/types.ts";
-import { isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
+import { isPodActive, isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import { type Action, type Announcement, announcer, decide, type Decision, sooner } from "./action.ts";
@@ -119,14 +119,18 @@ function silencedConditions(node: Readonly<Node>, now: number): NodeCondition[] 
 }
 
 function statusEvent(node: Readonly<Node>): Action {
-  const event: Announcement = {
-    info: nodes,
-    about: node,
-    type: "Normal",
-    reason: "NodeNotReady",
-    message: `Node ${node.metadata?.name ?? ""} status is now: NodeNotReady`,
+  const message = `Node ${node.metadata?.name ?? ""} status is now: NodeNotReady`;
+  return { kind: "announce", event: announcer(nodes, node)("Normal", "NodeNotReady", message) };
+}
+
+/** That this controller has learnt of the node, or that the node is gone. */
+export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" | "RemovingNode"): Action {
+  const { name = "" } = node.metadata ?? {};
+  const text = reason === "RegisteredNode" ? `Registered Node ${name} in` : `Removing Node ${name} from`;
+  return {
+    kind: "announce",
+    event: announcer(nodes, node)("Normal", reason, `Node ${name} event: ${text} Controller`),
   };
-  return { kind: "announce", event };
 }
 
 /** The node's taints as its conditions want them, or null when they are so. Taints of others are left alone. */
@@ -206,15 +210,22 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
       if (Number.isFinite(left)) wakeAfterMs = sooner(wakeAfterMs, left);
       continue;
     }
-    const { namespace = "", name = "" } = pod.metadata ?? {};
-    const done = announcer(pods, pod)(
-      "Normal",
-      "TaintManagerEviction",
-      `Marking for deletion Pod ${namespace}/${name}`,
-    );
-    actions.push(...disrupt(pod, taintEviction, done, now));
+    actions.push(...disrupt(pod, taintEviction, evictionEvent(pod, "Marking for deletion"), now));
   }
   return decide(actions, wakeAfterMs);
+}
+
+/** Tells the pods that were due to be evicted for `lifted` taints, now that the node has no NoExecute taint left. */
+export function reprieves(all: readonly Readonly<Pod>[], lifted: readonly Taint[], timers: NodeTimers): Action[] {
+  return all.filter((pod) =>
+    isPodActive(pod) && lifted.some((taint) => staysMs(taint, pod.spec?.tolerations ?? [], timers) < Infinity)
+  ).map((pod) => ({ kind: "announce", event: evictionEvent(pod, "Cancelling deletion of") }));
+}
+
+function evictionEvent(pod: Readonly<Pod>, text: string): Announcement {
+  const { namespace = "", name = "" } = pod.metadata ?? {};
+  const event = announcer(pods, pod)("Normal", "TaintManagerEviction", `${text} Pod ${namespace}/${name}`);
+  return { ...event, source: "taint-eviction-controller" };
 }
 
 /** How long the tolerations let a pod stay under the taint: the shortest of those that match, Infinity for ever. */

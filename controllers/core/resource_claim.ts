@@ -16,6 +16,7 @@ import { controllerReference } from "./claim.ts";
 import { disrupt } from "./disruption_target.ts";
 
 const entryAnnotation = "resource.kubernetes.io/pod-claim-name";
+const prefixMax = 57;
 
 export interface PodClaimsView {
   readonly pod: Readonly<Pod>;
@@ -69,19 +70,32 @@ function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, temp
     announcer(pods, pod)("Warning", "FailedResourceClaimCreation", `PodResourceClaim ${entry}: ${why}`);
   const template = templateNamed(templateName)?.spec;
   if (template === undefined) {
-    return { kind: "announce", event: failure(`resource claim template "${templateName}": not found`) };
+    return {
+      kind: "announce",
+      event: failure(
+        `resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`,
+      ),
+    };
   }
+  const { blockOwnerDeletion: _, ...owner } = controllerReference(pods, pod);
   const object: ResourceV1ResourceClaim = {
     metadata: {
-      generateName: `${pod.metadata?.name}-${entry}-`,
+      generateName: claimPrefix(pod.metadata?.name ?? "", entry),
       namespace: pod.metadata?.namespace ?? "",
       labels: template.metadata?.labels ?? {},
       annotations: { ...template.metadata?.annotations, [entryAnnotation]: entry },
-      ownerReferences: [{ ...controllerReference(pods, pod), blockOwnerDeletion: false }],
+      ownerReferences: [owner],
     },
     spec: template.spec,
   };
   return { kind: "create", info: resourceClaims, object, failed: failure("create ResourceClaim: {error}") };
+}
+
+/** Where it is too long both parts are cut, since the server would cut off the entry alone. */
+function claimPrefix(pod: string, entry: string): string {
+  const whole = `${pod}-${entry}-`;
+  const cut = (part: string) => part.slice(0, Math.floor(part.length * prefixMax / whole.length));
+  return whole.length <= prefixMax ? whole : `${cut(pod)}-${cut(entry)}`;
 }
 
 function reserve(claim: Readonly<ResourceV1ResourceClaim>, { metadata, spec }: Readonly<Pod>): Action[] {
@@ -100,10 +114,15 @@ export function releaseClaim(claim: Readonly<ResourceV1ResourceClaim>, ended: Re
   const staying = reservedFor.filter(({ uid }) => !ended.has(uid));
   const frees = staying.length === 0 && finalizers.includes(allocatedFinalizer) && allocation !== undefined;
   if (staying.length < reservedFor.length || (frees && deletionTimestamp !== undefined)) {
-    return [setStatus(claim, { reservedFor: staying, ...(frees ? { allocation: null, devices: null } : {}) })];
+    if (!frees) return [setStatus(claim, { reservedFor: staying })];
+    // Only on top of that very write: a scheduler sets the finalizer first, and the next allocation after it.
+    const patch = { metadata: { finalizers: finalizers.filter((each) => each !== allocatedFinalizer) } };
+    return [
+      setStatus(claim, { reservedFor: staying, allocation: null, devices: null }),
+      { kind: "patch", info: resourceClaims, object: claim, patch, followsLast: true },
+    ];
   }
   if (staying.length > 0) return [];
-  // Not before its deletion: a scheduler sets the finalizer first, and the allocation after it.
   if (deletionTimestamp !== undefined) return setFinalizer(resourceClaims, claim, allocatedFinalizer, false);
   return ended.has(controllerOf(claim.metadata)?.uid ?? "")
     ? [{ kind: "delete", info: resourceClaims, objects: [claim], sameVersion: true }]

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { DeviceTaint, DeviceToleration, ResourceSlice } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
-import { evictForTaints } from "./resource_claim.ts";
+import { allocatedFinalizer } from "../../api/resource_claims.ts";
+import { evictForTaints, reconcilePodClaims, releaseClaim } from "./resource_claim.ts";
 
 Deno.test("evictForTaints() waits for as long as a toleration says, and believes the newest slices of a pool alone", () => {
   const effect = "NoExecute";
@@ -24,4 +25,26 @@ Deno.test("evictForTaints() waits for as long as a toleration says, and believes
   assert.equal(after10s([{ key: "hot", effect }]), undefined);
   assert.equal(after10s([{ key: "hot", effect, tolerationSeconds: 30 }]), 20_000);
   assert.equal(after10s([], [hot, slice(2, [])]), undefined);
+});
+
+Deno.test("releaseClaim() removes the finalizer on top of the write that frees the devices", () => {
+  const status = { allocation: {}, reservedFor: [{ resource: "pods", name: "a", uid: "a" }] };
+  const [freeing, releasing] = releaseClaim(
+    { metadata: { finalizers: [allocatedFinalizer] }, spec: {}, status },
+    new Set("a"),
+  );
+  assert.ok(freeing?.kind === "patch" && freeing.subresource === "status" && releasing?.kind === "patch");
+  assert.deepEqual([releasing.patch, releasing.followsLast], [{ metadata: { finalizers: [] } }, true]);
+});
+
+Deno.test("reconcilePodClaims() keeps part of both names in a long claim's name", () => {
+  const resourceClaims = [{ name: "e".repeat(18), resourceClaimTemplateName: "t" }];
+  const [action] = reconcilePodClaims({
+    pod: { metadata: { name: "p".repeat(60) }, spec: { containers: [], resourceClaims } },
+    owned: [],
+    claimNamed: () => undefined,
+    templateNamed: () => ({ spec: { spec: {} } }),
+  }).actions;
+  assert.ok(action?.kind === "create");
+  assert.match(action.object.metadata?.generateName ?? "", /^p{42}-e{12}$/);
 });

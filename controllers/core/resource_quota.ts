@@ -19,7 +19,6 @@ export interface Counted {
  * @see kubernetes pkg/controller/resourcequota
  */
 export function reconcileQuota(quota: Readonly<ResourceQuota>, counted: readonly Counted[], now: number): Decision {
-  if (quota.metadata?.deletionTimestamp !== undefined) return decide([]);
   const names = Object.keys(quota.spec?.hard ?? {});
   const total = new Map<string, Quantity>();
   for (const { info, objects } of counted) {
@@ -30,9 +29,11 @@ export function reconcileQuota(quota: Readonly<ResourceQuota>, counted: readonly
   const used: Record<string, string> = {};
   for (const [name, limit] of Object.entries(quota.spec?.hard ?? {})) {
     hard[name] = canonicalQuantity(limit);
+    // Of a name that nothing counts in, the usage is unknown.
+    if (!counted.some(({ info }) => countsIn(info, name))) continue;
     used[name] = formatQuantity(total.get(name) ?? quantityFromInteger(0));
   }
   const status = { hard, used };
-  if (equalJson(status, quota.status ?? {})) return decide([]);
+  if (equalJson(status, { hard: {}, used: {}, ...quota.status })) return decide([]);
   return decide([{ kind: "updateStatus", info: resourceQuotas, object: { ...quota, status } as KubeObject }]);
 }

@@ -37,3 +37,9 @@ Deno.test("reconcileQuota() counts by scope, and a pod past its end no longer", 
   const status = statusOf(scoped, { info: pods, objects: [bestEffort, pod("a", "1"), ended] });
   assert.deepEqual(status, { hard, used: { pods: "1" } });
 });
+
+Deno.test("reconcileQuota() states no usage of what nothing counts, and does not rewrite an empty status", () => {
+  const hard = { pods: "1", "count/things.example.com": "1" };
+  assert.deepEqual(statusOf({ spec: { hard } }, { info: pods, objects: [] }), { hard, used: { pods: "0" } });
+  assert.equal(statusOf({ spec: {}, status: {} }), undefined);
+});

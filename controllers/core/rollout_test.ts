@@ -374,3 +374,28 @@ Deno.test("a Deployment scaled in the middle of a rollout converges and keeps wi
     assert.equal(world.deployment.status?.updatedReplicas ?? 0, desired, `seed ${seed}`);
   }
 });
+
+Deno.test("reconcileDeployment() without a progress deadline has no Progressing, also while paused", () => {
+  const world = new World(deployment({ progressDeadlineSeconds: 2 ** 31 - 1 }));
+  world.settle();
+  world.edit((spec) => spec.paused = true);
+  world.settle();
+  assert.equal(world.condition("Progressing"), undefined);
+});
+
+Deno.test("reconcileDeployment() leaves a ReplicaSet alone when only the strategy changes", () => {
+  const world = new World(deployment());
+  world.settle();
+  const before = [...world.replicaSets.values()];
+  world.edit((spec) => spec.strategy = { rollingUpdate: { maxSurge: 5 } });
+  world.settle();
+  assert.deepEqual([...world.replicaSets.values()], before);
+});
+
+Deno.test("reconcileDeployment() does not call a generation observed whose ReplicaSet cannot be made", () => {
+  const view = { deployment: deployment(), replicaSets: [], pods: [], namesake: undefined, createFailure: "quota" };
+  const [write] = reconcileDeployment(view, start).actions;
+  assert.ok(write?.kind === "updateStatus");
+  const { conditions, ...counts } = (write.object as Deployment).status ?? {};
+  assert.deepEqual([conditions?.map(({ reason }) => reason), counts], [["ReplicaSetCreateError"], {}]);
+});

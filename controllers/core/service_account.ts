@@ -4,6 +4,10 @@ import { configMaps, serviceAccounts } from "../../api/resources.ts";
 import { type Action, decide, type Decision } from "./action.ts";
 
 export const rootCaName = "kube-root-ca.crt";
+const descriptionAnnotation = "kubernetes.io/description";
+const rootCaDescription = "Contains a CA bundle that can be used to verify the kube-apiserver when using internal " +
+  "endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across " +
+  "distributions of Kubernetes clusters.";
 
 export interface ServiceAccountView {
   readonly namespace: Readonly<Namespace>;
@@ -18,6 +22,7 @@ export function reconcileServiceAccount(view: ServiceAccountView): Decision {
   if (namespace.metadata?.deletionTimestamp !== undefined) return decide([]);
   const name = namespace.metadata?.name ?? "";
   const data = { "ca.crt": clusterCaPem };
+  const annotations = { [descriptionAnnotation]: rootCaDescription };
   const actions: Action[] = [];
   if (defaultAccount === undefined) {
     actions.push({
@@ -27,11 +32,11 @@ export function reconcileServiceAccount(view: ServiceAccountView): Decision {
     });
   }
   if (rootCa === undefined) {
-    const object: ConfigMap = { metadata: { name: rootCaName, namespace: name }, data };
+    const object: ConfigMap = { metadata: { name: rootCaName, namespace: name, annotations }, data };
     actions.push({ kind: "create", info: configMaps, object });
-  } else if (!equalJson(rootCa.data, data)) {
+  } else if (!equalJson(rootCa.data, data) || !rootCa.metadata?.annotations?.[descriptionAnnotation]) {
     const gone = Object.keys(rootCa.data ?? {}).filter((key) => !(key in data)).map((key) => [key, null]);
-    const patch = { data: { ...Object.fromEntries(gone), ...data } };
+    const patch = { metadata: { annotations }, data: { ...Object.fromEntries(gone), ...data } };
     actions.push({ kind: "patch", info: configMaps, object: rootCa, patch });
   }
   return decide(actions);

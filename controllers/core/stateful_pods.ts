@@ -63,13 +63,12 @@ export function statefulPod(
   revision: string,
 ): Pod {
   const { metadata, spec } = podFromTemplate(statefulSets, set, template);
-  const { generateName: _, ...rest } = metadata ?? {};
   const volumes = volumesOf(set, ordinal, spec?.volumes);
   return {
     metadata: {
-      ...rest,
+      ...metadata,
       name: podName(set, ordinal),
-      labels: { ...rest.labels, ...identityLabels(set, ordinal), [revisionLabel]: revision },
+      labels: { ...metadata?.labels, ...identityLabels(set, ordinal), [revisionLabel]: revision },
     },
     spec: {
       containers: [],

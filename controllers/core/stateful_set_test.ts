@@ -46,7 +46,7 @@ Deno.test("reconcileStatefulSet() makes pods in order, each with its name, label
     observedGeneration: 1,
     collisionCount: 0,
   });
-  equal(world.events[0], "SuccessfulCreate create Pod web-2 in StatefulSet web successful");
+  equal(world.events[0], "SuccessfulCreate Create Pod web-2 in StatefulSet web successful");
 });
 
 Deno.test("reconcileStatefulSet() waits for minReadySeconds, and says when to look again", () => {
@@ -74,7 +74,7 @@ Deno.test("reconcileStatefulSet() scales down from the top, one at a time", () =
   deepEqual(world.show(), ["web-0: v1?", "web-1: v1", "web-2: v1"], "not while one that stays is not ready");
   world.settle();
   deepEqual(world.show(), ["web-0: v1"]);
-  equal(world.events.at(-1), "SuccessfulDelete delete Pod web-1 in StatefulSet web successful");
+  equal(world.events.at(-1), "SuccessfulDelete Delete Pod web-1 in StatefulSet web successful");
 });
 
 Deno.test("reconcileStatefulSet() makes and removes all at once when Parallel", () => {
@@ -190,7 +190,7 @@ Deno.test("reconcileStatefulSet() adopts orphans with its names and releases wha
   deepEqual([ownerOf("web-0"), ownerOf("web-00"), ownerOf("other-1")], [["sts"], undefined, undefined]);
   world.reconcile();
   equal(world.pods.get("web-0")?.metadata?.labels?.["statefulset.kubernetes.io/pod-name"], "web-0");
-  ok(world.events.includes("SuccessfulUpdate update Pod web-0 in StatefulSet web successful"));
+  ok(world.events.includes("SuccessfulUpdate Update Pod web-0 in StatefulSet web successful"));
   world.settle();
   const pod = world.pods.get("web-0");
   if (pod !== undefined) world.pods.set("web-0", { ...pod, metadata: { ...pod.metadata, labels: {} } });
@@ -213,7 +213,7 @@ Deno.test("reconcileStatefulSet() makes claims before their pod, names them in i
   deepEqual(claim?.metadata?.labels, { tier: "disk", app: "web" });
   deepEqual(claim?.spec, data.spec);
   equal(claim?.metadata?.ownerReferences, undefined);
-  equal(world.events[0], "SuccessfulCreate create Claim data-web-0 Pod web-0 in StatefulSet web success");
+  equal(world.events[0], "SuccessfulCreate Create Claim data-web-0 Pod web-0 in StatefulSet web success");
   const uid = world.claims.get("data-web-2")?.metadata?.uid;
   world.edit((spec) => spec.replicas = 1);
   world.settle();
@@ -238,6 +238,7 @@ Deno.test("reconcileStatefulSet() makes the set own claims that go with it, and 
   world.edit((spec) => spec.persistentVolumeClaimRetentionPolicy = { whenDeleted: "Delete", whenScaled: "Delete" });
   world.settle();
   deepEqual(owners(world, "data-web-2"), ["StatefulSet/web"]);
+  ok(world.events.includes("SuccessfulUpdate Update Pod web-2 in StatefulSet web successful"));
   world.edit((spec) => spec.replicas = 2);
   world.reconcile();
   deepEqual(owners(world, "data-web-2"), ["Pod/web-2"]);
@@ -263,7 +264,7 @@ Deno.test("reconcileStatefulSet() does not make a pod while the claim of an earl
   deepEqual(world.show(), []);
   equal(
     world.events.at(-1),
-    "FailedCreate create Pod web-0 in StatefulSet web failed error: pvc data-web-0 is being deleted",
+    "FailedCreate Create Pod web-0 in StatefulSet web failed error: pvc data-web-0 is being deleted",
   );
   world.claims.delete("data-web-0");
   world.settle();
@@ -371,3 +372,9 @@ function check(world: StatefulWorld, before: ReadonlyMap<string, Pod>, ordered: 
     if (inRange) ok(mine >= partition, `${at}: web-${mine} replaced below the partition`);
   }
 }
+
+Deno.test("reconcileStatefulSet() gives its pods a generateName beside their name", () => {
+  const [creation] = new StatefulWorld(statefulSet({})).decide().actions.slice(-1);
+  ok(creation?.kind === "create");
+  deepEqual([creation.object.metadata?.name, creation.object.metadata?.generateName], ["web-0", "web-"]);
+});

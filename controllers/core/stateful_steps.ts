@@ -132,7 +132,7 @@ function creations(state: StatefulState, ordinals: readonly number[]): Action[] 
   }
   const ready: Action[] = objects.length === 0
     ? []
-    : [{ kind: "createMany", info: pods, objects, ...podEvents(state, "create") }];
+    : [{ kind: "createMany", info: pods, objects, ...podEvents(state, "Create") }];
   return [...ready, ...waiting];
 }
 
@@ -148,10 +148,10 @@ function creation(state: StatefulState, ordinal: number): Action[] {
   const made = tendClaims(state, ordinal, { metadata: { name }, status: { phase: "Pending" } });
   if (going.length > 0) {
     const error = going.length === 1 ? going.join() : `[${going.join(", ")}]`;
-    const message = `create Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
+    const message = `Create Pod ${name} in StatefulSet ${set.metadata?.name} failed error: ${error}`;
     return [...made, { kind: "announce", event: announce("Warning", "FailedCreate", message) }];
   }
-  return [...made, { kind: "create", info: pods, object: newPod(state, ordinal), ...podEvents(state, "create") }];
+  return [...made, { kind: "create", info: pods, object: newPod(state, ordinal), ...podEvents(state, "Create") }];
 }
 
 /** Below the partition a pod comes back as it was. */
@@ -164,7 +164,7 @@ function newPod({ set, current, update }: StatefulState, ordinal: number): Pod {
 
 function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Action[] {
   const objects = doomed.filter((pod) => !isTerminating(pod));
-  return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "delete") }];
+  return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "Delete") }];
 }
 
 /** Gives a pod what it lacks of its identity, and its claims their owners. */
@@ -172,8 +172,13 @@ function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action
   if (isTerminating(pod)) return [];
   const patch = missingIdentity(state.set, ordinal, pod);
   const claims = tendClaims(state, ordinal, pod, patch?.["spec"] !== undefined);
-  if (patch === undefined) return claims;
-  return [...claims, { kind: "patch", info: pods, object: pod, patch, ...podEvents(state, "update") }];
+  if (patch === undefined) {
+    // Upstream reports new owners of a pod's claims as an update of the pod.
+    const { done } = podEvents(state, "Update");
+    const event = { ...done, message: done.message.replace("{name}", podName(state.set, ordinal)) };
+    return claims.some(({ kind }) => kind === "patch") ? [...claims, { kind: "announce", event }] : claims;
+  }
+  return [...claims, { kind: "patch", info: pods, object: pod, patch, ...podEvents(state, "Update") }];
 }
 
 /** @param create whether to make missing claims: a pod that waits for them, or is to get them, needs it */
@@ -209,13 +214,12 @@ function tendClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, c
 }
 
 /** The Events of a write to a pod. */
-function podEvents({ set }: StatefulState, verb: "create" | "update" | "delete") {
+function podEvents({ set }: StatefulState, verb: "Create" | "Update" | "Delete") {
   const announce = announcer(statefulSets, set);
-  const title = `${verb.slice(0, 1).toUpperCase()}${verb.slice(1)}`;
   const text = `${verb} Pod {name} in StatefulSet ${set.metadata?.name}`;
   return {
-    done: announce("Normal", `Successful${title}`, `${text} successful`),
-    failed: announce("Warning", `Failed${title}`, `${text} failed error: {error}`),
+    done: announce("Normal", `Successful${verb}`, `${text} successful`),
+    failed: announce("Warning", `Failed${verb}`, `${text} failed error: {error}`),
   };
 }
 
@@ -223,7 +227,7 @@ function claimEvents({ set }: StatefulState, pod: Readonly<Pod>) {
   const announce = announcer(statefulSets, set);
   const where = `Pod ${pod.metadata?.name} in StatefulSet ${set.metadata?.name}`;
   return {
-    done: announce("Normal", "SuccessfulCreate", `create Claim {name} ${where} success`),
-    failed: announce("Warning", "FailedCreate", `create Claim {name} for ${where} failed error: {error}`),
+    done: announce("Normal", "SuccessfulCreate", `Create Claim {name} ${where} success`),
+    failed: announce("Warning", "FailedCreate", `Create Claim {name} for ${where} failed error: {error}`),
   };
 }

@@ -21,7 +21,8 @@ export function reconcileVolume(
   if (volumeName === volume.metadata?.name) return decide(toPhase(volume, "Bound"));
   // The claim has taken another volume.
   const { annotations } = volume.metadata ?? {};
-  if (annotations?.[bindingMarks.provisionedBy] !== undefined) return release(volume);
+  const isDisposable = volume.spec?.persistentVolumeReclaimPolicy === "Delete";
+  if (annotations?.[bindingMarks.provisionedBy] !== undefined && isDisposable) return release(volume);
   const byController = annotations?.[bindingMarks.byController] !== undefined;
   const patch = byController
     ? { metadata: { annotations: { [bindingMarks.byController]: null } }, spec: { claimRef: null } }
@@ -44,17 +45,13 @@ function release(volume: Readonly<PersistentVolume>): Decision {
     ]
     : ["VolumeFailedRecycle", "No recycler plugin found for the volume!"];
   return decide([
-    ...toPhase(volume, "Failed", { reason, message }),
+    ...toPhase(volume, "Failed", message),
     { kind: "announce", event: announcer(persistentVolumes, volume)("Warning", reason, message) },
   ]);
 }
 
-function toPhase(
-  object: Readonly<PersistentVolume>,
-  phase: string,
-  why: { readonly reason?: string; readonly message?: string } = {},
-): Action[] {
+function toPhase(object: Readonly<PersistentVolume>, phase: string, message?: string): Action[] {
   if (object.status?.phase === phase) return [];
-  const patch = { status: { phase, ...why } };
+  const patch = { status: { phase, message: message ?? null, reason: null } };
   return [{ kind: "patch", info: persistentVolumes, object, subresource: "status", patch, anyVersion: true }];
 }

@@ -1,5 +1,5 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
-import { equalJson } from "../../api/json_value.ts";
+import { equalJson, type Json } from "../../api/json_value.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
 import { bestVolume, bindingMarks, classOf, isKeptFor, mismatch, waitsForConsumer } from "../../api/volume_binding.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
@@ -94,7 +94,7 @@ function reconcileBound(view: ClaimView): Decision {
   const lost = (reason: string, message: string): Decision => {
     if (claim.status?.phase === "Lost") return decide([]);
     return decide([
-      statusPatch(claim, { phase: "Lost" }),
+      statusPatch(claim, { phase: "Lost", accessModes: null, capacity: null, currentVolumeAttributesClassName: null }),
       { kind: "announce", event: announcer(persistentVolumeClaims, claim)("Warning", reason, message) },
     ]);
   };
@@ -138,7 +138,7 @@ function bind(volume: Readonly<PersistentVolume>, claim: Readonly<PersistentVolu
 }
 
 /** After other writes to the same claim: its version is not what was decided on. */
-function statusPatch(object: Readonly<PersistentVolumeClaim>, status: PersistentVolumeClaim["status"]): Action {
+function statusPatch(object: Readonly<PersistentVolumeClaim>, status: Json): Action {
   return {
     kind: "patch",
     info: persistentVolumeClaims,

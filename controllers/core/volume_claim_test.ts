@@ -145,7 +145,10 @@ Deno.test("a bound claim is left alone, and is Lost without its volume", () => {
   const growing = { ...disk, allowVolumeExpansion: true };
   assert.deepEqual(decide(bound("2Gi"), { named: volume, storageClass: growing }).actions, []);
   assert.deepEqual(decide(bound("3Gi"), { named: volume }).actions, []);
-  assert.match(words(decide(bound("2Gi")).actions).join(), /"phase":"Lost".*ClaimLost: Bound claim has lost its/);
+  assert.match(
+    words(decide(bound("2Gi")).actions).join(),
+    /"phase":"Lost","accessModes":null,"capacity":null.*ClaimLost: Bound claim has lost its/,
+  );
 });
 
 Deno.test("a volume whose claim is gone is released, and fails when nobody could delete it", () => {
@@ -157,10 +160,10 @@ Deno.test("a volume whose claim is gone is released, and fails when nobody could
   };
   const bound = { ...claimOf({ volumeName: "v" }) };
   assert.deepEqual(words(reconcileVolume(made("Delete", "Available"), bound).actions), [
-    'v {"status":{"phase":"Bound"}}',
+    'v {"status":{"phase":"Bound","message":null,"reason":null}}',
   ]);
   const released = reconcileVolume(made("Delete", "Bound", localProvisioner), null);
-  assert.deepEqual(words(released.actions), ['v {"status":{"phase":"Released"}}']);
+  assert.deepEqual(words(released.actions), ['v {"status":{"phase":"Released","message":null,"reason":null}}']);
   // Another claim of the same name is not the one that it belonged to.
   const namesake = { ...bound, metadata: { ...bound.metadata, uid: "c2" } };
   assert.deepEqual(reconcileVolume(made("Delete", "Bound", localProvisioner), namesake), released);
@@ -169,4 +172,14 @@ Deno.test("a volume whose claim is gone is released, and fails when nobody could
   }
   const [failed] = words(reconcileVolume(made("Delete", "Released"), null).actions);
   assert.match(failed ?? "", /"phase":"Failed"/);
+});
+
+Deno.test("a provisioned volume whose claim took another one is released only if it is to be deleted", () => {
+  const outcome = (persistentVolumeReclaimPolicy: string) => {
+    const volume = volumeOf("v", "2Gi", { claimRef: { name: "data", uid: "c1" }, persistentVolumeReclaimPolicy });
+    volume.metadata = { annotations: { "pv.kubernetes.io/provisioned-by": localProvisioner } };
+    return words(reconcileVolume(volume, claimOf({ volumeName: "other" })).actions).join();
+  };
+  assert.match(outcome("Delete"), /"phase":"Released"/);
+  assert.match(outcome("Retain"), /"claimRef":\{"uid":null/);
 });

@@ -129,11 +129,11 @@ Deno.test("a StatefulSet with real kubectl: order, scale, partition, undo, names
   assert.match(described, /Pods Status: +3 Running \/ 0 Waiting \/ 0 Succeeded \/ 0 Failed/);
   assert.match(
     described,
-    /Normal +SuccessfulCreate .* statefulset-controller +create Pod web-0 in StatefulSet web successful/,
+    /Normal +SuccessfulCreate .* statefulset-controller +Create Pod web-0 in StatefulSet web successful/,
   );
   assert.match(
     described,
-    /Normal +SuccessfulDelete .* statefulset-controller +delete Pod web-\d in StatefulSet web successful/,
+    /Normal +SuccessfulDelete .* statefulset-controller +Delete Pod web-\d in StatefulSet web successful/,
   );
 
   // Orphans are adopted by the next of the same name and selector, with their history.

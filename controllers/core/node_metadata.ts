@@ -1,0 +1,35 @@
+import type { Node } from "../../api/gen/types.ts";
+import { nodes } from "../../api/resources.ts";
+import { decide, type Decision } from "./action.ts";
+
+/** For how many seconds a kubelet may cache Secrets and ConfigMaps. */
+const ttlAnnotation = "node.alpha.kubernetes.io/ttl";
+
+/** The ranges overlap, so that a cluster at a boundary does not rewrite its nodes back and forth. */
+const ttlSteps = [
+  { seconds: 0, fromNodes: 0, toNodes: 100 },
+  { seconds: 15, fromNodes: 90, toNodes: 500 },
+  { seconds: 30, fromNodes: 450, toNodes: 1_000 },
+  { seconds: 60, fromNodes: 900, toNodes: 2_000 },
+  { seconds: 300, fromNodes: 1_800, toNodes: Infinity },
+];
+
+/** @see kubernetes pkg/controller/ttl */
+export function nextTtlSeconds(before: number, nodeCount: number): number {
+  const fitting = ttlSteps.filter(({ fromNodes, toNodes }) => fromNodes <= nodeCount && nodeCount <= toNodes);
+  return Math.min(Math.max(before, fitting[0]?.seconds ?? 0), fitting.at(-1)?.seconds ?? 0);
+}
+
+/** Gives a node its TTL, and the deprecated spellings of its `os` and `arch` labels, which old manifests select by. */
+export function reconcileNodeMetadata(node: Readonly<Node>, ttlSeconds: number): Decision {
+  const { labels: before = {}, annotations = {} } = node.metadata ?? {};
+  const labels = ["kubernetes.io/os", "kubernetes.io/arch"]
+    .filter((name) => before[name] !== undefined && before[name] !== before[`beta.${name}`])
+    .map((name) => [`beta.${name}`, before[name]]);
+  if (labels.length === 0 && annotations[ttlAnnotation] === String(ttlSeconds)) return decide([]);
+  const metadata = {
+    annotations: { [ttlAnnotation]: String(ttlSeconds) },
+    ...(labels.length === 0 ? {} : { labels: Object.fromEntries(labels) }),
+  };
+  return decide([{ kind: "patch", info: nodes, object: node, patch: { metadata }, anyVersion: true }]);
+}

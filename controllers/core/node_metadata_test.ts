@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { nextTtlSeconds, reconcileNodeMetadata } from "./node_metadata.ts";
+
+Deno.test("nextTtlSeconds() grows with the cluster, and does not swing at a boundary", () => {
+  let seconds = 0;
+  const sizes = [1, 100, 101, 95, 89, 5_000, 1_900, 0];
+  assert.deepEqual(sizes.map((size) => seconds = nextTtlSeconds(seconds, size)), [0, 0, 15, 15, 0, 300, 300, 0]);
+});
+
+Deno.test("reconcileNodeMetadata() writes the TTL and the deprecated labels once", () => {
+  const labels = { "kubernetes.io/os": "linux" };
+  const wanted = { annotations: { "node.alpha.kubernetes.io/ttl": "0" }, labels: { "beta.kubernetes.io/os": "linux" } };
+  const [action] = reconcileNodeMetadata({ metadata: { labels } }, 0).actions;
+  assert.deepEqual(action?.kind === "patch" && action.patch, { metadata: wanted });
+  const done = { metadata: { ...wanted, labels: { ...labels, ...wanted.labels } } };
+  assert.deepEqual(reconcileNodeMetadata(done, 0).actions, []);
+});

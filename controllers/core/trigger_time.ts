@@ -1,0 +1,32 @@
+import type { Pod, Service } from "../../api/gen/types.ts";
+import { podCondition } from "../../api/pods.ts";
+
+/** When the change happened that a write of endpoints follows: proxies measure their latency from it. */
+export const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time";
+
+/** What is remembered of a Service from one reconciliation to the next. */
+export interface Triggers {
+  readonly serviceUid: string | undefined;
+  /** When each pod's readiness last changed, by name. The API's timestamps sort as text. */
+  readonly pods: ReadonlyMap<string, string>;
+  /** The earliest change since the reconciliation before; undefined when no change tells its time. */
+  readonly time: string | undefined;
+}
+
+/** @see kubernetes staging/src/k8s.io/endpointslice/util/trigger_time_tracker.go */
+export function nextTriggers(
+  before: Triggers | undefined,
+  { metadata }: Readonly<Service>,
+  selected: readonly Readonly<Pod>[],
+): Triggers {
+  const pods = new Map<string, string>();
+  let earliest: string | undefined;
+  for (const pod of selected) {
+    const [name, time] = [pod.metadata?.name ?? "", podCondition(pod, "Ready")?.lastTransitionTime];
+    if (time === undefined) continue;
+    pods.set(name, time);
+    if (time > (before?.pods.get(name) ?? "") && (earliest === undefined || time < earliest)) earliest = time;
+  }
+  const isKnown = before !== undefined && before.serviceUid === metadata?.uid;
+  return { serviceUid: metadata?.uid, pods, time: isKnown ? earliest : metadata?.creationTimestamp };
+}

@@ -1,0 +1,96 @@
+/** What controllers do about changes of objects other than their own. */
+import assert from "node:assert/strict";
+import type { EventObject } from "../../client/mod.ts";
+import { events, nodes } from "../../api/resources.ts";
+import { World } from "./controllers_world.ts";
+
+const base = "/api/v1/namespaces/default";
+
+function eventually(world: World, text: string): Promise<void> {
+  const line = ({ source, reason, message }: EventObject) => `${source?.component} ${reason} ${message}`;
+  return world.until(async () => (await world.list<EventObject>(events)).some((it) => line(it).includes(text)), text);
+}
+
+Deno.test("a quota counts custom resources, also those that are defined after it", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  const name = "count/things.example.com";
+  const uses = (amount: string) =>
+    world.until(
+      async () => (await server.get(`${base}/resourcequotas/q`)).body.status?.used?.[name] === amount,
+      amount,
+    );
+  await server.post(`${base}/resourcequotas`, { metadata: { name: "q" }, spec: { hard: { [name]: "1" } } });
+  await server.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+    metadata: { name: "things.example.com" },
+    spec: {
+      group: "example.com",
+      scope: "Namespaced",
+      names: { plural: "things", kind: "Thing" },
+      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+    },
+  });
+  await uses("0");
+  const things = "/apis/example.com/v1/namespaces/default/things";
+  const make = (name: string) =>
+    server.post(things, { apiVersion: "example.com/v1", kind: "Thing", metadata: { name } });
+  assert.equal((await make("a")).code, 201);
+  await world.pass(6_000); // past the recount
+  assert.equal((await make("b")).code, 403);
+  await server.delete(`${things}/a`);
+  await uses("0");
+});
+
+Deno.test("a token Secret that is deleted is taken off its account's list", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  await server.post(`${base}/serviceaccounts`, {
+    metadata: { name: "robot" },
+    secrets: [{ name: "key" }, { name: "other" }],
+  });
+  await server.post(`${base}/secrets`, {
+    metadata: { name: "key", annotations: { "kubernetes.io/service-account.name": "robot" } },
+    type: "kubernetes.io/service-account-token",
+  });
+  await world.pass(200);
+  await server.delete(`${base}/secrets/key`);
+  await world.until(async () => (await server.get(`${base}/serviceaccounts/robot`)).body.secrets.length === 1, "one");
+});
+
+Deno.test("a claim that names a volume hears that another claim has taken it", async () => {
+  await using world = await World.begin();
+  const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
+  const claim = (name: string, storage: string) =>
+    world.server.post(`${base}/persistentvolumeclaims`, {
+      metadata: { name },
+      spec: { ...common, volumeName: "v", resources: { requests: { storage } } },
+    });
+  await world.server.post("/api/v1/persistentvolumes", {
+    metadata: { name: "v" },
+    spec: { ...common, capacity: { storage: "1Gi" }, hostPath: { path: "/nowhere" } },
+  });
+  await claim("greedy", "9Gi");
+  await eventually(world, "VolumeMismatch");
+  await claim("modest", "1Gi");
+  await eventually(world, "already bound to a different claim");
+});
+
+Deno.test("Events tell of a node that comes and goes, and of an eviction that is called off", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  await world.addNode("n");
+  await eventually(world, "node-controller RegisteredNode");
+  const tolerations = [{ key: "broken", operator: "Exists", effect: "NoExecute", tolerationSeconds: 600 }];
+  await server.post(`${base}/pods`, {
+    metadata: { name: "p" },
+    spec: { nodeName: "n", tolerations, containers: [{ name: "c", image: "i" }] },
+  });
+  for (const taints of [[{ key: "broken", effect: "NoExecute" }], null]) {
+    await world.client.patch(nodes, { name: "n" }, "merge", { spec: { taints } });
+    await world.pass(200);
+  }
+  await eventually(world, "taint-eviction-controller TaintManagerEviction Cancelling deletion of Pod default/p");
+  world.living.delete("n");
+  await server.delete("/api/v1/nodes/n");
+  await eventually(world, "RemovingNode");
+});
