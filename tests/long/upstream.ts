@@ -13,6 +13,8 @@ export interface Upstream extends AsyncDisposable {
   readonly pids: readonly number[];
   /** @param fields of its configuration */
   startScheduler(fields?: object): Promise<void>;
+  /** With the cluster's authority and its key for tokens. */
+  startControllerManager(flags?: readonly string[]): void;
 }
 
 export interface UpstreamOptions {
@@ -78,8 +80,19 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
     await Deno.writeTextFile(`${directory}/scheduler.json`, JSON.stringify(configuration));
     pids.push(running.use(spawn("kube-scheduler", ["--config=scheduler.json", "--secure-port=0"])).pid);
   }
+  function startControllerManager(flags: readonly string[] = []): void {
+    const manager = spawn("kube-controller-manager", [
+      ...["--kubeconfig=kubeconfig", "--secure-port=0", "--leader-elect=false"],
+      ...["--kube-api-qps=5000", "--kube-api-burst=5000", "--flex-volume-plugin-dir=flex-volumes"],
+      ...["--root-ca-file=ca.crt", "--service-account-private-key-file=sa.key"],
+      ...["--cluster-signing-cert-file=ca.crt", "--cluster-signing-key-file=ca.key"],
+      ...flags,
+    ]);
+    pids.push(running.use(manager).pid);
+  }
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-test" });
-  return { kubeconfig, client, pids, startScheduler, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  const dispose = () => running.disposeAsync();
+  return { kubeconfig, client, pids, startScheduler, startControllerManager, [Symbol.asyncDispose]: dispose };
 }
 
 class Program implements AsyncDisposable {
@@ -111,7 +124,7 @@ class Program implements AsyncDisposable {
   }
 }
 
-/** @returns the kubeconfig's path */
+/** @returns the kubeconfig's path; certificates and keys are beside it */
 export async function writeIdentities(directory: string, port: number): Promise<string> {
   const authority = await createAuthority("upstream");
   const server = await authority.issue({ commonName: "kube-apiserver", names: ["127.0.0.1"], usage: "server" });
@@ -131,6 +144,7 @@ export async function writeIdentities(directory: string, port: number): Promise<
   });
   const files = {
     "ca.crt": authority.cert,
+    "ca.key": authority.key,
     "server.crt": server.cert,
     "server.key": server.key,
     "sa.key": privateKey,

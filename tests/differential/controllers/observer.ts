@@ -1,0 +1,100 @@
+import type { Pod } from "../../../api/gen/types.ts";
+import { dig, text } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { controllerOf } from "../../../api/pods.ts";
+import { events, pods, preferred, type ResourceInfo } from "../../../api/resources.ts";
+import { must } from "../../../base/assert.ts";
+import { atLeast, createInformer, type Informer, type InformerDeps, type RestClient } from "../../../client/mod.ts";
+
+const comparedKinds = `CertificateSigningRequest ClusterRole ConfigMap ControllerRevision CronJob DaemonSet Deployment
+  DeviceClass Endpoints EndpointSlice Job Namespace Node PersistentVolume PersistentVolumeClaim PodDisruptionBudget
+  ReplicaSet ReplicationController ResourceClaim ResourceQuota Secret Service ServiceAccount StatefulSet StorageClass
+  VolumeAttachment VolumeAttributesClass`.split(/\s+/);
+
+export function infoOf(kind: string): ResourceInfo {
+  return must(preferred.find((info) => info.kind === kind), `there is no kind ${kind}`);
+}
+
+/** The objects of one scenario on one side. */
+export class Scope {
+  /** By `Kind/name`, each with its `kind`. */
+  readonly objects = new Map<string, KubeObject>();
+  /** By what makes them distinct: repetitions are not compared, since their number depends on timing. */
+  readonly events = new Map<string, KubeObject>();
+  /** Template hashes, which the two sides compute differently, and their placeholders in order of appearance. */
+  readonly hashes = new Map<string, string>();
+  readonly #revisions = new Map<string, number>();
+  changedAt = 0;
+
+  set(kind: string, object: Readonly<KubeObject>): void {
+    const { managedFields: _, ...metadata } = object.metadata ?? {};
+    this.objects.set(`${kind}/${metadata.name}`, { ...object, kind, metadata });
+    this.changedAt = performance.now();
+    const owner = controllerOf(metadata)?.name;
+    if (owner === undefined || (kind !== "ReplicaSet" && kind !== "ControllerRevision")) return;
+    const hash = text(metadata.name).slice(owner.length + 1);
+    if (this.hashes.has(hash) || !Object.values(metadata.labels ?? {}).includes(hash)) return;
+    this.#revisions.set(owner, (this.#revisions.get(owner) ?? 0) + 1);
+    this.hashes.set(hash, `HASH${this.#revisions.get(owner)}`);
+  }
+
+  delete(kind: string, { metadata }: Readonly<KubeObject>): void {
+    this.objects.delete(`${kind}/${metadata?.name}`);
+    this.changedAt = performance.now();
+  }
+
+  addEvent(event: Readonly<KubeObject>): void {
+    const key = [dig(event, "involvedObject", "name"), dig(event, "reason"), dig(event, "message")].join();
+    if (!this.events.has(key)) this.changedAt = performance.now();
+    this.events.set(key, event);
+  }
+}
+
+/** Watches a cluster and sorts its objects by scenario: by namespace, or by the namespace that begins their name. */
+export class Observer implements Disposable {
+  readonly pods: Informer<Pod>;
+  readonly synced: Promise<unknown>;
+  readonly #informers = new Map<string, Informer<KubeObject>>();
+  readonly #scopes = new Map<string, Scope>();
+
+  constructor(client: RestClient, deps: InformerDeps) {
+    this.pods = createInformer<Pod>(client, pods, {}, deps);
+    this.#follow("Pod", this.pods);
+    for (const kind of comparedKinds) this.#follow(kind, createInformer(client, infoOf(kind), {}, deps));
+    const eventInformer = createInformer(client, events, {}, deps);
+    const added = (event: Readonly<KubeObject>) => this.#scopeOf(dig(event, "involvedObject")).addEvent(event);
+    eventInformer.subscribe({ added, updated: (_, event) => added(event) });
+    this.#informers.set("Event", eventInformer);
+    for (const informer of this.#informers.values()) informer.start();
+    this.synced = Promise.all(this.#informers.values().map(({ synced }) => synced));
+  }
+
+  /** True also of kinds that are not compared. */
+  hasSeen(kind: string, resourceVersion: string): boolean {
+    return atLeast(this.#informers.get(kind)?.resourceVersion ?? resourceVersion, resourceVersion);
+  }
+
+  scope(namespace: string): Scope {
+    const scope = this.#scopes.get(namespace) ?? new Scope();
+    this.#scopes.set(namespace, scope);
+    return scope;
+  }
+
+  #scopeOf(metadata: unknown): Scope {
+    return this.scope(text(dig(metadata, "namespace")) || text(text(dig(metadata, "name")).split("-")[0]));
+  }
+
+  #follow(kind: string, informer: Informer<KubeObject>): void {
+    const set = (object: Readonly<KubeObject>) => this.#scopeOf(object.metadata).set(kind, object);
+    informer.subscribe({
+      added: set,
+      updated: (_, object) => set(object),
+      deleted: (object) => this.#scopeOf(object.metadata).delete(kind, object),
+    });
+    this.#informers.set(kind, informer);
+  }
+
+  [Symbol.dispose](): void {
+    for (const informer of this.#informers.values()) informer.stop();
+  }
+}

@@ -1,0 +1,158 @@
+import { dig, type Json, text } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { apiVersionOf, pathOf } from "../../../api/resources.ts";
+import type { Difference } from "../compare.ts";
+import { unexplained } from "../report.ts";
+import type { ApiRequest } from "../servers.ts";
+import type { Result } from "../suite.ts";
+import type { Cluster } from "./cluster.ts";
+import { infoOf } from "./observer.ts";
+import { contains, create, has, matchesKey, type Scenario, settle, type Step, type Target } from "./scenario.ts";
+import { compareSnapshots, snapshotOf } from "./snapshot.ts";
+
+type Wait = Extract<Step, { expectations: unknown }>;
+
+export interface Play {
+  readonly group: string;
+  readonly scenario: Scenario;
+  /** Without a hyphen. */
+  readonly namespace: string;
+  /** Kubernetes, then Sauropod. */
+  readonly clusters: readonly [Cluster, Cluster];
+  /** How long a step may take to settle. Only a scenario that fails waits so long. */
+  readonly patienceMs: number;
+}
+
+/**
+ * Two sides that are alike must stay so for this long, in case one of them has more to do. That can only reveal a
+ * difference: how long they take to become alike never counts.
+ */
+const quietMs = 600;
+const lastQuietMs = 1_500;
+/** For the further steps of a scenario that has failed already. */
+const patienceAfterFailureMs = 15_000;
+const pollMs = 100;
+
+/** Takes each step on both sides, and collects the differences wherever the scenario settles. */
+export async function play(run: Play): Promise<Result> {
+  const { scenario, clusters } = run;
+  const steps = [
+    create({ kind: "Namespace", metadata: { name: "$NS" } }),
+    settle(has("ServiceAccount/default"), has("ConfigMap/kube-root-ca.crt")),
+    ...scenario.steps,
+  ];
+  const found = new Map<string, Difference>();
+  for (const [i, step] of steps.entries()) {
+    const patienceMs = isExplained(run, [...found.values()]) ? run.patienceMs : patienceAfterFailureMs;
+    const differences = "expectations" in step
+      ? await converge({ ...run, patienceMs }, step, i === steps.length - 1 ? lastQuietMs : quietMs)
+      : compareOutcomes(step, await Promise.all(clusters.map((cluster) => take(step, cluster, run))));
+    for (const { category, detail } of differences) {
+      if (!found.has(detail)) found.set(detail, { category, detail: `${detail} (step ${i - 1})` });
+    }
+  }
+  return resultOf(run, [...found.values()]);
+}
+
+/** @returns false when the time ran out */
+export async function until(holds: () => boolean | Promise<boolean>, patienceMs: number): Promise<boolean> {
+  for (const deadline = performance.now() + patienceMs; !await holds();) {
+    if (performance.now() > deadline) return false;
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
+  }
+  return true;
+}
+
+function resultOf({ group, scenario }: Play, differences: readonly Difference[]): Result {
+  return { group, name: scenario.name, refused: false, differences };
+}
+
+function isExplained(run: Play, differences: readonly Difference[]): boolean {
+  return unexplained([resultOf(run, differences)]).length === 0;
+}
+
+async function converge(run: Play, { verb, expectations }: Wait, forMs: number): Promise<Difference[]> {
+  const [theirs, ours] = [run.clusters[0].observer.scope(run.namespace), run.clusters[1].observer.scope(run.namespace)];
+  function compare(): Difference[] {
+    const [their, our] = [snapshotOf(theirs, "kubernetes"), snapshotOf(ours, "sauropod")];
+    const unmet = expectations.filter(({ holds }) => !holds(their) || !holds(our)).map((each): Difference => (
+      { category: "object", detail: `expected ${each.text}: ${each.holds(their)} <there | here> ${each.holds(our)}` }
+    ));
+    if (verb === "pause") return unmet;
+    return [...unmet, ...compareSnapshots(their, our).filter(({ detail }) => !run.scenario.races?.test(detail))];
+  }
+  const startedAt = performance.now();
+  let comparedAt = -1;
+  let differences: Difference[] = [];
+  const isAlike = await until(() => {
+    const changedAt = Math.max(startedAt, theirs.changedAt, ours.changedAt);
+    if (changedAt === comparedAt || performance.now() < changedAt + forMs) return false;
+    comparedAt = changedAt;
+    return isExplained(run, differences = compare());
+  }, run.patienceMs);
+  return isAlike ? differences : compare();
+}
+
+/** @returns the outcome of each request */
+async function take(step: Exclude<Step, Wait>, cluster: Cluster, run: Play): Promise<string[]> {
+  const { namespace, patienceMs } = run;
+  const { objects } = cluster.observer.scope(namespace);
+  const created = new Map<string, unknown>();
+  const fill = (value: Json): Json =>
+    JSON.parse(
+      JSON.stringify(value).replaceAll("$NS", namespace).replace(
+        /\$UID\((.*?)\)/g,
+        (_, key) => text(dig(created.get(key) ?? objects.get(key), "metadata", "uid")),
+      ),
+    );
+  const outcomes: string[] = [];
+  async function send(kind: string, request: ApiRequest): Promise<unknown> {
+    const { code, body } = await cluster.server.send(request);
+    // Or the next step could settle on the state before this one.
+    const version = text(dig(body, "metadata", "resourceVersion"));
+    if (version !== "") await until(() => cluster.observer.hasSeen(kind, version), patienceMs);
+    outcomes.push(code < 400 ? "ok" : step.verb === "evict" ? `${code}` : `failed: ${dig(body, "message")}`);
+    return body;
+  }
+  if (step.verb === "create") {
+    for (const manifest of step.manifests) {
+      const info = infoOf(text(manifest["kind"]));
+      const body = { apiVersion: apiVersionOf(info), ...fill(manifest) };
+      const path = pathOf(info, info.namespaced ? namespace : undefined);
+      created.set(
+        `${info.kind}/${dig(body, "metadata", "name")}`,
+        await send(info.kind, { method: "POST", path, body }),
+      );
+    }
+    return outcomes;
+  }
+  const targets = select(objects, JSON.parse(JSON.stringify(step.target).replaceAll("$NS", namespace)));
+  for (const object of targets) {
+    const { name, namespace } = object.metadata ?? {};
+    const { kind = "" } = object;
+    const path = (subresource?: string) => pathOf(infoOf(kind), namespace, name, subresource);
+    if (step.verb === "tell") cluster.kubelet.tell(object, step.behaviour);
+    if (step.verb === "patch") {
+      await send(kind, { method: "PATCH", path: path(step.subresource), body: fill(step.patch) });
+    }
+    if (step.verb === "delete") await send(kind, { method: "DELETE", path: path(), body: step.options });
+    if (step.verb === "evict") {
+      const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } };
+      await send(kind, { method: "POST", path: path("eviction"), body });
+    }
+  }
+  return targets.length === 0 ? ["failed: no such object"] : outcomes;
+}
+
+function select(objects: ReadonlyMap<string, KubeObject>, target: Target): KubeObject[] {
+  const { key, where = {}, limit = Infinity } = typeof target === "string" ? { key: target } : target;
+  return [...objects.keys()].filter((each) => matchesKey(key, each)).sort()
+    .flatMap((each) => objects.get(each) ?? []).filter((object) => contains(object, where)).slice(0, limit);
+}
+
+/** A request that fails on both sides is a mistake in the scenario, and shows as a difference too. */
+function compareOutcomes({ verb }: Step, outcomes: readonly string[][]): Difference[] {
+  const [theirs = "", ours = ""] = outcomes.map((each) => each.join());
+  if (theirs === ours && !theirs.includes("failed")) return [];
+  return [{ category: "code", detail: `${verb}: ${theirs} <there | here> ${ours}` }];
+}

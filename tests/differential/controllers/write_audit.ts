@@ -1,0 +1,33 @@
+import { dig, text } from "../../../api/json_value.ts";
+import type { Transport } from "../../../client/mod.ts";
+
+/** Two controllers may write the same thing, or one may after a conflict; more is a controller that never agrees. */
+const unchangedWritesMax = 2;
+
+/** Notices writes of our controllers that the apiserver finds invalid, and those that change nothing, again and again. */
+export class WriteAudit {
+  /** Each names the request's path. */
+  readonly faults = new Set<string>();
+  readonly #versions = new Map<string, { readonly version: string; unchanged: number }>();
+
+  wrap(transport: Transport): Transport {
+    return async (path, init) => {
+      const response = await transport(path, init);
+      if (init.method === "GET" || init.method === "DELETE") return response;
+      const body = await response.text();
+      this.#judge(`${init.method} ${path}`, response.status, JSON.parse(body));
+      return new Response(body, { status: response.status, headers: response.headers });
+    };
+  }
+
+  #judge(request: string, code: number, body: unknown): void {
+    const message = text(dig(body, "message"));
+    // A uid in a patch is its precondition.
+    if (code === 400 || (code === 422 && !message.includes("metadata.uid"))) this.faults.add(`${request}: ${message}`);
+    if (code !== 200) return;
+    const version = text(dig(body, "metadata", "resourceVersion"));
+    const last = this.#versions.get(request);
+    if (last?.version !== version) this.#versions.set(request, { version, unchanged: 0 });
+    else if (++last.unchanged > unchangedWritesMax) this.faults.add(`${request}: repeated, and changes nothing`);
+  }
+}
