@@ -7,4 +7,13 @@ import type { KnownDifference } from "./versions.ts";
  */
 export const deviations: readonly KnownDifference[] = [
   ...requestDeviations,
+  {
+    detail: /^wording: remark about claims /,
+    reason: "The scheduler's messages say nothing of deallocating claims when there are none to deallocate.",
+  },
+  {
+    cases: /^garbage: a namespace waits for a pod/,
+    detail: /^Namespace\/.*(ContentRemoved|All content successfully removed|conditions\[0\].status: "False")/,
+    reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
+  },
 ];

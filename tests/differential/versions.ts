@@ -62,4 +62,22 @@ export const versionDifferences: readonly VersionDifference[] = [
     reason: "The scheduler reads PodGroups, which 1.34 does not have.",
     source: "api: scheduling/v1alpha2/types.go",
   },
+  {
+    cases: /^StatefulSet: /,
+    detail: /^wording: lower-case verb /,
+    reason: "The Events of a StatefulSet begin with a capital.",
+    source: "pkg/controller/statefulset/stateful_pod_control.go",
+  },
+  {
+    cases: /^Job: suspend/,
+    detail: /^Job\/work.status.startTime: "TIME" <there \| here> absent/,
+    reason: "Suspending a Job clears its start time (MutableSchedulingDirectivesForSuspendedJobs).",
+    source: "pkg/controller/job/job_controller.go",
+  },
+  {
+    cases: /^devices: /,
+    detail: /^ResourceClaim.*blockOwnerDeletion: true <there \| here> absent/,
+    reason: "A claim from a template does not block its pod's deletion.",
+    source: "pkg/controller/resourceclaim/controller.go",
+  },
 ];

@@ -27,7 +27,7 @@ export async function startTheirCluster(stack: AsyncDisposableStack): Promise<Cl
   const server = stack.use(await startKubernetes(["--runtime-config=resource.k8s.io/v1alpha3=true"]));
   server.upstream.startControllerManager([
     ...["--node-monitor-grace-period=1h", "--node-startup-grace-period=1h", "--node-monitor-period=1s"],
-    ...["--node-eviction-rate=100", "--pvclaimbinder-sync-period=2s"],
+    ...["--node-eviction-rate=100", "--pvclaimbinder-sync-period=2s", "--horizontal-pod-autoscaler-sync-period=2s"],
   ]);
   await server.upstream.startScheduler({ podMaxBackoffSeconds: 1 });
   return await observe(server, stack);
@@ -45,7 +45,13 @@ export async function startOurCluster(
   const election = { leaseDurationMs: hourMs, renewDeadlineMs: hourMs / 2, retryPeriodMs: 10_000 };
   const manager = startControllerManager({
     identity: "controller-manager",
-    timers: { ...election, nodeMonitorPeriodMs: 1_000, nodeMonitorGraceMs: hourMs, podEvictionMs: 300_000 },
+    timers: {
+      ...election,
+      nodeMonitorPeriodMs: 1_000,
+      nodeMonitorGraceMs: hourMs,
+      podEvictionMs: 300_000,
+      autoscalerPeriodMs: 2_000,
+    },
     clusterCaPem: read("ca.crt"),
     signing: { certificates, authority: { cert: read("ca.crt"), key: read("ca.key") } },
   }, { client, platform });

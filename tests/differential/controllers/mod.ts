@@ -8,6 +8,7 @@ import { startOurCluster, startTheirCluster } from "./cluster.ts";
 import { sharedNodes } from "./manifests.ts";
 import { play, until } from "./play.ts";
 import { accounts, certificates } from "./scenarios/accounts.ts";
+import { autoscalers } from "./scenarios/autoscalers.ts";
 import { cronJobs } from "./scenarios/cron_jobs.ts";
 import { daemonSets } from "./scenarios/daemon_sets.ts";
 import { deployments } from "./scenarios/deployments.ts";
@@ -30,6 +31,7 @@ const waves = [
     StatefulSet: statefulSets,
     Job: jobs,
     CronJob: cronJobs,
+    autoscalers,
     endpoints,
     budgets,
     quotas,

@@ -6,10 +6,12 @@ import { events, pods, preferred, type ResourceInfo } from "../../../api/resourc
 import { must } from "../../../base/assert.ts";
 import { atLeast, createInformer, type Informer, type InformerDeps, type RestClient } from "../../../client/mod.ts";
 
-const comparedKinds = `CertificateSigningRequest ClusterRole ConfigMap ControllerRevision CronJob DaemonSet Deployment
-  DeviceClass Endpoints EndpointSlice Job Namespace Node PersistentVolume PersistentVolumeClaim PodDisruptionBudget
-  ReplicaSet ReplicationController ResourceClaim ResourceQuota Secret Service ServiceAccount StatefulSet StorageClass
-  VolumeAttachment VolumeAttributesClass`.split(/\s+/);
+const comparedKinds = `CertificateSigningRequest ClusterRole ConfigMap ControllerRevision CronJob DaemonSet
+  Deployment DeviceClass Endpoints EndpointSlice HorizontalPodAutoscaler Job Namespace Node PersistentVolume
+  PersistentVolumeClaim PodDisruptionBudget ReplicaSet ReplicationController ResourceClaim ResourceQuota ResourceSlice
+  Secret Service ServiceAccount ServiceCIDR StatefulSet StorageClass VolumeAttachment VolumeAttributesClass`.split(
+  /\s+/,
+);
 
 export function infoOf(kind: string): ResourceInfo {
   return must(preferred.find((info) => info.kind === kind), `there is no kind ${kind}`);
@@ -32,7 +34,7 @@ export class Scope {
     this.changedAt = performance.now();
     const owner = controllerOf(metadata)?.name;
     if (owner === undefined || (kind !== "ReplicaSet" && kind !== "ControllerRevision")) return;
-    const hash = text(metadata.name).slice(owner.length + 1);
+    const hash = text(text(metadata.name).split("-").at(-1));
     if (this.hashes.has(hash) || !Object.values(metadata.labels ?? {}).includes(hash)) return;
     this.#revisions.set(owner, (this.#revisions.get(owner) ?? 0) + 1);
     this.hashes.set(hash, `HASH${this.#revisions.get(owner)}`);
@@ -85,11 +87,14 @@ export class Observer implements Disposable {
   }
 
   #follow(kind: string, informer: Informer<KubeObject>): void {
-    const set = (object: Readonly<KubeObject>) => this.#scopeOf(object.metadata).set(kind, object);
+    // An attachment is named by a hash.
+    const scopeOf = (object: Readonly<KubeObject>) =>
+      this.#scopeOf(kind === "VolumeAttachment" ? { name: dig(object, "spec", "nodeName") } : object.metadata);
+    const set = (object: Readonly<KubeObject>) => scopeOf(object).set(kind, object);
     informer.subscribe({
       added: set,
       updated: (_, object) => set(object),
-      deleted: (object) => this.#scopeOf(object.metadata).delete(kind, object),
+      deleted: (object) => scopeOf(object).delete(kind, object),
     });
     this.#informers.set(kind, informer);
   }

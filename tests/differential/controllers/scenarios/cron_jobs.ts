@@ -1,6 +1,6 @@
 import type { Json } from "../../../../api/json_value.ts";
 import { formatTime } from "../../../../api/time.ts";
-import { type Image, jobSpec, labels, object } from "../manifests.ts";
+import { type Image, jobSpec, labels, object, quota } from "../manifests.ts";
 import {
   count,
   create,
@@ -97,6 +97,24 @@ const scenarios: Scenario[] = [
   {
     name: "too late to start",
     steps: [...overdue("ready", { startingDeadlineSeconds: 60 }), settle(has(cron, { spec: { suspend: false } }))],
+  },
+  {
+    name: "keeps one successful Job",
+    steps: [
+      ...overdue("exit-0", { successfulJobsHistoryLimit: 1 }),
+      settle(status(cron, { lastSuccessfulTime: true, active: null })),
+      ...again,
+      settle(event("Deleted job"), count("Pod/*", 1), status(cron, { active: null })),
+    ],
+  },
+  {
+    name: "a quota refuses its Job",
+    steps: [
+      create(quota({ "count/jobs.batch": "0" })),
+      settle(status("ResourceQuota/quota", { used: true })),
+      ...overdue("ready"),
+      settle(event("FailedCreate")),
+    ],
   },
 ];
 

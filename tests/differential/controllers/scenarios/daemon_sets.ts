@@ -16,6 +16,7 @@ import {
   count,
   create,
   event,
+  gone,
   has,
   patch,
   pause,
@@ -132,6 +133,31 @@ export const daemonSets: Scenario[] = [
       settle(has("Node/*", { spec: { taints: null } }), status("ResourceQuota/quota", { used: true })),
       create(daemonSet({ template: template("ready", onOwnNodes) })),
       settle(event("FailedCreate"), status(web, { desiredNumberScheduled: 1 })),
+    ],
+  },
+  {
+    name: "a new node gets a pod",
+    steps: [...onTwoNodes({ minReadySeconds: 1 }), create(ownNode("c")), available(1, 3)],
+    // The scheduler may see the pod before the node has lost its first taint.
+    races: /FailedScheduling/,
+  },
+  {
+    name: "a new set adopts the orphans of the old one",
+    steps: [
+      ...onTwoNodes(),
+      remove(web, { propagationPolicy: "Orphan" }),
+      settle(gone(web)),
+      create(daemonSet({ template: template("ready", onOwnNodes) })),
+      available(1, 2),
+    ],
+  },
+  {
+    name: "a template that names its node",
+    steps: [
+      create(ownNode("a")),
+      settle(has("Node/*", { spec: { taints: null } })),
+      create(daemonSet({ template: template("ready", { nodeSelector: null, nodeName: "$NS-a" }) })),
+      available(1, 1),
     ],
   },
 ];

@@ -10,7 +10,21 @@ import {
   template,
   withImage,
 } from "../manifests.ts";
-import { condition, count, create, patch, remove, type Scenario, settle, status, tell } from "../scenario.ts";
+import {
+  condition,
+  count,
+  create,
+  event,
+  gone,
+  has,
+  patch,
+  pause,
+  remove,
+  type Scenario,
+  settle,
+  status,
+  tell,
+} from "../scenario.ts";
 
 const web = "Deployment/web";
 /** Any other pair of bounds leaves the sizes in between, and so the Events, to timing. */
@@ -199,6 +213,63 @@ const scenarios: Scenario[] = [
       patch(web, { metadata: { annotations: { note: "a" } }, spec: { strategy: { rollingUpdate: { maxSurge: 5 } } } }),
       complete(2, 2),
     ],
+  },
+  {
+    name: "no surge",
+    steps: [
+      create(deployment({ replicas: 2, strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } })),
+      complete(1, 2),
+      patch(web, withImage("unready")),
+      settle(status(web, { replicas: 2, updatedReplicas: 1, availableReplicas: 1 }), count("Pod/*", 2, staying)),
+      patch(web, withImage("ready")),
+      complete(3, 2),
+    ],
+  },
+  {
+    name: "its ReplicaSet is scaled by hand, then deleted",
+    steps: [
+      create(deployment()),
+      complete(1, 1),
+      patch("ReplicaSet/*", { spec: { replicas: 0 } }),
+      pause(event("from 0 to 1"), has("ReplicaSet/*", { metadata: { generation: 3 } })),
+      complete(1, 1),
+      remove("ReplicaSet/*"),
+      settle(has("ReplicaSet/*", { metadata: { generation: 1 } })),
+      complete(1, 1),
+    ],
+    // Whether the ReplicaSet's controller sees the size in between.
+    races: /SuccessfulDelete/,
+  },
+  {
+    name: "recreate rolls back",
+    steps: [
+      create(deployment({ strategy: { type: "Recreate" } })),
+      complete(1, 1),
+      patch(web, withImage("ready:2")),
+      complete(2, 1),
+      patch(web, withImage("ready")),
+      complete(3, 1),
+    ],
+  },
+  {
+    name: "a rollout misses its deadline and is paused",
+    steps: [
+      create(deployment({ strategy: oneByOne })),
+      complete(1, 1),
+      patch(web, withImage("unready", { progressDeadlineSeconds: 2 })),
+      settle(condition(web, "Progressing", { status: "False" }), count("Pod/*", 2, running)),
+      patch(web, { spec: { paused: true, replicas: 0 } }),
+      settle(gone("Pod/*"), status(web, { replicas: 0, terminatingReplicas: 0 })),
+    ],
+  },
+  {
+    name: "a name that leaves no room for the hash",
+    steps: [
+      create(deployment({ replicas: 0 }, { name: "a".repeat(250) })),
+      settle(status("Deployment/*", { conditions: [{ reason: "NewReplicaSetAvailable" }] })),
+    ],
+    // How much is cut off depends on the length of the hash.
+    races: /aaaa.*(count|message):/,
   },
 ];
 

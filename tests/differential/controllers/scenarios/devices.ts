@@ -1,5 +1,5 @@
 import type { Json } from "../../../../api/json_value.ts";
-import { labels, object, pod, podSpec, running } from "../manifests.ts";
+import { hold, labels, object, pod, podSpec, running } from "../manifests.ts";
 import {
   condition,
   count,
@@ -7,6 +7,7 @@ import {
   event,
   gone,
   has,
+  patch,
   remove,
   type Scenario,
   settle,
@@ -85,5 +86,57 @@ export const devices: Scenario[] = [
   {
     name: "the template is missing",
     steps: [create(user("a", { resourceClaimTemplateName: "gpu" })), settle(event("FailedResourceClaimCreation"))],
+  },
+  {
+    name: "the first available of two requests",
+    races,
+    steps: [
+      oneDevice,
+      create(
+        object("ResourceClaim", "gpu", {
+          spec: {
+            devices: {
+              requests: [{
+                name: "gpu",
+                firstAvailable: [{ name: "two", deviceClassName: "$NS-gpu", count: 2 }, {
+                  name: "all",
+                  deviceClassName: "$NS-gpu",
+                  allocationMode: "All",
+                }],
+              }],
+              config: [{ opaque: { driver: "$NS.example.com", parameters: { a: 1 } } }],
+            },
+          },
+        }),
+        user("a", { resourceClaimName: "gpu" }),
+      ),
+      settle(has("Pod/a", running), has("ResourceClaim/gpu", allocated)),
+    ],
+  },
+  {
+    name: "the class is missing",
+    races,
+    steps: [
+      create(object("ResourceClaim", "gpu", { spec: request })),
+      settle(has("ResourceClaim/gpu")),
+      create(user("a", { resourceClaimName: "gpu" })),
+      settle(condition("Pod/a", "PodScheduled", { status: "False" })),
+    ],
+  },
+  {
+    name: "a taint on the device evicts its pod",
+    races,
+    steps: [
+      oneDevice,
+      create(object("ResourceClaim", "gpu", { spec: request }), {
+        ...user("a", { resourceClaimName: "gpu" }),
+        metadata: { name: "a", ...hold },
+      }),
+      settle(has("Pod/a", running)),
+      patch("ResourceSlice/*", {
+        spec: { devices: [{ name: "gpu0", taints: [{ key: "hot", effect: "NoExecute" }] }] },
+      }),
+      settle(status("Pod/a", { phase: "Failed" }), status("ResourceClaim/gpu", { allocation: null })),
+    ],
   },
 ];

@@ -1,6 +1,19 @@
 import type { Json } from "../../../../api/json_value.ts";
 import { hold, labels, object, on, pod, podSpec, service, slowToStop, terminating } from "../manifests.ts";
-import { count, create, event, gone, has, patch, remove, type Scenario, settle, type Step, tell } from "../scenario.ts";
+import {
+  condition,
+  count,
+  create,
+  event,
+  gone,
+  has,
+  patch,
+  remove,
+  type Scenario,
+  settle,
+  type Step,
+  tell,
+} from "../scenario.ts";
 
 const slice = "EndpointSlice/*";
 const withConditions = (conditions: Json) => has(slice, { endpoints: [{ conditions }] });
@@ -166,6 +179,56 @@ const scenarios: Scenario[] = [
       settle(has(slice)),
       patch("Endpoints/web", { metadata: { labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } } }),
       settle(gone(slice)),
+    ],
+  },
+  {
+    name: "a slice that is deleted or edited is restored",
+    steps: [
+      ...behind(service(), pod("a")),
+      settle(has(slice)),
+      remove(slice),
+      settle(has(slice)),
+      patch(slice, { endpoints: [] }),
+      settle(withConditions({ ready: true })),
+    ],
+  },
+  {
+    name: "a sidecar's port",
+    steps: [
+      ...behind(
+        service({ ports: [{ port: 80, targetPort: "http" }] }),
+        pod(
+          "a",
+          podSpec("ready", {
+            initContainers: [{
+              name: "proxy",
+              image: "ready",
+              restartPolicy: "Always",
+              ports: [{ name: "http", containerPort: 15_000 }],
+            }],
+          }),
+        ),
+      ),
+      settle(has(slice, { ports: [{ port: 15_000 }] })),
+    ],
+  },
+  {
+    name: "topology-aware routing",
+    steps: [
+      ...behind(
+        service({}, { annotations: { "service.kubernetes.io/topology-mode": "Auto" } }),
+        ...["a", "b", "c"].map((zone) => pod(zone, podSpec("ready", { nodeSelector: null, nodeName: `node-${zone}` }))),
+      ),
+      settle(event("TopologyAwareHintsEnabled")),
+    ],
+  },
+  {
+    name: "a range of Service addresses",
+    steps: [
+      create(object("ServiceCIDR", "$NS-range", { spec: { cidrs: ["10.200.0.0/24"] } })),
+      settle(condition("ServiceCIDR/*", "Ready"), has("ServiceCIDR/*", { metadata: { finalizers: true } })),
+      remove("ServiceCIDR/*"),
+      settle(gone("ServiceCIDR/*")),
     ],
   },
 ];

@@ -134,4 +134,41 @@ export const garbage: Scenario[] = [
       settle(gone("Namespace/$NS")),
     ],
   },
+  {
+    name: "a cluster-scoped owner",
+    steps: [
+      create(owned("a", [{ apiVersion: "v1", kind: "Namespace", name: "$NS", uid: "$UID(Namespace/$NS)" }])),
+      settle(has("Secret/a")),
+    ],
+  },
+  {
+    name: "owners of each other",
+    steps: [
+      create(owner, owned("a", [ownedBy("ConfigMap", "owner", { blockOwnerDeletion: true })])),
+      settle(has("Secret/a")),
+      patch("ConfigMap/owner", {
+        metadata: { ownerReferences: [ownedBy("Secret", "a", { blockOwnerDeletion: true })] },
+      }),
+      settle(),
+      remove("ConfigMap/owner", { propagationPolicy: "Foreground" }),
+      settle(gone("Secret/a"), gone("ConfigMap/owner")),
+    ],
+  },
+  {
+    name: "a pod that is deleted before it is scheduled",
+    steps: [
+      create(pod("a", podSpec("ready", { schedulerName: "other" }), hold)),
+      settle(has("Pod/a")),
+      remove("Pod/a"),
+      settle(status("Pod/a", { phase: "Failed" })),
+    ],
+  },
+  {
+    name: "a namespace with a finalizer of its user's",
+    steps: [
+      patch("Namespace/$NS", { metadata: hold }),
+      remove("Namespace/$NS"),
+      settle(has("Namespace/$NS", { spec: { finalizers: null } }), gone("ServiceAccount/*")),
+    ],
+  },
 ];

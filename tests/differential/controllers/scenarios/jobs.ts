@@ -1,5 +1,5 @@
 import type { Json } from "../../../../api/json_value.ts";
-import { job, quota, running, slowToStop, terminating } from "../manifests.ts";
+import { job, pod, podSpec, quota, running, selector, slowToStop, terminating } from "../manifests.ts";
 import {
   condition,
   count,
@@ -281,6 +281,95 @@ export const jobs: Scenario[] = [
       settle(status("ResourceQuota/quota", { used: true })),
       create(job("ready")),
       settle(event("FailedCreate"), status(work, { startTime: true })),
+    ],
+  },
+  {
+    name: "no parallelism",
+    steps: [create(job("ready", { parallelism: 0, activeDeadlineSeconds: 2 })), settle(condition(work, "Failed"))],
+  },
+  {
+    name: "suspended, its deadline does not run",
+    steps: [create(job("ready", { suspend: true, activeDeadlineSeconds: 1 })), settle(condition(work, "Suspended"))],
+  },
+  {
+    name: "adopts a pod by a selector of its user's",
+    steps: [
+      create(pod("orphan", podSpec("ready", { restartPolicy: "Never" }))),
+      settle(has("Pod/orphan", running)),
+      create(job("ready", { manualSelector: true, selector })),
+      ready(1),
+      tell("Pod/*", "exit-0"),
+      settle(condition(work, "Complete")),
+    ],
+  },
+  {
+    name: "deleted in the foreground, with a pod that is slow to stop",
+    steps: [
+      create(job("ready", {}, slowToStop)),
+      ready(1),
+      remove(work, { propagationPolicy: "Foreground" }),
+      settle(status(work, { terminating: 1 })),
+    ],
+    // Kubernetes counts the pod only if it sees the pod's deletion together with the Job's.
+    races: /^Job\/work.status.failed/,
+  },
+  {
+    name: "a failure that is ignored does not count for its index",
+    steps: [
+      create(
+        job("ready", indexed(1, { backoffLimitPerIndex: 0, podFailurePolicy: { rules: [onExitCode("Ignore", 9)] } })),
+      ),
+      ready(1),
+      tell(one, "exit-9"),
+      settle(count("Pod/*", 2), has("Pod/*", running), status(work, { ready: 1 })),
+      tell(one, "exit-1"),
+      settle(condition(work, "Failed")),
+    ],
+  },
+  {
+    name: "the failure policy matches a condition",
+    steps: [
+      create(
+        job("ready", {
+          podFailurePolicy: {
+            rules: [onExitCode("Count", 1), { action: "FailJob", onPodConditions: [{ type: "DisruptionTarget" }] }],
+          },
+        }),
+      ),
+      ready(1),
+      evict("Pod/*"),
+      settle(condition(work, "Failed"), gone("Pod/*")),
+    ],
+  },
+  {
+    name: "the deadline passes while an indexed pod is slow to stop",
+    steps: [
+      create(job("ready", indexed(2, { backoffLimitPerIndex: 0 }), slowToStop)),
+      ready(2),
+      patch(work, { spec: { activeDeadlineSeconds: 1 } }),
+      settle(status(work, { terminating: 2, failed: 2 })),
+      tell("Pod/*", "exit-1"),
+      settle(condition(work, "Failed")),
+    ],
+  },
+  {
+    name: "the deadline passes while the Job waits for a terminating pod",
+    steps: [
+      create(job("ready", { podReplacementPolicy: "Failed" }, slowToStop)),
+      ready(1),
+      remove("Pod/*"),
+      ready(0, { terminating: 1 }),
+      patch(work, { spec: { activeDeadlineSeconds: 1 } }),
+      settle(condition(work, "FailureTarget"), status(work, { failed: 1 })),
+      tell("Pod/*", "exit-0"),
+      settle(condition(work, "Failed")),
+    ],
+  },
+  {
+    name: "a long name",
+    steps: [
+      create({ ...job("ready", indexed(1)), metadata: { name: "a".repeat(60) } }),
+      settle(status("Job/*", { ready: 1 })),
     ],
   },
 ];

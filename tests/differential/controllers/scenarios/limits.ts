@@ -7,10 +7,12 @@ import {
   pod,
   podSpec,
   quota,
+  replicationController,
   running,
   selector,
   service,
   slowToStop,
+  statefulSet,
 } from "../manifests.ts";
 import {
   condition,
@@ -96,6 +98,24 @@ export const budgets: Scenario[] = [
   {
     name: "neither bound",
     steps: [create(pod("a")), settle(has("Pod/a", running)), create(budget({})), settle(allows(0))],
+  },
+  {
+    name: "a StatefulSet and a ReplicationController together",
+    steps: [
+      create(statefulSet({ replicas: 2 }), replicationController({ replicas: 2 })),
+      settle(count("Pod/*", 4, running)),
+      create(budget({ maxUnavailable: 1 })),
+      settle(allows(1, { expectedPods: 4 })),
+    ],
+  },
+  {
+    name: "no selector",
+    steps: [
+      create(pod("a")),
+      settle(has("Pod/a", running)),
+      create(budget({ selector: null, minAvailable: 0 })),
+      settle(allows(0)),
+    ],
   },
 ];
 

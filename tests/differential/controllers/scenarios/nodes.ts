@@ -1,6 +1,18 @@
 import type { Json } from "../../../../api/json_value.ts";
-import { ownNode, pod, podSpec, running, slowToStop, terminating } from "../manifests.ts";
-import { count, create, event, gone, has, patch, remove, type Scenario, settle, type Step } from "../scenario.ts";
+import { claim, ownNode, pod, podSpec, running, slowToStop, terminating, volume } from "../manifests.ts";
+import {
+  count,
+  create,
+  event,
+  gone,
+  has,
+  patch,
+  remove,
+  type Scenario,
+  settle,
+  status,
+  type Step,
+} from "../scenario.ts";
 
 const own = "Node/$NS-a";
 const tainted = (key: string, effect: string) =>
@@ -85,5 +97,35 @@ export const nodeLifecycle: Scenario[] = [
     ],
     // As above.
     races: /Cancelling deletion/,
+  },
+  {
+    name: "a CSI volume is attached for its pod",
+    steps: [
+      create({
+        ...ownNode("a"),
+        metadata: { name: "$NS-a", annotations: { "volumes.kubernetes.io/controller-managed-attach-detach": "true" } },
+      }, volume("data")),
+      settle(untainted, status("PersistentVolume/*", { phase: "Available" })),
+      create(claim("data")),
+      settle(
+        status("PersistentVolume/*", { phase: "Bound" }),
+        status("PersistentVolumeClaim/data", { phase: "Bound" }),
+      ),
+      create(
+        pod(
+          "user",
+          podSpec("ready", {
+            nodeSelector: null,
+            nodeName: "$NS-a",
+            volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
+          }, { volumeMounts: [{ name: "data", mountPath: "/data" }] }),
+        ),
+      ),
+      settle(has("VolumeAttachment/*"), has("Pod/user", running)),
+      patch("VolumeAttachment/*", { status: { attached: true } }, "status"),
+      settle(status(own, { volumesAttached: true }), event("SuccessfulAttachVolume")),
+      remove("Pod/user"),
+      settle(gone("VolumeAttachment/*"), status(own, { volumesAttached: null })),
+    ],
   },
 ];

@@ -1,7 +1,9 @@
 import type { Json } from "../../../../api/json_value.ts";
 import {
   claimSpec,
+  hold,
   object,
+  pod,
   quota,
   running,
   slowToStop,
@@ -176,6 +178,39 @@ const scenarios: Scenario[] = [
       settle(status("ResourceQuota/quota", { used: true })),
       create(statefulSet({ replicas: 2 })),
       settle(event("exceeded quota"), has("Pod/web-0", running)),
+    ],
+  },
+  {
+    name: "a parallel set is updated, and scaled to zero",
+    steps: [
+      create(statefulSet({ replicas: 2, podManagementPolicy: "Parallel", serviceName: null })),
+      available(1, 2),
+      patch(web, withImage("ready:2")),
+      available(2, 2, { currentRevision: "web-HASH2" }),
+      patch(web, withImage("ready:3", { replicas: 0 })),
+      available(3, 0),
+    ],
+  },
+  {
+    name: "adopts a pod of its name, and releases one that is relabelled",
+    steps: [
+      create(pod("web-0"), pod("stranger")),
+      settle(count("Pod/*", 2, running)),
+      create(statefulSet({ updateStrategy: { type: "OnDelete" } })),
+      settle(status(web, { availableReplicas: 1 })),
+      patch("Pod/web-0", { metadata: { labels: { app: null } } }),
+      settle(has("Pod/web-0", { metadata: { ownerReferences: null } })),
+    ],
+  },
+  {
+    name: "a claim that is being deleted holds its pod up",
+    steps: [
+      create(object("PersistentVolumeClaim", "data-web-0", { spec: claimSpec({ storageClassName: "" }) }, hold)),
+      settle(event("FailedBinding")),
+      remove("PersistentVolumeClaim/*"),
+      settle(has("PersistentVolumeClaim/*", { metadata: { finalizers: hold.finalizers } })),
+      create(withClaims({})),
+      settle(event("is being deleted")),
     ],
   },
 ];

@@ -2,6 +2,7 @@ import type { Json } from "../../../../api/json_value.ts";
 import {
   claim,
   claimSpec,
+  hold,
   labels,
   object,
   on,
@@ -9,6 +10,7 @@ import {
   podSpec,
   release,
   running,
+  selector,
   slowToStop,
   terminating,
   volume,
@@ -218,6 +220,126 @@ export const volumes: Scenario[] = [
         }),
       )),
       settle(event("pod is not owner"), status("Pod/user", { startTime: true })),
+    ],
+  },
+  {
+    name: "the fewest access modes come before the smallest size",
+    steps: [
+      ...offered(volume("shared", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] }), volume("plain", "3Gi")),
+      create(claim("data")),
+      bound,
+    ],
+  },
+  {
+    name: "a claim with a selector",
+    steps: [
+      ...offered(volume("a"), volume("b", "2Gi")),
+      create(claim("data", { selector })),
+      settle(event("ProvisioningFailed")),
+      patch("PersistentVolume/$NS-b", { metadata: { labels } }),
+      bound,
+    ],
+  },
+  {
+    name: "a claim names a volume that is being deleted",
+    steps: [
+      ...offered({ ...volume("a"), metadata: { name: "$NS-a", ...hold } }),
+      remove("PersistentVolume/*"),
+      settle(has("PersistentVolume/*", terminating)),
+      create(claim("data", { volumeName: "$NS-a" })),
+      settle(event("VolumeMismatch")),
+    ],
+  },
+  {
+    name: "a default class comes later",
+    steps: [
+      create(claim("data", { storageClassName: null })),
+      settle(event("FailedBinding")),
+      create({
+        ...storageClass({ provisioner: "example.com" }),
+        metadata: { name: "$NS-class", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+      }),
+      settle(event("ExternalProvisioning")),
+    ],
+  },
+  {
+    name: "a provisioner is told the node, and makes the volume",
+    steps: [
+      create(storageClass({ provisioner: "example.com", volumeBindingMode: "WaitForFirstConsumer" })),
+      settle(has("StorageClass/*")),
+      create(claim("data")),
+      settle(event("WaitForFirstConsumer")),
+      create(user()),
+      settle(event("ExternalProvisioning"), status("Pod/user", { nominatedNodeName: true })),
+      create(
+        volume("made", "1Gi", {
+          ...hostPath,
+          claimRef: { namespace: "$NS", name: "data", uid: "$UID(PersistentVolumeClaim/data)" },
+        }),
+      ),
+      settle(has("Pod/user", running), phase("PersistentVolume/*", "Bound")),
+    ],
+    // As above.
+    races: /WaitForPodScheduled/,
+  },
+  {
+    name: "a claim grows",
+    steps: [
+      create(storageClass({ provisioner: "example.com", allowVolumeExpansion: true })),
+      ...offered(volume("a")),
+      create(claim("data")),
+      bound,
+      patch(data, { spec: { resources: { requests: { storage: "2Gi" } } } }),
+      settle(event("ExternalExpanding")),
+    ],
+  },
+  {
+    name: "a volume that its driver is to delete",
+    steps: [
+      ...offered({
+        ...volume("a", "1Gi", { persistentVolumeReclaimPolicy: "Delete" }),
+        metadata: { name: "$NS-a", annotations: { "pv.kubernetes.io/provisioned-by": "example.com" } },
+      }),
+      create(claim("data")),
+      bound,
+      remove(data),
+      settle(phase("PersistentVolume/*", "Released")),
+    ],
+  },
+  {
+    name: "a claim for one pod at a time",
+    steps: [
+      ...offered(volume("a", "1Gi", { accessModes: ["ReadWriteOncePod"] })),
+      create(claim("data", { accessModes: ["ReadWriteOncePod"] })),
+      bound,
+      create(user()),
+      settle(has("Pod/user", running)),
+      create({ ...user(), metadata: { name: "second" } }),
+      settle(event("FailedScheduling")),
+    ],
+  },
+  {
+    name: "a bound volume that the pod's node cannot reach",
+    steps: [
+      ...offered(volume("b", "1Gi", inZone("b"))),
+      create(claim("data")),
+      bound,
+      create(user()),
+      settle(event("FailedScheduling")),
+    ],
+  },
+  {
+    name: "an attributes class is protected while a claim names it",
+    steps: [
+      create(
+        object("VolumeAttributesClass", "$NS-fast", { driverName: "example.com", parameters: { iops: "9" } }),
+        claim("data", { volumeAttributesClassName: "$NS-fast" }),
+      ),
+      settle(event("ProvisioningFailed")),
+      remove("VolumeAttributesClass/*"),
+      settle(has("VolumeAttributesClass/*", terminating)),
+      remove(data),
+      settle(gone("VolumeAttributesClass/*")),
     ],
   },
 ];
