@@ -61,8 +61,9 @@ export const unlistedKindMs = 30_000;
 export const maxAbsentOwners = 500;
 /** After a quota was charged, it is recounted when the informers will have seen what it was charged for. */
 export const quotaRecountMs = 5_000;
-/** A Terminating namespace is looked at again after this, besides being woken by the deletion of its content. */
+/** A Terminating namespace is looked at again after half its age within these, and when some of its content goes. */
 export const namespaceRetryMs = 500;
+export const namespaceRetryMaxMs = 30_000;
 /** Objects asked for in one list when looking for what remains of a namespace. */
 export const namespaceListPage = 500;
 /** Certificates that are signed on request: longest (--cluster-signing-duration) and shortest life. */

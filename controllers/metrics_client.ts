@@ -39,7 +39,11 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
       since: 0,
     }));
   } catch (error) {
-    return { problem: `unable to fetch metrics from ${api}: ${problemOf(error)}` };
+    // Without a metrics server; people search for these very words.
+    const why = resource !== undefined && isNotFound(error)
+      ? "the server could not find the requested resource (get pods.metrics.k8s.io)"
+      : problemOf(error);
+    return { problem: `unable to fetch metrics from ${api}: ${why}` };
   }
 }
 

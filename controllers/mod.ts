@@ -197,6 +197,7 @@ function controllersBySource(
       volumeController(informers, client),
       ...storage.controllers,
     ],
+    "attachdetach-controller": [storage.attachDetach],
     "cidrAllocator": [nodeRanges && nodeRangeController(informers, nodeRanges)],
     "garbage-collector-controller": [garbageCollector(informers, client)],
     "endpoint-slice-controller": [endpointSliceController(informers)],

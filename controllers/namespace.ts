@@ -8,6 +8,7 @@ import {
   preferred,
   type ResourceInfo,
 } from "../api/resources.ts";
+import { parseTime } from "../api/time.ts";
 import { ApiError, isNotFound, keyOf, type RestClient } from "../client/mod.ts";
 import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { extensionResources } from "./extension_resources.ts";
@@ -122,7 +123,10 @@ export function namespaceController(informers: Informers, client: RestClient): C
         await finalize(client, namespace);
         return;
       }
-      await turn.carryOut({ ...decision, wakeAfterMs: limits.namespaceRetryMs });
+      // A round lists every kind: one that is held for hours must not be looked at twice a second.
+      const ageMs = turn.now - (parseTime(namespace.metadata?.deletionTimestamp ?? "") ?? turn.now);
+      const wakeAfterMs = Math.min(Math.max(ageMs / 2, limits.namespaceRetryMs), limits.namespaceRetryMaxMs);
+      await turn.carryOut({ ...decision, wakeAfterMs });
     },
   };
 }

@@ -46,3 +46,5 @@ export const maxClaimTries = 300;
 export const pluginCallMs = 1_000;
 /** How long it may keep a pod waiting at one point of the binding (upstream's bound for Permit). */
 export const pluginWaitMs = 15 * 60_000;
+/** A pod that waits for its volumes, devices or permit for longer gets a `nominatedNodeName`. */
+export const nominateAfterMs = 1_000;

@@ -85,3 +85,10 @@ Deno.test("topologies that the API took and that make no sense match no node", a
   await odd.create(resources.csiStorageCapacities, "c", { storageClassName: "disk", capacity: "1Ti", nodeTopology });
   assert.match(await odd.verdict("p"), /did not have enough free storage/);
 });
+
+Deno.test("a pod that waits for its volume shows where it will run", async () => {
+  await using it = await withClass({});
+  const node = await it.verdict("p");
+  await it.time.advance(2_000);
+  assert.equal((await it.getPod("p")).status?.nominatedNodeName, node);
+});

@@ -12,6 +12,7 @@ export const revisionAnnotation = "deployment.kubernetes.io/revision";
 const historyAnnotation = "deployment.kubernetes.io/revision-history";
 const desiredAnnotation = "deployment.kubernetes.io/desired-replicas";
 const maxAnnotation = "deployment.kubernetes.io/max-replicas";
+const nameMax = 253;
 /** Annotations of the Deployment that its ReplicaSets do not get. */
 const notCopied = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
@@ -79,7 +80,8 @@ function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec {
 
 /** The name that the ReplicaSet for the present template has. */
 export function replicaSetName(deployment: Readonly<Deployment>): string {
-  return `${deployment.metadata?.name ?? ""}-${hashOf(deployment)}`;
+  const suffix = `-${hashOf(deployment)}`;
+  return (deployment.metadata?.name ?? "").slice(0, nameMax - suffix.length) + suffix;
 }
 
 function hashOf(deployment: Readonly<Deployment>): string {

@@ -7,24 +7,24 @@ import { type Action, type Announcement, decide, type Decision } from "./action.
 
 const type = "DisruptionTarget";
 
+type Cause = Readonly<Pick<PodCondition, "reason" | "message" | "observedGeneration">>;
+
 /**
  * The pod's conditions, with the one that says that it goes for no fault of its own: Jobs' failure policies and people read
  * it. Null when it says so already. @param now ms since the epoch
  */
 export function disruptedConditions(
   pod: Readonly<Pod>,
-  why: { readonly reason: string; readonly message: string },
+  why: Cause,
   now: number,
 ): PodCondition[] | null {
   const before = pod.status?.conditions ?? [];
-  const { generation } = pod.metadata ?? {};
   const known = before.find((each) => each.type === type);
   if (known?.status === "True" && known.reason === why.reason) return null;
   return [...before.filter((each) => each !== known), {
     type,
     status: "True",
     ...why,
-    ...(generation === undefined ? {} : { observedGeneration: generation }),
     lastTransitionTime: formatTime(now),
   }];
 }
@@ -32,7 +32,7 @@ export function disruptedConditions(
 /** Gives the pod that condition, then deletes it. */
 export function disrupt(
   pod: Readonly<Pod>,
-  why: { readonly reason: string; readonly message: string },
+  why: Cause,
   done: Announcement,
   now: number,
 ): Action[] {

@@ -5,9 +5,8 @@ import { disruptedConditions, expireDisruption } from "./disruption_target.ts";
 Deno.test("expireDisruption() takes the condition back after two minutes, unless the pod is being ended", () => {
   const marked = (reason: string, metadata = {}) => ({
     metadata,
-    status: { conditions: disruptedConditions({ metadata: { generation: 3 } }, { reason, message: "" }, 0) ?? [] },
+    status: { conditions: disruptedConditions({}, { reason, message: "" }, 0) ?? [] },
   });
-  assert.equal(marked("Eviction").status.conditions[0]?.observedGeneration, 3);
   assert.deepEqual(expireDisruption(marked("Eviction"), 20_000), { actions: [], wakeAfterMs: 100_000 });
   const [action] = expireDisruption(marked("Eviction"), 120_000).actions;
   assert.match(JSON.stringify(dig(action, "patch")), /"type":"DisruptionTarget","status":"False"/);

@@ -23,7 +23,11 @@ export const namespaceFinalizer = "kubernetes";
 /** Conditions that say what the deletion waits for; `finalize` once nothing is left. @param now ms since the epoch */
 export function reconcileNamespace(view: NamespaceView, now: number): Decision & { readonly finalize: boolean } {
   const { namespace, remaining, finalizers, failures, silent } = view;
-  if (remaining.size === 0 && failures.length === 0 && silent.length === 0) return { ...decide([]), finalize: true };
+  const finalize = remaining.size === 0 && failures.length === 0 && silent.length === 0;
+  // Where other finalizers keep the namespace, its conditions must not go on naming content that is gone.
+  const stays = namespace.metadata?.finalizers?.length ||
+    namespace.spec?.finalizers?.some((it) => it !== namespaceFinalizer);
+  if (finalize && !stays) return { ...decide([]), finalize };
   const left = [...remaining].sort().map(([resource, count]) => `${resource} has ${count} resource instances`);
   const held = [...finalizers].sort().map(([name, count]) => `${name} in ${count} resource instances`);
   const wanted: Verdict[] = [
@@ -89,7 +93,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
   ];
   const conditions = withVerdicts(namespace.status?.conditions, wanted, now);
   const status = { ...namespace.status, conditions };
-  if (equalJson(status, namespace.status)) return { ...decide([]), finalize: false };
+  if (equalJson(status, namespace.status)) return { ...decide([]), finalize };
   const object: Namespace = { ...namespace, status };
   return { ...decide([{ kind: "updateStatus", info: namespaces, object }]), finalize: false };
 }

@@ -210,7 +210,8 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
       if (Number.isFinite(left)) wakeAfterMs = sooner(wakeAfterMs, left);
       continue;
     }
-    actions.push(...disrupt(pod, taintEviction, evictionEvent(pod, "Marking for deletion"), now));
+    const why = { ...taintEviction, observedGeneration: pod.metadata?.generation ?? 0 };
+    actions.push(...disrupt(pod, why, evictionEvent(pod, "Marking for deletion"), now));
   }
   return decide(actions, wakeAfterMs);
 }

@@ -52,7 +52,10 @@ function remove(pod: Readonly<Pod>, why: string | null, now: number): Action[] {
     each.type === "Ready" && isPodReady(pod) ? { ...each, status: "False", lastTransitionTime: time } : each
   );
   const disrupted = { ...pod, status: { conditions: unready } };
-  const noted = why === null ? null : disruptedConditions(disrupted, { reason: "DeletionByPodGC", message: why }, now);
-  const status = { phase: "Failed", conditions: noted ?? unready };
+  const observedGeneration = pod.metadata?.generation ?? 0;
+  const noted = why === null
+    ? null
+    : disruptedConditions(disrupted, { reason: "DeletionByPodGC", message: why, observedGeneration }, now);
+  const status = { phase: "Failed", observedGeneration, conditions: noted ?? unready };
   return [{ kind: "patch", info: pods, object: pod, patch: { status }, subresource: "status" }, gone];
 }

@@ -165,9 +165,11 @@ export function evictForTaints(
     reason: "DeletionByDeviceTaintManager",
     message: "Device Taint manager: deleting due to NoExecute taint",
   };
+  const event = (pod: Readonly<Pod>) => ({
+    ...announcer(pods, pod)("Normal", "DeviceTaintManagerEviction", "Marking for deletion"),
+    source: "device-taint-eviction-controller",
+  });
   return decide(
-    users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) =>
-      disrupt(pod, why, announcer(pods, pod)("Normal", "DeviceTaintManagerEviction", "Marking for deletion"), now)
-    ),
+    users.filter((pod) => isPodActive(pod) && pod.spec?.nodeName).flatMap((pod) => disrupt(pod, why, event(pod), now)),
   );
 }

@@ -399,3 +399,9 @@ Deno.test("reconcileDeployment() does not call a generation observed whose Repli
   const { conditions, ...counts } = (write.object as Deployment).status ?? {};
   assert.deepEqual([conditions?.map(({ reason }) => reason), counts], [["ReplicaSetCreateError"], {}]);
 });
+
+Deno.test("reconcileDeployment() shortens a name that leaves no room for the hash", () => {
+  const world = new World({ ...deployment(), metadata: { name: "a".repeat(253) } });
+  world.reconcileDeployment();
+  assert.deepEqual([...world.replicaSets.keys()].map((name) => name.length), [253]);
+});

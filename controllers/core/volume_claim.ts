@@ -1,7 +1,16 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import { equalJson, type Json } from "../../api/json_value.ts";
+import { parseQuantity } from "../../api/quantity.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
-import { bestVolume, bindingMarks, classOf, isKeptFor, mismatch, waitsForConsumer } from "../../api/volume_binding.ts";
+import {
+  bestVolume,
+  bindingMarks,
+  classOf,
+  isKeptFor,
+  mismatch,
+  requestedSize,
+  waitsForConsumer,
+} from "../../api/volume_binding.ts";
 import { type Action, announcer, decide, type Decision } from "./action.ts";
 
 export interface ClaimView {
@@ -33,7 +42,7 @@ export function reconcileClaim(view: ClaimView): Decision {
   const announce = announcer(persistentVolumeClaims, claim);
   const { storageClass, selectedNode, waitingPods } = view;
   const waits = waitsForConsumer(storageClass) && selectedNode === undefined;
-  const volume = bestVolume(claim, view.candidates, waits ? "later" : selectedNode ?? null);
+  const volume = leastVersatile(claim, view.candidates, waits ? "later" : selectedNode ?? null);
   if (volume !== undefined) return decide(bind(volume, claim));
   if (claim.metadata?.deletionTimestamp !== undefined) return decide([]);
   const className = classOf(claim);
@@ -52,6 +61,16 @@ export function reconcileClaim(view: ClaimView): Decision {
     return decide([{ kind: "announce", event: announce("Normal", "FailedBinding", message) }]);
   }
   return provision(view, className ?? "");
+}
+
+/** A volume that is kept for the claim, else the best of those with the fewest access modes: others may need the rest. */
+function leastVersatile(
+  claim: Readonly<PersistentVolumeClaim>,
+  volumes: readonly Readonly<PersistentVolume>[],
+  node: Readonly<Node> | null | "later",
+): Readonly<PersistentVolume> | undefined {
+  const byRank = Map.groupBy(volumes, (each) => isKeptFor(each, claim) ? 0 : each.spec?.accessModes?.length ?? 0);
+  return [...byRank].sort(([a], [b]) => a - b).map(([, group]) => bestVolume(claim, group, node)).find(Boolean);
 }
 
 function provision({ claim, storageClass, canProvision }: ClaimView, className: string): Decision {
@@ -79,7 +98,9 @@ function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return decide([]);
   const announce = announcer(persistentVolumeClaims, claim);
   if (named.spec?.claimRef === undefined) {
-    const reason = mismatch(named, claim);
+    const reason = named.metadata?.deletionTimestamp === undefined
+      ? mismatch(named, claim)
+      : `the volume is marked for deletion "${named.metadata.name}"`;
     if (reason === null) return decide(bind(named, claim));
     const message = `Cannot bind to requested volume "${named.metadata?.name}": ${reason}`;
     return decide([{ kind: "announce", event: announce("Warning", "VolumeMismatch", message) }]);
@@ -105,9 +126,19 @@ function reconcileBound(view: ClaimView): Decision {
     return lost("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
   }
   if (named.spec?.claimRef === undefined || named.spec.claimRef.uid === claim.metadata?.uid) {
-    return decide(bind(named, claim));
+    return decide([...bind(named, claim), ...awaitedExpansion(view)]);
   }
   return lost("ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
+}
+
+function awaitedExpansion({ claim, canProvision }: ClaimView): Action[] {
+  const { phase, capacity } = claim.status ?? {};
+  if (canProvision || phase !== "Bound" || requestedSize(claim) <= parseQuantity(capacity?.["storage"] ?? "0").nanos) {
+    return [];
+  }
+  const message = "waiting for an external controller to expand this PVC";
+  const event = announcer(persistentVolumeClaims, claim)("Normal", "ExternalExpanding", message);
+  return [{ kind: "announce", event: { ...event, source: "volume_expand" } }];
 }
 
 /** The volume first: from then on nobody else can have it. */

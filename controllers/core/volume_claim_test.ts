@@ -183,3 +183,22 @@ Deno.test("a provisioned volume whose claim took another one is released only if
   assert.match(outcome("Delete"), /"phase":"Released"/);
   assert.match(outcome("Retain"), /"claimRef":\{"uid":null/);
 });
+
+Deno.test("a claim takes a volume with fewer access modes before a smaller one", () => {
+  const shared = volumeOf("shared", "2Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] });
+  assert.match(words(decide(claimOf(), { candidates: [shared, volumeOf("plain", "9Gi")] }).actions).join(), /^plain /);
+});
+
+Deno.test("a claim is not bound to a volume that is being deleted, even by name", () => {
+  const named = { ...volumeOf("v", "2Gi"), metadata: { name: "v", deletionTimestamp: "now" } };
+  assert.match(words(decide(claimOf({ volumeName: "v" }), { named }).actions).join(), /^VolumeMismatch.*for deletion/);
+});
+
+Deno.test("a claim that is to grow says that it waits for somebody else's resizer", () => {
+  const claim = {
+    ...claimOf({ volumeName: "v" }, { "pv.kubernetes.io/bind-completed": "yes" }),
+    status: { phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" } },
+  };
+  const named = volumeOf("v", "1Gi", { claimRef: { namespace: "d", name: "data", uid: "c1" } });
+  assert.match(words(decide(claim, { named, canProvision: false }).actions).join(), /^ExternalExpanding/);
+});

@@ -27,7 +27,7 @@ export function storageControllers(
   informers: Informers,
   client: RestClient,
   { localVolumes, connectCsi }: StorageConfig,
-): { readonly controllers: readonly Controller[]; readonly drivers: Drivers } {
+): { readonly controllers: readonly Controller[]; readonly attachDetach: Controller; readonly drivers: Drivers } {
   const drivers = new Drivers(
     informers.csiDrivers,
     localVolumes && csiInProcess(localDriver(localVolumes)),
@@ -37,7 +37,6 @@ export function storageControllers(
   const all = [
     provisioner,
     volumeDeleter,
-    attachDetachController,
     attacher,
     resizer,
     modifier,
@@ -46,5 +45,5 @@ export function storageControllers(
     sourceProtection,
     capacityPublisher,
   ];
-  return { controllers: all.map((make) => make(storage)), drivers };
+  return { controllers: all.map((make) => make(storage)), attachDetach: attachDetachController(storage), drivers };
 }

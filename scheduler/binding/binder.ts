@@ -37,6 +37,7 @@ export class Binder {
   readonly #deps: BinderDeps;
   readonly #running = new Set<Promise<void>>();
   readonly #waits = new Map<BindOrder, number>();
+  readonly #nominations = new WeakMap<BindOrder, Promise<unknown>>();
 
   constructor(deps: BinderDeps) {
     this.#deps = deps;
@@ -108,6 +109,7 @@ export class Binder {
       for (let waitedMs = 0; !isDone();) {
         requireStanding(order);
         if (waitedMs >= timeoutMs) throw new Error("context deadline exceeded");
+        if (waitedMs >= limits.nominateAfterMs) await this.#nominate(order);
         const delayMs = Math.min(1 + Math.floor(waitedMs / 4), limits.lookMaxMs);
         await this.#deps.timers.sleep(delayMs, this.#deps.stop);
         waitedMs += delayMs;
@@ -115,6 +117,17 @@ export class Binder {
     } finally {
       adjust(this.#waits, order, -1);
     }
+  }
+
+  /** Shows autoscalers and the next leader where a pod that waits will go (KEP-5278). The binding clears it. */
+  #nominate(order: BindOrder): Promise<unknown> {
+    const { pod: { name, namespace, uid }, node } = order;
+    const body = { metadata: { uid }, status: { nominatedNodeName: node } };
+    const written = this.#nominations.get(order) ??
+      this.#deps.client.patch(pods, { name, namespace, subresource: "status" }, "merge", body)
+        .catch((error) => this.#deps.log.debug("Cannot nominate a node", { pod: order.pod.key, error: String(error) }));
+    this.#nominations.set(order, written);
+    return written;
   }
 
   /**

@@ -25,7 +25,7 @@ export class Judge {
     this.profile = profile;
     this.snapshot = snapshot;
     this.pod = pod;
-    this.preselected = profile.preselect(pod);
+    this.preselected = profile.preselect(pod, snapshot);
   }
 
   /** The node's code: 0 when the pod fits. It must without the nominated pods too, for they may never come. */

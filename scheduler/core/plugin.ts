@@ -23,7 +23,7 @@ export interface Plugin {
   /** Pods with a higher number are tried first; null: its priority, as with upstream's PrioritySort. */
   queueSort?(pod: PodInfo): number | null;
   /** What holds before any node is looked at; null: all nodes are. */
-  preFilter?(pod: PodInfo): Preselection | null;
+  preFilter?(pod: PodInfo, snapshot: Snapshot): Preselection | null;
   readonly filter?: Filter | ClusterFilter;
   /** What can be done for a pod that fits nowhere. Plugins are asked until one can; null: it has nothing to say. */
   postFilter?(attempt: FailedAttempt): Remedy | null;

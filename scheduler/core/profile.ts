@@ -173,11 +173,11 @@ export class Profile {
   }
 
   /** @param by only the plugins whose filter compiles to that */
-  preselect(pod: PodInfo, by?: "signature"): Preselected {
+  preselect(pod: PodInfo, snapshot: Snapshot, by?: "signature"): Preselected {
     let selected = everyNode;
     for (const plugin of this.#preFilters) {
       if (by !== undefined && this.filters.find(({ name }) => name === plugin.name)?.compiles !== by) continue;
-      const found = plugin.preFilter?.(pod) ?? null;
+      const found = plugin.preFilter?.(pod, snapshot) ?? null;
       if (found === null) continue;
       if ("reason" in found) return { nodes: new Set(), reason: found.reason, plugins: [plugin.name] };
       const nodes = selected.nodes?.intersection(found.nodes) ?? found.nodes;

@@ -114,7 +114,7 @@ export class Columns {
   #refresh(slot: Slot, snapshot: Snapshot, pod: PodInfo): void {
     const columns = this.#engine.slot(slot.index);
     const { nodes } = snapshot;
-    const only = this.#profile.preselect(pod, "signature").nodes;
+    const only = this.#profile.preselect(pod, snapshot, "signature").nodes;
     const checks = this.#filters.map(({ code, prepare }) => ({
       code,
       check: prepare(pod, snapshot) ?? (() => passes),

@@ -61,7 +61,7 @@ export class OneByOne {
 
   /** Not in the signature's column: it may depend on anything, such as the pod's claims. @returns whether there is one */
   #preselect(snapshot: Snapshot, pod: PodInfo, reasons: Int32Array): boolean {
-    const only = this.#profile.preselect(pod).nodes;
+    const only = this.#profile.preselect(pod, snapshot).nodes;
     if (only === null) return false;
     const kept = [...only].flatMap((name) => snapshot.node(name) ?? []).map(({ index }) => ({
       index,

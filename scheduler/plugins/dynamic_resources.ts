@@ -53,6 +53,12 @@ export const dynamicResources = {
     if (typeof claims === "string") return claims;
     return claims.length > 0 && devices.selects === null ? "waiting for CEL to be loaded" : null;
   },
+  preFilter({ pod }, { around: { devices } }) {
+    const claims = pod.spec?.resourceClaims?.length ? claimsOf(pod, devices) : [];
+    if (typeof claims === "string" || claims.length === 0) return null;
+    const wishes = wishesOf(claims.filter((claim) => devices.inventory.allocationOf(claim) === undefined), devices);
+    return typeof wishes === "string" ? { reason: wishes } : null;
+  },
   filter: {
     prepare(pod, { around }) {
       const needs = needsOf(pod, around.devices);

@@ -63,7 +63,6 @@ export const versionDifferences: readonly VersionDifference[] = [
     source: "api: scheduling/v1alpha2/types.go",
   },
   {
-    cases: /^StatefulSet: /,
     detail: /^wording: lower-case verb /,
     reason: "The Events of a StatefulSet begin with a capital.",
     source: "pkg/controller/statefulset/stateful_pod_control.go",

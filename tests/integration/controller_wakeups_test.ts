@@ -1,7 +1,7 @@
 /** What controllers do about changes of objects other than their own. */
 import assert from "node:assert/strict";
 import type { EventObject } from "../../client/mod.ts";
-import { events, nodes } from "../../api/resources.ts";
+import { events, nodes, secrets } from "../../api/resources.ts";
 import { World } from "./controllers_world.ts";
 
 const base = "/api/v1/namespaces/default";
@@ -93,4 +93,19 @@ Deno.test("Events tell of a node that comes and goes, and of an eviction that is
   world.living.delete("n");
   await server.delete("/api/v1/nodes/n");
   await eventually(world, "RemovingNode");
+});
+
+Deno.test("a namespace that is held by another finalizer says that its content is gone", async () => {
+  await using world = await World.begin();
+  const { server } = world;
+  const metadata = { name: "held", finalizers: ["example.com/hold"] };
+  await server.post("/api/v1/namespaces", { metadata });
+  await server.post("/api/v1/namespaces/held/secrets", { metadata });
+  await server.delete("/api/v1/namespaces/held");
+  await world.pass(1_000);
+  await world.client.patch(secrets, { name: "held", namespace: "held" }, "merge", { metadata: { finalizers: null } });
+  await world.pass(1_000);
+  const { spec, status } = (await server.get("/api/v1/namespaces/held")).body;
+  assert.deepEqual(spec.finalizers ?? [], []);
+  assert.doesNotMatch(JSON.stringify(status), /"True"/);
 });

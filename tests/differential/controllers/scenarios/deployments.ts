@@ -268,8 +268,6 @@ const scenarios: Scenario[] = [
       create(deployment({ replicas: 0 }, { name: "a".repeat(250) })),
       settle(status("Deployment/*", { conditions: [{ reason: "NewReplicaSetAvailable" }] })),
     ],
-    // How much is cut off depends on the length of the hash.
-    races: /aaaa.*(count|message):/,
   },
 ];
 

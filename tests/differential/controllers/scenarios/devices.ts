@@ -99,9 +99,8 @@ export const devices: Scenario[] = [
               requests: [{
                 name: "gpu",
                 firstAvailable: [{ name: "two", deviceClassName: "$NS-gpu", count: 2 }, {
-                  name: "all",
+                  name: "one",
                   deviceClassName: "$NS-gpu",
-                  allocationMode: "All",
                 }],
               }],
               config: [{ opaque: { driver: "$NS.example.com", parameters: { a: 1 } } }],

@@ -65,6 +65,8 @@ const scenarios: Scenario[] = [
   },
   {
     name: "a named port that no pod has",
+    // Kubernetes rewrites a slice without ports whenever it looks, and the second time without a trigger time.
+    races: /^EndpointSlice.*metadata|FailedTo(Update|Create)Endpoint/,
     steps: [...behind(service({ ports: [{ port: 80, targetPort: "http" }] }), pod("a")), settle(has(slice))],
   },
   {
