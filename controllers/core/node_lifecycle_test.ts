@@ -23,7 +23,7 @@ function node(ready: string | undefined, taints: Taint[] = [], more: Partial<Nod
 
 function pod(name: string, tolerations: Toleration[] = [], status: Pod["status"] = {}): Pod {
   return {
-    metadata: { name, namespace: "d", uid: name },
+    metadata: { name, namespace: "d", uid: name, generation: 2 },
     spec: { containers: [], nodeName: "n", tolerations },
     status,
   };
@@ -131,6 +131,7 @@ Deno.test("reconcileNode() evicts at once for a NoExecute taint that an administ
         type: "DisruptionTarget",
         status: "True",
         reason: "DeletionByTaintManager",
+        observedGeneration: 2,
         message: "Taint manager: deleting due to NoExecute taint",
         lastTransitionTime: "2026-01-01T12:00:00Z",
       }],
@@ -190,7 +191,7 @@ Deno.test("collectPods() removes pods of absent and out-of-service nodes, unassi
   assert.deepEqual(deleted(actions).sort(), ["done1", "lost", "nowhere", "stuck"]);
   const failed = actions.flatMap((action) => action.kind === "patch" ? [action] : []);
   assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["nowhere", "lost", "stuck"]);
-  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", conditions: [] });
+  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 2, conditions: [] });
   assert.deepEqual(failed[1]?.patch["status"], {
     phase: "Failed",
     conditions: [{

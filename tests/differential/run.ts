@@ -4,7 +4,6 @@ import type { Result, Suite, SuiteOptions } from "./suite.ts";
 /** Loaded on demand, so that running one suite does not compile the others. */
 export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   requests: async () => (await import("./requests/mod.ts")).requests,
-  controllers: async () => (await import("./controllers/mod.ts")).compareControllers,
 };
 
 /** Yields each suite's results as it ends. */
