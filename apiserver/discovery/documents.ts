@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { digestOf } from "../../platform/sha256.ts";
 import { kinds } from "../../api/kinds/mod.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Strategy } from "../registry/strategy.ts";
@@ -112,7 +112,7 @@ export function apiResourceList(served: Served, group: string, version: string):
 function storageVersionHash(served: Served, info: ResourceInfo): string {
   const { group, version, kind } = served.strategy(info)?.cache.resource.form?.info ??
     kinds.find((it) => it.info === info)?.storedAs?.kind.info ?? info;
-  return createHash("sha256").update(`${group}/${version}/${kind}`).digest().subarray(0, 8).toString("base64");
+  return Uint8Array.fromHex(digestOf(`${group}/${version}/${kind}`).slice(0, 16)).toBase64();
 }
 
 function subresourceEntry(info: ResourceInfo, name: string): Json {
