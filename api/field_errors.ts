@@ -32,9 +32,9 @@ export function invalid(field: string, value: unknown, detail: string): FieldErr
   return { reason: "FieldValueInvalid", field, message: withDetail(`Invalid value: ${printValue(value)}`, detail) };
 }
 
-/** The same of a map or list that is not there, which Go prints as JSON does. */
-export function invalidNull(field: string, detail: string): FieldError {
-  return { reason: "FieldValueInvalid", field, message: withDetail("Invalid value: null", detail) };
+/** Where there is no one value to show. */
+export function invalidBare(field: string, detail: string): FieldError {
+  return { reason: "FieldValueInvalid", field, message: withDetail("Invalid value", detail) };
 }
 
 export function typeInvalid(field: string, value: unknown, detail: string): FieldError {

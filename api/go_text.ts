@@ -37,7 +37,7 @@ function escapeUnusual(char: string, code: number): string {
 
 /** A value inside a validation message: strings quoted, numbers and booleans plain, the rest as JSON. */
 export function printValue(value: unknown): string {
-  if (value === undefined || value === null) return '"null"';
+  if (value === undefined || value === null) return "null";
   if (typeof value === "string") return quote(value);
   if (typeof value === "number" || typeof value === "boolean" || typeof value === "bigint") return String(value);
   return jsonText(value);

@@ -31,8 +31,9 @@ const subdomainText =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', " +
   "and must start and end with an alphanumeric character";
 
-export function maxLengthText(bytesMax: number): string {
-  return `must be no more than ${bytesMax} bytes`;
+/** Labels are measured in bytes, and Kubernetes says so; all other names are, too, and it says characters. */
+export function maxLengthText(bytesMax: number, unit: "bytes" | "characters" = "characters"): string {
+  return `must be no more than ${bytesMax} ${unit}`;
 }
 
 export function rangeText(low: number, high: number): string {
@@ -105,7 +106,7 @@ export function qualifiedName(value: string): string[] {
   }
   const name = parts[parts.length - 1] as string;
   if (name === "") problems.push("name part must be non-empty");
-  else if (byteLength(name) > 63) problems.push(`name part ${maxLengthText(63)}`);
+  else if (byteLength(name) > 63) problems.push(`name part ${maxLengthText(63, "bytes")}`);
   if (!qualifiedRegExp.test(name)) {
     problems.push(`name part ${patternText(partText, qualifiedPattern, "MyName", "my.name", "123-abc")}`);
   }
@@ -114,7 +115,7 @@ export function qualifiedName(value: string): string[] {
 
 export function labelValue(value: string): string[] {
   const problems: string[] = [];
-  if (byteLength(value) > 63) problems.push(maxLengthText(63));
+  if (byteLength(value) > 63) problems.push(maxLengthText(63, "bytes"));
   if (!labelValueRegExp.test(value)) {
     problems.push(patternText(
       "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', " +

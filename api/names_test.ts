@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
-import * as names from "./names.ts";
 import { formatMicroTime, formatTime, parseTime, parseTimeExact } from "./time.ts";
+import * as names from "./names.ts";
 
 Deno.test("dns1123Label() and its kin accept and refuse as upstream does", () => {
   deepEqual(names.dns1123Label("my-name"), []);
@@ -10,7 +10,7 @@ Deno.test("dns1123Label() and its kin accept and refuse as upstream does", () =>
     "with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is " +
     "'[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
   ]);
-  equal(names.dns1123Label("a".repeat(64))[0], "must be no more than 63 bytes");
+  equal(names.dns1123Label("a".repeat(64))[0], "must be no more than 63 characters");
   equal(names.dns1123Subdomain("a..b").length, 1);
   equal(names.dns1123Subdomain("a\n").length, 1);
   equal(names.dns1035Label("1a").length, 1);

@@ -174,7 +174,9 @@ export function plainFailure(message: string): ApiError {
 }
 
 /** 422. `causes` keep their order; the message joins them as upstream does. */
-export function invalid(of: GroupKind, name: string, causes: readonly FieldError[]): ApiError {
+export function invalid(kind: GroupKind, name: string, causes: readonly FieldError[]): ApiError {
+  // Kubernetes validates all Events as the core group's.
+  const of = kind.group === "events.k8s.io" ? { ...kind, group: "" } : kind;
   const head = `${kindText(of)} ${quote(name)} is invalid`;
   const message = causes.length === 0 ? head : `${head}: ${aggregateText(causes)}`;
   const list = causes.map((cause) => ({ reason: cause.reason, message: cause.message, field: cause.field }));

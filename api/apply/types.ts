@@ -30,6 +30,7 @@ export interface ListKey {
   readonly default?: string | number;
 }
 
+/** Also for the opaque JSON in built-in kinds, which is owned as a whole. */
 const scalar: ApplyType = { kind: "scalar" };
 export const untyped: ApplyType = { kind: "untyped" };
 
@@ -71,7 +72,13 @@ function fieldOf(field: FieldSchema): ApplyType {
     case "list": {
       const of = valueOf(type.of);
       if (field.listType !== "map") return { kind: "list", listType: field.listType ?? "atomic", of };
-      const keys = (field.listKeys ?? []).map((name) => name === "protocol" ? { name, default: "TCP" } : { name });
+      const keys = (field.listKeys ?? []).map((name) =>
+        name === "protocol"
+          ? { name, default: "TCP" }
+          : field.name === "imagePullSecrets"
+          ? { name, default: "" }
+          : { name }
+      );
       return { kind: "list", listType: "map", of, keys };
     }
     case "map":
@@ -100,8 +107,6 @@ function valueOf(type: FieldType): ApplyType {
       return { kind: "scalar", of: "number" };
     case "bool":
       return { kind: "scalar", of: "boolean" };
-    case "any":
-      return untyped;
     default:
       return scalar;
   }

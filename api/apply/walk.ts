@@ -91,7 +91,7 @@ export function createdFields(value: unknown, type: ApplyType, blank: unknown): 
   const fields: FieldsV1 = {};
   if (blank === undefined) fields["."] = {};
   if (type.kind === "list") {
-    const items = itemsByKey(type, value);
+    const items = ownedItems(type, value);
     for (const key of [...items.keys()].sort()) fields[key] = createdFields(items.get(key), type.of, undefined);
     return fields;
   }
@@ -131,9 +131,14 @@ function compare(found: Comparison, path: string[], before: unknown, after: unkn
     return;
   }
   if (type.kind === "list") {
-    const mine = itemsByKey(type, before);
-    const theirs = itemsByKey(type, after);
-    for (const [key, item] of mine) step(found, path, key, item, theirs.get(key), type.of);
+    const mine = ownedItems(type, before);
+    const theirs = ownedItems(type, after);
+    for (const [key, item] of mine) {
+      const now = theirs.get(key);
+      const replaced = now !== undefined && Array.isArray(now) !== Array.isArray(item);
+      step(found, path, key, item, replaced ? undefined : now, type.of);
+      if (replaced) step(found, path, key, undefined, now, type.of);
+    }
     for (const [key, item] of theirs) if (!mine.has(key)) step(found, path, key, undefined, item, type.of);
   } else {
     const mine = isRecord(before) ? before : {};
@@ -162,6 +167,14 @@ function step(found: Comparison, path: string[], key: string, before: unknown, a
   path.push(key);
   compare(found, path, before, after, type);
   path.pop();
+}
+
+/** Items that share a key, such as two `env` entries of one name, are owned together and as a whole: as a list. */
+function ownedItems(type: ApplyType & { kind: "list" }, list: unknown): Map<string, unknown> {
+  const items = itemsByKey(type, list);
+  if (!Array.isArray(list) || items.size === list.length) return items;
+  for (const [key, same] of Map.groupBy(list, (item) => itemKey(type, item))) if (same.length > 1) items.set(key, same);
+  return items;
 }
 
 /** Items that share a key are taken for one: the last. */

@@ -1,10 +1,19 @@
 /** RBAC's kinds. @see kubernetes pkg/apis/rbac/v1/defaults.go and validation */
 import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
-import type { ClusterRole, ClusterRoleBinding, PolicyRule, RbacV1Subject, Role, RoleBinding } from "../gen/types.ts";
+import type {
+  AggregationRule,
+  ClusterRole,
+  ClusterRoleBinding,
+  PolicyRule,
+  RbacV1Subject,
+  Role,
+  RoleBinding,
+} from "../gen/types.ts";
 import { dig, equalJson, items, type Json, record, text } from "../json_value.ts";
+import { validateLabelSelector } from "../labels.ts";
 import { clusterRoleBindings, clusterRoles, roleBindings, roles } from "../resources.ts";
-import { subdomainAt, unset } from "../rules/common.ts";
-import { pathSegmentName, type SchemaRuleOptions } from "../rules/schema_rules.ts";
+import { eachItem, optionalOneOf, requiredAt, requiredFields, subdomainAt, unset } from "../rules/common.ts";
+import { pathSegmentAt, pathSegmentName, type SchemaRuleOptions } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -26,14 +35,17 @@ export const clusterRole = defineKind<ClusterRole>(clusterRoles, {
   createsOnUpdate: true,
   rules: {
     name: pathSegmentName,
-    check: (object) => (object.rules ?? []).flatMap((rule, at) => validateRule(rule, false, `rules[${at}]`)),
+    check: ({ rules, aggregationRule }) => [
+      ...eachItem(rules, "rules", (rule, at) => validateRule(rule, false, at)),
+      ...aggregationRule === undefined ? [] : validateAggregation(aggregationRule),
+    ],
   },
 });
 
 export const roleBinding = defineKind<RoleBinding>(roleBindings, {
   createsOnUpdate: true,
   example: { roleRef },
-  rules: bindingRules(["ClusterRole", "Role"]),
+  rules: bindingRules(["Role", "ClusterRole"]),
   printer: bindingPrinter(),
 });
 
@@ -51,26 +63,28 @@ function bindingRules(kinds: readonly string[]): SchemaRuleOptions<ClusterRoleBi
     setDefaults(binding) {
       if (binding.roleRef !== undefined && unset(binding.roleRef.apiGroup)) binding.roleRef.apiGroup = rbacGroup;
       for (const subject of binding.subjects ?? []) {
-        if (unset(subject.apiGroup) && subject.kind !== "ServiceAccount") subject.apiGroup = rbacGroup;
+        if (unset(subject.apiGroup) && (subject.kind === "User" || subject.kind === "Group")) {
+          subject.apiGroup = rbacGroup;
+        }
       }
     },
     check(object) {
       const { roleRef, subjects } = object;
-      const errors = (subjects ?? []).flatMap((subject, index) =>
-        validateSubject(subject, kinds.includes("Role"), `subjects[${index}]`)
-      );
-      if (roleRef === undefined) return errors;
-      if (roleRef.apiGroup !== rbacGroup) errors.push(notSupported("roleRef.apiGroup", roleRef.apiGroup, [rbacGroup]));
-      if (!unset(roleRef.kind) && !kinds.includes(roleRef.kind)) {
-        errors.push(notSupported("roleRef.kind", roleRef.kind, kinds));
-      }
-      const text = pathSegmentName(roleRef.name ?? "").join(", ");
-      if (text !== "") errors.push(invalid("roleRef.name", roleRef.name, text));
-      return errors;
+      return [
+        ...optionalOneOf(roleRef.apiGroup, "roleRef.apiGroup", [rbacGroup]),
+        ...optionalOneOf(roleRef.kind, "roleRef.kind", kinds),
+        ...requiredAt(roleRef.name, "roleRef.name", pathSegmentAt),
+        ...eachItem(subjects, "subjects", (subject, at) => [
+          ...requiredFields(subject, at, "name"),
+          ...validateSubject(subject, kinds.includes("Role"), at),
+        ]),
+      ];
     },
-    checkUpdate(next, old) {
-      const { roleRef } = next;
-      return equalJson(roleRef, old.roleRef) ? [] : [invalid("roleRef", roleRef, "cannot change roleRef")];
+    checkUpdate({ roleRef }, old) {
+      if (equalJson(roleRef, old.roleRef)) return [];
+      // Upstream prints its internal type, whose fields have no JSON names.
+      const shown = { APIGroup: roleRef.apiGroup, Kind: roleRef.kind, Name: roleRef.name };
+      return [invalid("roleRef", shown, "cannot change roleRef")];
     },
   };
 }
@@ -95,6 +109,17 @@ function bindingPrinter(): Printer {
   };
 }
 
+function validateAggregation({ clusterRoleSelectors: selectors }: AggregationRule): FieldError[] {
+  const path = "aggregationRule.clusterRoleSelectors";
+  if (selectors === undefined) {
+    return [required(path, "at least one clusterRoleSelector required if aggregationRule is non-nil")];
+  }
+  return eachItem(selectors, path, (selector, at) => {
+    const errors = validateLabelSelector(selector, at);
+    return errors.length === 0 ? errors : [...errors, invalid(at, null, "invalid label selector.")];
+  });
+}
+
 function validateSubject(subject: RbacV1Subject, namespaced: boolean, path: string): FieldError[] {
   switch (subject.kind) {
     case "ServiceAccount": {
@@ -108,7 +133,7 @@ function validateSubject(subject: RbacV1Subject, namespaced: boolean, path: stri
       if (subject.apiGroup === rbacGroup) return [];
       return [notSupported(`${path}.apiGroup`, subject.apiGroup ?? "", [rbacGroup])];
     default:
-      return [notSupported(`${path}.kind`, subject.kind ?? "", ["Group", "ServiceAccount", "User"])];
+      return [notSupported(`${path}.kind`, subject.kind ?? "", ["ServiceAccount", "User", "Group"])];
   }
 }
 

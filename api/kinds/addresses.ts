@@ -1,38 +1,87 @@
 /** Where Services' addresses come from, and who has which. */
-import type { ServiceCIDR } from "../gen/types.ts";
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { IPAddress, ParentReference, ServiceCIDR } from "../gen/types.ts";
+import { quote } from "../go_text.ts";
+import { ipText, parseIp } from "../ip.ts";
 import { dig, record, text, texts } from "../json_value.ts";
-import { isIpAddress } from "../names.ts";
 import { ipAddresses, serviceCidrs } from "../resources.ts";
-import { cidrAt, eachItem } from "../rules/common.ts";
+import { eachItem, ifSet, requiredAt, subdomainAt } from "../rules/common.ts";
+import { canonicalCidrAt, ipProblems, repeatsFamily } from "../rules/ip_fields.ts";
+import { immutable } from "../rules/meta.ts";
+import { pathSegmentAt } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
 export const serviceCidr = defineKind<ServiceCIDR>(serviceCidrs, {
   example: { spec: { cidrs: ["10.0.0.0/24"] } },
-  rules: { needs: ["spec.cidrs"], fixed: ["spec"], check: ({ spec }) => eachItem(spec?.cidrs, "spec.cidrs", cidrAt) },
+  rules: {
+    anyGenerateName: true,
+    check: ({ spec }, old) =>
+      old === undefined ? validateRanges(spec?.cidrs) : validateRangeUpdate(spec?.cidrs, old.spec?.cidrs),
+  },
   printer: {
     columns: columns("Name", "CIDRs", "Age"),
     cells: (it, now) => [nameOf(it), texts(dig(it, "spec", "cidrs")).join(","), age(it, now)],
   },
 });
 
-export const ipAddress = defineKind(ipAddresses, {
+export const ipAddress = defineKind<IPAddress>(ipAddresses, {
   example: {
     metadata: { name: "10.0.0.9" },
     spec: { parentRef: { resource: "services", namespace: "default", name: "s" } },
   },
-  rules: { name: ipAddressName, needs: ["spec.parentRef"] },
+  rules: {
+    name: ipAddressName,
+    check: ({ spec }) => validateParent(spec?.parentRef, "spec.parentRef"),
+    checkUpdate: (next, old) => immutable(next.spec?.parentRef, old.spec?.parentRef, "spec.parentRef"),
+  },
   printer: {
     columns: columns("Name", "ParentRef"),
-    cells: (it) => {
+    cells: (it, now) => {
       const { group, resource, namespace, name } = record(dig(it, "spec", "parentRef"));
       const kind = text(group) === "" ? text(resource) : `${text(resource)}.${text(group)}`;
-      return [nameOf(it), [kind, text(namespace), text(name)].filter((part) => part !== "").join("/").toLowerCase()];
+      // Upstream sends the age, too, without a column for it.
+      return [
+        nameOf(it),
+        [kind, text(namespace), text(name)].filter((part) => part !== "").join("/").toLowerCase(),
+        age(it, now),
+      ];
     },
   },
 });
 
 function ipAddressName(name: string): string[] {
-  return isIpAddress(name) ? [] : ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
+  const ip = parseIp(name);
+  if (ip === undefined) return ipProblems(name);
+  return ipText(ip) === name ? [] : [`must be in canonical form (${quote(ipText(ip))})`];
+}
+
+function validateParent(parent: ParentReference | undefined, path: string): FieldError[] {
+  if (parent === undefined) return [required(path)];
+  return [
+    ...ifSet(parent.group, `${path}.group`, subdomainAt),
+    ...requiredAt(parent.resource, `${path}.resource`, pathSegmentAt),
+    ...requiredAt(parent.name, `${path}.name`, pathSegmentAt),
+    ...ifSet(parent.namespace, `${path}.namespace`, pathSegmentAt),
+  ];
+}
+
+const rangesPath = "spec.cidrs";
+
+function validateRanges(cidrs: readonly string[] | undefined): FieldError[] {
+  if (cidrs === undefined) return [required(rangesPath, "at least one CIDR required")];
+  if (cidrs.length > 2) return [invalid(rangesPath, { CIDRs: cidrs }, "may only hold up to 2 values")];
+  const errors = eachItem(cidrs, rangesPath, canonicalCidrAt);
+  if (cidrs.length < 2 || errors.length > 0 || !repeatsFamily(cidrs)) return errors;
+  const text = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
+  return [...errors, invalid(rangesPath, cidrs, text)];
+}
+
+/** A range of the other family may be added, and that is all. */
+function validateRangeUpdate(next: readonly string[] | undefined, old: readonly string[] = []): FieldError[] {
+  const isAddition = old.length === 1 && next?.length === 2;
+  if (!isAddition && next?.length !== old.length) return immutable(next, old, rangesPath);
+  const errors = old.flatMap((cidr, i) => immutable(next[i], cidr, `${rangesPath}[${i}]`));
+  return isAddition ? [...errors, ...validateRanges(next)] : errors;
 }

@@ -1,5 +1,4 @@
 /** Policies that the apiserver evaluates itself, in CEL. @see kubernetes pkg/apis/admissionregistration */
-import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type {
   MatchResources,
   MutatingAdmissionPolicy,
@@ -14,6 +13,13 @@ import {
   validatingAdmissionPolicies,
   validatingAdmissionPolicyBindings,
 } from "../resources.ts";
+import {
+  validateBinding,
+  validateMutatingPolicy,
+  validatePolicyStatus,
+  validateValidatingPolicy,
+  validateValidationActions,
+} from "../rules/admission.ts";
 import { specOf } from "../rules/generic.ts";
 import type { SchemaRuleOptions } from "../rules/schema_rules.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
@@ -24,7 +30,7 @@ const rule = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], res
 
 const policyRules: SchemaRuleOptions<ValidatingAdmissionPolicy> = {
   generationOf: ["spec"],
-  needs: ["spec.matchConstraints"],
+  anyFinalizer: true,
   setDefaults(object) {
     const spec = specOf(object);
     spec.failurePolicy ??= "Fail";
@@ -34,7 +40,8 @@ const policyRules: SchemaRuleOptions<ValidatingAdmissionPolicy> = {
 
 const bindingRules: SchemaRuleOptions<ValidatingAdmissionPolicyBinding> = {
   generationOf: ["spec"],
-  needs: ["spec.policyName"],
+  anyFinalizer: true,
+  check: validateBinding,
   setDefaults: (object) => defaultMatch(object.spec?.matchResources),
 };
 
@@ -43,7 +50,7 @@ export const validatingAdmissionPolicy = defineKind<ValidatingAdmissionPolicy>(v
   example: {
     spec: { matchConstraints: { resourceRules: [rule] }, validations: [{ expression: "true" }] },
   },
-  rules: policyRules,
+  rules: { ...policyRules, check: validateValidatingPolicy, checkStatus: validatePolicyStatus },
   printer: policyPrinter("Validations#", "validations"),
 });
 
@@ -52,7 +59,10 @@ export const validatingAdmissionPolicyBinding = defineKind<ValidatingAdmissionPo
   {
     updatesUnconditionally: false,
     example: { spec: { policyName: "p", validationActions: ["Deny"] } },
-    rules: { ...bindingRules, needs: ["spec.policyName", "spec.validationActions"] },
+    rules: {
+      ...bindingRules,
+      check: (binding) => [...validateBinding(binding), ...validateValidationActions(binding.spec?.validationActions)],
+    },
     printer: bindingPrinter(),
   },
 );
@@ -66,30 +76,7 @@ export const mutatingAdmissionPolicy = defineKind<MutatingAdmissionPolicy>(mutat
       reinvocationPolicy: "Never",
     },
   },
-  rules: {
-    ...policyRules,
-    needs: ["spec.matchConstraints", "spec.mutations"],
-    check(object) {
-      const { spec } = object;
-      const errors: FieldError[] = [];
-      const policy = spec?.reinvocationPolicy ?? "";
-      if (policy === "") errors.push(required("spec.reinvocationPolicy"));
-      else if (policy !== "Never" && policy !== "IfNeeded") {
-        errors.push(notSupported("spec.reinvocationPolicy", policy, ["IfNeeded", "Never"]));
-      }
-      for (const [index, { patchType, applyConfiguration, jsonPatch }] of (spec?.mutations ?? []).entries()) {
-        const path = `spec.mutations[${index}]`;
-        if (patchType === "") errors.push(required(`${path}.patchType`));
-        else if (patchType !== "ApplyConfiguration" && patchType !== "JSONPatch") {
-          errors.push(notSupported(`${path}.patchType`, patchType, ["ApplyConfiguration", "JSONPatch"]));
-        } else if (patchType === "JSONPatch" ? applyConfiguration !== undefined : jsonPatch !== undefined) {
-          const other = patchType === "JSONPatch" ? "applyConfiguration" : "jsonPatch";
-          errors.push(invalid(`${path}.${other}`, "{}", `must not be specified when patchType is ${patchType}`));
-        }
-      }
-      return errors;
-    },
-  },
+  rules: { ...policyRules, check: ({ spec = {} }) => validateMutatingPolicy(spec) },
   printer: policyPrinter("Mutations#", "mutations"),
 });
 

@@ -2,9 +2,9 @@
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { APIService } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
-import { dns1035Label, dns1123Subdomain, portNumber } from "../names.ts";
+import { dns1035Label, portNumber } from "../names.ts";
 import { apiServices } from "../resources.ts";
-import { unset } from "../rules/common.ts";
+import { each, eachItem, optionalOneOf, subdomainAt, unset } from "../rules/common.ts";
 import { pathSegmentName } from "../rules/schema_rules.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
@@ -32,6 +32,13 @@ export const apiService = defineKind<APIService>(apiServices, {
   },
   rules: {
     name: pathSegmentName,
+    anyFinalizer: true,
+    checkStatus: ({ status }) =>
+      eachItem(
+        status?.conditions,
+        "status.conditions",
+        ({ status }, at) => optionalOneOf(status, `${at}.status`, ["True", "False", "Unknown"]),
+      ),
     setDefaults(object) {
       const service = object.spec?.service;
       if (service !== undefined) service.port ??= 443;
@@ -64,19 +71,16 @@ function apiServiceErrors({ metadata, spec }: APIService): FieldError[] {
   const errors: FieldError[] = [];
   const { group = "", version = "", service } = spec ?? {};
   const wanted = `${version}.${group}`;
-  if (metadata?.name !== wanted) {
-    const text = `must be \`spec.version+"."+spec.group\`: "${wanted}"`;
-    errors.push(invalid("metadata.name", metadata?.name ?? "", text));
+  for (const field of ["generateName", "name"] as const) {
+    const name = metadata?.[field];
+    if (unset(name) || name === wanted || pathSegmentName(name).length > 0) continue;
+    errors.push(invalid(`metadata.${field}`, name, `must be \`spec.version+"."+spec.group\`: "${wanted}"`));
   }
   if (group === "") {
     const text = "only v1 may have an empty group and it better be legacy kube";
     if (version !== "v1") errors.push(required("spec.group", text));
-  } else {
-    const problems = dns1123Subdomain(group);
-    if (problems.length > 0) errors.push(invalid("spec.group", group, problems.join(",")));
-  }
-  const problems = dns1035Label(version);
-  if (problems.length > 0) errors.push(invalid("spec.version", version, problems.join(",")));
+  } else errors.push(...subdomainAt(group, "spec.group"));
+  errors.push(...each(dns1035Label(version), "spec.version", version));
   for (const [field, max] of [["groupPriorityMinimum", 20_000], ["versionPriority", 1000]] as const) {
     const value = spec?.[field] ?? 0;
     if (value > 0 && value <= max) continue;

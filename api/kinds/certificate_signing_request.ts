@@ -1,7 +1,7 @@
 import { dig, items, text } from "../json_value.ts";
 import { certificateSigningRequests } from "../resources.ts";
-import { signingRequestRules } from "../rules/certificates.ts";
-import { schemaRules } from "../rules/schema_rules.ts";
+import { checkRequestSpec, signingRequestRules } from "../rules/certificates.ts";
+import { pathSegmentName, schemaRules } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { humanDuration } from "../table/duration.ts";
@@ -11,7 +11,10 @@ export const certificateSigningRequest = defineKind(certificateSigningRequests, 
   example: {
     spec: { request: exampleRequest(), signerName: "example.com/signer", usages: ["client auth"] },
   },
-  rules: signingRequestRules(schemaRules(certificateSigningRequests, { needs: ["spec.request", "spec.usages"] })),
+  rules: signingRequestRules(
+    schemaRules(certificateSigningRequests, { name: pathSegmentName, check: checkRequestSpec }),
+  ),
+  unowned: "spec",
   fields: (it) => ({ "spec.signerName": text(dig(it, "spec", "signerName")) }),
   printer: {
     columns: columns("Name", "Age", "SignerName", "Requestor", "RequestedDuration", "Condition"),

@@ -28,7 +28,7 @@ export const configMap = defineKind<ConfigMap>(configMaps, {
   },
   printer: {
     columns: columns("Name", "Data", "Age"),
-    cells: (it, now) => [nameOf(it), String(count(it["data"]) + count(it["binaryData"])), age(it, now)],
+    cells: (it, now) => [nameOf(it), count(it["data"]) + count(it["binaryData"]), age(it, now)],
   },
 });
 
@@ -50,7 +50,7 @@ export const secret = defineKind<Secret>(secrets, {
   },
   printer: {
     columns: columns("Name", "Type", "Data", "Age"),
-    cells: (it, now) => [nameOf(it), text(it["type"]), String(count(it["data"])), age(it, now)],
+    cells: (it, now) => [nameOf(it), text(it["type"]), count(it["data"]), age(it, now)],
   },
   fields: (it) => ({ type: text(dig(it, "type")) }),
 });

@@ -1,11 +1,19 @@
 /** What storage drivers say of themselves, and what they are told. */
-import type { CSIDriver, CSIStorageCapacity } from "../gen/types.ts";
-import { dig, items, record, text, texts } from "../json_value.ts";
+import type { CSIDriver, CSINode, CSIStorageCapacity, VolumeAttachment } from "../gen/types.ts";
+import { dig, equalJson, items, record, text, texts } from "../json_value.ts";
 import { csiDrivers, csiNodes, csiStorageCapacities, volumeAttachments } from "../resources.ts";
-import { optionalOneOf } from "../rules/common.ts";
-import { specOf } from "../rules/generic.ts";
+import { countGeneration, specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
-import { age, firstFew, nameOf, orElse } from "../table/cells.ts";
+import {
+  validateAttachment,
+  validateAttachmentStatus,
+  validateCapacity,
+  validateCsiNode,
+  validateCsiNodeUpdate,
+  validateDriver,
+} from "../rules/storage.ts";
+import { defaultSources } from "../rules/volume_sources.ts";
+import { age, firstFew, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { nodeLabelSelectorWarnings } from "../warnings/node_labels.ts";
 import { defineKind } from "./kind.ts";
@@ -15,7 +23,8 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
   updatesUnconditionally: false,
   example: { spec: {} },
   rules: {
-    generationOf: ["spec"],
+    anyGenerateName: true,
+    prepareForUpdate: (next, old) => equalJson(next.spec, old.spec) ? undefined : countGeneration(next, old, "spec"),
     setDefaults(object) {
       const spec = specOf(object);
       spec.attachRequired ??= true;
@@ -26,12 +35,7 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
       spec.seLinuxMount ??= false;
       if ((spec.volumeLifecycleModes ?? []).length === 0) spec.volumeLifecycleModes = ["Persistent"];
     },
-    check: ({ spec }) => [
-      ...optionalOneOf(spec.fsGroupPolicy, "spec.fsGroupPolicy", ["File", "None", "ReadWriteOnceWithFSType"]),
-      ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
-        optionalOneOf(mode, "spec.volumeLifecycleModes", ["Persistent", "Ephemeral"])
-      ),
-    ],
+    check: validateDriver,
     checkUpdate: ({ spec }, old) => [
       // The path is misspelt upstream.
       ...immutable(spec.attachRequired, old.spec.attachRequired, "spec.attachedRequired"),
@@ -66,7 +70,8 @@ export const csiDriver = defineKind<CSIDriver>(csiDrivers, {
   },
 });
 
-export const csiNode = defineKind(csiNodes, {
+export const csiNode = defineKind<CSINode>(csiNodes, {
+  rules: { check: validateCsiNode, checkUpdate: validateCsiNodeUpdate },
   returnsDeleted: true,
   updatesUnconditionally: false,
   example: { spec: { drivers: [{ name: "d.example.com", nodeID: "n" }] } },
@@ -80,22 +85,24 @@ export const csiStorageCapacity = defineKind<CSIStorageCapacity>(csiStorageCapac
   updatesUnconditionally: false,
   example: { storageClassName: "standard" },
   warnings: ({ nodeTopology }) => nodeLabelSelectorWarnings(nodeTopology, "nodeTopology"),
-  rules: { fixed: ["storageClassName", "nodeTopology"] },
-  printer: {
-    columns: columns("Name", "StorageClassName", "Capacity"),
-    cells: (it) => [nameOf(it), text(it["storageClassName"]), orElse(it["capacity"], "<unset>")],
-  },
+  rules: { fixed: ["storageClassName", "nodeTopology"], check: validateCapacity },
 });
 
-export const volumeAttachment = defineKind(volumeAttachments, {
+export const volumeAttachment = defineKind<VolumeAttachment>(volumeAttachments, {
   returnsDeleted: true,
   updatesUnconditionally: false,
   example: {
     spec: { attacher: "d.example.com", nodeName: "n", source: { persistentVolumeName: "v" } },
   },
-  rules: { fixed: ["spec"] },
+  rules: {
+    fixed: ["spec"],
+    setDefaults: ({ spec }) => spec.source.inlineVolumeSpec && defaultSources(spec.source.inlineVolumeSpec),
+    check: validateAttachment,
+    checkStatus: validateAttachmentStatus,
+  },
   printer: {
-    columns: columns("Name", "Attacher", "PV", "Node", "Attached?", "Age"),
+    columns: columns("Name", "Attacher", "PV", "Node", "Attached?", "Age")
+      .map((column) => column.name === "Attacher" ? { ...column, format: "name" } : column),
     cells: (it, now) => [
       nameOf(it),
       text(dig(it, "spec", "attacher")),

@@ -1,11 +1,11 @@
 /** DaemonSets. @see kubernetes pkg/apis/apps/v1/defaults.go, validation and pkg/registry/apps/daemonset/strategy.go */
-import { type FieldError, invalid, notSupported } from "../field_errors.ts";
+import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
 import type { DaemonSet } from "../gen/types.ts";
 import { dig, equalJson, record, whole } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import type { KubeObject } from "../meta.ts";
 import { daemonSets } from "../resources.ts";
-import { nonNegative, nonNegativeOrPercent, unset } from "../rules/common.ts";
+import { countOrPercentage, nonNegative, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
@@ -14,6 +14,7 @@ import {
   isUsable,
   isZero,
   type Selected,
+  validateCollisions,
   validateMatch,
   validateTemplate,
 } from "../rules/workloads.ts";
@@ -30,6 +31,7 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
     ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
   ],
   rules: {
+    anyGenerateName: true,
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = specOf(object);
@@ -38,10 +40,14 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
       if (strategy.type === "RollingUpdate") {
         strategy.rollingUpdate ??= {};
         strategy.rollingUpdate.maxUnavailable ??= 1;
+      }
+      if (strategy.rollingUpdate !== undefined) {
+        strategy.rollingUpdate.maxUnavailable ??= 0;
         strategy.rollingUpdate.maxSurge ??= 0;
       }
       spec.revisionHistoryLimit ??= 10;
       defaultPodTemplate(spec.template);
+      setTemplateGeneration(object, templateGeneration(object));
     },
     check(object) {
       const spec = object.spec;
@@ -63,6 +69,10 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
       const same = equalJson(next.spec?.template, old.spec?.template);
       setTemplateGeneration(next, templateGeneration(old) + (same ? 0 : 1));
     },
+    checkStatus: ({ status }, old) => [
+      ...statusCounts.flatMap((name) => nonNegative(status?.[name], `status.${name}`)),
+      ...validateCollisions(status?.collisionCount, old.status?.collisionCount),
+    ],
     checkUpdate: (next, old) => immutable(next.spec?.selector, old.spec?.selector, "spec.selector"),
   },
   printer: {
@@ -94,6 +104,17 @@ export const daemonSet = defineKind<DaemonSet>(daemonSets, {
   },
 });
 
+const statusCounts = [
+  "currentNumberScheduled",
+  "numberMisscheduled",
+  "desiredNumberScheduled",
+  "numberReady",
+  "observedGeneration",
+  "updatedNumberScheduled",
+  "numberAvailable",
+  "numberUnavailable",
+] as const;
+
 /** Counts the templates of a DaemonSet: a field of old API versions that lives on as an annotation. */
 const generationAnnotation = "deprecated.daemonset.template.generation";
 
@@ -102,15 +123,15 @@ function validateDaemonStrategy(set: DaemonSet): FieldError[] {
   const strategy = set.spec?.updateStrategy ?? {};
   if (strategy.type === "OnDelete") return [];
   if (strategy.type !== "RollingUpdate") {
-    return [notSupported(`${path}.type`, strategy.type ?? "", ["OnDelete", "RollingUpdate"])];
+    return [notSupported(path, strategy, ["RollingUpdate", "OnDelete"])];
   }
   const { maxUnavailable = 0, maxSurge = 0 } = strategy.rollingUpdate ?? {};
   const errors = [
-    ...nonNegativeOrPercent(maxUnavailable, `${path}.rollingUpdate.maxUnavailable`),
-    ...nonNegativeOrPercent(maxSurge, `${path}.rollingUpdate.maxSurge`),
+    ...countOrPercentage(maxUnavailable, `${path}.rollingUpdate.maxUnavailable`),
+    ...countOrPercentage(maxSurge, `${path}.rollingUpdate.maxSurge`),
   ];
   if (isZero(maxUnavailable) && isZero(maxSurge)) {
-    errors.push(invalid(`${path}.rollingUpdate.maxUnavailable`, maxUnavailable, "cannot be 0 when maxSurge is 0"));
+    errors.push(required(`${path}.rollingUpdate.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
   }
   if (!isZero(maxUnavailable) && !isZero(maxSurge)) {
     errors.push(

@@ -2,11 +2,11 @@ import { type FieldError, forbidden, invalid, notSupported } from "../field_erro
 import type { Deployment, DeploymentSpec, DeploymentStrategy } from "../gen/types.ts";
 import { dig, equalJson, record, whole } from "../json_value.ts";
 import { deployments } from "../resources.ts";
-import { nonNegative, nonNegativeOrPercent, unset } from "../rules/common.ts";
+import { countOrPercentage, nonNegative, nonNegativeOrPercent, unset } from "../rules/common.ts";
 import { countGeneration, fieldsOf, firstGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
+import { immutable, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
-import { isZero, validateCounts, validateSelected } from "../rules/workloads.ts";
+import { isZero, validateCollisions, validateCounts, validateSelected } from "../rules/workloads.ts";
 import { age, nameOf, selectorText, templateContainers } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
@@ -57,6 +57,7 @@ export const deployment = defineKind<Deployment>(deployments, {
     ],
     validateUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
+      ...validateMeta(withoutGenerateName(next.metadata), metaRule),
       ...validateDeploymentSpec(next.spec, "spec"),
       ...immutable(next.spec?.selector, old.spec?.selector, "spec.selector"),
     ],
@@ -67,7 +68,7 @@ export const deployment = defineKind<Deployment>(deployments, {
     ],
   },
   printer: {
-    columns: columns("Name", "Ready", "Up-to-date#", "Available#", "Age", "Containers*", "Images*", "Selector*"),
+    columns: columns("Name", "Ready", "Up-to-date", "Available", "Age", "Containers*", "Images*", "Selector*"),
     cells: (it, now) => {
       const status = record(it["status"]);
       const { names, images } = templateContainers(it);
@@ -121,28 +122,15 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
       const { maxUnavailable = 0, maxSurge = 0 } = strategy.rollingUpdate ?? {};
       const at = `${path}.rollingUpdate`;
       const errors = [
-        ...nonNegativeOrPercent(maxUnavailable, `${at}.maxUnavailable`),
+        ...countOrPercentage(maxUnavailable, `${at}.maxUnavailable`),
         ...nonNegativeOrPercent(maxSurge, `${at}.maxSurge`),
       ];
       if (isZero(maxUnavailable) && isZero(maxSurge)) {
         errors.push(invalid(`${at}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0"));
       }
-      if (typeof maxUnavailable === "string" && Number.parseInt(maxUnavailable) > 100) {
-        errors.push(invalid(`${at}.maxUnavailable`, maxUnavailable, "must not be greater than 100%"));
-      }
       return errors;
     }
     default:
-      return [notSupported(`${path}.type`, strategy.type ?? "", ["Recreate", "RollingUpdate"])];
+      return [notSupported(path, strategy, ["Recreate", "RollingUpdate"])];
   }
-}
-
-function validateCollisions(next: number | undefined, old: number | undefined): FieldError[] {
-  const errors = nonNegative(next, "status.collisionCount");
-  if (old !== undefined && next === undefined) {
-    errors.push(invalid("status.collisionCount", next, "cannot be set to nil"));
-  } else if (old !== undefined && next !== undefined && next < old) {
-    errors.push(invalid("status.collisionCount", next, "cannot be decremented"));
-  }
-  return errors;
 }

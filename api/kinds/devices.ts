@@ -1,9 +1,13 @@
 /** Devices: what nodes have, and who asks for them. */
-import type { ResourceSlice } from "../gen/types.ts";
+import type { DeviceClass, ResourceClaimTemplate, ResourceSlice, ResourceV1ResourceClaim } from "../gen/types.ts";
 import { dig, items, record, text } from "../json_value.ts";
 import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from "../resources.ts";
+import { defaultClaim, validateClaim, validateDeviceClaimStatus } from "../rules/device_claims.ts";
+import { validateResourceSlice, validateSliceUpdate } from "../rules/device_slices.ts";
+import { validateDeviceClass } from "../rules/devices.ts";
+import { validateTemplateMeta } from "../rules/meta.ts";
 import type { RuleContext } from "../rules/types.ts";
-import { age, isGoing, nameOf, orElse } from "../table/cells.ts";
+import { age, isGoing, nameOf } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { formatTime } from "../time.ts";
 import { defineKind } from "./kind.ts";
@@ -13,17 +17,22 @@ const namedPrinter: Printer = {
   cells: (it, now) => [nameOf(it), age(it, now)],
 };
 
-export const deviceClass = defineKind(deviceClasses, {
+export const deviceClass = defineKind<DeviceClass>(deviceClasses, {
   returnsDeleted: true,
   example: { spec: {} },
-  rules: { generationOf: ["spec"] },
+  rules: { generationOf: ["spec"], check: validateDeviceClass },
   printer: namedPrinter,
 });
 
-export const resourceClaim = defineKind(resourceClaims, {
+export const resourceClaim = defineKind<ResourceV1ResourceClaim>(resourceClaims, {
   returnsDeleted: true,
   example: { spec: { devices: { requests: [{ name: "r", exactly: { deviceClassName: "c" } }] } } },
-  rules: { fixed: ["spec"] },
+  rules: {
+    fixed: ["spec"],
+    setDefaults: ({ spec, status }) => defaultClaim(spec, status),
+    check: ({ spec }) => validateClaim(spec, "spec"),
+    checkStatus: validateDeviceClaimStatus,
+  },
   printer: {
     columns: columns("Name", "State", "Age"),
     cells: (it, now) => {
@@ -38,10 +47,16 @@ export const resourceClaim = defineKind(resourceClaims, {
   },
 });
 
-export const resourceClaimTemplate = defineKind(resourceClaimTemplates, {
+export const resourceClaimTemplate = defineKind<ResourceClaimTemplate>(resourceClaimTemplates, {
   returnsDeleted: true,
   example: { spec: resourceClaim.example },
-  rules: { fixed: ["spec"] },
+  rules: {
+    fixed: ["spec"],
+    setDefaults: ({ spec }) => defaultClaim(spec.spec),
+    check: (
+      { spec },
+    ) => [...validateTemplateMeta(spec.metadata, "spec.metadata"), ...validateClaim(spec.spec, "spec.spec")],
+  },
   printer: namedPrinter,
 });
 
@@ -52,6 +67,9 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
   },
   rules: {
     generationOf: ["spec"],
+    anyGenerateName: true,
+    check: validateResourceSlice,
+    checkUpdate: validateSliceUpdate,
     prepareForCreate: dateTaints,
     prepareForUpdate: (next, _, context) => dateTaints(next, context),
   },
@@ -59,7 +77,7 @@ export const resourceSlice = defineKind<ResourceSlice>(resourceSlices, {
     columns: columns("Name", "Node", "Driver", "Pool", "Age"),
     cells: (it, now) => {
       const spec = record(it["spec"]);
-      const node = orElse(spec["nodeName"], "<unset>");
+      const node = text(spec["nodeName"]);
       return [nameOf(it), node, text(spec["driver"]), text(dig(spec, "pool", "name")), age(it, now)];
     },
   },

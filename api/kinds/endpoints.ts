@@ -1,24 +1,25 @@
 /** Where a Service leads: Endpoints, and the EndpointSlices that took their place. */
-import { duplicate, type FieldError, invalid, required, tooMany } from "../field_errors.ts";
-import type { DiscoveryV1EndpointPort, Endpoint, Endpoints, EndpointSlice } from "../gen/types.ts";
-import { items, type Json, record, text, texts, whole } from "../json_value.ts";
-import { isIpv4, isIpv6, portNumber } from "../names.ts";
+import type { Endpoints, EndpointSlice } from "../gen/types.ts";
+import { equalJson, items, type Json, record, text, texts, whole } from "../json_value.ts";
 import { endpoints, endpointSlices } from "../resources.ts";
-import { each, labelAt, nonSpecialIp, oneOf, qualifiedAt, subdomainAt, unset } from "../rules/common.ts";
-import { countGeneration, firstGeneration, metadataRules } from "../rules/generic.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
-import type { RuleContext } from "../rules/types.ts";
+import { validateEndpoints, validateSlice } from "../rules/endpoints.ts";
+import { spellingWarnings } from "../rules/ip_fields.ts";
 import { age, firstFew, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
-
-const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
 export const endpointsKind = defineKind<Endpoints>(endpoints, {
   createsOnUpdate: true,
   example: { subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 80 }] }] },
   deprecated: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
+  warnings: ({ subsets = [] }) =>
+    subsets.flatMap((subset, i) =>
+      (["addresses", "notReadyAddresses"] as const).flatMap((list) =>
+        subset[list]?.flatMap(({ ip }, j) => spellingWarnings(ip, `subsets[${i}].${list}[${j}].ip`)) ?? []
+      )
+    ),
   rules: {
+    check: (object, _old, context) => validateEndpoints(object, context),
     setDefaults(object) {
       for (const subset of object.subsets ?? []) {
         for (const port of subset.ports ?? []) port.protocol ??= "TCP";
@@ -34,26 +35,34 @@ export const endpointsKind = defineKind<Endpoints>(endpoints, {
 
 export const endpointSlice = defineKind<EndpointSlice>(endpointSlices, {
   example: { addressType: "IPv4", endpoints: [{ addresses: ["10.0.0.1"] }], ports: [{ port: 80 }] },
+  warnings: ({ addressType, endpoints = [] }, old) =>
+    addressType === "FQDN"
+      ? old === null ? ["spec.addressType: FQDN endpoints are deprecated"] : []
+      : endpoints.flatMap(({ addresses }, i) =>
+        addresses.flatMap((ip, j) => spellingWarnings(ip, `endpoints[${i}].addresses[${j}]`))
+      ),
   rules: {
-    ...metadataRules(metaRule),
-    hasGeneration: true,
+    generationOf: ["addressType", "endpoints", "ports"],
+    fixed: ["addressType"],
     setDefaults(object) {
       for (const port of object.ports ?? []) {
         port.name ??= "";
         port.protocol ??= "TCP";
       }
     },
-    prepareForCreate: firstGeneration,
-    prepareForUpdate: (next, old) => countGeneration(next, old, "addressType", "endpoints", "ports"),
-    validate: (object, context) => [
-      ...validateMeta(object.metadata, metaRule),
-      ...validateSlice(object, context),
-    ],
-    validateUpdate: (next, old, context) => [
-      ...validateMetaUpdate(next.metadata, old.metadata),
-      ...validateSlice(next, context),
-      ...immutable(next.addressType, old.addressType, "addressType"),
-    ],
+    prepareForCreate: (object) => dropTopology(object),
+    prepareForUpdate(next, old) {
+      dropTopology(next, old);
+      // The slice's Service and its manager are labels, so those count too.
+      const same = [
+        (it: EndpointSlice) => it.metadata?.labels,
+        (it: EndpointSlice) => [it.addressType, it.endpoints, it.ports],
+      ]
+        .every((part) => equalJson(part(next), part(old)));
+      next.metadata = { ...next.metadata, generation: (old.metadata?.generation ?? 0) + (same ? 0 : 1) };
+    },
+    check: (object, old, context) =>
+      validateSlice(equalJson(object.endpoints, old?.endpoints) ? { ...object, endpoints: [] } : object, context),
   },
   printer: {
     columns: columns("Name", "AddressType", "Ports", "Endpoints", "Age"),
@@ -78,52 +87,8 @@ function endpointList(subsets: readonly Json[]): string {
   return all.length === 0 ? "" : firstFew(all, 3);
 }
 
-const endpointsMax = 1000;
-const addressesMax = 100;
-const portsMax = 20_000;
-
-function validateSlice(slice: EndpointSlice, context: RuleContext): FieldError[] {
-  const errors = oneOf(slice.addressType, "addressType", ["FQDN", "IPv4", "IPv6"]);
-  const endpoints = slice.endpoints ?? [];
-  if (endpoints.length > endpointsMax) return [...errors, tooMany("endpoints", endpoints.length, endpointsMax)];
-  for (const [i, endpoint] of endpoints.entries()) {
-    errors.push(...validateEndpoint(endpoint, slice.addressType, context, `endpoints[${i}]`));
-  }
-  return [...errors, ...validatePorts(slice.ports ?? [])];
-}
-
-function validateEndpoint(endpoint: Endpoint, type: string, context: RuleContext, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const addresses = endpoint.addresses ?? [];
-  if (addresses.length === 0) errors.push(required(`${path}.addresses`, "must contain at least 1 address"));
-  if (addresses.length > addressesMax) {
-    errors.push(tooMany(`${path}.addresses`, addresses.length, addressesMax));
-  }
-  for (const [i, address] of addresses.entries()) {
-    const at = `${path}.addresses[${i}]`;
-    if (type === "FQDN") errors.push(...subdomainAt(address.replace(/\.$/, ""), at));
-    else if (type === "IPv4" && !isIpv4(address)) errors.push(invalid(at, address, "must be a valid IPv4 address"));
-    else if (type === "IPv6" && !isIpv6(address)) errors.push(invalid(at, address, "must be a valid IPv6 address"));
-    else errors.push(...nonSpecialIp(address, at, context.allowLoopbackEndpoints));
-  }
-  if (endpoint.nodeName !== undefined) errors.push(...subdomainAt(endpoint.nodeName, `${path}.nodeName`));
-  if (endpoint.hostname !== undefined) errors.push(...labelAt(endpoint.hostname, `${path}.hostname`));
-  return errors;
-}
-
-function validatePorts(ports: readonly DiscoveryV1EndpointPort[]): FieldError[] {
-  if (ports.length > portsMax) return [tooMany("ports", ports.length, portsMax)];
-  const errors: FieldError[] = [];
-  const names = new Set<string>();
-  for (const [i, port] of ports.entries()) {
-    const at = `ports[${i}]`;
-    const name = port.name ?? "";
-    if (name !== "") errors.push(...labelAt(name, `${at}.name`));
-    if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
-    names.add(name);
-    errors.push(...oneOf(port.protocol, `${at}.protocol`, ["SCTP", "TCP", "UDP"]));
-    if (port.port !== undefined) errors.push(...each(portNumber(port.port), `${at}.port`, port.port));
-    if (!unset(port.appProtocol)) errors.push(...qualifiedAt(port.appProtocol, `${at}.appProtocol`));
-  }
-  return errors;
+/** A field of a removed API version: writes cannot set it, and keep it only while the endpoints stay as they are. */
+function dropTopology({ endpoints }: EndpointSlice, old?: EndpointSlice): void {
+  if (!endpoints?.some(({ deprecatedTopology }) => deprecatedTopology) || equalJson(endpoints, old?.endpoints)) return;
+  for (const endpoint of endpoints) delete endpoint.deprecatedTopology;
 }

@@ -1,33 +1,20 @@
 /** Events, which two groups show in fields of different names. */
 import { asCoreEvent, asNewEvent } from "../events.ts";
-import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { CoreV1Event, EventsV1Event } from "../gen/types.ts";
-import { byteLength } from "../go_text.ts";
-import { dig, equalJson, type Json, record, text, whole } from "../json_value.ts";
+import { dig, type Json, record, text, whole } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
-import { dns1123Subdomain } from "../names.ts";
 import { events, newEvents } from "../resources.ts";
-import { each, qualifiedAt, unset } from "../rules/common.ts";
-import { distinct, metadataRules } from "../rules/generic.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
+import { validateEvent, validateNewEvent } from "../rules/event.ts";
+import { pathSegmentName } from "../rules/schema_rules.ts";
 import { nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { since } from "../table/duration.ts";
 import { defineKind } from "./kind.ts";
 
-const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
-
 export const event = defineKind<CoreV1Event>(events, {
   example: { involvedObject: { namespace: "default" } },
-  rules: {
-    ...metadataRules(metaRule),
-    validate: (object) => validateEvent(object),
-    validateUpdate: (next, old) =>
-      [
-        ...validateMetaUpdate(next.metadata, old.metadata),
-        ...validateEvent(next),
-      ].filter(distinct),
-  },
+  // Old clients name an Event after its object, whatever that is called.
+  rules: { name: pathSegmentName, anyFinalizer: true, check: (event) => validateEvent(event, "reportingComponent") },
   printer: {
     columns: columns(
       "Last Seen",
@@ -38,7 +25,7 @@ export const event = defineKind<CoreV1Event>(events, {
       "Source*",
       "Message",
       "First Seen*",
-      "Count#*",
+      "Count*",
       "Name*",
     ),
     cells: (it, now) => {
@@ -76,25 +63,8 @@ export const newEvent = defineKind<EventsV1Event>(newEvents, {
     regarding: { namespace: "default" },
   },
   rules: {
-    ...metadataRules(metaRule),
-    validate: (event) => {
-      const errors = validateEvent(asCoreEvent(event));
-      if (unset(event.eventTime)) errors.push(required("eventTime"));
-      if (event.type !== "Normal" && event.type !== "Warning") {
-        errors.push(invalid("type", "", `has invalid value: ${event.type ?? ""}`));
-      }
-      for (const field of deprecated) {
-        const value = event[field];
-        if (value !== undefined && value !== null && !equalJson(value, {}) && value !== 0) {
-          errors.push(invalid(field, "", "needs to be unset"));
-        }
-      }
-      return errors;
-    },
-    validateUpdate: (next, old) => [
-      ...validateMetaUpdate(next.metadata, old.metadata),
-      ...fixedOfEvents.flatMap((field) => immutable(next[field], old[field], field)),
-    ],
+    anyGenerateName: true,
+    check: (event, old) => validateNewEvent(asCoreEvent(event), old && asCoreEvent(old)),
   },
   fields: newEventFields,
   createsOnUpdate: true,
@@ -104,57 +74,6 @@ export const newEvent = defineKind<EventsV1Event>(newEvents, {
     write: (served) => asCoreEvent(served as EventsV1Event),
   },
 });
-
-/** Fields of the older face, which new Events leave alone. */
-const deprecated = [
-  "deprecatedSource",
-  "deprecatedFirstTimestamp",
-  "deprecatedLastTimestamp",
-  "deprecatedCount",
-] as const;
-
-/** Only the series goes on. */
-const fixedOfEvents = [
-  "regarding",
-  "reason",
-  "note",
-  "type",
-  "eventTime",
-  "action",
-  "related",
-  "reportingController",
-  "reportingInstance",
-] as const;
-
-const shortTextMax = 128;
-const messageMax = 1024;
-
-function validateEvent(event: CoreV1Event): FieldError[] {
-  const errors = validateMeta(event.metadata, metaRule);
-  const namespace = event.metadata?.namespace ?? "";
-  const about = event.involvedObject?.namespace ?? "";
-  const path = "involvedObject.namespace";
-  const mismatch = invalid(path, about, "does not match event.namespace");
-  if (unset(event.eventTime)) {
-    // Objects without a namespace have their Events in "default", an old convention.
-    if (about === "" ? namespace !== "" && namespace !== "default" : namespace !== about) errors.push(mismatch);
-  } else {
-    if (about === "" ? namespace !== "kube-system" && namespace !== "default" : namespace !== about) {
-      errors.push(mismatch);
-    }
-    if (unset(event.reportingComponent)) errors.push(required("reportingComponent"));
-    errors.push(...qualifiedAt(event.reportingComponent ?? "", "reportingComponent"));
-    for (const field of ["reportingInstance", "action", "reason"] as const) {
-      const value = event[field] ?? "";
-      if (value === "") errors.push(required(field));
-      if (byteLength(value) > shortTextMax) errors.push(invalid(field, "", "can have at most 128 characters"));
-    }
-    if (byteLength(event.message ?? "") > messageMax) {
-      errors.push(invalid("message", "", "can have at most 1024 characters"));
-    }
-  }
-  return [...errors, ...each(dns1123Subdomain(namespace), "namespace", namespace)];
-}
 
 function eventFields(event: KubeObject): Record<string, string> {
   const involved = record(dig(event, "involvedObject"));

@@ -2,7 +2,7 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dig, items, record, text, whole } from "../json_value.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../resources.ts";
-import { validateFlowSchema, validatePriorityLevel } from "../rules/flow_control.ts";
+import { validateFlowSchema, validateFlowStatus, validatePriorityLevel } from "../rules/flow_control.ts";
 import { specOf } from "../rules/generic.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
@@ -12,12 +12,12 @@ export const flowSchema = defineKind<FlowSchema>(flowSchemas, {
   example: { spec: { priorityLevelConfiguration: { name: "p" } } },
   rules: {
     generationOf: ["spec"],
-    checksMissing: true,
     check: validateFlowSchema,
+    checkStatus: validateFlowStatus,
     setDefaults: (object) => void (specOf(object).matchingPrecedence ||= 1000),
   },
   printer: {
-    columns: columns("Name", "PriorityLevel", "MatchingPrecedence#", "DistinguisherMethod", "Age", "MissingPL"),
+    columns: columns("Name", "PriorityLevel", "MatchingPrecedence", "DistinguisherMethod", "Age", "MissingPL"),
     cells: (it, now) => {
       const dangling = items(dig(it, "status", "conditions")).find((each) => dig(each, "type") === "Dangling");
       return [
@@ -36,8 +36,8 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
   example: { spec: { type: "Limited", limited: { limitResponse: { type: "Reject" } } } },
   rules: {
     generationOf: ["spec"],
-    checksMissing: true,
     check: validatePriorityLevel,
+    checkStatus: validateFlowStatus,
     setDefaults(object) {
       const spec = specOf(object);
       const { limited, exempt } = spec;
@@ -49,8 +49,8 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
       limited.nominalConcurrencyShares ??= 30;
       limited.lendablePercent ??= 0;
       const response = limited.limitResponse;
-      if (response?.type !== "Queue") return;
-      const queuing = response.queuing ??= {};
+      const queuing = response?.queuing;
+      if (queuing === undefined) return;
       queuing.queues ||= 64;
       queuing.handSize ||= 8;
       queuing.queueLengthLimit ||= 50;
@@ -63,7 +63,7 @@ export const priorityLevelConfiguration = defineKind<PriorityLevelConfiguration>
       const queuing = dig(spec, "limited", "limitResponse", "queuing");
       const shares = dig(spec, "limited", "nominalConcurrencyShares") ??
         dig(spec, "exempt", "nominalConcurrencyShares");
-      const shown = (value: unknown) => value === undefined ? "<none>" : String(value);
+      const shown = (value: unknown) => typeof value === "number" ? value : "<none>";
       return [
         nameOf(it),
         text(spec["type"]),

@@ -4,6 +4,7 @@ import { decodeTyped } from "../codec/typed.ts";
 import type { KubeObject } from "../meta.ts";
 import { type FieldType, schemaOf } from "../schema.ts";
 import { invalid } from "../status.ts";
+import { normalizeZeros } from "../zero_values.ts";
 import { kinds } from "./mod.ts";
 
 const strings = ["", "a", "A b", "http", "None", "Always", "ClusterIP", "RollingUpdate", "1.2.3.4", "25%", "x/y", "-"];
@@ -64,13 +65,16 @@ Deno.test("rules never throw for anything that decodes: 80 random objects of eac
   let objects = 0;
   for (const { info, rules } of kinds) {
     for (let round = 0; round < 80; round++) {
-      const decode = () => decodeTyped(drawStruct(random, info.type, 0), info.type).object as KubeObject;
+      const decode = (): KubeObject => {
+        const object = decodeTyped(drawStruct(random, info.type, 0), info.type).object as KubeObject;
+        normalizeZeros(object, info.type);
+        rules.setDefaults(object);
+        return object;
+      };
       const old = decode();
-      rules.setDefaults(old);
       rules.prepareForCreate(old, context);
       const errors = rules.validate(old, context);
       const next = decode();
-      rules.setDefaults(next);
       rules.prepareForUpdate(next, old, context);
       errors.push(...rules.validateUpdate(next, old, context));
       const status = decode();

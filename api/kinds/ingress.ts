@@ -24,7 +24,6 @@ export const ingress = defineKind<Ingress>(ingresses, {
       : [],
   rules: {
     generationOf: ["spec"],
-    checksMissing: true,
     prepareForCreate: (object) => void (object.status = { loadBalancer: {} }),
     check: validateIngress,
     checkStatus: ({ status }) => eachItem(status?.loadBalancer?.ingress, "status.loadBalancer.ingress", ingressPointAt),
@@ -53,9 +52,8 @@ export const ingressClass = defineKind<IngressClass>(ingressClasses, {
   example: { spec: { controller: "example.com/ingress" } },
   rules: {
     generationOf: ["spec"],
-    checksMissing: true,
     check: validateIngressClass,
-    checkUpdate: (next, old) => immutable(next.spec?.controller, old.spec?.controller, "spec.controller"),
+    checkUpdate: (next, old) => immutable(next.spec?.controller ?? "", old.spec?.controller, "spec.controller"),
     setDefaults(object) {
       const { parameters } = specOf(object);
       if (parameters !== undefined) parameters.scope ??= "Cluster";

@@ -1,15 +1,13 @@
 /** Jobs and CronJobs. @see kubernetes pkg/apis/batch/v1/defaults.go, validation, pkg/registry/batch/job/strategy.go */
 import { isTimeZone, parseSchedule } from "../cron.ts";
-import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
-import type { CronJob, Job, JobSpec, PodTemplateSpec } from "../gen/types.ts";
-import { clone, dig, items, type Json, record, text, whole } from "../json_value.ts";
-import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
+import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
+import type { CronJob, Job, JobSpec } from "../gen/types.ts";
+import { dig, items, type Json, record, text, whole } from "../json_value.ts";
 import { cronJobs, jobs } from "../resources.ts";
-import { nonNegative, oneOf, unset } from "../rules/common.ts";
+import { nonNegative, oneOf, requiredAt, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
-import { immutable } from "../rules/meta.ts";
-import { defaultPodTemplate } from "../rules/pod_defaults.ts";
-import { validatePodTemplate } from "../rules/pod_spec.ts";
+import { defaultJobTemplate, jobRules } from "../rules/job.ts";
+import { manyAtOnce, manyCompletions, validateJobSpec } from "../rules/job_spec.ts";
 import { age, nameOf, orElse, templateCells, templateColumns } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { humanDuration, since } from "../table/duration.ts";
@@ -28,83 +26,7 @@ export const job = defineKind<Job>(jobs, {
     ...(old === null ? hostnameWarnings(next) : []),
     ...(isNewGeneration(next, old) ? jobWarnings(next.spec, "spec") : []),
   ],
-  rules: {
-    generationOf: ["spec"],
-    setDefaults(job) {
-      const spec = specOf(job);
-      if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
-      spec.parallelism ??= 1;
-      spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : maxInt32;
-      if (unset(spec.completionMode)) spec.completionMode = "NonIndexed";
-      spec.suspend ??= false;
-      if (unset(spec.podReplacementPolicy)) {
-        spec.podReplacementPolicy = spec.podFailurePolicy === undefined ? "TerminatingOrFailed" : "Failed";
-      }
-      for (const rule of spec.podFailurePolicy?.rules ?? []) {
-        for (const pattern of rule.onPodConditions ?? []) if (unset(pattern.status)) pattern.status = "True";
-      }
-      const labels = spec.template?.metadata?.labels;
-      if (labels !== undefined && Object.keys(job.metadata?.labels ?? {}).length === 0) {
-        job.metadata = { ...job.metadata, labels: { ...labels } };
-      }
-      defaultPodTemplate(spec.template);
-    },
-    check(object) {
-      const spec = specOf(object);
-      const errors = validateJobSpec(spec, "spec");
-      if (spec.selector === undefined) errors.push(required("spec.selector"));
-      else errors.push(...validateLabelSelector(spec.selector, "spec.selector"));
-      const sound = spec.selector !== undefined && validateLabelSelector(spec.selector, "").length === 0;
-      if (sound && !matchesLabelSelector(spec.selector, spec.template?.metadata?.labels)) {
-        const labels = spec.template?.metadata?.labels ?? {};
-        errors.push(invalid("spec.template.metadata.labels", labels, "`selector` does not match template `labels`"));
-      }
-      return errors;
-    },
-    checkUpdate(next, old) {
-      const now = specOf(next);
-      const before = specOf({ ...old });
-      const errors = [
-        "selector",
-        "completionMode",
-        "podFailurePolicy",
-        "backoffLimitPerIndex",
-        "managedBy",
-        "successPolicy",
-      ]
-        .flatMap((name) =>
-          immutable((now as Record<string, unknown>)[name], (before as Record<string, unknown>)[name], `spec.${name}`)
-        );
-      errors.push(...immutable(fixedTemplate(now, old), fixedTemplate(before, old), "spec.template"));
-      // Indexed jobs grow and shrink by both numbers together.
-      const elastic = now.completionMode === "Indexed" && now.completions === now.parallelism;
-      if (!elastic) errors.push(...immutable(now.completions, before.completions, "spec.completions"));
-      return errors;
-    },
-    /** Pods are found by the Job's own uid, unless the author asks for a selector of his own. */
-    prepareForCreate(object) {
-      const { template, manualSelector, ...spec } = specOf(object);
-      if (manualSelector === true || template === undefined) return;
-      const uid = object.metadata?.uid ?? "";
-      const name = object.metadata?.name ?? "";
-      const own = {
-        "controller-uid": uid,
-        "batch.kubernetes.io/controller-uid": uid,
-        "job-name": name,
-        "batch.kubernetes.io/job-name": name,
-      };
-      const labels = { ...template.metadata?.labels, ...own };
-      object.spec = {
-        ...spec,
-        ...(manualSelector === undefined ? {} : { manualSelector }),
-        selector: {
-          ...spec.selector,
-          matchLabels: { ...spec.selector?.matchLabels, "batch.kubernetes.io/controller-uid": uid },
-        },
-        template: { ...template, metadata: { ...template.metadata, labels } },
-      };
-    },
-  },
+  rules: jobRules,
   printer: {
     columns: columns("Name", "Status", "Completions", "Duration", "Age", ...templateColumns),
     cells: (
@@ -128,6 +50,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       : []),
   ],
   rules: {
+    anyGenerateName: true,
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = specOf(object);
@@ -135,25 +58,29 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       spec.suspend ??= false;
       spec.successfulJobsHistoryLimit ??= 3;
       spec.failedJobsHistoryLimit ??= 1;
-      defaultPodTemplate(spec.jobTemplate?.spec?.template);
+      defaultJobTemplate(spec.jobTemplate?.spec ?? {});
     },
-    check(cron) {
+    check(cron, old) {
       const spec = specOf(cron);
       const errors: FieldError[] = [];
       const name = cron.metadata?.name ?? "";
-      if (name.length > cronNameMax) {
+      if (old === undefined && name.length > cronNameMax) {
         errors.push(invalid("metadata.name", name, `must be no more than ${cronNameMax} characters`));
       }
-      if (!unset(spec.schedule)) errors.push(...validateSchedule(spec.schedule));
+      errors.push(...requiredAt(spec.schedule, "spec.schedule", validateSchedule));
       errors.push(...validateTimeZone(spec.timeZone));
       errors.push(...nonNegative(spec.startingDeadlineSeconds, "spec.startingDeadlineSeconds"));
       errors.push(...oneOf(spec.concurrencyPolicy, "spec.concurrencyPolicy", ["Allow", "Forbid", "Replace"]));
       errors.push(...nonNegative(spec.successfulJobsHistoryLimit, "spec.successfulJobsHistoryLimit"));
       errors.push(...nonNegative(spec.failedJobsHistoryLimit, "spec.failedJobsHistoryLimit"));
       const job = spec.jobTemplate?.spec;
-      errors.push(...validateJobSpec(job ?? {}, "spec.jobTemplate.spec"));
-      if (job?.manualSelector === true) {
-        errors.push(forbidden("spec.jobTemplate.spec.manualSelector", "must not be set to true"));
+      if (job === undefined) return [...errors, required("spec.jobTemplate.spec")];
+      errors.push(...validateJobSpec(job, "spec.jobTemplate.spec"));
+      if (job.selector !== undefined) {
+        errors.push(invalid("spec.jobTemplate.spec.selector", job.selector, "`selector` will be auto-generated"));
+      }
+      if (job.manualSelector === true) {
+        errors.push(notSupported("spec.jobTemplate.spec.manualSelector", true, ["nil", "false"]));
       }
       return errors;
     },
@@ -163,7 +90,7 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
       "Name",
       "Schedule",
       "Timezone",
-      "Suspend",
+      "Suspend?",
       "Active#",
       "Last Schedule",
       "Age",
@@ -187,57 +114,8 @@ export const cronJob = defineKind<CronJob>(cronJobs, {
   },
 });
 
-const maxInt32 = 2_147_483_647;
-
 /** A CronJob appends eleven characters to its name. */
 const cronNameMax = 52;
-
-/** A suspended Job without pods may be told where to run, and with what. */
-function fixedTemplate(spec: Partial<JobSpec>, old: Job): PodTemplateSpec | undefined {
-  const template = spec.template;
-  const { startTime, active = 0, conditions = [] } = old.status ?? {};
-  const rests = startTime === undefined ||
-    (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
-  if (template === undefined || old.spec?.suspend !== true || !rests) return template;
-  const copy = clone(template);
-  delete copy.metadata?.labels;
-  delete copy.metadata?.annotations;
-  delete copy.spec?.affinity;
-  delete copy.spec?.nodeSelector;
-  delete copy.spec?.tolerations;
-  delete copy.spec?.schedulingGates;
-  for (const container of [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []]) {
-    delete container.resources;
-  }
-  return copy;
-}
-
-function validateJobSpec(spec: Partial<JobSpec>, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const counts = [
-    "parallelism",
-    "completions",
-    "activeDeadlineSeconds",
-    "backoffLimit",
-    "ttlSecondsAfterFinished",
-    "backoffLimitPerIndex",
-    "maxFailedIndexes",
-  ] as const;
-  for (const name of counts) errors.push(...nonNegative(spec[name], `${path}.${name}`));
-  if (spec.completionMode !== undefined) {
-    errors.push(...oneOf(spec.completionMode, `${path}.completionMode`, ["Indexed", "NonIndexed"]));
-    if (spec.completionMode === "Indexed" && spec.completions === undefined) {
-      errors.push(required(`${path}.completions`, "when completion mode is Indexed"));
-    }
-  }
-  if (spec.template === undefined) return [...errors, required(`${path}.template`)];
-  errors.push(...validatePodTemplate(spec.template, `${path}.template`));
-  const policy = spec.template.spec?.restartPolicy ?? "";
-  const at = `${path}.template.spec.restartPolicy`;
-  if (policy === "" || policy === "Always") errors.push(required(at, 'valid values: "OnFailure", "Never"'));
-  else if (policy !== "OnFailure" && policy !== "Never") errors.push(notSupported(at, policy, ["OnFailure", "Never"]));
-  return errors;
-}
 
 function validateSchedule(schedule: string): FieldError[] {
   if (schedule.includes("TZ")) {
@@ -280,10 +158,6 @@ function duration(job: Json, now: number): string {
   if (started === "") return "";
   return humanDuration((ended === "" ? now : Date.parse(ended)) - Date.parse(started));
 }
-
-/** From so many on, a status that lists the indexes may not hold them all. */
-const manyCompletions = 100_000;
-const manyAtOnce = 10_000;
 
 function jobWarnings(spec: JobSpec | undefined, path: string): string[] {
   const { completionMode, completions = 0, parallelism = 0 } = spec ?? {};

@@ -23,6 +23,8 @@ export interface Kind {
   readonly returnsDeleted: boolean;
   /** Where a client does not say what becomes of the dependents, they stay, and the client is told so in these words. */
   readonly orphans?: { readonly warning: string };
+  /** A top-level field that has no owners in managedFields. */
+  readonly unowned?: string;
   /** For whoever uses the kind at all; "" for nothing. */
   readonly deprecated: string;
   /** For whoever writes the object: what is taken, but hardly meant. @param old null for a new object */
@@ -51,6 +53,7 @@ export interface KindDefinition<T extends KubeObject> {
   readonly updatesUnconditionally?: boolean;
   readonly returnsDeleted?: boolean;
   readonly orphans?: Kind["orphans"];
+  readonly unowned?: string;
   readonly deprecated?: string;
   /** In upstream's words; common ones are in `api/warnings/`. */
   readonly warnings?: (next: T, old: T | null) => readonly string[];
@@ -71,6 +74,7 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     updatesUnconditionally: definition.updatesUnconditionally ?? true,
     returnsDeleted: definition.returnsDeleted ?? false,
     ...(definition.orphans === undefined ? {} : { orphans: definition.orphans }),
+    ...(definition.unowned === undefined ? {} : { unowned: definition.unowned }),
     deprecated: definition.deprecated ?? "",
     // The codec has seen to it that what comes here is a `T`, as for the rules.
     warnings: warnings === undefined ? () => [] : (next, old) => warnings(next as T, old as T | null),
@@ -83,7 +87,7 @@ const noFields: Readonly<Record<string, string>> = Object.freeze({});
 
 /** When rather than how long ago: what upstream prints of kinds without a printer. */
 const plainPrinter: Printer = {
-  columns: columns("Name", "Created At"),
+  columns: columns("Name", "Created At@"),
   cells: (it) => [nameOf(it), text(dig(it, "metadata", "creationTimestamp"))],
 };
 

@@ -8,7 +8,7 @@ import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
 
-const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
+const metaRule = { namespaced: true, name: nameRules.subdomain, anyFinalizer: true } as const;
 
 /** Who leads, and until when. */
 export const lease = defineKind<Lease>(leases, {

@@ -1,11 +1,10 @@
 import { type FieldError, invalid } from "../field_errors.ts";
 import type { Namespace } from "../gen/types.ts";
 import { dig, text } from "../json_value.ts";
-import { qualifiedName } from "../names.ts";
 import { namespaces } from "../resources.ts";
-import { each } from "../rules/common.ts";
+import { qualifiedAt } from "../rules/common.ts";
 import { keepField, metadataRules } from "../rules/generic.ts";
-import { nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
+import { nameRules, validateFinalizerDomain, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -40,7 +39,6 @@ export const namespace = defineKind<Namespace>(namespaces, {
       ...validateMeta(object.metadata, metaRule),
       ...(object.spec?.finalizers ?? []).flatMap(validateFinalizer),
     ],
-    validateUpdate: (next, old) => validateMetaUpdate(next.metadata, old.metadata),
     validateStatusUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
       ...validatePhase(next),
@@ -58,13 +56,8 @@ function labelWithName(object: Namespace): void {
   if (name !== "") object.metadata = { ...object.metadata, labels: { ...object.metadata?.labels, [nameLabel]: name } };
 }
 
-function validateFinalizer(name: string, index: number): FieldError[] {
-  const path = `spec.finalizers[${index}]`;
-  const errors = each(qualifiedName(name), path, name);
-  if (errors.length === 0 && !name.includes("/") && name !== namespaceFinalizer) {
-    errors.push(invalid(path, name, "name is neither a standard finalizer name nor is it fully qualified"));
-  }
-  return errors;
+function validateFinalizer(name: string): FieldError[] {
+  return [...qualifiedAt(name, "spec.finalizers"), ...validateFinalizerDomain(name, "spec.finalizers")];
 }
 
 function validatePhase(namespace: Namespace): FieldError[] {

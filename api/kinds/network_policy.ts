@@ -4,8 +4,9 @@ import { containsIp, parseCidr } from "../ip.ts";
 import { dig } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { networkPolicies } from "../resources.ts";
-import { cidrAt, eachItem, optionalOneOf, portNumberOrName, requiredAt } from "../rules/common.ts";
+import { eachItem, optionalOneOf, portNumberOrName, requiredAt } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
+import { cidrAt } from "../rules/ip_fields.ts";
 import { age, nameOf, selectorText } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -24,7 +25,6 @@ export const networkPolicy = defineKind<NetworkPolicy>(networkPolicies, {
       if ((spec.policyTypes ?? []).length > 0) return;
       spec.policyTypes = (spec.egress ?? []).length > 0 ? ["Ingress", "Egress"] : ["Ingress"];
     },
-    checksMissing: true,
     check({ spec }) {
       const { podSelector, policyTypes = [], ingress, egress } = spec ?? {};
       return [

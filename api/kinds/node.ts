@@ -2,8 +2,8 @@ import { duplicate, type FieldError, forbidden, invalid } from "../field_errors.
 import type { Node } from "../gen/types.ts";
 import { dig, items, type Json, record, text } from "../json_value.ts";
 import { nodes } from "../resources.ts";
-import { cidrAt } from "../rules/common.ts";
 import { metadataRules } from "../rules/generic.ts";
+import { cidrAt, repeatsFamily, spellingWarnings } from "../rules/ip_fields.ts";
 import { nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { validateTaints } from "../rules/placement.ts";
 import { roundToMilli, validateQuantity } from "../rules/resource_lists.ts";
@@ -14,10 +14,17 @@ import { defineKind } from "./kind.ts";
 const metaRule = { namespaced: false, name: nameRules.subdomain } as const;
 
 export const node = defineKind<Node>(nodes, {
+  warnings: ({ spec }) => [
+    ...spec?.externalID === undefined ? [] : ["spec.externalID: this field is deprecated, and is unused by Kubernetes"],
+    ...spec?.podCIDRs?.flatMap((cidr, i) => spellingWarnings(cidr, `spec.podCIDRs[${i}]`)) ?? [],
+  ],
   rules: {
     ...metadataRules(metaRule),
     setDefaults(node) {
-      node.spec ??= {};
+      const spec = node.spec ??= {};
+      // Each fills the other in; where they disagree, the older field wins.
+      if (spec.podCIDR !== undefined && spec.podCIDR !== spec.podCIDRs?.[0]) spec.podCIDRs = [spec.podCIDR];
+      else if (spec.podCIDRs?.[0]) spec.podCIDR = spec.podCIDRs[0];
       const status = node.status;
       if (status === undefined) return;
       if (status.allocatable === undefined && status.capacity !== undefined) {
@@ -84,22 +91,24 @@ function validateResources(node: Node): FieldError[] {
 function validateCidrs(cidrs: readonly string[]): FieldError[] {
   const path = "spec.podCIDRs";
   const errors = cidrs.flatMap((cidr, i) => cidrAt(cidr, `${path}[${i}]`));
-  const families = new Set(cidrs.map((cidr) => cidr.includes(":")));
-  if (cidrs.length > families.size) {
-    errors.push(invalid(path, cidrs, "may specify no more than one CIDR for each IP family"));
-  }
-  for (const [i, cidr] of cidrs.entries()) {
-    if (cidrs.indexOf(cidr) < i) errors.push(duplicate(`${path}[${i}]`, cidr));
-  }
-  return errors;
+  if (cidrs.length < 2 || (errors.length === 0 && !repeatsFamily(cidrs))) return errors;
+  return [...errors, invalid(path, cidrs, "may specify no more than one CIDR for each IP family")];
 }
 
 function validateNodeUpdate(next: Node, old: Node): FieldError[] {
-  const errors = [...validateMetaUpdate(next.metadata, old.metadata), ...validateResources(next)];
+  const errors = [
+    ...validateMetaUpdate(next.metadata, old.metadata),
+    ...validateMeta(next.metadata, metaRule),
+    ...validateResources(next),
+    ...validateCidrs(next.spec?.podCIDRs ?? []),
+  ];
+  if (next.spec?.externalID !== old.spec?.externalID) errors.push(forbidden("spec.externalID", "may not be updated"));
   const seen = new Set<string>();
   for (const [i, address] of (next.status?.addresses ?? []).entries()) {
     const key = `${address.type}/${address.address}`;
-    if (seen.has(key)) errors.push(duplicate(`status.addresses[${i}]`, address));
+    if (seen.has(key)) {
+      errors.push(duplicate(`status.addresses[${i}]`, { Type: address.type, Address: address.address }));
+    }
     seen.add(key);
   }
   const before = old.spec?.podCIDRs ?? [];

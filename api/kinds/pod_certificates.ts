@@ -7,10 +7,11 @@ import { dns1123Subdomain } from "../names.ts";
 import { bundlePrefix, lifetime } from "../pod_certificates.ts";
 import { clusterTrustBundles, podCertificateRequests } from "../resources.ts";
 import { checkSignerName } from "../rules/certificates.ts";
-import { each, oneOf, subdomainAt, unset } from "../rules/common.ts";
+import { each, oneOf, requiredFields, subdomainAt, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { immutable } from "../rules/meta.ts";
 import { validateTerms, validateUserAnnotations } from "../rules/pod_certificates.ts";
+import { missingFields } from "../rules/schema_rules.ts";
 import { nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -31,6 +32,7 @@ export const clusterTrustBundle = defineKind<V1beta1ClusterTrustBundle>(clusterT
         ? dns1123Subdomain(name.slice(prefix.length))
         : [`ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`];
       return [
+        ...requiredFields(spec, "spec", "trustBundle"),
         ...each(problems, "metadata.name", name),
         ...(signerName === "" ? [] : checkSignerName(signerName, "spec.signerName")),
         ...(trustBundle.length > bytesMax.bundle ? [tooLong("spec.trustBundle", bytesMax.bundle)] : []),
@@ -64,21 +66,25 @@ export const podCertificateRequest = defineKind<V1beta1PodCertificateRequest>(po
     ),
   rules: {
     fixed: ["spec"],
-    needs: ["spec.stubPKCS10Request"],
     setDefaults: (object) => void (specOf(object).maxExpirationSeconds ??= lifetime.usual),
-    check: ({ spec }) => [
-      ...validateTerms(spec, "spec"),
-      ...validateUserAnnotations(spec.unverifiedUserAnnotations, "spec.unverifiedUserAnnotations"),
-      ...(["podName", "serviceAccountName", "nodeName"] as const).flatMap((field) =>
-        unset(spec[field]) ? [] : subdomainAt(spec[field], `spec.${field}`)
-      ),
-      ...(spec.pkixPublicKey || spec.proofOfPossession
-        ? [forbidden("spec.pkixPublicKey", "deprecated and not supported here: use stubPKCS10Request")]
-        : []),
-      ...(base64Length(spec.stubPKCS10Request ?? "") > bytesMax.request
-        ? [tooLong("spec.stubPKCS10Request", bytesMax.request)]
-        : []),
-    ],
+    check(object) {
+      const { spec } = object;
+      return [
+        ...missingFields(podCertificateRequests, object),
+        ...requiredFields(spec, "spec", "stubPKCS10Request"),
+        ...validateTerms(spec, "spec"),
+        ...validateUserAnnotations(spec.unverifiedUserAnnotations, "spec.unverifiedUserAnnotations"),
+        ...(["podName", "serviceAccountName", "nodeName"] as const).flatMap((field) =>
+          unset(spec[field]) ? [] : subdomainAt(spec[field], `spec.${field}`)
+        ),
+        ...(spec.pkixPublicKey || spec.proofOfPossession
+          ? [forbidden("spec.pkixPublicKey", "deprecated and not supported here: use stubPKCS10Request")]
+          : []),
+        ...(base64Length(spec.stubPKCS10Request ?? "") > bytesMax.request
+          ? [tooLong("spec.stubPKCS10Request", bytesMax.request)]
+          : []),
+      ];
+    },
     checkStatus,
   },
   printer: {

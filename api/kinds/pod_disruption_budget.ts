@@ -3,7 +3,9 @@ import type { PodDisruptionBudget } from "../gen/types.ts";
 import { dig, record, whole } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { podDisruptionBudgets } from "../resources.ts";
-import { nonNegativeOrPercent, optionalOneOf } from "../rules/common.ts";
+import { countOrPercentage, nonNegative, optionalOneOf } from "../rules/common.ts";
+import { validateConditions } from "../rules/conditions.ts";
+import { pathSegmentName } from "../rules/schema_rules.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { selector } from "./examples.ts";
@@ -13,7 +15,14 @@ export const podDisruptionBudget = defineKind<PodDisruptionBudget>(podDisruption
   updatesUnconditionally: false,
   example: { spec: { minAvailable: 1, selector } },
   rules: {
+    name: pathSegmentName,
+    anyFinalizer: true,
     generationOf: ["spec"],
+    checkStatus: ({ status }) => [
+      ...validateConditions(status?.conditions, "status.conditions"),
+      ...(["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] as const)
+        .flatMap((name) => nonNegative(status?.[name], `status.${name}`)),
+    ],
     check(object) {
       const spec = object.spec ?? {};
       const { minAvailable, maxUnavailable } = spec;
@@ -21,10 +30,8 @@ export const podDisruptionBudget = defineKind<PodDisruptionBudget>(podDisruption
       if (minAvailable !== undefined && maxUnavailable !== undefined) {
         errors.push(invalid("spec", spec, "minAvailable and maxUnavailable cannot be both set"));
       }
-      if (minAvailable !== undefined) errors.push(...nonNegativeOrPercent(minAvailable, "spec.minAvailable"));
-      else if (maxUnavailable !== undefined) {
-        errors.push(...nonNegativeOrPercent(maxUnavailable, "spec.maxUnavailable"));
-      }
+      errors.push(...countOrPercentage(minAvailable, "spec.minAvailable"));
+      errors.push(...countOrPercentage(maxUnavailable, "spec.maxUnavailable"));
       if (spec.selector !== undefined) errors.push(...validateLabelSelector(spec.selector, "spec.selector"));
       const policies = ["AlwaysAllow", "IfHealthyBudget"];
       errors.push(...optionalOneOf(spec.unhealthyPodEvictionPolicy, "spec.unhealthyPodEvictionPolicy", policies));

@@ -3,6 +3,7 @@ import { duplicate, type FieldError, invalid, required, tooMany } from "../field
 import type { V1alpha2PodGroup, V1alpha2PodGroupSpec, V1alpha2Workload } from "../gen/types.ts";
 import { dig, items, text } from "../json_value.ts";
 import { podGroups, workloads } from "../resources.ts";
+import { missingFields } from "../rules/schema_rules.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -43,7 +44,7 @@ export const podGroup = defineKind<V1alpha2PodGroup>(podGroups, {
   rules: {
     fixed: ["spec"],
     setDefaults: ({ spec }) => dropGated(spec),
-    check: ({ spec }) => checkPolicy(spec, "spec"),
+    check: (object) => [...missingFields(podGroups, object), ...checkPolicy(object.spec, "spec")],
   },
   printer: {
     columns: columns("Name", "Policy", "Workload", "Status", "Age"),
@@ -67,8 +68,10 @@ export const workload = defineKind<V1alpha2Workload>(workloads, {
   rules: {
     fixed: ["spec"],
     setDefaults: ({ spec }) => spec?.podGroupTemplates?.forEach((each) => dropGated(each)),
-    check({ spec }) {
-      const [path, all] = ["spec.podGroupTemplates", spec?.podGroupTemplates ?? []];
+    check(object) {
+      const missing = missingFields(workloads, object);
+      if (missing.length > 0) return missing;
+      const [path, all] = ["spec.podGroupTemplates", object.spec?.podGroupTemplates ?? []];
       if (all.length > templatesMax) return [tooMany(path, all.length, templatesMax)];
       return all.flatMap((each, i) =>
         all.findIndex(({ name }) => name === each.name) < i

@@ -1,9 +1,9 @@
 /** PriorityClasses. @see kubernetes pkg/apis/scheduling */
-import { type FieldError, forbidden, notSupported } from "../field_errors.ts";
+import { type FieldError, forbidden } from "../field_errors.ts";
 import type { PriorityClass } from "../gen/types.ts";
 import { text, whole } from "../json_value.ts";
 import { priorityClasses } from "../resources.ts";
-import { unset } from "../rules/common.ts";
+import { oneOf } from "../rules/common.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
@@ -11,11 +11,13 @@ import { defineKind } from "./kind.ts";
 export const priorityClass = defineKind<PriorityClass>(priorityClasses, {
   example: { value: 1000 },
   rules: {
-    generationOf: ["value", "globalDefault", "description", "preemptionPolicy"],
+    anyGenerateName: true,
+    generationOf: ["value"],
     setDefaults(it) {
-      if (unset(it.preemptionPolicy)) it.preemptionPolicy = "PreemptLowerPriority";
+      it.preemptionPolicy ??= "PreemptLowerPriority";
     },
-    check(object) {
+    check(object, old) {
+      if (old !== undefined) return [];
       const { metadata, value = 0, preemptionPolicy } = object;
       const name = metadata?.name ?? "";
       const errors: FieldError[] = [];
@@ -28,16 +30,11 @@ export const priorityClass = defineKind<PriorityClass>(priorityClasses, {
         const text = `maximum allowed value of a user defined priority is ${highestUserPriority}`;
         errors.push(forbidden("value", text));
       }
-      const policies = ["Never", "PreemptLowerPriority"];
-      if (preemptionPolicy !== undefined && !policies.includes(preemptionPolicy)) {
-        errors.push(notSupported("preemptionPolicy", preemptionPolicy, policies));
-      }
-      return errors;
+      return [...errors, ...oneOf(preemptionPolicy, "preemptionPolicy", ["PreemptLowerPriority", "Never"])];
     },
+    fixed: ["preemptionPolicy"],
     checkUpdate: (next, old) =>
-      (["value", "preemptionPolicy"] as const).flatMap((name) =>
-        next[name] === old[name] ? [] : [forbidden(name, "may not be changed in an update.")]
-      ),
+      next.value === old.value ? [] : [forbidden("value", "may not be changed in an update.")],
   },
   printer: {
     columns: columns("Name", "Value#", "Global-Default?", "Age", "PreemptionPolicy"),

@@ -1,42 +1,45 @@
 /** What a namespace may use: LimitRanges for each object, ResourceQuotas for all together. */
-import { duplicate, type FieldError, forbidden, invalid } from "../field_errors.ts";
-import type { LimitRange, LimitRangeItem } from "../gen/types.ts";
+import { invalid } from "../field_errors.ts";
+import type { LimitRange, ResourceQuota } from "../gen/types.ts";
 import { dig, record } from "../json_value.ts";
-import { compareQuantities, formatQuantity, parseQuantity } from "../quantity.ts";
+import { parseQuantity } from "../quantity.ts";
 import { limitRanges, resourceQuotas } from "../resources.ts";
+import { immutableText } from "../rules/common.ts";
+import { defaultLimitRange, validateLimitRange } from "../rules/limit_range.ts";
+import { validateQuota, validateQuotaStatus } from "../rules/quota.ts";
+import { roundToMilli } from "../rules/resource_lists.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { defineKind } from "./kind.ts";
-
-const itemsOf = (object: LimitRange): LimitRangeItem[] => object.spec?.limits ?? [];
 
 /** @see kubernetes pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem, validation.ValidateLimitRange */
 export const limitRange = defineKind<LimitRange>(limitRanges, {
   createsOnUpdate: true,
   example: { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } },
   rules: {
-    setDefaults(object) {
-      for (const item of itemsOf(object)) {
-        if (item.type !== "Container") continue;
-        // A limit defaults to the most there may be, a request to that limit, else to the least.
-        const limits = { ...item.max, ...item.default };
-        const requests = { ...item.min, ...limits, ...item.defaultRequest };
-        if (Object.keys(limits).length > 0) item.default = limits;
-        if (Object.keys(requests).length > 0) item.defaultRequest = requests;
-      }
-    },
-    check: (object) =>
-      itemsOf(object).flatMap((item, index, all) => {
-        const path = `spec.limits[${index}]`;
-        const isRepeated = all.slice(0, index).some((other) => other.type === item.type);
-        return [...(isRepeated ? [duplicate(`${path}.type`, item.type)] : []), ...validateItem(item, path)];
-      }),
+    setDefaults: defaultLimitRange,
+    // Alone among all kinds it needs no name.
+    prepareForCreate: ({ metadata = {} }) => void (metadata.name ||= metadata.uid ?? ""),
+    check: validateLimitRange,
   },
 });
 
-export const resourceQuota = defineKind(resourceQuotas, {
+export const resourceQuota = defineKind<ResourceQuota>(resourceQuotas, {
   returnsDeleted: true,
   example: { spec: { hard: { pods: "10" } } },
+  warnings: ({ spec }, old) => old === null ? requestsAboveLimits(spec?.hard ?? {}) : [],
+  rules: {
+    setDefaults({ spec, status }) {
+      for (const list of [spec?.hard, status?.hard, status?.used]) roundToMilli(list);
+    },
+    anyGenerateName: true,
+    check: validateQuota,
+    checkUpdate({ spec }, old) {
+      const [now, before] = [new Set(spec?.scopes), new Set(old.spec?.scopes)];
+      return now.symmetricDifference(before).size === 0 ? [] : [invalid("spec.scopes", spec?.scopes, immutableText)];
+    },
+    checkStatus: validateQuotaStatus,
+  },
   printer: {
     columns: columns("Name", "Request", "Limit", "Age"),
     cells: (it, now) => {
@@ -50,46 +53,14 @@ export const resourceQuota = defineKind(resourceQuotas, {
   },
 });
 
-function validateItem(item: LimitRangeItem, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (item.type === "Pod") {
-    for (const field of ["default", "defaultRequest"] as const) {
-      if (Object.keys(item[field] ?? {}).length > 0) {
-        errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
-      }
+function requestsAboveLimits(hard: Readonly<Record<string, string>>): string[] {
+  return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((resource) => {
+    const isShort = (resource === "cpu" || resource === "memory") && hard[`requests.${resource}`] === undefined;
+    const name = isShort ? resource : `requests.${resource}`;
+    const [request, limit] = [hard[name], hard[`limits.${resource}`]];
+    if (request === undefined || limit === undefined || parseQuantity(request).nanos <= parseQuantity(limit).nanos) {
+      return [];
     }
-  }
-  for (const [low, high] of ordered) errors.push(...notAbove(item, low, high, path));
-  return errors;
-}
-
-type Bound = "min" | "defaultRequest" | "default" | "max";
-
-/** What must not be above what. */
-const ordered: readonly (readonly [Bound, Bound])[] = [
-  ["min", "max"],
-  ["min", "defaultRequest"],
-  ["defaultRequest", "max"],
-  ["defaultRequest", "default"],
-  ["default", "max"],
-];
-
-const boundTexts: Readonly<Record<Bound, string>> = {
-  min: "min",
-  defaultRequest: "default request",
-  default: "default",
-  max: "max",
-};
-
-/** Amounts of `low` may not be above those of `high`. */
-function notAbove(item: LimitRangeItem, low: Bound, high: Bound, path: string): FieldError[] {
-  return Object.entries(item[low] ?? {}).flatMap(([name, lowText]) => {
-    const highText = item[high]?.[name];
-    if (highText === undefined) return [];
-    const [a, b] = [parseQuantity(lowText), parseQuantity(highText)];
-    if (compareQuantities(a, b) <= 0) return [];
-    const why = `${boundTexts[low]} value ${formatQuantity(a)} is greater than ${boundTexts[high]} value ` +
-      formatQuantity(b);
-    return [invalid(`${path}.${low}[${name}]`, formatQuantity(a), why)];
+    return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
   });
 }

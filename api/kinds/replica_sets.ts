@@ -1,5 +1,5 @@
 /** ReplicaSets and their elder sisters. */
-import { type FieldError, notSupported, required } from "../field_errors.ts";
+import { type FieldError, required } from "../field_errors.ts";
 import type { ReplicaSet, ReplicationController } from "../gen/types.ts";
 import { dig, record, whole } from "../json_value.ts";
 import { matchesSelector, selectorFromLabels } from "../labels.ts";
@@ -7,10 +7,9 @@ import type { KubeObject } from "../meta.ts";
 import { replicaSets, replicationControllers } from "../resources.ts";
 import { nonNegative } from "../rules/common.ts";
 import { countGeneration, firstGeneration, keepField, metadataRules, specOf } from "../rules/generic.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
+import { immutable, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
-import { validatePodTemplate } from "../rules/pod_spec.ts";
-import { mismatch, validateCounts, validateSelected } from "../rules/workloads.ts";
+import { mismatch, validateCounts, validateSelected, validateTemplate } from "../rules/workloads.ts";
 import { age, nameOf, templateCells, templateColumns } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
@@ -63,6 +62,7 @@ export const replicaSet = defineKind<ReplicaSet>(replicaSets, {
     ],
     validateUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
+      ...validateMeta(withoutGenerateName(next.metadata), metaRule),
       ...validateReplicaSetSpec(next, "spec"),
       ...immutable(next.spec?.selector, old.spec?.selector, "spec.selector"),
     ],
@@ -107,11 +107,10 @@ export const replicationController = defineKind<ReplicationController>(replicati
       if (!matchesSelector(selectorFromLabels(selector), labels)) {
         errors.push(mismatch(labels, "spec.template"));
       }
-      errors.push(...validatePodTemplate(template, "spec.template"));
-      const policy = template.spec?.restartPolicy ?? "";
-      if (policy !== "Always") errors.push(notSupported("spec.template.spec.restartPolicy", policy, ["Always"]));
-      return errors;
+      return [...errors, ...validateTemplate(template, "spec.template", "ReplicationController")];
     },
+    checkStatus: ({ status = { replicas: 0 } }) =>
+      validateCounts(status, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"]),
   },
   printer,
   fields: replicasField,

@@ -5,11 +5,13 @@ import { type FieldError, fieldErrorText } from "../field_errors.ts";
 import type { StatefulSet } from "../gen/types.ts";
 import { clone } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
-import * as resources from "../resources.ts";
+import { dropGatedFields } from "../rules/gated_fields.ts";
 import { imageTag } from "../rules/pod_defaults.ts";
 import type { RuleContext } from "../rules/types.ts";
 import { invalid } from "../status.ts";
+import { normalizeZeros } from "../zero_values.ts";
 import { kindOf, kinds } from "./mod.ts";
+import * as resources from "../resources.ts";
 
 const context: RuleContext = { now: 1_700_000_000_000, allowLoopbackEndpoints: false };
 type Json = Record<string, unknown>;
@@ -20,7 +22,9 @@ function made(info: resources.ResourceInfo, object: Json): KubeObject {
   const decoded = decode<KubeObject>(body, "application/json", info.type, { fieldValidation: "Strict" }).object;
   const rules = kindOf(info).rules;
   if (info.namespaced) decoded.metadata = { namespace: "default", ...decoded.metadata };
+  normalizeZeros(decoded, info.type);
   rules.setDefaults(decoded);
+  dropGatedFields(info.type, decoded, null, () => true);
   rules.prepareForCreate(decoded, context);
   return decoded;
 }
@@ -37,6 +41,7 @@ function updated(info: resources.ResourceInfo, old: KubeObject, change: (next: J
   const next = clone(old);
   change(next as Json);
   const rules = kindOf(info).rules;
+  normalizeZeros(next, info.type);
   rules.setDefaults(next);
   rules.prepareForUpdate(next, old, context);
   return [next, texts(rules.validateUpdate(next, old, context))];
@@ -110,8 +115,9 @@ Deno.test("imageTag() reads the tag that decides the pull policy", () => {
     "nginx:1.2": "1.2",
     "host:5000/a/b": "latest",
     "host:5000/a/b:v1": "v1",
-    "a@sha256:00": "",
-    "a:v2@sha256:00": "v2",
+    [`a@sha256:${"0".repeat(64)}`]: "",
+    [`a:v2@sha256:${"0".repeat(64)}`]: "v2",
+    "Not an image": "",
   };
   for (const [image, tag] of Object.entries(cases)) equal(imageTag(image), tag, image);
 });
@@ -183,7 +189,7 @@ Deno.test("wrong pods are refused in upstream's words", () => {
       "Required value: must have at least one node selector term",
     ]],
     [{ containers: [box({ securityContext: { privileged: true, allowPrivilegeEscalation: false } })] }, [
-      "spec.containers[0].securityContext.allowPrivilegeEscalation: Invalid value: false: " +
+      'spec.containers[0].securityContext: Invalid value: {"privileged":true,"allowPrivilegeEscalation":false}: ' +
       "cannot set `allowPrivilegeEscalation` to false and `privileged` to true",
     ]],
     [{ containers: [box()], volumes: [{ name: "v", emptyDir: {}, hostPath: { path: "/x" } }] }, [
@@ -561,7 +567,7 @@ Deno.test("namespaces are labelled and finalized; nodes keep their pod CIDR; lea
     status: { capacity: { cpu: "2" } },
   });
   deepEqual((node as { status: Json }).status.allocatable, { cpu: "2" });
-  const [, moved] = updated(resources.nodes, node, (next) => ((next.spec as Json).podCIDRs = ["10.0.1.0/24"]));
+  const [, moved] = updated(resources.nodes, node, (next) => (next.spec = { podCIDRs: ["10.0.1.0/24"] }));
   deepEqual(moved, ['spec.podCIDRs: Forbidden: node updates may not change podCIDR except from "" to valid']);
   deepEqual(refusals(resources.nodes, { metadata: { name: "n" }, spec: { taints: [{ key: "k", effect: "Zap" }] } }), [
     'metadata.taints[0].effect: Unsupported value: "Zap": supported values: "NoSchedule", "PreferNoSchedule", "NoExecute"',

@@ -1,5 +1,10 @@
+import { duplicate } from "../field_errors.ts";
 import { text } from "../json_value.ts";
+import { validateLabels } from "../labels.ts";
 import { runtimeClasses } from "../resources.ts";
+import { eachItem, labelAt, repeats } from "../rules/common.ts";
+import { validateTolerations } from "../rules/placement.ts";
+import { validateOverhead } from "../rules/pod_spec.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import type { RuntimeClass } from "../gen/types.ts";
@@ -12,7 +17,24 @@ export const runtimeClass = defineKind<RuntimeClass>(runtimeClasses, {
   example: { handler: "runc" },
   warnings: ({ scheduling }) =>
     oldNodeLabels(Object.keys(scheduling?.nodeSelector ?? {}), (_, said) => `scheduling.nodeSelector: ${said}`),
-  rules: { fixed: ["handler"] },
+  rules: {
+    anyFinalizer: true,
+    fixed: ["handler"],
+    check({ handler, overhead, scheduling }) {
+      const isRepeat = repeats();
+      return [
+        ...labelAt(handler, "handler"),
+        ...validateOverhead(overhead?.podFixed ?? {}, "overhead"),
+        ...validateLabels(scheduling?.nodeSelector, "scheduling.nodeSelector"),
+        // The path is doubled upstream.
+        ...validateTolerations(scheduling?.tolerations, "scheduling.tolerations.tolerations"),
+        ...eachItem(scheduling?.tolerations, "scheduling.tolerations", (toleration, at) => {
+          const { key, operator, value, effect } = toleration;
+          return isRepeat(JSON.stringify([key, operator, value, effect])) ? [duplicate(at, toleration)] : [];
+        }),
+      ];
+    },
+  },
   printer: {
     columns: columns("Name", "Handler", "Age"),
     cells: (it, now) => [nameOf(it), text(it["handler"]), age(it, now)],

@@ -1,22 +1,28 @@
+import type { ServiceAccount } from "../gen/types.ts";
 import { items } from "../json_value.ts";
 import { serviceAccounts } from "../resources.ts";
-import { metadataRules } from "../rules/generic.ts";
-import { nameRules } from "../rules/meta.ts";
 import { age, nameOf } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { oldAnnotations } from "../warnings/common.ts";
 import { defineKind } from "./kind.ts";
 
-export const serviceAccount = defineKind(serviceAccounts, {
+export const serviceAccount = defineKind<ServiceAccount>(serviceAccounts, {
   warnings: (next) =>
     oldAnnotations(next, {
       "kubernetes.io/enforce-mountable-secrets":
         "deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets",
     }),
-  rules: metadataRules({ namespaced: true, name: nameRules.subdomain }),
+  rules: { check: () => [], prepareForCreate: keepSecretNames, prepareForUpdate: keepSecretNames },
   printer: {
     columns: columns("Name", "Secrets", "Age"),
-    cells: (it, now) => [nameOf(it), String(items(it["secrets"]).length), age(it, now)],
+    cells: (it, now) => [nameOf(it), items(it["secrets"]).length, age(it, now)],
   },
   returnsDeleted: true,
 });
+
+/** Of a reference to a Secret only the name is stored. */
+function keepSecretNames(account: ServiceAccount): void {
+  if (account.secrets !== undefined) {
+    account.secrets = account.secrets.map(({ name }) => name === undefined ? {} : { name });
+  }
+}

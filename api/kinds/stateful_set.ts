@@ -9,12 +9,19 @@ import type {
 } from "../gen/types.ts";
 import { dig, equalJson, whole } from "../json_value.ts";
 import { statefulSets } from "../resources.ts";
-import { validateClaimSpec } from "../rules/claims.ts";
+import { defaultClaimSpec, validateClaimSpec } from "../rules/claims.ts";
 import { eachItem, labelAt, nonNegative, oneOf, unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { nameRules } from "../rules/meta.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
-import { isUsable, validateMatch, validateSelector, validateTemplate } from "../rules/workloads.ts";
+import {
+  isUsable,
+  validateCollisions,
+  validateCounts,
+  validateMatch,
+  validateSelector,
+  validateTemplate,
+} from "../rules/workloads.ts";
 import { age, nameOf, templateContainers } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
@@ -22,7 +29,6 @@ import { claimSpecWarnings } from "../warnings/pod_volumes.ts";
 import { templateWarnings } from "../warnings/pod.ts";
 import { hostnameWarnings, isNewGeneration } from "../warnings/common.ts";
 import { defineKind } from "./kind.ts";
-import { defaultClaimSpec } from "./volumes.ts";
 
 export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   example: { spec: { serviceName: "s", selector, template } },
@@ -41,6 +47,7 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   rules: {
     // It becomes its pods' host name.
     name: nameRules.label,
+    anyGenerateName: true,
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = specOf(object);
@@ -52,8 +59,6 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
       }
       if (strategy.type === "RollingUpdate" && strategy.rollingUpdate !== undefined) {
         strategy.rollingUpdate.partition ??= 0;
-        // The gate MaxUnavailableStatefulSet is off in 1.36 (kubernetes#137904), and what is behind a gate is dropped.
-        delete strategy.rollingUpdate.maxUnavailable;
       }
       const retention = spec.persistentVolumeClaimRetentionPolicy ??= {};
       if (unset(retention.whenDeleted)) retention.whenDeleted = "Retain";
@@ -81,13 +86,12 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         // Older objects may have any name there: their pods could not be made, but they can be changed.
         ...old === undefined && !unset(serviceName) ? labelAt(serviceName, "spec.serviceName") : [],
         ...eachItem(
-          spec?.volumeClaimTemplates,
+          old === undefined ? spec?.volumeClaimTemplates : [],
           "spec.volumeClaimTemplates",
           (claim, at) => validateClaimSpec(claim.spec ?? {}, `${at}.spec`),
         ),
         ...nonNegative(spec?.replicas, "spec.replicas"),
         ...nonNegative(spec?.minReadySeconds, "spec.minReadySeconds"),
-        ...nonNegative(spec?.revisionHistoryLimit, "spec.revisionHistoryLimit"),
         ...nonNegative(spec?.ordinals?.start, "spec.ordinals.start"),
         ...validateSelector(spec?.selector, "spec.selector", "statefulset"),
         ...isUsable(spec?.selector)
@@ -96,6 +100,14 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
         ...validateTemplate(withClaims(spec), "spec.template", "StatefulSet"),
       ];
     },
+    checkStatus: ({ status = { replicas: 0 } }, old) => [
+      ...validateCounts(
+        status,
+        ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"],
+        "status.readyReplicas",
+      ),
+      ...validateCollisions(status.collisionCount, old.status?.collisionCount),
+    ],
     checkUpdate(next, old) {
       const fixed = (object: StatefulSet) => {
         const {
@@ -131,10 +143,10 @@ export const statefulSet = defineKind<StatefulSet>(statefulSets, {
 function withClaims(spec: StatefulSetSpec | undefined): PodTemplateSpec | undefined {
   const { template, volumeClaimTemplates: claims = [] }: Partial<StatefulSetSpec> = spec ?? {};
   if (template?.spec === undefined || claims.length === 0) return template;
-  const names = claims.map(({ metadata }) => metadata?.name ?? "");
-  const others = (template.spec.volumes ?? []).filter(({ name }) => !names.includes(name));
-  const volumes = names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  return { ...template, spec: { ...template.spec, volumes: [...others, ...volumes] } };
+  const names = new Set(claims.map(({ metadata }) => metadata?.name ?? ""));
+  const others = (template.spec.volumes ?? []).filter(({ name }) => !names.has(name));
+  const volumes = [...names].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  return { ...template, spec: { ...template.spec, volumes: [...volumes, ...others] } };
 }
 
 function validateStatefulStrategy(strategy: StatefulSetUpdateStrategy, path: string): FieldError[] {

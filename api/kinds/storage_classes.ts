@@ -1,10 +1,8 @@
 /** Kinds of storage to choose from. @see kubernetes pkg/apis/storage/v1/defaults.go and validation */
-import { type FieldError, forbidden } from "../field_errors.ts";
-import type { StorageClass } from "../gen/types.ts";
-import { dig, equalJson, type Json, record, text } from "../json_value.ts";
+import type { StorageClass, VolumeAttributesClass } from "../gen/types.ts";
+import { dig, type Json, record, text } from "../json_value.ts";
 import { storageClasses, volumeAttributesClasses } from "../resources.ts";
-import { oneOf, unset } from "../rules/common.ts";
-import { immutable } from "../rules/meta.ts";
+import { forbiddenUpdates, validateAttributesClass, validateStorageClass } from "../rules/storage.ts";
 import { age, nameOf, orElse } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { oldNodeLabels } from "../warnings/node_labels.ts";
@@ -23,22 +21,12 @@ export const storageClass = defineKind<StorageClass>(storageClasses, {
     ),
   rules: {
     setDefaults(it) {
-      if (unset(it.reclaimPolicy)) it.reclaimPolicy = "Delete";
-      if (unset(it.volumeBindingMode)) it.volumeBindingMode = "Immediate";
+      it.reclaimPolicy ??= "Delete";
+      it.volumeBindingMode ??= "Immediate";
     },
-    check: (object) => [
-      ...oneOf(object.reclaimPolicy, "reclaimPolicy", ["Delete", "Retain"]),
-      ...oneOf(object.volumeBindingMode, "volumeBindingMode", ["Immediate", "WaitForFirstConsumer"]),
-    ],
-    checkUpdate(next, old) {
-      const errors: FieldError[] = [];
-      for (const name of ["parameters", "provisioner", "reclaimPolicy"] as const) {
-        const same = equalJson(next[name], old[name]);
-        if (!same) errors.push(forbidden(name, `updates to ${name} are forbidden.`));
-      }
-      errors.push(...immutable(next.volumeBindingMode, old.volumeBindingMode, "volumeBindingMode"));
-      return errors;
-    },
+    fixed: ["volumeBindingMode"],
+    check: validateStorageClass,
+    checkUpdate: (next, old) => forbiddenUpdates(next, old, "parameters", "provisioner", "reclaimPolicy"),
   },
   printer: {
     columns: columns("Name", "Provisioner", "ReclaimPolicy", "VolumeBindingMode", "AllowVolumeExpansion", "Age"),
@@ -53,10 +41,13 @@ export const storageClass = defineKind<StorageClass>(storageClasses, {
   },
 });
 
-export const volumeAttributesClass = defineKind(volumeAttributesClasses, {
+export const volumeAttributesClass = defineKind<VolumeAttributesClass>(volumeAttributesClasses, {
   returnsDeleted: true,
   example: { driverName: "d.example.com", parameters: { iops: "100" } },
-  rules: { fixed: ["driverName", "parameters"] },
+  rules: {
+    check: validateAttributesClass,
+    checkUpdate: (next, old) => forbiddenUpdates(next, old, "driverName", "parameters"),
+  },
   printer: {
     columns: columns("Name", "DriverName", "Age"),
     cells: (it, now) => [nameOf(it), text(it["driverName"]), age(it, now)],

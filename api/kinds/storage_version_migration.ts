@@ -45,7 +45,7 @@ function checkStatus(next: Migration, old: Migration): FieldError[] {
 export const storageVersionMigration = defineKind<Migration>(storageVersionMigrations, {
   updatesUnconditionally: false,
   example: { spec: { resource: { group: "apps", resource: "deployments" } } },
-  rules: { fixed: ["spec"], checksMissing: true, check, checkStatus },
+  rules: { fixed: ["spec"], check, checkStatus },
   printer: {
     columns: columns("Name", "Resource", "Status"),
     cells: (it) => [

@@ -1,8 +1,11 @@
 /** What workloads are made from, kept for itself. */
-import type { PodTemplate } from "../gen/types.ts";
-import { dig, items, record, text, whole } from "../json_value.ts";
+import { required } from "../field_errors.ts";
+import type { ControllerRevision, PodTemplate } from "../gen/types.ts";
+import { dig, isRecord, items, record, text, whole } from "../json_value.ts";
 import { controllerRevisions, podTemplates } from "../resources.ts";
+import { nonNegative } from "../rules/common.ts";
 import { defaultPodTemplate } from "../rules/pod_defaults.ts";
+import { validatePodTemplate } from "../rules/pod_spec.ts";
 import { age, nameOf, selectorText, templateContainers } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { template } from "./examples.ts";
@@ -15,8 +18,10 @@ export const podTemplate = defineKind<PodTemplate>(podTemplates, {
   example: { template },
   warnings: (next, old) => isNewGeneration(next, old) ? templateWarnings(next.template, "template") : [],
   rules: {
+    anyGenerateName: true,
     generationOf: ["template"],
     setDefaults: (object) => defaultPodTemplate(object.template),
+    check: ({ template = {} }) => validatePodTemplate(template, "template"),
   },
   printer: {
     columns: columns("Name", "Containers", "Images", "Pod Labels"),
@@ -28,11 +33,19 @@ export const podTemplate = defineKind<PodTemplate>(podTemplates, {
 });
 
 /** A template that a DaemonSet or StatefulSet had. */
-export const controllerRevision = defineKind(controllerRevisions, {
+export const controllerRevision = defineKind<ControllerRevision>(controllerRevisions, {
   example: { revision: 1, data: { a: 1 } },
-  rules: { fixed: ["data"] },
+  rules: {
+    fixed: ["data"],
+    check: ({ revision, data }, old) => [
+      ...nonNegative(revision, "revision"),
+      ...old !== undefined || isRecord(data)
+        ? []
+        : [required("data", data === undefined ? "data is mandatory" : "data must be a valid JSON object")],
+    ],
+  },
   printer: {
-    columns: columns("Name", "Controller", "Revision#", "Age"),
+    columns: columns("Name", "Controller", "Revision", "Age"),
     cells: (it, now) => {
       const owner = items(dig(it, "metadata", "ownerReferences")).map(record).find((each) =>
         each["controller"] === true

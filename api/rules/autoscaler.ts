@@ -1,6 +1,6 @@
 /** HorizontalPodAutoscalers. @see kubernetes pkg/apis/autoscaling/v2/defaults.go, pkg/apis/autoscaling/validation */
 import { defaultCpuPercent, firstVersionAutoscaler, storedAutoscaler, withoutKeptAnnotations } from "../autoscalers.ts";
-import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
+import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type {
   HorizontalPodAutoscaler,
   V2HorizontalPodAutoscaler,
@@ -10,7 +10,7 @@ import type {
 import type { KubeObject } from "../meta.ts";
 import { parseQuantity } from "../quantity.ts";
 import { type Reference, validateMetrics, validateReference, type VersionCheck } from "./autoscaler_metrics.ts";
-import { nonNegativeText } from "./common.ts";
+import { nonNegative, nonNegativeText } from "./common.ts";
 import { fieldsOf, specOf } from "./generic.ts";
 import type { SchemaRuleOptions } from "./schema_rules.ts";
 import type { Rules } from "./types.ts";
@@ -19,7 +19,7 @@ const podsPolicy = { type: "Pods", value: 4, periodSeconds: 15 } as const;
 const percentPolicy = { type: "Percent", value: 100, periodSeconds: 15 } as const;
 
 export const autoscalerOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler> = {
-  checksMissing: true,
+  anyGenerateName: true,
   setDefaults(object) {
     const metadata = withoutKeptAnnotations(object.metadata);
     if (metadata !== undefined) object.metadata = metadata;
@@ -38,6 +38,8 @@ export const autoscalerOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler> = {
     down.selectPolicy ??= "Max";
     down.policies ??= [{ ...percentPolicy }];
   },
+  checkStatus: ({ status }) =>
+    (["currentReplicas", "desiredReplicas"] as const).flatMap((name) => nonNegative(status?.[name], `status.${name}`)),
   check(object, old) {
     const spec = specOf(object);
     const before = old === undefined ? undefined : old.spec;
@@ -53,6 +55,14 @@ export const autoscalerOptions: SchemaRuleOptions<V2HorizontalPodAutoscaler> = {
     if (minReplicas !== undefined && maxReplicas < minReplicas) {
       const text = "must be greater than or equal to `minReplicas`";
       errors.push(invalid("spec.maxReplicas", maxReplicas, text));
+    }
+    if (minReplicas === 0 && !metrics.some(({ type }) => type === "Object" || type === "External")) {
+      errors.push(
+        forbidden(
+          "spec.metrics",
+          "must specify at least one Object or External metric to support scaling to zero replicas",
+        ),
+      );
     }
     const checks = checksOfTarget(target, before?.scaleTargetRef);
     errors.push(...validateReference(target, "spec.scaleTargetRef", checks));

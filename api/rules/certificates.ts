@@ -1,11 +1,14 @@
 /** CertificateSigningRequests. @see kubernetes pkg/apis/certificates/validation, pkg/registry/certificates */
+import { toLatin1 } from "../../base/bytes.ts";
+import { decodeBase64 } from "../base64.ts";
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong } from "../field_errors.ts";
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
 import { clone, equalJson } from "../json_value.ts";
 import { dns1123Label } from "../names.ts";
+import { readPem } from "../pem.ts";
 import { formatTime } from "../time.ts";
-import { unset } from "./common.ts";
+import { each, requiredFields, unset } from "./common.ts";
 import { keepAllButStatus } from "./generic.ts";
 import { validateMetaUpdate } from "./meta.ts";
 import type { RuleContext, Rules } from "./types.ts";
@@ -71,8 +74,6 @@ export function signingRequestRules(base: Rules): Rules<CertificateSigningReques
       };
       stampConditions(next, old, context);
     },
-    validate: (object, context) => [...base.validate(object, context), ...checkSpec(object)],
-    validateUpdate: (next, old) => validateMetaUpdate(next.metadata, old.metadata),
     validateStatusUpdate: (next, old) => checkStatus(next, old, { verdicts: false, certificate: true }),
     validateApproval: (next, old) => checkStatus(next, old, { verdicts: true, certificate: false }),
   };
@@ -89,8 +90,11 @@ function stampConditions(next: CertificateSigningRequest, old: CertificateSignin
   }
 }
 
-function checkSpec({ spec }: CertificateSigningRequest): FieldError[] {
-  const errors: FieldError[] = [];
+export function checkRequestSpec({ spec }: CertificateSigningRequest): FieldError[] {
+  const errors = requiredFields(spec, "spec", "usages", "signerName");
+  if (unset(spec.request)) {
+    errors.push(invalid("spec.request", spec.request, "PEM block type must be CERTIFICATE REQUEST"));
+  }
   const seen = new Set<string>();
   for (const [index, usage] of (spec?.usages ?? []).entries()) {
     const path = `spec.usages[${index}]`;
@@ -166,8 +170,18 @@ function checkStatus(next: CertificateSigningRequest, old: CertificateSigningReq
     else if (had !== "") {
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
     }
+    if (certificate !== "") {
+      errors.push(...each(certificateProblems(certificate), "status.certificate", "<certificate data>"));
+    }
   }
   return errors;
+}
+
+function certificateProblems(base64: string): string[] {
+  const blocks = readPem(toLatin1(decodeBase64(base64) ?? new Uint8Array()));
+  if (blocks.length === 0) return ["must contain at least one CERTIFICATE PEM block"];
+  const other = blocks.find(({ type }) => type !== "CERTIFICATE");
+  return other === undefined ? [] : [`only CERTIFICATE PEM blocks are allowed, found ${quote(other.type)}`];
 }
 
 function checkConditions(conditions: readonly CertificateSigningRequestCondition[]): FieldError[] {

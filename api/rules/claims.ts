@@ -1,65 +1,179 @@
-/** What a claim may ask for: by itself or as a StatefulSet's template. */
-import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
-import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, PersistentVolumeSpec } from "../gen/types.ts";
+/** PersistentVolumeClaims, by themselves and as templates. */
+import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
+import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, TypedObjectReference } from "../gen/types.ts";
+import { equalJson } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { parseQuantity, type Quantity } from "../quantity.ts";
-import { optionalOneOf, subdomainAt, unset } from "./common.ts";
+import { ifSet, labelAt, optionalOneOf, qualifiedAt, requiredFields, subdomainAt, unset } from "./common.ts";
+import { immutable } from "./meta.ts";
+import { positiveQuantity, roundToMilli } from "./resource_lists.ts";
 
+export const classAnnotation = "volume.beta.kubernetes.io/storage-class";
+export const volumeModes = ["Block", "Filesystem"];
 const accessModes = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 
-export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
-  const errors = [...validateVolumeTerms(spec, path), ...validateLabelSelector(spec.selector, `${path}.selector`)];
-  const size = spec.resources?.requests?.["storage"];
-  const at = `${path}.resources[storage]`;
-  if (size === undefined) errors.push(required(at));
-  else if (parseQuantity(size).nanos <= 0n) errors.push(invalid(at, size, "must be greater than zero"));
-  return [...errors, ...validateDataSources(spec, path)];
+export function defaultClaimSpec(spec: PersistentVolumeClaimSpec): void {
+  spec.volumeMode ??= "Filesystem";
+  roundToMilli(spec.resources?.requests);
+  roundToMilli(spec.resources?.limits);
 }
 
-function validateDataSources(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const named = new Set<string>();
-  for (const field of ["dataSource", "dataSourceRef"] as const) {
-    if (spec[field] === undefined) continue;
-    const { apiGroup = "", kind = "", name = "" } = spec[field];
-    named.add(`${apiGroup}/${kind}/${name}`);
-    if (name === "") errors.push(required(`${path}.${field}.name`));
-    if (kind === "") errors.push(required(`${path}.${field}.kind`));
-    if (apiGroup === "" && kind !== "PersistentVolumeClaim") {
-      errors.push(
-        invalid(`${path}.${field}`, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup"),
-      );
-    }
+/** Users write either field, and provisioners read either. @param old of an update */
+export function normalizeDataSources(spec: PersistentVolumeClaimSpec, old?: PersistentVolumeClaimSpec): void {
+  // The gate CrossNamespaceVolumeDataSource is off.
+  if (!unset(spec.dataSourceRef?.namespace) && old?.dataSourceRef === undefined) delete spec.dataSourceRef;
+  const { apiGroup = "", kind } = spec.dataSource ?? {};
+  const isKnown = ["/PersistentVolumeClaim", "snapshot.storage.k8s.io/VolumeSnapshot"].includes(`${apiGroup}/${kind}`);
+  // The older field has always ignored other kinds of source.
+  if (!isKnown && spec.dataSourceRef === undefined && old?.dataSource === undefined) delete spec.dataSource;
+  if (spec.dataSource !== undefined) spec.dataSourceRef ??= { ...spec.dataSource };
+  else if (spec.dataSourceRef !== undefined && unset(spec.dataSourceRef.namespace)) {
+    const { namespace: _, ...local } = spec.dataSourceRef;
+    spec.dataSource = local;
   }
-  return named.size > 1 ? [...errors, invalid(path, `${path}.dataSource`, "must match dataSourceRef")] : errors;
 }
 
-/** The fields that claims and volumes have in common. */
-export function validateVolumeTerms(
-  spec: PersistentVolumeClaimSpec | PersistentVolumeSpec,
+export function validateAccessModes(modes: readonly string[] = [], path: string): FieldError[] {
+  const errors = modes.flatMap((mode) => optionalOneOf(mode, path, accessModes));
+  if (
+    modes.includes("ReadWriteOncePod") &&
+    modes.some((mode) => mode !== "ReadWriteOncePod" && accessModes.includes(mode))
+  ) {
+    errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
+  }
+  return errors;
+}
+
+export function validateClaimSpec(spec: PersistentVolumeClaimSpec, path: string): FieldError[] {
+  const size = spec.resources?.requests?.["storage"];
+  return [
+    ...spec.accessModes === undefined ? [required(`${path}.accessModes`, "at least 1 access mode is required")] : [],
+    ...validateLabelSelector(spec.selector, `${path}.selector`),
+    ...validateAccessModes(spec.accessModes, `${path}.accessModes`),
+    ...size === undefined
+      ? [required(`${path}.resources[storage]`)]
+      : positiveQuantity(size, `${path}.resources[storage]`),
+    ...ifSet(spec.storageClassName, `${path}.storageClassName`, subdomainAt),
+    ...optionalOneOf(spec.volumeMode, `${path}.volumeMode`, volumeModes),
+    ...validateDataSources(spec, path),
+    ...ifSet(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`, subdomainAt),
+  ];
+}
+
+function validateDataSource(source: TypedObjectReference | undefined, path: string): FieldError[] {
+  if (source === undefined) return [];
+  const { apiGroup, kind } = source;
+  const errors = [
+    ...requiredFields(source, path, "name", "kind"),
+    ...ifSet(apiGroup, `${path}.apiGroup`, subdomainAt),
+    ...ifSet(source.namespace, `${path}.namespace`, labelAt),
+  ];
+  if (!unset(apiGroup) || kind === "PersistentVolumeClaim") return errors;
+  return [...errors, invalid(path, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup")];
+}
+
+function validateDataSources(
+  { dataSource: source, dataSourceRef: ref }: PersistentVolumeClaimSpec,
   path: string,
 ): FieldError[] {
-  const modes = spec.accessModes ?? [];
-  const at = `${path}.accessModes`;
-  const errors = modes.flatMap((mode) => optionalOneOf(mode, at, accessModes));
-  if (modes.length === 0) errors.push(required(at, "at least 1 access mode is required"));
-  if (modes.includes("ReadWriteOncePod") && new Set(modes).size > 1) {
-    errors.push(forbidden(at, "may not use ReadWriteOncePod with other access modes"));
+  const errors = [
+    ...validateDataSource(source, `${path}.dataSource`),
+    ...validateDataSource(ref, `${path}.dataSourceRef`),
+  ];
+  if (source === undefined || ref === undefined) return errors;
+  if (!unset(ref.namespace)) {
+    return [...errors, invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified")];
   }
-  for (const field of ["storageClassName", "volumeAttributesClassName"] as const) {
-    if (!unset(spec[field])) errors.push(...subdomainAt(spec[field], `${path}.${field}`));
-  }
-  return [...errors, ...optionalOneOf(spec.volumeMode, `${path}.volumeMode`, ["Block", "Filesystem"])];
+  const same = source.apiGroup === ref.apiGroup && source.kind === ref.kind && source.name === ref.name;
+  return same ? errors : [...errors, invalid(path, {}, "must match dataSourceRef")];
 }
 
 export function requestedStorage({ spec }: PersistentVolumeClaim): Quantity {
   return parseQuantity(spec?.resources?.requests?.["storage"] ?? "0");
 }
 
+export function validateClaimUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const [now = {}, before = {}] = [next.spec, structuredClone(old.spec)];
+  normalizeDataSources(before, before);
+  const [annotation, oldAnnotation] = [next, old].map(({ metadata }) => metadata?.annotations?.[classAnnotation]);
+  // A claim that said nothing of a class gets the default one later, or moves it from the annotation to the field.
+  const gainsClass = before.storageClassName === undefined && now.storageClassName !== undefined &&
+    (oldAnnotation ?? now.storageClassName) === now.storageClassName;
+  const isBound = old.status?.phase === "Bound";
+  const fixed = (spec: PersistentVolumeClaimSpec) => ({
+    ...spec,
+    ...unset(before.volumeName) ? { volumeName: undefined } : {},
+    ...gainsClass ? { storageClassName: undefined } : {},
+    ...isBound
+      ? {
+        volumeAttributesClassName: undefined,
+        resources: { ...spec.resources, requests: { ...spec.resources?.requests, storage: "" } },
+      }
+      : {},
+  });
+  const errors = immutable(now.volumeMode, before.volumeMode, "volumeMode");
+  if (!gainsClass || oldAnnotation === undefined) {
+    errors.push(...immutable(annotation ?? "", oldAnnotation ?? "", `metadata.annotations.${classAnnotation}`));
+  }
+  if (!equalJson(fixed(now), fixed(before))) {
+    const text =
+      "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
+    errors.push(forbidden("spec", text));
+  }
+  const attributes = now.volumeAttributesClassName;
+  if (
+    attributes !== before.volumeAttributesClassName && unset(attributes) &&
+    old.status?.currentVolumeAttributesClassName !== undefined
+  ) {
+    const text = `update to ${
+      attributes === undefined ? "nil" : "empty string"
+    } is forbidden when status.currentVolumeAttributesClassName is not nil`;
+    errors.push(forbidden("spec.volumeAttributesClassName", text));
+  }
+  return [...errors, ...validateClaimSize(next, old)];
+}
+
 /** A request may be taken back in part after an expansion failed, but no volume shrinks. */
-export function validateClaimSize(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+function validateClaimSize(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const { nanos } = requestedStorage(next);
   const present = parseQuantity(old.status?.capacity?.["storage"] ?? "0");
   if (nanos >= requestedStorage(old).nanos || nanos > present.nanos) return [];
   return [forbidden("spec.resources.requests.storage", "field can not be less than status.capacity")];
+}
+
+export function storageAmountAt(text: string, path: string): FieldError[] {
+  return text.startsWith("-")
+    ? [invalid(path, Math.floor(Number(parseQuantity(text).nanos) / 1e9), "must be a valid resource quantity")]
+    : [];
+}
+
+const resizeStatuses = [
+  "ControllerResizeInProgress",
+  "ControllerResizeInfeasible",
+  "NodeResizeInProgress",
+  "NodeResizeInfeasible",
+  "NodeResizePending",
+];
+
+function storageResourceAt(name: string, path: string): FieldError[] {
+  const errors = qualifiedAt(name, path);
+  const isNative = !name.includes("/") || name.includes("kubernetes.io/");
+  return errors.length === 0 && isNative && name !== "storage" ? [notSupported(path, name, ["storage"])] : errors;
+}
+
+export function validateClaimStatus({ status = {} }: PersistentVolumeClaim): FieldError[] {
+  const [statuses, allocated] = ["status.allocatedResourceStatuses", "status.allocatedResources"];
+  return [
+    ...Object.entries(status.capacity ?? {}).flatMap(([name, text]) =>
+      storageAmountAt(text, `status.capacity[${name}]`)
+    ),
+    ...Object.entries(status.allocatedResourceStatuses ?? {}).flatMap(([name, state]) => [
+      ...storageResourceAt(name, statuses),
+      ...resizeStatuses.includes(state) ? [] : [notSupported(statuses, name, resizeStatuses)],
+    ]),
+    ...Object.entries(status.allocatedResources ?? {}).flatMap(([name, text]) => [
+      ...storageResourceAt(name, allocated),
+      ...storageAmountAt(text, `${allocated}[${name}]`),
+    ]),
+  ];
 }

@@ -1,7 +1,7 @@
 /** Checks that many kinds share. Each returns what is wrong at `path`. */
-import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
+import { type FieldError, invalid, notSupported, required, tooLong, tooMany } from "../field_errors.ts";
 import type { IntOrString } from "../gen/types.ts";
-import { masked, parseCidr } from "../ip.ts";
+import { byteLength } from "../go_text.ts";
 import {
   dns1123Label,
   dns1123Subdomain,
@@ -12,6 +12,7 @@ import {
   portNumber,
   qualifiedName,
 } from "../names.ts";
+import { ipAt } from "./ip_fields.ts";
 
 export const nonNegativeText = "must be greater than or equal to 0";
 export const immutableText = "field is immutable";
@@ -61,18 +62,11 @@ export function nonNegativeOrPercent(value: IntOrString, path: string): FieldErr
   return typeof value === "string" ? each(percent(value), path, value) : nonNegative(value, path);
 }
 
-export function ipAt(value: string, path: string): FieldError[] {
-  if (isIpAddress(value)) return [];
-  return [invalid(path, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
-}
-
-export function cidrAt(value: string, path: string): FieldError[] {
-  const cidr = parseCidr(value);
-  if (cidr === undefined) {
-    return [invalid(path, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
-  }
-  if (masked(cidr).address.bits === cidr.address.bits) return [];
-  return [invalid(path, value, "must not have bits set beyond the prefix length")];
+/** A count, or up to 100%. */
+export function countOrPercentage(value: IntOrString | undefined, path: string): FieldError[] {
+  if (value === undefined) return [];
+  const isTooMuch = typeof value === "string" && /^\d+%$/.test(value) && Number.parseInt(value) > 100;
+  return isTooMuch ? [invalid(path, value, "must not be greater than 100%")] : nonNegativeOrPercent(value, path);
 }
 
 /** What `check` finds wrong with the items of a list, each under its index. */
@@ -91,6 +85,60 @@ export function requiredAt(
   check: (value: string, path: string) => FieldError[],
 ): FieldError[] {
   return unset(value) ? [required(path)] : check(value, path);
+}
+
+/** A text that may be absent or empty, and else must pass `check`. */
+export function ifSet(
+  value: string | undefined,
+  path: string,
+  check: (value: string, path: string) => FieldError[],
+): FieldError[] {
+  return unset(value) ? [] : check(value, path);
+}
+
+/** Texts and lists that must not be empty. @param path of the holder; "" for the object itself */
+export function requiredFields<T extends object>(
+  holder: T,
+  path: string,
+  ...fields: readonly (keyof T & string)[]
+): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const field of fields) {
+    const value = holder[field];
+    if (value === undefined || value === "" || (Array.isArray(value) && value.length === 0)) {
+      errors.push(required(path === "" ? field : `${path}.${field}`));
+    }
+  }
+  return errors;
+}
+
+export function maxBytes(text: string | undefined, max: number, path: string): FieldError[] {
+  return byteLength(text ?? "") > max ? [tooLong(path, max)] : [];
+}
+
+export function maxItems(list: readonly unknown[] | undefined, max: number, path: string): FieldError[] {
+  return list !== undefined && list.length > max ? [tooMany(path, list.length, max)] : [];
+}
+
+/** A function that says whether it has been given a key before. */
+export function repeats(): (key: string | number) => boolean {
+  const seen = new Set<string | number>();
+  return (key) => seen.size === seen.add(key).size;
+}
+
+/** A domain of at least `segments` labels. */
+export function fullyQualifiedAt(name: string, path: string, segments: 2 | 3): FieldError[] {
+  if (name === "") return [required(path)];
+  const problems = dns1123Subdomain(name);
+  if (problems.length > 0) return [invalid(path, name, problems.join(","))];
+  if (name.split(".").length >= segments) return [];
+  return [
+    invalid(
+      path,
+      name,
+      `should be a domain with at least ${segments === 2 ? "two" : "three"} segments separated by dots`,
+    ),
+  ];
 }
 
 export function noIpAt(host: string, path: string): FieldError[] {
@@ -113,26 +161,10 @@ export function domainPrefixedPathAt(value: string, path: string): FieldError[] 
   return [...subdomainAt(value.slice(0, slash), path), ...each(httpPath(rest), path, rest)];
 }
 
-/** Addresses that no endpoint may have, except loopback ones where the cluster's network is loopback. */
-export function nonSpecialIp(value: string, path: string, allowLoopback: boolean): FieldError[] {
-  const lower = value.toLowerCase();
-  if (value === "0.0.0.0" || lower === "::") return [invalid(path, value, `may not be unspecified (${value})`)];
-  if (!allowLoopback && (value.startsWith("127.") || lower === "::1")) {
-    return [invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)")];
-  }
-  if (value.startsWith("169.254.") || /^fe[89ab]/.test(lower)) {
-    return [invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")];
-  }
-  if (value.startsWith("224.0.0.") || lower.startsWith("ff02:")) {
-    return [invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")];
-  }
-  return [];
-}
-
 /** A relative path inside a volume. */
 export function localDescendingPath(value: string, path: string): FieldError[] {
-  if (value.startsWith("/")) return [invalid(path, value, "must be a relative path")];
-  return noBacksteps(value, path);
+  const errors = noBacksteps(value, path);
+  return value.startsWith("/") ? [invalid(path, value, "must be a relative path"), ...errors] : errors;
 }
 
 export function noBacksteps(value: string, path: string): FieldError[] {
@@ -142,6 +174,6 @@ export function noBacksteps(value: string, path: string): FieldError[] {
 /** The same, and not beginning with `..`, which the kubelet keeps for itself. */
 export function localNonReservedPath(value: string, path: string): FieldError[] {
   const errors = localDescendingPath(value, path);
-  if (errors.length === 0 && value.startsWith("..")) errors.push(invalid(path, value, "must not start with '..'"));
+  if (value.startsWith("..") && !value.startsWith("../")) errors.push(invalid(path, value, "must not start with '..'"));
   return errors;
 }

@@ -1,16 +1,28 @@
 /** Containers, init containers and ephemeral containers of a pod or template. */
-import { duplicate, type FieldError, forbidden, invalid, notFound, required, tooMany } from "../field_errors.ts";
+import {
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notFound,
+  required,
+  tooLong,
+  tooMany,
+} from "../field_errors.ts";
 import type { Container, ContainerPort, ContainerResizePolicy, PodSpec, Volume } from "../gen/types.ts";
 import { dns1123Label, portName, portNumber } from "../names.ts";
 import { each, eachItem, oneOf, optionalOneOf, unset } from "./common.ts";
 import { validateEnv, validateEnvFrom } from "./env.ts";
 import { type ProbeKind, validateLifecycle, validateProbe } from "./handlers.ts";
+import { validateMounts } from "./mounts.ts";
 import { validateRequirements } from "./resource_lists.ts";
 import { validateContainerSecurity } from "./security.ts";
-import { validateMounts } from "./volumes.ts";
 
 interface Surroundings {
   readonly volumes: ReadonlyMap<string, Volume>;
+  /** The invalid ones too. */
+  readonly declaredVolumes: readonly Volume[];
+  readonly hostUsers: boolean;
   readonly claimNames: ReadonlySet<string>;
   readonly graceSeconds: number | undefined;
   readonly podRestartPolicy: string | undefined;
@@ -20,10 +32,12 @@ const probeKinds: readonly ProbeKind[] = ["livenessProbe", "readinessProbe", "st
 const protocols = ["SCTP", "TCP", "UDP"];
 
 /** All containers of a spec. @param path of the spec */
-export function validateAllContainers(spec: PodSpec, path: string): FieldError[] {
+export function validateAllContainers(spec: PodSpec, volumes: Surroundings["volumes"], path: string): FieldError[] {
   const around: Surroundings = {
-    volumes: new Map((spec.volumes ?? []).map((volume) => [volume.name, volume])),
-    claimNames: new Set((spec.resourceClaims ?? []).map((claim) => claim.name)),
+    volumes,
+    declaredVolumes: spec.volumes ?? [],
+    hostUsers: spec.hostUsers !== false,
+    claimNames: new Set((spec.resourceClaims ?? []).flatMap((claim) => claim.name || [])),
     graceSeconds: spec.terminationGracePeriodSeconds,
     podRestartPolicy: spec.restartPolicy,
   };
@@ -90,9 +104,25 @@ function validateEphemeralContainers(spec: PodSpec, around: Surroundings, path: 
     names.add(container.name);
     const target = container.targetContainerName ?? "";
     if (target !== "" && !others.has(target)) errors.push(notFound(`${at}.targetContainerName`, target));
-    for (const field of ["ports", "lifecycle", ...probeKinds] as const) {
+    for (
+      const field of [
+        "ports",
+        "resizePolicy",
+        "restartPolicy",
+        "restartPolicyRules",
+        "lifecycle",
+        ...probeKinds,
+      ] as const
+    ) {
       if (container[field] === undefined) continue;
       errors.push(forbidden(`${at}.${field}`, "cannot be set for an Ephemeral Container"));
+    }
+    for (const [j, mount] of (container.volumeMounts ?? []).entries()) {
+      for (const field of ["subPath", "subPathExpr"] as const) {
+        if (!unset(mount[field])) {
+          errors.push(forbidden(`${at}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
+        }
+      }
     }
     if (Object.keys(container.resources ?? {}).length > 0) {
       errors.push(forbidden(`${at}.resources`, "cannot be set for an Ephemeral Container"));
@@ -109,13 +139,13 @@ function validateCommon(container: Container, around: Surroundings, path: string
   const policies = ["File", "FallbackToLogsOnError"];
   errors.push(...oneOf(container.terminationMessagePolicy, `${path}.terminationMessagePolicy`, policies));
   errors.push(...validatePorts(container.ports ?? [], `${path}.ports`));
-  errors.push(...validateEnv(container.env ?? [], `${path}.env`));
+  errors.push(...validateEnv(container.env ?? [], around.declaredVolumes, `${path}.env`));
   errors.push(...validateEnvFrom(container.envFrom ?? [], `${path}.envFrom`));
-  errors.push(...validateMounts(container, around.volumes, `${path}.volumeMounts`));
+  errors.push(...validateMounts(container, around.volumes, path));
   errors.push(...oneOf(container.imagePullPolicy, `${path}.imagePullPolicy`, ["Always", "IfNotPresent", "Never"]));
   errors.push(...validateRequirements(container.resources, around.claimNames, `${path}.resources`));
   errors.push(...validateResizePolicy(container.resizePolicy ?? [], around.podRestartPolicy, `${path}.resizePolicy`));
-  errors.push(...validateContainerSecurity(container.securityContext, `${path}.securityContext`));
+  errors.push(...validateContainerSecurity(container.securityContext, around.hostUsers, `${path}.securityContext`));
   return errors;
 }
 
@@ -191,7 +221,7 @@ function validateRestart({ restartPolicy, restartPolicyRules: rules = [] }: Cont
   if (restartPolicy === undefined && rules.length > 0) {
     errors.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
   }
-  if (rules.length > restartRulesMax) errors.push(tooMany(`${path}.restartPolicyRules`, rules.length, restartRulesMax));
+  if (rules.length > restartRulesMax) errors.push(tooLong(`${path}.restartPolicyRules`, restartRulesMax));
   return errors.concat(eachItem(rules, `${path}.restartPolicyRules`, ({ action = "", exitCodes }, at) => {
     const count = exitCodes?.values?.length ?? 0;
     return [

@@ -1,16 +1,18 @@
 /** Environment variables and references into the pod's own fields. */
-import { type FieldError, invalid, notSupported, required } from "../field_errors.ts";
+import { type FieldError, invalid, notFound, notSupported, required } from "../field_errors.ts";
 import type {
   ConfigMapKeySelector,
   EnvFromSource,
   EnvVar,
   EnvVarSource,
+  FileKeySelector,
   ObjectFieldSelector,
   ResourceFieldSelector,
+  Volume,
 } from "../gen/types.ts";
 import { configMapKey, dns1123Subdomain, envVarName } from "../names.ts";
 import { canonicalQuantity } from "../quantity.ts";
-import { each, qualifiedAt, unset } from "./common.ts";
+import { each, labelAt, noBacksteps, qualifiedAt, requiredAt, unset } from "./common.ts";
 
 const envFieldPaths = [
   "metadata.name",
@@ -49,7 +51,7 @@ const resourcePaths = [
 ];
 const sizeDivisors = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-export function validateEnv(variables: readonly EnvVar[], path: string): FieldError[] {
+export function validateEnv(variables: readonly EnvVar[], volumes: readonly Volume[], path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, variable] of variables.entries()) {
     const at = `${path}[${i}]`;
@@ -57,6 +59,8 @@ export function validateEnv(variables: readonly EnvVar[], path: string): FieldEr
     else errors.push(...each(envVarName(variable.name), `${at}.name`, variable.name));
     if (variable.valueFrom !== undefined) {
       errors.push(...validateValueFrom(variable.valueFrom, variable.value ?? "", `${at}.valueFrom`));
+      const file = variable.valueFrom.fileKeyRef;
+      if (file !== undefined) errors.push(...validateFileKeyRef(file, volumes, `${at}.valueFrom.fileKeyRef`));
     }
   }
   return errors;
@@ -81,7 +85,8 @@ function validateValueFrom(from: EnvVarSource, value: string, path: string): Fie
   }
   if (from.fileKeyRef !== undefined) sources++;
   if (sources === 0) {
-    const text = "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`";
+    const text =
+      "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`";
     errors.push(invalid(path, "", text));
   } else if (value !== "") {
     errors.push(invalid(path, "", "may not be specified when `value` is not empty"));
@@ -89,6 +94,19 @@ function validateValueFrom(from: EnvVarSource, value: string, path: string): Fie
     errors.push(invalid(path, "", "may not have more than one field specified at a time"));
   }
   return errors;
+}
+
+function validateFileKeyRef(reference: FileKeySelector, volumes: readonly Volume[], path: string): FieldError[] {
+  const { key, volumeName } = reference;
+  const errors = [
+    ...requiredAt(key, `${path}.key`, (name, at) => each(envVarName(name), at, name)),
+    ...requiredAt(volumeName, `${path}.volumeName`, labelAt),
+    ...requiredAt(reference.path, `${path}.path`, noBacksteps),
+  ];
+  const volume = volumes.find(({ name }) => name === volumeName);
+  if (volume === undefined) return [...errors, notFound(`${path}.volumeName`, volumeName)];
+  if (volume.emptyDir !== undefined) return errors;
+  return [...errors, invalid(`${path}.volumeName`, volumeName, "referenced volume must be of type emptyDir")];
 }
 
 function validateKeyRef(reference: ConfigMapKeySelector, path: string): FieldError[] {
@@ -106,7 +124,12 @@ export function validateFieldRef(
 ): FieldError[] {
   if (unset(reference.apiVersion)) return [required(`${path}.apiVersion`)];
   if (unset(reference.fieldPath)) return [required(`${path}.fieldPath`)];
-  const { fieldPath } = reference;
+  const { fieldPath, apiVersion } = reference;
+  if (apiVersion !== "v1") {
+    return [
+      invalid(`${path}.fieldPath`, fieldPath, `error converting fieldPath: unsupported pod version: ${apiVersion}`),
+    ];
+  }
   const subscript = /^(metadata\.(?:annotations|labels))\['(.*)'\]$/.exec(fieldPath);
   if (subscript !== null) {
     const key = subscript[2] as string;
@@ -134,12 +157,14 @@ export function validateResourceFieldRef(
   }
   const divisor = reference.divisor === undefined ? "0" : canonicalQuantity(reference.divisor);
   if (divisor === "0") return errors;
-  if (resource.endsWith(".cpu")) {
+  if (resource === "limits.cpu" || resource === "requests.cpu") {
     if (divisor !== "1" && divisor !== "1m") {
       const text = "only divisor's values 1m and 1 are supported with the cpu resource";
       errors.push(invalid(`${path}.divisor`, resource, text));
     }
-  } else if (!sizeDivisors.includes(divisor)) {
+  } else if (
+    !sizeDivisors.includes(divisor) && /^(requests|limits)\.(memory$|ephemeral-storage$|hugepages-)/.test(resource)
+  ) {
     const what = resource.endsWith(".memory")
       ? "memory"
       : resource.endsWith(".ephemeral-storage")

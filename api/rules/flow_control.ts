@@ -1,8 +1,8 @@
 /** Validation of FlowSchemas and PriorityLevelConfigurations. @see KEP-1040 */
-import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
+import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { FlowcontrolV1Subject, FlowSchema, FlowSchemaSpec, PriorityLevelConfiguration } from "../gen/types.ts";
 import { dns1123Label } from "../names.ts";
-import { each, labelAt, subdomainAt, unset } from "./common.ts";
+import { each, eachItem, labelAt, repeats, subdomainAt, unset } from "./common.ts";
 
 type Rule = NonNullable<FlowSchemaSpec["rules"]>[number];
 type LevelSpec = NonNullable<PriorityLevelConfiguration["spec"]>;
@@ -187,4 +187,12 @@ function responseErrors(response: Limited["limitResponse"], path: string): Field
     );
   }
   return errors;
+}
+
+export function validateFlowStatus({ status }: FlowSchema | PriorityLevelConfiguration): FieldError[] {
+  const isRepeat = repeats();
+  return eachItem(status?.conditions, "status.conditions", ({ type = "" }, at) => [
+    ...isRepeat(type) ? [duplicate(`${at}.type`, type)] : [],
+    ...type === "" ? [required(`${at}.type`)] : [],
+  ]);
 }

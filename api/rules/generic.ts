@@ -1,5 +1,5 @@
 /** What kinds without rules of their own on some path do there. */
-import type { FieldError } from "../field_errors.ts";
+import { type FieldError, fieldErrorText } from "../field_errors.ts";
 import { clone, equalJson } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { type MetaRule, validateMeta, validateMetaUpdate } from "./meta.ts";
@@ -20,17 +20,14 @@ export function metadataRules(meta: MetaRule): Rules {
     prepareForStatusUpdate: keepAllButStatus,
     validate: (object) => validateMeta(object.metadata, meta),
     validateUpdate: (next, old) =>
-      [
-        ...validateMetaUpdate(next.metadata, old.metadata),
-        ...validateMeta(next.metadata, meta),
-      ].filter(distinct),
+      distinct([...validateMetaUpdate(next.metadata, old.metadata), ...validateMeta(next.metadata, meta)]),
     validateStatusUpdate: (next, old) => validateMetaUpdate(next.metadata, old.metadata),
   };
 }
 
 /** For lists of errors that two overlapping checks make. */
-export function distinct(error: FieldError, index: number, all: readonly FieldError[]): boolean {
-  return all.findIndex((other) => other.field === error.field && other.message === error.message) === index;
+export function distinct(errors: readonly FieldError[]): FieldError[] {
+  return [...new Map(errors.map((error) => [fieldErrorText(error), error])).values()];
 }
 
 /** `next` has the field exactly as `old` has it. */

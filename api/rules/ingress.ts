@@ -1,5 +1,5 @@
 /** Ingresses and their classes. @see kubernetes pkg/apis/networking/validation */
-import { type FieldError, forbidden, invalid, invalidNull, required, tooLong } from "../field_errors.ts";
+import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type {
   HTTPIngressPath,
   Ingress,
@@ -34,7 +34,7 @@ export function validateIngress({ metadata, spec = {} }: Ingress, old?: Ingress)
   const disagrees = old === undefined && ingressClassName !== undefined && annotated !== ingressClassName;
   return [
     ...(defaultBackend === undefined && rules.length === 0
-      ? [invalidNull("spec", "either `defaultBackend` or `rules` must be specified")]
+      ? [invalid("spec", null, "either `defaultBackend` or `rules` must be specified")]
       : []),
     ...(defaultBackend === undefined ? [] : backendAt(defaultBackend, "spec.defaultBackend")),
     ...eachItem(rules, "spec.rules", ruleAt),

@@ -37,10 +37,11 @@ export function validateLabelKeys(term: Term, path: string): FieldError[] {
     ...labelSelector?.matchExpressions?.map(({ key }) => key) ?? [],
   ];
   const uses = Map.groupBy(selected, (key) => key);
+  const lastIndex = new Map(term.matchLabelKeys?.map((key, i) => [key, i]));
   const mismatched = new Set(term.mismatchLabelKeys);
   for (const [i, key] of (term.matchLabelKeys ?? []).entries()) {
-    // Once is what the merge itself has added.
-    if ((uses.get(key)?.length ?? 0) > 1) {
+    // The merge itself has added the key to the selector once.
+    if ((uses.get(key)?.length ?? 0) > 1 && lastIndex.get(key) === i) {
       errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
     }
     if (mismatched.has(key)) {

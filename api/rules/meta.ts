@@ -5,7 +5,7 @@ import type { ObjectMeta, OwnerReference } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
 import { validateLabels } from "../labels.ts";
 import { dns1123Label, dns1123Subdomain, qualifiedName } from "../names.ts";
-import { each, immutableText, nonNegative, unset } from "./common.ts";
+import { each, eachItem, immutableText, nonNegative, unset } from "./common.ts";
 
 /** Keys and values of all annotations together. */
 export const annotationsBytesMax = 256 * 1024;
@@ -16,6 +16,8 @@ export const nameRules = { label: dns1123Label, subdomain: dns1123Subdomain } as
 export interface MetaRule {
   readonly namespaced: boolean;
   readonly name: NameRule;
+  /** Finalizers need no domain: so it is for custom resources, and for a few built-in kinds. */
+  readonly anyFinalizer?: boolean;
 }
 
 export function validateMeta(given: ObjectMeta | undefined, rule: MetaRule, path = "metadata"): FieldError[] {
@@ -32,7 +34,22 @@ export function validateMeta(given: ObjectMeta | undefined, rule: MetaRule, path
   errors.push(...validateNamespace(meta, rule, path));
   errors.push(...nonNegative(meta.generation, `${path}.generation`));
   errors.push(...validateCommon(meta, path));
+  if (rule.anyFinalizer !== true) {
+    errors.push(...eachItem(meta.finalizers, `${path}.finalizers`, validateFinalizerDomain));
+  }
   return errors;
+}
+
+/** For the kinds whose updates Kubernetes lets set any generateName. */
+export function withoutGenerateName(meta: ObjectMeta | undefined): ObjectMeta {
+  return { ...meta, generateName: "" };
+}
+
+const standardFinalizers = ["kubernetes", "orphan", "foregroundDeletion"];
+
+export function validateFinalizerDomain(name: string, path: string): FieldError[] {
+  if (name.includes("/") || standardFinalizers.includes(name)) return [];
+  return [invalid(path, name, "name is neither a standard finalizer name nor is it fully qualified")];
 }
 
 function validateNamespace(meta: ObjectMeta, rule: MetaRule, path: string): FieldError[] {
@@ -68,7 +85,7 @@ function validateOwners(owners: readonly OwnerReference[], path: string): FieldE
   const errors: FieldError[] = [];
   let controller: string | undefined;
   for (const owner of owners) {
-    if (unset(owner.apiVersion)) {
+    if (!/^([^/]*\/)?[^/]+$/.test(owner.apiVersion ?? "")) {
       errors.push(invalid(`${path}.apiVersion`, owner.apiVersion ?? "", "version must not be empty"));
     }
     for (const field of ["kind", "name", "uid"] as const) {
@@ -135,4 +152,14 @@ export function validateMetaUpdate(
 
 export function immutable(next: unknown, old: unknown, path: string): FieldError[] {
   return equalJson(next, old) ? [] : [invalid(path, next, immutableText)];
+}
+
+/** The metadata of what is made from a template: labels and annotations, and nothing else. */
+export function validateTemplateMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
+  const { labels, annotations, ...others } = meta ?? {};
+  return [
+    ...validateAnnotations(annotations, `${path}.annotations`),
+    ...validateLabels(labels, `${path}.labels`),
+    ...Object.keys(others).map((field) => forbidden(`${path}.${field}`, "cannot be set")),
+  ];
 }

@@ -195,24 +195,24 @@ export function validateSpread(
   constraints: readonly TopologySpreadConstraint[] | undefined,
   path: string,
 ): FieldError[] {
+  if (constraints === undefined) return [];
   const errors: FieldError[] = [];
-  const seen = new Set<string>();
+  const pairOf = (it: TopologySpreadConstraint) => `{${it.topologyKey}, ${it.whenUnsatisfiable}}`;
+  const lastUse = new Map(constraints?.map((it, i) => [pairOf(it), i]));
   for (const [i, constraint] of (constraints ?? []).entries()) {
     const at = `${path}[${i}]`;
     if ((constraint.maxSkew ?? 0) <= 0) {
       errors.push(invalid(`${at}.maxSkew`, constraint.maxSkew ?? 0, "must be greater than zero"));
     }
     if (unset(constraint.topologyKey)) errors.push(required(`${at}.topologyKey`, "can not be empty"));
-    else errors.push(...qualifiedAt(constraint.topologyKey, `${at}.topologyKey`));
     const { whenUnsatisfiable } = constraint;
     if (whenUnsatisfiable !== "DoNotSchedule" && whenUnsatisfiable !== "ScheduleAnyway") {
       errors.push(
         notSupported(`${at}.whenUnsatisfiable`, whenUnsatisfiable ?? "", ["DoNotSchedule", "ScheduleAnyway"]),
       );
     }
-    const pair = `{${constraint.topologyKey}, ${whenUnsatisfiable}}`;
-    if (seen.has(pair)) errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, pair));
-    seen.add(pair);
+    const pair = pairOf(constraint);
+    if (lastUse.get(pair) !== i) errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, pair));
     if (constraint.minDomains !== undefined) {
       if (constraint.minDomains <= 0) {
         errors.push(invalid(`${at}.minDomains`, constraint.minDomains, "must be greater than zero"));

@@ -1,17 +1,24 @@
 /** Pods. */
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
-import type { Container, ContainerStatus, Pod, PodSpec } from "../gen/types.ts";
+import type { Container, Pod, PodSpec } from "../gen/types.ts";
 import { clone, equalJson, isRecord } from "../json_value.ts";
 import { rangeText } from "../names.ts";
 import { podQosClass } from "../qos.ts";
 import { formatTime } from "../time.ts";
-import { ipAt, qualifiedAt, subdomainAt } from "./common.ts";
 import { validateImages } from "./containers.ts";
 import { mergeLabelKeys } from "./label_keys.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
+import { nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
 import { validateOnlyAdded } from "./placement.ts";
+import {
+  applyAppArmorAnnotations,
+  mirrorAnnotation,
+  validateAnnotatedProfiles,
+  validatePodAnnotations,
+  validatePodAnnotationUpdate,
+} from "./pod_annotations.ts";
 import { defaultPod } from "./pod_defaults.ts";
 import { validatePodSpec } from "./pod_spec.ts";
+import { preparePodStatusUpdate, validatePodStatusUpdate } from "./pod_status.ts";
 import { podViews } from "./pod_views.ts";
 import type { RuleContext, Rules } from "./types.ts";
 
@@ -20,7 +27,7 @@ export const podRules: Rules<Pod> = {
   setDefaults: defaultPod,
   prepareForCreate,
   prepareForUpdate,
-  prepareForStatusUpdate,
+  prepareForStatusUpdate: preparePodStatusUpdate,
   views: podViews,
   validate: validateCreate,
   validateUpdate: validatePodUpdate,
@@ -30,6 +37,7 @@ export const podRules: Rules<Pod> = {
 function prepareForCreate(pod: Pod, context: RuleContext): void {
   pod.metadata = { ...pod.metadata, generation: 1 };
   mergeLabelKeys(pod);
+  applyAppArmorAnnotations(pod);
   pod.status = { phase: "Pending", qosClass: podQosClass(pod) };
   if ((pod.spec?.schedulingGates ?? []).length > 0) {
     pod.status.conditions = [{
@@ -53,26 +61,21 @@ function nextGeneration(spec: PodSpec | undefined, old: Pod): number {
   return equalJson(spec, old.spec) ? generation : generation + 1;
 }
 
-/** The kubelet's path: spec and owners stay, the QoS class cannot be lost. */
-function prepareForStatusUpdate(next: Pod, before: Pod): void {
-  if (before.spec === undefined) delete next.spec;
-  else next.spec = clone(before.spec);
-  const meta = { ...next.metadata };
-  if (before.metadata?.ownerReferences === undefined) delete meta.ownerReferences;
-  else meta.ownerReferences = clone(before.metadata.ownerReferences);
-  next.metadata = meta;
-  const qosClass = before.status?.qosClass;
-  next.status = { ...next.status };
-  if ((next.status.qosClass ?? "") === "" && qosClass !== undefined) next.status.qosClass = qosClass;
-}
-
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
 
 function validateMetaAndSpec(pod: Pod): FieldError[] {
   const errors = [
     ...validateMeta(pod.metadata, metaRule),
-    ...validatePodSpec(pod.spec, "spec", true),
+    ...validatePodAnnotations(
+      pod.metadata?.annotations,
+      pod.spec ?? { containers: [] },
+      "metadata.annotations",
+    ),
+    ...validatePodSpec(pod.spec, "spec", pod.metadata?.name ?? ""),
   ];
+  if (pod.metadata?.annotations?.[mirrorAnnotation] !== undefined && pod.spec?.resourceClaims !== undefined) {
+    errors.push(forbidden("spec.resourceClaims", "static pods do not support resource claims"));
+  }
   if ((pod.spec?.serviceAccountName ?? "") === "") {
     for (const [i, volume] of (pod.spec?.volumes ?? []).entries()) {
       for (const [j, source] of (volume.projected?.sources ?? []).entries()) {
@@ -89,6 +92,7 @@ function validateMetaAndSpec(pod: Pod): FieldError[] {
 
 function validateCreate(pod: Pod): FieldError[] {
   const errors = validateMetaAndSpec(pod);
+  errors.push(...validateAnnotatedProfiles(pod.metadata?.annotations, pod.spec ?? { containers: [] }, "spec"));
   if ((pod.spec?.ephemeralContainers ?? []).length > 0) {
     errors.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
   }
@@ -108,7 +112,11 @@ const updatableFields = [
 const int32Max = 2 ** 31 - 1;
 
 export function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
-  const errors = [...validateMetaUpdate(next.metadata, old.metadata), ...validateMetaAndSpec(next)];
+  const errors = [
+    ...validateMetaUpdate(next.metadata, old.metadata),
+    ...validateMetaAndSpec(next),
+    ...validatePodAnnotationUpdate(next, old),
+  ];
   const spec: PodSpec = next.spec ?? { containers: [] };
   const before: PodSpec = old.spec ?? { containers: [] };
   for (const list of ["containers", "initContainers"] as const) {
@@ -231,56 +239,4 @@ function describeChanges(old: unknown, next: unknown): string {
   }
   walk("spec", old, next);
   return `${lines.join("\n")}\n`;
-}
-
-export function validatePodStatusUpdate(next: Pod, old: Pod): FieldError[] {
-  const errors = validateMetaUpdate(next.metadata, old.metadata);
-  for (const [i, condition] of (next.status?.conditions ?? []).entries()) {
-    if (["PodScheduled", "Ready", "Initialized"].includes(condition.type)) continue;
-    errors.push(...qualifiedAt(condition.type ?? "", `metadata.conditions[${i}].Type`));
-  }
-  if (next.spec?.nodeName !== old.spec?.nodeName) {
-    errors.push(forbidden("status.nodeName", "may not be changed directly"));
-  }
-  const nominated = next.status?.nominatedNodeName ?? "";
-  if (nominated !== "" && nominated !== old.status?.nominatedNodeName) {
-    errors.push(...subdomainAt(nominated, "status.nominatedNodeName"));
-  }
-  errors.push(...immutable(next.status?.qosClass, old.status?.qosClass, "status.qosClass"));
-  const policy = old.spec?.restartPolicy ?? "Always";
-  const sidecars = new Set(
-    (old.spec?.initContainers ?? []).filter((it) => it.restartPolicy === "Always").map((it) => it.name),
-  );
-  for (const list of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const) {
-    const effective = list === "ephemeralContainerStatuses" ? "Never" : policy;
-    errors.push(...validateTransitions(next.status?.[list], old.status?.[list], effective, sidecars, `status.${list}`));
-  }
-  for (const [i, ip] of (next.status?.podIPs ?? []).entries()) errors.push(...ipAt(ip.ip ?? "", `status.podIPs[${i}]`));
-  const hostIps = next.status?.hostIPs ?? [];
-  if (hostIps.length > 0 && hostIps[0]?.ip !== next.status?.hostIP) {
-    errors.push(invalid("status.hostIPs[0].ip", hostIps[0]?.ip, "must be equal to `hostIP`"));
-  }
-  for (const [i, ip] of hostIps.entries()) errors.push(...ipAt(ip.ip ?? "", `status.hostIPs[${i}]`));
-  return errors;
-}
-
-/** A container that must not run again does not come back. */
-function validateTransitions(
-  next: readonly ContainerStatus[] | undefined,
-  old: readonly ContainerStatus[] | undefined,
-  restartPolicy: string,
-  sidecars: ReadonlySet<string>,
-  path: string,
-): FieldError[] {
-  if (restartPolicy === "Always") return [];
-  const errors: FieldError[] = [];
-  for (const [i, before] of (old ?? []).entries()) {
-    const terminated = before.state?.terminated;
-    if (terminated === undefined) continue;
-    if (terminated.exitCode !== 0 && restartPolicy === "OnFailure") continue;
-    if (path === "status.initContainerStatuses" && sidecars.has(before.name)) continue;
-    const back = (next ?? []).some((now) => now.name === before.name && now.state?.terminated === undefined);
-    if (back) errors.push(forbidden(`${path}[${i}].state`, "may not be transitioned to non-terminated state"));
-  }
-  return errors;
 }

@@ -1,9 +1,12 @@
 /** Defaults of pods and pod templates. @see kubernetes pkg/apis/core/v1/defaults.go */
 import type { Container, IntOrString, Lifecycle, Pod, PodSpec, PodTemplateSpec, Probe, Volume } from "../gen/types.ts";
-import { podRequests } from "../pods.ts";
+import { podLimits, podRequests } from "../pods.ts";
 import { formatQuantity } from "../quantity.ts";
+import { defaultClaimSpec } from "./claims.ts";
 import { unset } from "./common.ts";
+import { defaultPodStatus } from "./pod_status.ts";
 import { roundToMilli } from "./resource_lists.ts";
+import { defaultSources } from "./volume_sources.ts";
 
 /** What a PodSpec gets wherever it stands. */
 export function defaultPodSpec(spec: PodSpec): void {
@@ -44,19 +47,37 @@ export function defaultPod(pod: Pod): void {
     if (limits === undefined || container.resources === undefined) continue;
     container.resources.requests = { ...limits, ...container.resources.requests };
   }
-  const podLimits = spec.resources?.limits;
-  if (podLimits !== undefined && spec.resources !== undefined) {
-    const asked = [...podRequests({ spec: { ...spec, resources: {}, overhead: {} } })]
-      .filter(([name]) => name === "cpu" || name === "memory").map(([name, sum]) => [name, formatQuantity(sum)]);
-    spec.resources.requests = { ...podLimits, ...Object.fromEntries(asked), ...spec.resources.requests };
-  }
+  defaultPodResources(spec);
   spec.enableServiceLinks ??= true;
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (spec.hostNetwork === true) {
     for (const container of [...spec.containers ?? [], ...spec.initContainers ?? []]) {
       for (const port of container.ports ?? []) if ((port.hostPort ?? 0) === 0) port.hostPort = port.containerPort;
     }
   }
   defaultPodSpec(spec);
+  defaultPodStatus(pod.status);
+}
+
+/** Pod-level resources take what they leave out from the containers' sums, then requests from limits. */
+function defaultPodResources(spec: PodSpec): void {
+  const { resources } = spec;
+  if (resources === undefined || (resources.limits ?? resources.requests) === undefined) return;
+  const containers: Pod = { spec: { ...spec, resources: {}, overhead: {} } };
+  const isCompute = (name: string) => name === "cpu" || name === "memory";
+  const isHuge = (name: string) => name.startsWith("hugepages-");
+  for (const [name, sum] of podLimits(containers)) {
+    if (isHuge(name) && resources.requests?.[name] === undefined) {
+      (resources.limits ??= {})[name] ??= formatQuantity(sum);
+    }
+  }
+  if (resources.limits === undefined) return;
+  for (const [name, sum] of podRequests(containers)) {
+    if (isCompute(name)) (resources.requests ??= {})[name] ??= formatQuantity(sum);
+  }
+  for (const [name, limit] of Object.entries(resources.limits)) {
+    if (isCompute(name) || isHuge(name)) (resources.requests ??= {})[name] ??= limit;
+  }
 }
 
 function defaultContainer(container: Container): void {
@@ -73,21 +94,22 @@ function defaultContainer(container: Container): void {
   for (const variable of container.env ?? []) {
     const reference = variable.valueFrom?.fieldRef;
     if (reference !== undefined && unset(reference.apiVersion)) reference.apiVersion = "v1";
+    if (variable.valueFrom?.fileKeyRef !== undefined) variable.valueFrom.fileKeyRef.optional ??= false;
   }
   for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) defaultProbe(probe);
   defaultLifecycle(container.lifecycle);
 }
 
-/**
- * The tag of an image reference: `latest` when it names neither tag nor digest, "" when it has a digest alone.
- * A colon before the last slash belongs to a registry's port.
- */
+/** A registry, a path, then tag and digest. Each part is unambiguous, so matching is linear. */
+const imageReference =
+  /^(?:[a-zA-Z0-9]+(?:(?:\.|-+)[a-zA-Z0-9]+)*(?::\d+)?\/)?[a-z0-9]+(?:(?:[._/]|__|-+)[a-z0-9]+)*(?::(\w[\w.-]{0,127}))?(@[A-Za-z][\w+.-]*:[0-9a-f]{32,})?$/;
+const imageLengthMax = 512;
+
+/** The tag of an image reference: `latest` when it names neither tag nor digest, "" for a digest alone or no reference. */
 export function imageTag(image: string): string {
-  const [named = "", digest] = image.split("@");
-  const last = named.slice(named.lastIndexOf("/") + 1);
-  const colon = last.indexOf(":");
-  if (colon >= 0) return last.slice(colon + 1);
-  return digest === undefined ? "latest" : "";
+  const match = image.length > imageLengthMax || /^[0-9a-f]{64}$/.test(image) ? null : imageReference.exec(image);
+  if (match === null) return "";
+  return match[1] ?? (match[2] === undefined ? "latest" : "");
 }
 
 function defaultProbe(probe: Probe | undefined): void {
@@ -127,7 +149,8 @@ function defaultVolume(volume: Volume): void {
       if (item.fieldRef !== undefined && unset(item.fieldRef.apiVersion)) item.fieldRef.apiVersion = "v1";
     }
   }
-  if (volume.hostPath !== undefined) volume.hostPath.type ??= "";
+  defaultSources(volume);
+  if (volume.ephemeral?.volumeClaimTemplate !== undefined) defaultClaimSpec(volume.ephemeral.volumeClaimTemplate.spec);
   if (volume.projected !== undefined) {
     volume.projected.defaultMode ??= 0o644;
     for (const source of volume.projected.sources ?? []) {

@@ -1,30 +1,39 @@
 /** A PodSpec, wherever it stands. */
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import { byteLength } from "../go_text.ts";
-import type { ObjectMeta, PodSpec, PodTemplateSpec } from "../gen/types.ts";
+import type { PodResourceClaim, PodSpec, PodTemplateSpec } from "../gen/types.ts";
 import { validateLabels } from "../labels.ts";
-import { rangeText } from "../names.ts";
+import { maxLengthText, rangeText } from "../names.ts";
 import { podRequests } from "../pods.ts";
 import { compareQuantities, formatQuantity, parseQuantity } from "../quantity.ts";
-import { ipAt, labelAt, oneOf, optionalOneOf, qualifiedAt, subdomainAt, unset } from "./common.ts";
+import { eachItem, labelAt, maxBytes, oneOf, qualifiedAt, repeats, requiredAt, subdomainAt, unset } from "./common.ts";
 import { validateAllContainers } from "./containers.ts";
+import { ipAt } from "./ip_fields.ts";
 import { validateAnnotations } from "./meta.ts";
+import { validateHostProcess, validateOperatingSystem } from "./operating_system.ts";
+import { validateAnnotatedProfiles, validatePodAnnotations } from "./pod_annotations.ts";
+import { containersWithPaths } from "./pod_containers.ts";
 import { validateAffinity, validateSpread, validateTolerations } from "./placement.ts";
-import { validateQuantity, validateRequirements } from "./resource_lists.ts";
+import { validatePodResourceName, validateRequirements } from "./resource_lists.ts";
 import { validatePodSecurity } from "./security.ts";
 import { validateVolumes } from "./volumes.ts";
 
 const int32Max = 2 ** 31 - 1;
 
-/** @param isPod a Pod's own spec, not a template's */
-export function validatePodSpec(given: PodSpec | undefined, path: string, isPod: boolean): FieldError[] {
+/** @param podName undefined for a template's spec */
+export function validatePodSpec(given: PodSpec | undefined, path: string, podName: string | undefined): FieldError[] {
   const spec: PodSpec = given ?? { containers: [] };
   const errors: FieldError[] = [];
   if (spec.terminationGracePeriodSeconds === undefined) errors.push(required(`${path}.terminationGracePeriodSeconds`));
-  errors.push(...validateVolumes(spec.volumes ?? [], `${path}.volumes`));
-  errors.push(...validateAllContainers(spec, path));
-  errors.push(...validatePodResources(spec, `${path}.resources`));
-  errors.push(...validateHostNetwork(spec, path, isPod));
+  const volumes = validateVolumes(spec.volumes ?? [], `${path}.volumes`, podName);
+  errors.push(...volumes.errors);
+  errors.push(...validateResourceClaims(spec.resourceClaims, `${path}.resourceClaims`));
+  errors.push(...validateAllContainers(spec, volumes.valid, path));
+  errors.push(...validatePodResources(spec, path));
+  errors.push(...validateHostNetwork(spec, path, podName !== undefined));
+  errors.push(...validateUserNamespace(spec, path));
+  errors.push(...validateHostProcess(spec, path));
+  errors.push(...validateHostnameOverride(spec, `${path}.hostnameOverride`));
   errors.push(...oneOf(spec.restartPolicy, `${path}.restartPolicy`, ["Always", "OnFailure", "Never"]));
   const dnsPolicies = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
   errors.push(...oneOf(spec.dnsPolicy, `${path}.dnsPolicy`, dnsPolicies));
@@ -50,17 +59,67 @@ export function validatePodSpec(given: PodSpec | undefined, path: string, isPod:
       errors.push(...subdomainAt(name, `${path}.hostAliases[${i}].hostnames[${j}]`));
     }
   }
-  errors.push(...validateSubdomains(spec, path, ["priorityClassName", "runtimeClassName"]));
-  const preemption = ["PreemptLowerPriority", "Never"];
-  errors.push(...optionalOneOf(spec.preemptionPolicy, `${path}.preemptionPolicy`, preemption));
-  for (const [name, text] of Object.entries(spec.overhead ?? {})) {
-    errors.push(...validateQuantity(name, text, `${path}.overhead[${name}]`));
+  errors.push(...validateSubdomains(spec, path, ["priorityClassName"]));
+  if (spec.runtimeClassName !== undefined) {
+    errors.push(...subdomainAt(spec.runtimeClassName, `${path}.runtimeClassName`));
   }
-  if (spec.os !== undefined) errors.push(...oneOf(spec.os.name, `${path}.os.name`, ["linux", "windows"]));
-  return errors;
+  const preemption = ["PreemptLowerPriority", "Never"];
+  if (spec.preemptionPolicy !== undefined) {
+    errors.push(...oneOf(spec.preemptionPolicy, `${path}.preemptionPolicy`, preemption));
+  }
+  if (spec.overhead !== undefined) errors.push(...validateOverhead(spec.overhead, `${path}.overhead`));
+  return [...errors, ...validateOperatingSystem(spec, path)];
 }
 
-type NameField = "serviceAccountName" | "nodeName" | "priorityClassName" | "runtimeClassName";
+export function validateOverhead(overhead: Record<string, string>, path: string): FieldError[] {
+  return validateRequirements({ limits: overhead }, new Set(), path);
+}
+
+function validateResourceClaims(claims: readonly PodResourceClaim[] | undefined, path: string): FieldError[] {
+  if (claims === undefined) return [];
+  const isRepeat = repeats();
+  return eachItem(claims, path, (claim, at) => {
+    const { name } = claim;
+    const sources = (["resourceClaimName", "resourceClaimTemplateName"] as const).filter((field) =>
+      claim[field] !== undefined
+    );
+    return [
+      ...name !== "" && isRepeat(name) ? [duplicate(`${at}.name`, name)] : requiredAt(name, `${at}.name`, labelAt),
+      ...sources.length === 0
+        ? [invalid(at, claim, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`")]
+        : [],
+      ...sources.length > 1
+        ? [invalid(at, claim, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified")]
+        : [],
+      ...sources.flatMap((field) => subdomainAt(claim[field] ?? "", `${at}.${field}`)),
+    ];
+  });
+}
+
+function validateUserNamespace(spec: PodSpec, path: string): FieldError[] {
+  if (spec.hostUsers !== false) return [];
+  return [
+    ...spec.hostNetwork ? [`${path}.hostNetwork`] : [],
+    ...spec.hostPID ? [`${path}.HostPID`] : [],
+    ...spec.hostIPC ? [`${path}.HostIPC`] : [],
+    ...containersWithPaths(spec, path).flatMap(({ container, path }) =>
+      container.volumeDevices ? [`${path}.volumeDevices`] : []
+    ),
+  ].map((field) => forbidden(field, "when `hostUsers` is false"));
+}
+
+function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
+  const name = spec.hostnameOverride;
+  if (name === undefined) return [];
+  return [
+    ...spec.setHostnameAsFQDN ? [forbidden(path, "may not be specified when setHostnameAsFQDN is true")] : [],
+    ...spec.hostNetwork ? [forbidden(path, "may not be specified when hostNetwork is true")] : [],
+    ...maxBytes(name, 64, path),
+    ...subdomainAt(name, path),
+  ];
+}
+
+type NameField = "serviceAccountName" | "nodeName" | "priorityClassName";
 
 function validateSubdomains(spec: PodSpec, path: string, fields: readonly NameField[]): FieldError[] {
   return fields.flatMap((field) => {
@@ -81,25 +140,31 @@ function validateHostNetwork(spec: PodSpec, path: string, isPod: boolean): Field
       }
     }
   }
-  if (spec.hostUsers === false) {
-    errors.push(forbidden(`${path}.hostNetwork`, "when `pod.Spec.HostUsers` is false"));
-  }
   return errors;
 }
 
-function validatePodResources(spec: PodSpec, path: string): FieldError[] {
-  const resources = spec.resources;
+/** @param specPath of the spec */
+function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
+  const { resources, overhead: _, ...bare } = spec;
   if (resources === undefined) return [];
-  const errors = validateRequirements(resources, new Set(), path);
+  const path = `${specPath}.resources`;
+  if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
+  const errors = validateRequirements(resources, new Set(), path, validatePodResourceName);
   if (resources.claims !== undefined) {
-    errors.push(forbidden(`${path}.claims`, "claims cannot be set for Resources at pod-level"));
+    errors.push(forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level"));
   }
-  const { resources: _, overhead: __, ...bare } = spec;
   for (const [name, sum] of podRequests({ spec: bare })) {
-    const text = resources.requests?.[name] ?? "0";
-    if (compareQuantities(sum, parseQuantity(text)) > 0) {
-      const detail = `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`;
-      errors.push(invalid(`${path}.requests[${name}]`, text, detail));
+    const text = resources.requests?.[name];
+    if (text === undefined || compareQuantities(sum, parseQuantity(text)) <= 0) continue;
+    const detail = `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`;
+    errors.push(invalid(`${path}.requests[${name}]`, text, detail));
+  }
+  for (const [i, container] of spec.containers.entries()) {
+    for (const [name, text] of Object.entries(container.resources?.limits ?? {})) {
+      const limit = resources.limits?.[name];
+      if (limit === undefined || compareQuantities(parseQuantity(text), parseQuantity(limit)) <= 0) continue;
+      const detail = `must be less than or equal to pod limits of ${limit}`;
+      errors.push(invalid(`${path}.containers[${i}][${name}].limits`, text, detail));
     }
   }
   return errors;
@@ -128,10 +193,26 @@ function validateDns(spec: PodSpec, path: string): FieldError[] {
     const text = "must not have more than 2048 characters (including spaces) in the search list";
     errors.push(invalid(`${path}.searches`, searches, text));
   }
+  errors.push(...eachItem(searches, `${path}.searches`, searchDomainAt));
   for (const [i, option] of (config?.options ?? []).entries()) {
     if (unset(option.name)) errors.push(required(`${path}.options[${i}]`, "must not be empty"));
   }
   return errors;
+}
+
+const searchLabel = "_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
+const searchPattern = `${searchLabel}(\\.${searchLabel})*`;
+const searchDomain = new RegExp(`^${searchPattern}$`);
+
+/** Unlike other names, a search domain may have underscores, and end in a dot. */
+function searchDomainAt(given: string, path: string): FieldError[] {
+  const domain = given.replace(/\.$/, "");
+  if (given === ".") return [];
+  if (domain.length > 253) return [invalid(path, domain, maxLengthText(253))];
+  const text =
+    "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and " +
+    `must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '${searchPattern}')`;
+  return searchDomain.test(domain) ? [] : [invalid(path, domain, text)];
 }
 
 function validateGates(spec: PodSpec, path: string): FieldError[] {
@@ -151,11 +232,13 @@ function validateGates(spec: PodSpec, path: string): FieldError[] {
 
 /** @param path of the template, e.g. `spec.template` */
 export function validatePodTemplate(template: PodTemplateSpec, path: string): FieldError[] {
-  const meta: ObjectMeta = template.metadata ?? {};
+  const { metadata: meta = {}, spec = { containers: [] } } = template;
   const errors = [
     ...validateLabels(meta.labels, `${path}.labels`),
     ...validateAnnotations(meta.annotations, `${path}.annotations`),
-    ...validatePodSpec(template.spec, `${path}.spec`, false),
+    ...validatePodAnnotations(meta.annotations, spec, `${path}.annotations`),
+    ...validateAnnotatedProfiles(meta.annotations, spec, `${path}.spec`),
+    ...validatePodSpec(template.spec, `${path}.spec`, undefined),
   ];
   if ((template.spec?.ephemeralContainers ?? []).length > 0) {
     errors.push(forbidden(`${path}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template"));

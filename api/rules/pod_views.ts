@@ -60,7 +60,7 @@ function validateResources(
 function validateResize(next: Pod, old: Pod): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
-    ...validatePodSpec(next.spec, "spec", true),
+    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? ""),
   ];
   if (podQosClass(next) !== (old.status?.qosClass ?? podQosClass(old))) {
     errors.push(invalid("spec", podQosClass(next), "Pod QOS Class may not change as a result of resizing"));
@@ -82,7 +82,10 @@ function validateResize(next: Pod, old: Pod): FieldError[] {
 
 /** Ephemeral containers are added; what there is stays as it is. */
 function validateEphemeral(next: Pod, old: Pod): FieldError[] {
-  const errors = [...validateMetaUpdate(next.metadata, old.metadata), ...validatePodSpec(next.spec, "spec", true)];
+  const errors = [
+    ...validateMetaUpdate(next.metadata, old.metadata),
+    ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? ""),
+  ];
   const path = "spec.ephemeralContainers";
   const now = next.spec?.ephemeralContainers ?? [];
   for (const [i, before] of (old.spec?.ephemeralContainers ?? []).entries()) {

@@ -1,15 +1,33 @@
 /** Requests, limits and the names of resources. */
-import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
-import type { ResourceRequirements } from "../gen/types.ts";
+import { duplicate, type FieldError, forbidden, invalid, notFound, notSupported, required } from "../field_errors.ts";
+import type { CoreV1ResourceClaim, ResourceRequirements } from "../gen/types.ts";
 import { qualifiedName } from "../names.ts";
-import { compareQuantities, formatQuantity, parseQuantity, quantityFromMilli } from "../quantity.ts";
-import { each, nonNegativeText } from "./common.ts";
+import { compareQuantities, formatQuantity, parseQuantity, quantityFromMilli, tryParseQuantity } from "../quantity.ts";
+import { each, eachItem, ifSet, labelAt, nonNegativeText } from "./common.ts";
 
 type ResourceList = Readonly<Record<string, string>>;
+type NameCheck = (name: string, path: string) => FieldError[];
 
 const containerResources = new Set(["cpu", "memory", "ephemeral-storage"]);
-const standardResources = new Set([...containerResources, "pods", "storage"]);
+/** Objects that a quota can count by these names. */
+const countedResources = new Set([
+  "pods",
+  "resourcequotas",
+  "services",
+  "replicationcontrollers",
+  "secrets",
+  "configmaps",
+  "persistentvolumeclaims",
+  "services.nodeports",
+  "services.loadbalancers",
+]);
+const quotaResources = new Set([
+  ...[...containerResources].flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
+  ...countedResources,
+  "requests.storage",
+]);
 const millionth = 1_000_000n;
+const unit = 1_000_000_000n;
 
 function isHugePages(name: string): boolean {
   return name.startsWith("hugepages-");
@@ -19,80 +37,139 @@ function isNative(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
 
-function isExtended(name: string): boolean {
-  return !isNative(name) && !name.startsWith("requests.");
+/** Such as `example.com/gpu`. */
+export function isExtendedResource(name: string): boolean {
+  return !isNative(name) && !name.startsWith("requests.") && qualifiedName(`requests.${name}`).length === 0;
 }
 
-function mayOvercommit(name: string): boolean {
+export function isQuotaResource(name: string): boolean {
+  return quotaResources.has(name) || isHugePages(name) || name.startsWith("requests.hugepages-");
+}
+
+export function mayOvercommit(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }
 
 /** Resource amounts are kept in thousandths, rounded up. */
 export function roundToMilli(list: Record<string, string> | undefined): void {
-  for (const [name, text] of Object.entries(list ?? {})) {
-    const quantity = parseQuantity(text);
-    if (quantity.nanos % millionth === 0n || list === undefined) continue;
-    const { nanos } = quantity;
+  for (const name in list) {
+    const text = list[name] ?? "";
+    // Canonical text has a finer part only with these suffixes.
+    if (!/[nu]$|e-/.test(text)) continue;
+    const { nanos, format } = parseQuantity(text);
     const milli = nanos < 0n ? (nanos - millionth + 1n) / millionth : (nanos + millionth - 1n) / millionth;
-    list[name] = formatQuantity(quantityFromMilli(milli, quantity.format));
+    list[name] = formatQuantity(quantityFromMilli(milli, format));
   }
+}
+
+export function nonNegativeQuantity(text: string | undefined, path: string): FieldError[] {
+  return text?.startsWith("-") === true ? [invalid(path, text, nonNegativeText)] : [];
+}
+
+export function positiveQuantity(text: string, path: string): FieldError[] {
+  return parseQuantity(text).nanos > 0n ? [] : [invalid(path, text, "must be greater than zero")];
 }
 
 export function validateQuantity(name: string, text: string, path: string): FieldError[] {
-  const quantity = parseQuantity(text);
-  const errors: FieldError[] = [];
-  if (quantity.nanos < 0n) errors.push(invalid(path, formatQuantity(quantity), nonNegativeText));
-  if (isExtended(name) && quantity.nanos % 1_000_000_000n !== 0n) {
-    errors.push(invalid(path, formatQuantity(quantity), "must be an integer"));
+  const errors = nonNegativeQuantity(text, path);
+  if ((countedResources.has(name) || isExtendedResource(name)) && parseQuantity(text).nanos % unit !== 0n) {
+    errors.push(invalid(path, text, "must be an integer"));
   }
   return errors;
+}
+
+/** Any resource: a standard one, or one with a domain. */
+export function validateResourceName(name: string, path: string): FieldError[] {
+  const errors = each(qualifiedName(name), path, name);
+  if (errors.length > 0 || name.includes("/") || name === "storage" || isQuotaResource(name)) return errors;
+  return [invalid(path, name, "must be a standard resource type or fully qualified")];
 }
 
 export function validateContainerResourceName(name: string, path: string): FieldError[] {
-  const errors = each(qualifiedName(name), path, name);
-  if (errors.length > 0 || name.includes("/")) return errors;
-  if (!standardResources.has(name) && !isHugePages(name)) {
-    errors.push(invalid(path, name, "must be a standard resource type or fully qualified"));
-  }
-  if (!containerResources.has(name) && !isHugePages(name)) {
-    errors.push(invalid(path, name, "must be a standard resource for containers"));
+  if (containerResources.has(name)) return [];
+  const errors = validateResourceName(name, path);
+  if (!name.includes("/")) {
+    if (!isHugePages(name)) errors.push(invalid(path, name, "must be a standard resource for containers"));
+  } else if (!isNative(name) && !isExtendedResource(name)) {
+    errors.push(invalid(path, name, "doesn't follow extended resource name standard"));
   }
   return errors;
 }
 
-/** A container's resources. @param claimNames names of spec.resourceClaims */
+export function validateQuotaResourceName(name: string, path: string): FieldError[] {
+  const errors = validateResourceName(name, path);
+  if (name.includes("/") || isQuotaResource(name)) return errors;
+  return [...errors, invalid(path, name, "must be a standard resource for quota")];
+}
+
+export function validatePodResourceName(name: string, path: string): FieldError[] {
+  const errors = validateResourceName(name, path);
+  if (errors.length > 0 || name === "cpu" || name === "memory" || isHugePages(name)) return errors;
+  return [notSupported(path, name, ["cpu", "hugepages-", "memory"])];
+}
+
+export function validateResourceList(list: ResourceList | undefined, path: string, checkName: NameCheck): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [name, text] of Object.entries(list ?? {})) {
+    const at = `${path}[${name}]`;
+    errors.push(...checkName(name, at), ...validateQuantity(name, text, at));
+  }
+  return errors;
+}
+
+/** A container's or a pod's resources. @param claimNames names of spec.resourceClaims */
 export function validateRequirements(
   resources: ResourceRequirements | undefined,
   claimNames: ReadonlySet<string>,
   path: string,
+  checkName: NameCheck = validateContainerResourceName,
 ): FieldError[] {
   if (resources === undefined) return [];
-  const limits = resources.limits ?? {};
-  const requests = resources.requests ?? {};
+  const { limits = {}, requests = {}, claims } = resources;
   const errors = [
-    ...validateList(limits, `${path}.limits`),
-    ...validateList(requests, `${path}.requests`),
+    ...validateResourceList(limits, `${path}.limits`, checkName),
+    ...validateResourceList(requests, `${path}.requests`, checkName),
     ...compareWithLimits(requests, limits, path),
+    ...claims === undefined ? [] : validateClaims(claims, claimNames, `${path}.claims`),
   ];
   const names = [...Object.keys(limits), ...Object.keys(requests)];
-  if (names.some(isHugePages) && !names.includes("cpu") && !names.includes("memory")) {
+  if (!names.some(isHugePages)) return errors;
+  if (!names.includes("cpu") && !names.includes("memory")) {
     errors.push(forbidden(path, "HugePages require cpu or memory"));
   }
-  for (const [i, claim] of (resources.claims ?? []).entries()) {
-    const at = `${path}.claims[${i}].name`;
-    if ((claim.name ?? "") === "") errors.push(required(at));
-    else if (!claimNames.has(claim.name)) {
-      errors.push({ reason: "FieldValueNotFound", field: at, message: `Not found: ${JSON.stringify(claim.name)}` });
-    }
-  }
-  return errors;
+  return [...errors, ...wholePages(limits, `${path}.limits`), ...wholePages(requests, `${path}.requests`)];
 }
 
-function validateList(list: ResourceList, path: string): FieldError[] {
-  return Object.entries(list).flatMap(([name, text]) => [
-    ...validateContainerResourceName(name, `${path}[${name}]`),
-    ...validateQuantity(name, text, `${path}[${name}]`),
-  ]);
+function wholePages(list: ResourceList, path: string): FieldError[] {
+  return Object.entries(list).filter(([name]) => isHugePages(name)).flatMap(([name, text]) => {
+    const page = tryParseQuantity(name.slice("hugepages-".length))?.nanos ?? 0n;
+    if (page > 0n && page % unit === 0n && parseQuantity(text).nanos % page === 0n) return [];
+    return [invalid(`${path}[${name}]`, text, `${text} is not positive integer multiple of ${name}`)];
+  });
+}
+
+function validateClaims(
+  claims: readonly CoreV1ResourceClaim[],
+  declared: ReadonlySet<string>,
+  path: string,
+): FieldError[] {
+  // By claim, the requests that are used; "" stands for the whole claim.
+  const used = new Map<string, Set<string>>();
+  return eachItem(claims, path, ({ name, request = "" }, at) => {
+    if (name === "") return [required(at)];
+    const requests = used.get(name) ?? new Set();
+    const errors = ifSet(request, `${at}.request`, labelAt);
+    if (requests.has("") || (request === "" && requests.size > 0)) errors.push(duplicate(at, name));
+    else if (requests.has(request)) errors.push(duplicate(at, `${name}/${request}`));
+    used.set(name, requests.add(request));
+    if (declared.has(name)) return errors;
+    const error = notFound(at, name);
+    const known = declared.size === 0 ? " which is empty" : `: ${[...declared].sort().slice(0, 64).join(", ")}`;
+    return [...errors, {
+      ...error,
+      message: `${error.message}: must be one of the names in pod.spec.resourceClaims${known}`,
+    }];
+  });
 }
 
 function compareWithLimits(requests: ResourceList, limits: ResourceList, path: string): FieldError[] {
@@ -105,7 +182,7 @@ function compareWithLimits(requests: ResourceList, limits: ResourceList, path: s
       }
       continue;
     }
-    const order = compareQuantities(parseQuantity(text), parseQuantity(limitText));
+    const order = text === limitText ? 0 : compareQuantities(parseQuantity(text), parseQuantity(limitText));
     if (order !== 0 && !mayOvercommit(name)) {
       errors.push(invalid(`${path}.requests`, text, `must be equal to ${name} limit of ${limitText}`));
     } else if (order > 0) {

@@ -1,12 +1,12 @@
 /** Rules that follow from a kind's schema alone, for the kinds without more of their own. */
 import { type FieldError, required } from "../field_errors.ts";
-import { dig, record } from "../json_value.ts";
+import { record } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import type { ResourceInfo } from "../resources.ts";
-import { type FieldSchema, type FieldType, schemaOf, typeAt, type TypeSchema } from "../schema.ts";
+import { type FieldSchema, type FieldType, schemaOf, type TypeSchema } from "../schema.ts";
 import { each } from "./common.ts";
 import { countGeneration, distinct, fieldsOf, firstGeneration, keepField, metadataRules } from "./generic.ts";
-import { immutable, type NameRule, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
+import { immutable, type NameRule, nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "./meta.ts";
 import type { RuleContext, Rules } from "./types.ts";
 
 export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
@@ -14,18 +14,19 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
   readonly name?: NameRule;
   /** The kind counts generations of these fields; none: metadata.generation is not used. */
   readonly generationOf?: readonly string[];
-  /** Paths that must hold something, where the schema does not say so: `spec.controller`. */
-  readonly needs?: readonly string[];
+  /** See {@linkcode MetaRule}. */
+  readonly anyFinalizer?: boolean;
+  /** An update may set any generateName. */
+  readonly anyGenerateName?: boolean;
   /** Top-level fields that stay as they were created. */
   readonly fixed?: readonly string[];
   setDefaults?(object: T): void;
   /** What only the server decides, beside a status and a generation. */
   prepareForCreate?(object: T, context: RuleContext): void;
   prepareForUpdate?(next: T, old: T, context: RuleContext): void;
-  /** `check` also says which required fields are missing, in words of its own. */
-  readonly checksMissing?: boolean;
-  /** What the schema cannot say. @param old of an update */
-  check?(object: T, old?: T): FieldError[];
+  prepareForStatusUpdate?(next: T, old: T, context: RuleContext): void;
+  /** The kind's own rules. Without them, fields that the schema requires must be there. @param old of an update */
+  check?(object: T, old: T | undefined, context: RuleContext): FieldError[];
   checkUpdate?(next: T, old: T): FieldError[];
   /** For a write to `/status`. */
   checkStatus?(next: T, old: T): FieldError[];
@@ -36,23 +37,27 @@ export interface SchemaRuleOptions<T extends KubeObject = KubeObject> {
  * value upstream: an empty string or list is refused, a zero number is not, an empty structure is refused for what it lacks.
  */
 export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {}): Rules {
-  const metaRule = { namespaced: info.namespaced, name: options.name ?? nameRules.subdomain } as const;
+  const metaRule = {
+    namespaced: info.namespaced,
+    name: options.name ?? nameRules.subdomain,
+    anyFinalizer: options.anyFinalizer ?? false,
+  };
   const base = metadataRules(metaRule);
   const hasStatus = info.subresources.includes("status");
   const counted = options.generationOf ?? [];
-  const validate = (object: KubeObject, old?: KubeObject) =>
-    [
-      ...validateMeta(object.metadata, metaRule),
-      ...(options.checksMissing === true ? [] : missingFields(info, object)),
-      ...(options.needs ?? []).flatMap((path) => isEmpty(dig(object, ...path.split("."))) ? [required(path)] : []),
-      ...options.check?.(object, old) ?? [],
-    ].filter(distinct);
+  const validate = (object: KubeObject, old: KubeObject | undefined, context: RuleContext) => [
+    ...validateMeta(
+      old !== undefined && options.anyGenerateName ? withoutGenerateName(object.metadata) : object.metadata,
+      metaRule,
+    ),
+    ...options.check?.(object, old, context) ?? missingFields(info, object),
+  ];
   return {
     ...base,
     setDefaults: (object) => options.setDefaults?.(object),
     hasGeneration: counted.length > 0,
     prepareForCreate(object, context) {
-      if (hasStatus) fieldsOf(object)["status"] = zeroStatus(info);
+      if (hasStatus) fieldsOf(object)["status"] = {};
       if (counted.length > 0) firstGeneration(object);
       options.prepareForCreate?.(object, context);
     },
@@ -61,28 +66,23 @@ export function schemaRules(info: ResourceInfo, options: SchemaRuleOptions = {})
       if (counted.length > 0) countGeneration(next, old, ...counted);
       options.prepareForUpdate?.(next, old, context);
     },
-    validate: (object) => validate(object),
-    validateStatusUpdate: (
-      next,
-      old,
-    ) => [...validateMetaUpdate(next.metadata, old.metadata), ...options.checkStatus?.(next, old) ?? []],
-    validateUpdate: (next, old) =>
-      [
+    prepareForStatusUpdate(next, old, context) {
+      base.prepareForStatusUpdate(next, old, context);
+      options.prepareForStatusUpdate?.(next, old, context);
+    },
+    validate: (object, context) => distinct(validate(object, undefined, context)),
+    validateStatusUpdate: (next, old) => [
+      ...validateMetaUpdate(next.metadata, old.metadata),
+      ...options.checkStatus?.(next, old) ?? [],
+    ],
+    validateUpdate: (next, old, context) =>
+      distinct([
         ...validateMetaUpdate(next.metadata, old.metadata),
-        ...validate(next, old),
+        ...validate(next, old, context),
         ...(options.fixed ?? []).flatMap((name) => immutable(fieldsOf(next)[name], fieldsOf(old)[name], name)),
         ...options.checkUpdate?.(next, old) ?? [],
-      ].filter(distinct),
+      ]),
   };
-}
-
-/** The status of a new object: Go writes the counts that are required as 0, and nothing else. */
-function zeroStatus(info: Pick<ResourceInfo, "type">): Record<string, unknown> {
-  const status: Record<string, unknown> = {};
-  for (const field of typeAt(info.type, "status")?.fields.values() ?? []) {
-    if (field.required && (field.type.kind === "int32" || field.type.kind === "int64")) status[field.name] = 0;
-  }
-  return status;
 }
 
 function isEmpty(value: unknown): boolean {
@@ -99,15 +99,12 @@ export function missingFields(info: Pick<ResourceInfo, "type">, object: KubeObje
   return errors;
 }
 
-/** Required lists of which Kubernetes takes an empty or absent one: a LimitRange's, a CSINode's, a Job's. */
-const mayBeEmpty = /^spec\.(limits|drivers)$|\.podFailurePolicy\.rules$/;
-
 function checkField(field: FieldSchema, value: unknown, path: string, errors: FieldError[]): void {
   if (value === undefined || value === null) {
-    if (field.required && !mayBeEmpty.test(path)) checkAbsent(field.type, path, errors);
+    if (field.required) checkAbsent(field.type, path, errors);
     return;
   }
-  if (field.required && isEmpty(value) && !mayBeEmpty.test(path)) errors.push(required(path));
+  if (field.required && isEmpty(value)) errors.push(required(path));
   checkValue(field.type, value, path, errors);
 }
 
@@ -137,15 +134,8 @@ function checkValue(type: FieldType, value: unknown, path: string, errors: Field
   }
 }
 
-/** Pod templates have rules of their own, ObjectMeta needs no name where it is embedded, an audience may be empty. */
-const checkedElsewhere: ReadonlySet<string> = new Set([
-  "io.k8s.api.core.v1.PodSpec",
-  "io.k8s.api.storage.v1.TokenRequest",
-  "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta",
-]);
-
 function checkStructure(schema: TypeSchema, value: Record<string, unknown>, path: string, errors: FieldError[]): void {
-  if (schema.opaque || checkedElsewhere.has(schema.name)) return;
+  if (schema.opaque || schema.name.endsWith(".ObjectMeta")) return;
   for (const field of schema.fields.values()) checkField(field, value[field.name], `${path}.${field.name}`, errors);
 }
 

@@ -1,10 +1,14 @@
 /** Security contexts of pods and containers. */
-import { type FieldError, invalid, required } from "../field_errors.ts";
-import type { PodSpec, SeccompProfile, SecurityContext } from "../gen/types.ts";
+import { duplicate, type FieldError, invalid, required, tooLong } from "../field_errors.ts";
+import type { AppArmorProfile, PodSpec, SeccompProfile, SecurityContext } from "../gen/types.ts";
+import { byteLength } from "../go_text.ts";
 import { rangeText } from "../names.ts";
-import { localDescendingPath, oneOf, optionalOneOf, unset } from "./common.ts";
+import { eachItem, localDescendingPath, oneOf, optionalOneOf, repeats } from "./common.ts";
+import { validateWindowsOptions } from "./operating_system.ts";
 
-const idMax = 0xffffffff;
+const idMax = 2 ** 31 - 1;
+const profileTypes = ["Localhost", "RuntimeDefault", "Unconfined"];
+const pathBytesMax = 4095;
 
 function validateId(id: number | undefined, path: string): FieldError[] {
   return id !== undefined && (id < 0 || id > idMax) ? [invalid(path, id, rangeText(0, idMax))] : [];
@@ -12,79 +16,106 @@ function validateId(id: number | undefined, path: string): FieldError[] {
 
 function validateSeccomp(profile: SeccompProfile | undefined, path: string): FieldError[] {
   if (profile === undefined) return [];
-  const errors = unset(profile.type)
+  const { type, localhostProfile: file } = profile;
+  const at = `${path}.localhostProfile`;
+  const errors = type === ""
     ? [required(`${path}.type`, "type is required when seccompProfile is set")]
-    : oneOf(profile.type, `${path}.type`, ["Localhost", "RuntimeDefault", "Unconfined"]);
-  const { localhostProfile } = profile;
-  if (profile.type === "Localhost") {
-    if (localhostProfile === undefined) {
-      errors.push(required(`${path}.localhostProfile`, "must be set when seccomp type is Localhost"));
-    } else {
-      errors.push(...localDescendingPath(localhostProfile, `${path}.localhostProfile`));
-    }
-  } else if (localhostProfile !== undefined) {
-    errors.push(invalid(`${path}.localhostProfile`, profile, "can only be set when seccomp type is Localhost"));
+    : oneOf(type, `${path}.type`, profileTypes);
+  if (type !== "Localhost") {
+    return file === undefined
+      ? errors
+      : [...errors, invalid(at, profile, "can only be set when seccomp type is Localhost")];
   }
-  return errors;
+  return file === undefined
+    ? [required(at, "must be set when seccomp type is Localhost")]
+    : localDescendingPath(file, at);
+}
+
+export function validateAppArmor(profile: AppArmorProfile | undefined, path: string): FieldError[] {
+  if (profile === undefined) return [];
+  const { type, localhostProfile: name } = profile;
+  const at = `${path}.localhostProfile`;
+  if (type === "") return [required(`${path}.type`, "type is required when appArmorProfile is set")];
+  if (!profileTypes.includes(type)) return oneOf(type, `${path}.type`, profileTypes);
+  if (type !== "Localhost") {
+    return name === undefined ? [] : [invalid(at, name, "can only be set when AppArmor type is Localhost")];
+  }
+  if (name === undefined || name === "") return [required(at, "must be set when AppArmor type is Localhost")];
+  return [
+    ...name === name.trim() ? [] : [invalid(at, name, "must not be padded with whitespace")],
+    ...byteLength(name) > pathBytesMax ? [tooLong(at, pathBytesMax)] : [],
+  ];
 }
 
 export function validatePodSecurity(spec: PodSpec, path: string): FieldError[] {
   const context = spec.securityContext ?? {};
   const errors: FieldError[] = [];
-  for (const field of ["fsGroup", "runAsUser", "runAsGroup"] as const) {
-    errors.push(...validateId(context[field], `${path}.${field}`));
-  }
-  for (const [i, group] of (context.supplementalGroups ?? []).entries()) {
-    errors.push(...validateId(group, `${path}.supplementalGroups[${i}]`));
-  }
   if (spec.shareProcessNamespace === true && spec.hostPID === true) {
     const text = "ShareProcessNamespace and HostPID cannot both be enabled";
     errors.push(invalid(`${path}.shareProcessNamespace`, true, text));
   }
-  const names = new Set<string>();
-  for (const [i, sysctl] of (context.sysctls ?? []).entries()) {
-    const at = `${path}.sysctls[${i}].name`;
-    if (unset(sysctl.name)) errors.push(required(at));
-    else if (sysctl.name.length > 253 || !sysctlName.test(sysctl.name)) {
-      errors.push(invalid(at, sysctl.name, `must have at most 253 characters and match regex ${sysctlName.source}`));
-    } else if (names.has(sysctl.name)) {
-      errors.push({
-        reason: "FieldValueDuplicate",
-        field: at,
-        message: `Duplicate value: ${JSON.stringify(sysctl.name)}`,
-      });
-    }
-    names.add(sysctl.name);
+  if (Object.keys(context).length === 0) return errors;
+  for (const field of ["fsGroup", "runAsUser", "runAsGroup"] as const) {
+    errors.push(...validateId(context[field], `${path}.${field}`));
   }
-  const policies = ["Always", "OnRootMismatch"];
-  errors.push(...optionalOneOf(context.fsGroupChangePolicy, `${path}.fsGroupChangePolicy`, policies));
-  errors.push(...validateSeccomp(context.seccompProfile, `${path}.seccompProfile`));
-  const groups = ["Merge", "Strict"];
-  errors.push(...optionalOneOf(context.supplementalGroupsPolicy, `${path}.supplementalGroupsPolicy`, groups));
-  return errors;
+  return [
+    ...errors,
+    ...eachItem(context.supplementalGroups, `${path}.supplementalGroups`, validateId),
+    ...validateSysctls(spec, `${path}.sysctls`),
+    ...optionalOneOf(context.fsGroupChangePolicy, `${path}.fsGroupChangePolicy`, ["Always", "OnRootMismatch"]),
+    ...validateSeccomp(context.seccompProfile, `${path}.seccompProfile`),
+    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
+    ...validateAppArmor(context.appArmorProfile, `${path}.appArmorProfile`),
+    ...optionalOneOf(context.supplementalGroupsPolicy, `${path}.supplementalGroupsPolicy`, ["Merge", "Strict"]),
+    // MountOption needs the gate SELinuxMount, which is off.
+    ...optionalOneOf(context.seLinuxChangePolicy, `${path}.seLinuxChangePolicy`, ["Recursive"]),
+  ];
 }
 
 // Backtracks at worst quadratically: run on 253 characters at most.
-const sysctlName = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
+const sysctlPattern = "^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
+const sysctlName = new RegExp(sysctlPattern);
+const ipcSysctl = /^(kernel[./](sem|shm|msg)|fs[./]mqueue[./])/;
 
-export function validateContainerSecurity(context: SecurityContext | undefined, path: string): FieldError[] {
+function validateSysctls({ securityContext, hostNetwork, hostIPC }: PodSpec, path: string): FieldError[] {
+  const isRepeat = repeats();
+  return eachItem(securityContext?.sysctls, path, ({ name }, item) => {
+    const at = `${item}.name`;
+    const errors: FieldError[] = [];
+    if (name === "") errors.push(required(at));
+    else if (name.length > 253 || !sysctlName.test(name)) {
+      errors.push(invalid(at, name, `must have at most 253 characters and match regex ${sysctlPattern}`));
+    } else if (isRepeat(name)) errors.push(duplicate(at, name));
+    if (hostNetwork && /^net[./]/.test(name)) {
+      errors.push(invalid(at, name, "may not be specified when 'hostNetwork' is true"));
+    }
+    if (hostIPC && ipcSysctl.test(name)) errors.push(invalid(at, name, "may not be specified when 'hostIPC' is true"));
+    return errors;
+  });
+}
+
+/** @param hostUsers the pod has no user namespace of its own */
+export function validateContainerSecurity(
+  context: SecurityContext | undefined,
+  hostUsers: boolean,
+  path: string,
+): FieldError[] {
   if (context === undefined) return [];
   const errors = [
     ...validateId(context.runAsUser, `${path}.runAsUser`),
     ...validateId(context.runAsGroup, `${path}.runAsGroup`),
     ...optionalOneOf(context.procMount, `${path}.procMount`, ["Default", "Unmasked"]),
     ...validateSeccomp(context.seccompProfile, `${path}.seccompProfile`),
+    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
+    ...validateAppArmor(context.appArmorProfile, `${path}.appArmorProfile`),
   ];
-  if (context.allowPrivilegeEscalation === false) {
-    const at = `${path}.allowPrivilegeEscalation`;
-    if (context.privileged === true) {
-      const text = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true";
-      errors.push(invalid(at, false, text));
-    }
-    if (context.capabilities?.add?.includes("CAP_SYS_ADMIN") === true) {
-      const text = "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN";
-      errors.push(invalid(at, false, text));
-    }
+  if (hostUsers && context.procMount === "Unmasked") {
+    errors.push(invalid(`${path}.procMount`, "Unmasked", "`hostUsers` must be false to use `Unmasked`"));
   }
+  if (context.allowPrivilegeEscalation !== false) return errors;
+  const refuse = (what: string) =>
+    errors.push(invalid(path, context, `cannot set \`allowPrivilegeEscalation\` to false and ${what}`));
+  if (context.privileged === true) refuse("`privileged` to true");
+  if (context.capabilities?.add?.includes("CAP_SYS_ADMIN") === true) refuse("`capabilities.Add` CAP_SYS_ADMIN");
   return errors;
 }

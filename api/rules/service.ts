@@ -1,17 +1,14 @@
 /** Services. Cluster addresses and node ports are given out by the apiserver, after these rules. */
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
+import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { Service, ServicePort, ServiceSpec } from "../gen/types.ts";
 import { validateLabels } from "../labels.ts";
 import { portNumber } from "../names.ts";
 import {
-  cidrAt,
   each,
   eachItem,
   immutableText,
   ingressPointAt,
-  ipAt,
   labelAt,
-  nonSpecialIp,
   oneOf,
   optionalOneOf,
   portNumberOrName,
@@ -20,13 +17,14 @@ import {
   unset,
 } from "./common.ts";
 import { keepField, metadataRules } from "./generic.ts";
-import { immutable, nameRules, validateMeta, validateMetaUpdate } from "./meta.ts";
+import { cidrAt, ipAt, nonSpecialIp } from "./ip_fields.ts";
+import { nameRules, validateMeta, validateMetaUpdate, withoutGenerateName } from "./meta.ts";
+import { validateAddressChange, validateAddresses } from "./service_addresses.ts";
 import {
   dropTypeDependentFields,
   isExternal,
   isHeadless,
   keepAllocated,
-  needsAddress,
   needsHealthCheck,
   normalizeAddresses,
   setServiceDefaults,
@@ -60,12 +58,21 @@ export const serviceRules: Rules<Service> = {
     normalizeAddresses(spec, before);
   },
   validateStatusUpdate: (next, old) => [...validateMetaUpdate(next.metadata, old.metadata), ...validateStatus(next)],
-  validate: (object, context) => validateService(object, context),
-  validateUpdate: (next, old, context) => [
-    ...validateMetaUpdate(next.metadata, old.metadata),
-    ...validateAddressChange(next.spec, old.spec),
-    ...validateService(next, context),
-  ],
+  validate(service, context) {
+    const errors = validateAddresses(service.spec ?? {}, undefined);
+    return errors.length > 0
+      ? errors
+      : [...validateMeta(service.metadata, metaRule), ...validateService(service, context)];
+  },
+  validateUpdate(next, old, context) {
+    const errors = validateAddresses(next.spec ?? {}, old.spec);
+    return errors.length > 0 ? errors : [
+      ...validateMetaUpdate(next.metadata, old.metadata),
+      ...validateMeta(withoutGenerateName(next.metadata), metaRule),
+      ...validateFixedFields(next.spec ?? {}, old.spec ?? {}),
+      ...validateService(next, context),
+    ];
+  },
 };
 
 type Type = "ClusterIP" | "NodePort" | "LoadBalancer" | "ExternalName";
@@ -73,7 +80,7 @@ type Type = "ClusterIP" | "NodePort" | "LoadBalancer" | "ExternalName";
 const types: readonly Type[] = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 
 function validateService(service: Service, context: RuleContext): FieldError[] {
-  const errors = validateMeta(service.metadata, metaRule);
+  const errors = validateAnnotated(service);
   const spec = service.spec ?? {};
   if ((spec.ports ?? []).length === 0 && !isHeadless(spec) && spec.type !== "ExternalName") {
     errors.push(required("spec.ports"));
@@ -83,7 +90,6 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
   errors.push(...validateLabels(spec.selector, "spec.selector"));
   errors.push(...oneOf(spec.sessionAffinity, "spec.sessionAffinity", ["ClientIP", "None"]));
   errors.push(...validateAffinity(spec));
-  errors.push(...validateAddresses(spec));
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
     const problems = ipAt(ip, path);
@@ -112,6 +118,27 @@ function validateService(service: Service, context: RuleContext): FieldError[] {
   return [...errors, ...validateTraffic(spec)];
 }
 
+const rangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+const topologyMode = "service.kubernetes.io/topology-mode";
+const topologyHints = "service.kubernetes.io/topology-aware-hints";
+
+function validateAnnotated({ metadata, spec }: Service): FieldError[] {
+  const { [rangesAnnotation]: ranges, [topologyMode]: mode, [topologyHints]: hints } = metadata?.annotations ?? {};
+  const errors = mode === undefined || hints === undefined || mode === hints ? [] : [
+    invalid(
+      `metadata.annotations[${topologyMode}]`,
+      mode,
+      `must match annotations[${topologyHints}] when both are specified`,
+    ),
+  ];
+  if (ranges === undefined || spec?.loadBalancerSourceRanges !== undefined) return errors;
+  const path = `metadata.annotations[${rangesAnnotation}]`;
+  if (spec?.type !== "LoadBalancer") errors.push(forbidden(path, "may only be used when `type` is 'LoadBalancer'"));
+  return ranges.trim() === ""
+    ? errors
+    : errors.concat(ranges.split(",").flatMap((range) => cidrAt(range.trim(), path)));
+}
+
 function validateByType(spec: ServiceSpec): FieldError[] {
   if (spec.type === "LoadBalancer" || spec.type === "NodePort") {
     if (!isHeadless(spec)) return [];
@@ -120,7 +147,7 @@ function validateByType(spec: ServiceSpec): FieldError[] {
   if (spec.type !== "ExternalName") return [];
   const errors: FieldError[] = [];
   for (const field of ["clusterIPs", "ipFamilies", "ipFamilyPolicy"] as const) {
-    if ((spec[field]?.length ?? 0) > 0) {
+    if (spec[field] !== undefined) {
       errors.push(forbidden(`spec.${field}`, "may not be set for ExternalName services"));
     }
   }
@@ -199,45 +226,6 @@ function validateAffinity(spec: ServiceSpec): FieldError[] {
   return [invalid(`${path}.clientIP.timeoutSeconds`, seconds, text)];
 }
 
-function validateAddresses(spec: ServiceSpec): FieldError[] {
-  if (spec.type === "ExternalName") return [];
-  const errors = [
-    ...optionalOneOf(spec.ipFamilyPolicy, "spec.ipFamilyPolicy", [
-      "PreferDualStack",
-      "RequireDualStack",
-      "SingleStack",
-    ]),
-  ];
-  const families = spec.ipFamilies ?? [];
-  for (const [i, family] of families.entries()) {
-    if (family !== "IPv4" && family !== "IPv6") {
-      errors.push(notSupported(`spec.ipFamilies[${i}]`, family, ["IPv4", "IPv6"]));
-    } else if (families.indexOf(family) < i) {
-      errors.push(duplicate(`spec.ipFamilies[${i}]`, family));
-    }
-  }
-  errors.push(...validateSingleStack(spec));
-  const addresses = spec.clusterIPs ?? [];
-  if (addresses.length === 0 && !unset(spec.clusterIP)) {
-    errors.push(required("spec.clusterIPs"));
-  } else if (addresses.length > 0 && addresses[0] !== spec.clusterIP) {
-    errors.push(invalid("spec.clusterIPs", addresses, "first value must match `clusterIP`"));
-  }
-  for (const [i, address] of addresses.entries()) {
-    if (i === 0 && address === "None") {
-      if (addresses.length > 1) {
-        errors.push(invalid("spec.clusterIPs", addresses, "'None' must be the first and only value"));
-      }
-      break;
-    }
-    errors.push(...ipAt(address, `spec.clusterIPs[${i}]`));
-  }
-  if (addresses.length > 2) {
-    errors.push(invalid("spec.clusterIPs", addresses, "may only hold up to 2 values"));
-  }
-  return errors;
-}
-
 function validateTraffic(spec: ServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   if (isExternal(spec)) {
@@ -260,55 +248,19 @@ function validateTraffic(spec: ServiceSpec): FieldError[] {
   }
   const policies = ["Cluster", "Local"];
   errors.push(...optionalOneOf(spec.internalTrafficPolicy, "spec.internalTrafficPolicy", policies));
-  const spreads = ["PreferClose", "PreferSameNode", "PreferSameZone"];
+  const spreads = ["PreferClose", "PreferSameZone", "PreferSameNode"];
   return [...errors, ...optionalOneOf(spec.trafficDistribution, "spec.trafficDistribution", spreads)];
 }
 
-/** The first address and family of a Service are for life, unless it is or becomes an ExternalName. */
-function validateAddressChange(next: ServiceSpec | undefined, old: ServiceSpec | undefined): FieldError[] {
-  if (next === undefined || old === undefined || !needsAddress(next) || !needsAddress(old)) return [];
-  const errors: FieldError[] = [];
-  const before = old.clusterIPs?.[0] ?? old.clusterIP;
-  const after = next.clusterIPs?.[0] ?? next.clusterIP;
-  if (!unset(before) && after !== before) {
-    errors.push(invalid("spec.clusterIPs[0]", next.clusterIPs ?? [], "may not change once set"));
-  }
-  const healthPort = old.healthCheckNodePort ?? 0;
-  if (needsHealthCheck(next) && healthPort !== 0 && next.healthCheckNodePort !== healthPort) {
+function validateFixedFields(next: ServiceSpec, old: ServiceSpec): FieldError[] {
+  const errors = validateAddressChange(next, old);
+  if (needsHealthCheck(next) && needsHealthCheck(old) && next.healthCheckNodePort !== old.healthCheckNodePort) {
     errors.push(forbidden("spec.healthCheckNodePort", immutableText));
   }
-  const family = old.ipFamilies?.[0];
-  if (family !== undefined && next.ipFamilies?.[0] !== family) {
-    errors.push(invalid("spec.ipFamilies[0]", next.ipFamilies ?? [], "may not change once set"));
-  }
-  if (next.type === "LoadBalancer" && old.type === "LoadBalancer") {
-    const path = "spec.loadBalancerClass";
-    if (immutable(next.loadBalancerClass, old.loadBalancerClass, path).length > 0) {
-      errors.push(invalid(path, next.loadBalancerClass, "may not change once set"));
-    }
+  if (next.type === "LoadBalancer" && old.type === "LoadBalancer" && next.loadBalancerClass !== old.loadBalancerClass) {
+    errors.push(invalid("spec.loadBalancerClass", next.loadBalancerClass, "may not change once set"));
   }
   return errors;
-}
-
-/** The cluster has IPv4 alone. A headless Service without a selector gets no address of any family, and may name both. */
-function validateSingleStack(spec: ServiceSpec): FieldError[] {
-  const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [], selector = {} } = spec;
-  if (policy === "SingleStack" && (clusterIPs.length === 2 || ipFamilies.length === 2)) {
-    const what = clusterIPs.length === 2 ? "cluster IPs" : "IP families";
-    const text = `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
-    return [invalid("spec.ipFamilyPolicy", policy, text)];
-  }
-  if (isHeadless(spec) && Object.keys(selector).length === 0) return [];
-  return [
-    ...(policy === "RequireDualStack"
-      ? [invalid("spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")]
-      : []),
-    ...eachItem(
-      ipFamilies,
-      "spec.ipFamilies",
-      (family, at) => family === "IPv6" ? [invalid(at, family, "not configured on this cluster")] : [],
-    ),
-  ];
 }
 
 function validateStatus({ spec, status }: Service): FieldError[] {

@@ -45,9 +45,9 @@ export function setServiceDefaults(spec: ServiceSpec): void {
 
 /** An update that does not mention what the apiserver gave out keeps it, while the type still needs it. */
 export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
-  if (needsAddress(spec) && needsAddress(old) && unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
-    if (old.clusterIP !== undefined) spec.clusterIP = old.clusterIP;
-    if (old.clusterIPs !== undefined) spec.clusterIPs = old.clusterIPs;
+  if (needsAddress(spec) && needsAddress(old)) {
+    if (old.clusterIP !== undefined) spec.clusterIP ||= old.clusterIP;
+    if (old.clusterIPs !== undefined) spec.clusterIPs ??= old.clusterIPs;
   }
   if (needsHealthCheck(spec) && old.healthCheckNodePort !== undefined) {
     spec.healthCheckNodePort ||= old.healthCheckNodePort;
@@ -65,25 +65,28 @@ export function keepAllocated(spec: ServiceSpec, old: ServiceSpec): void {
 
 /** Keeps clusterIP and clusterIPs saying the same, and names the IP families. */
 export function normalizeAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): void {
+  const isNew = spec.clusterIP !== old?.clusterIP && equalJson(spec.clusterIPs, old?.clusterIPs);
+  if (!unset(spec.clusterIP) && (isNew || spec.clusterIPs === undefined)) spec.clusterIPs = [spec.clusterIP];
   if (!needsAddress(spec)) return;
-  if (old === undefined) {
-    if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [spec.clusterIP];
-    else if (unset(spec.clusterIP) && spec.clusterIPs?.[0] !== undefined) spec.clusterIP = spec.clusterIPs[0];
-  } else if (!unset(old.clusterIP) && unset(spec.clusterIP) && equalJson(spec.clusterIPs, old.clusterIPs)) {
-    delete spec.clusterIPs;
-  } else if (!unset(spec.clusterIP) && spec.clusterIP !== old.clusterIP && equalJson(spec.clusterIPs, old.clusterIPs)) {
-    spec.clusterIPs = [spec.clusterIP];
-  } else if (!unset(spec.clusterIP) && (spec.clusterIPs ?? []).length === 0) {
-    spec.clusterIPs = [spec.clusterIP];
+  const isManual = hasManualEndpoints(spec);
+  spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isManual ? "RequireDualStack" : "SingleStack");
+  const isSingle = spec.ipFamilyPolicy === "SingleStack";
+  // Asking for a single stack, and changing nothing else, gives the second family up.
+  if (isSingle && spec.ipFamilies !== undefined && equalJson(spec.ipFamilies, old?.ipFamilies)) {
+    spec.ipFamilies = spec.ipFamilies.slice(0, 1);
   }
-  // Its endpoints are made by hand, and may be of any family.
-  const isOpen = isHeadless(spec) && Object.keys(spec.selector ?? {}).length === 0;
-  spec.ipFamilyPolicy ??= old?.ipFamilyPolicy ?? (isOpen ? "RequireDualStack" : "SingleStack");
-  const [first = "IPv4", second] = spec.ipFamilies ?? [];
-  if (second !== undefined) return;
-  spec.ipFamilies = isOpen && spec.ipFamilyPolicy !== "SingleStack"
-    ? [first, first === "IPv4" ? "IPv6" : "IPv4"]
-    : [first];
+  const isReduced = spec.ipFamilies?.length === 1 && old?.ipFamilies?.length === 2;
+  // An IPv6 address names no family that this cluster has, and is refused.
+  if (spec.ipFamilies === undefined && spec.clusterIP?.includes(":")) return;
+  const [first, second] = spec.ipFamilies ??= ["IPv4"];
+  if (isManual && !isSingle && !isReduced && second === undefined) {
+    spec.ipFamilies = [first ?? "", first === "IPv4" ? "IPv6" : "IPv4"];
+  }
+}
+
+/** Headless and without a selector: its endpoints are made by hand, and may be of any family. */
+export function hasManualEndpoints(spec: ServiceSpec): boolean {
+  return isHeadless(spec) && spec.selector === undefined;
 }
 
 /** A change of type leaves behind what only the old type had, where the author did not set it anew. */

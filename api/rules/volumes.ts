@@ -1,142 +1,198 @@
-/** Volumes of a pod and their mounts in a container. */
-import { duplicate, type FieldError, forbidden, invalid, notFound, required } from "../field_errors.ts";
+/** The volumes of a pod. */
+import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type {
-  Container,
   DownwardAPIVolumeFile,
+  EphemeralVolumeSource,
   KeyToPath,
+  ProjectedVolumeSource,
+  ServiceAccountTokenProjection,
   Volume,
-  VolumeMount,
   VolumeProjection,
 } from "../gen/types.ts";
+import { quote } from "../go_text.ts";
+import { dns1123Subdomain } from "../names.ts";
 import { parseQuantity } from "../quantity.ts";
-import { labelAt, localDescendingPath, localNonReservedPath, noBacksteps, optionalOneOf, unset } from "./common.ts";
+import { validateClaimSpec } from "./claims.ts";
+import {
+  eachItem,
+  ifSet,
+  labelAt,
+  localDescendingPath,
+  localNonReservedPath,
+  oneOf,
+  repeats,
+  requiredAt,
+  requiredFields,
+  subdomainAt,
+  unset,
+} from "./common.ts";
 import { validateFieldRef, validateResourceFieldRef } from "./env.ts";
+import { validateTemplateMeta } from "./meta.ts";
 import { validateBundleProjection, validateCertificateProjection } from "./pod_certificates.ts";
+import { csiDriverNameAt, sharedSources as shared, type SourceChecks, validateOneSource } from "./volume_sources.ts";
 
-const modeText = "must be a number between 0 and 0777 (octal), both inclusive";
+const sources: SourceChecks<Volume> = {
+  emptyDir: ({ sizeLimit }, path) =>
+    sizeLimit !== undefined && parseQuantity(sizeLimit).nanos < 0n
+      ? [forbidden(`${path}.sizeLimit`, "SizeLimit field must be a valid resource quantity")]
+      : [],
+  hostPath: shared.hostPath,
+  gitRepo: (source, path) => [
+    ...requiredFields(source, path, "repository"),
+    ...ifSet(source.directory, `${path}.directory`, localDescendingPath),
+  ],
+  gcePersistentDisk: shared.gcePersistentDisk,
+  awsElasticBlockStore: shared.awsElasticBlockStore,
+  secret: (source, path) => [...requiredFields(source, path, "secretName"), ...validateFiles(source, path)],
+  nfs: shared.nfs,
+  iscsi: shared.iscsi,
+  glusterfs: shared.glusterfs,
+  flocker: shared.flocker,
+  persistentVolumeClaim: (source, path) => requiredFields(source, path, "claimName"),
+  rbd: shared.rbd,
+  cinder: shared.cinder,
+  cephfs: shared.cephfs,
+  quobyte: shared.quobyte,
+  downwardAPI: ({ defaultMode, items = [] }, path) => [
+    ...validateMode(defaultMode, `${path}.defaultMode`),
+    ...items.flatMap((item) => validateDownward(item, path)),
+  ],
+  fc: shared.fc,
+  flexVolume: shared.flexVolume,
+  configMap: (source, path) => [...requiredFields(source, path, "name"), ...validateFiles(source, path)],
+  azureFile: shared.azureFile,
+  vsphereVolume: shared.vsphereVolume,
+  photonPersistentDisk: shared.photonPersistentDisk,
+  portworxVolume: shared.portworxVolume,
+  azureDisk: shared.azureDisk,
+  storageos: shared.storageos,
+  projected: validateProjected,
+  scaleIO: shared.scaleIO,
+  csi: ({ driver, nodePublishSecretRef: secret }, path) => [
+    ...csiDriverNameAt(driver, `${path}.driver`),
+    ...secret === undefined
+      ? []
+      : unset(secret.name)
+      ? [required(`${path}.nodePublishSecretRef.name`)]
+      : subdomainAt(secret.name, `${path}.name`),
+  ],
+  ephemeral: validateEphemeral,
+  image: ({ pullPolicy }, path) => oneOf(pullPolicy, `${path}.pullPolicy`, ["Always", "IfNotPresent", "Never"]),
+};
 
-export function validateVolumes(volumes: readonly Volume[], path: string): FieldError[] {
+export interface CheckedVolumes {
+  readonly errors: FieldError[];
+  /** By name. Only these can be mounted. */
+  readonly valid: ReadonlyMap<string, Volume>;
+}
+
+/** @param podName undefined in a template */
+export function validateVolumes(volumes: readonly Volume[], path: string, podName: string | undefined): CheckedVolumes {
   const errors: FieldError[] = [];
-  const names = new Set<string>();
+  const valid = new Map<string, Volume>();
   for (const [i, volume] of volumes.entries()) {
     const at = `${path}[${i}]`;
-    errors.push(...validateSource(volume, at));
-    if (unset(volume.name)) errors.push(required(`${at}.name`));
-    else errors.push(...labelAt(volume.name, `${at}.name`));
-    if (names.has(volume.name)) errors.push(duplicate(`${at}.name`, volume.name ?? ""));
-    names.add(volume.name);
+    const own = validateOneSource(volume, sources, at, volume.name);
+    if (podName !== undefined && !own.some(({ field }) => field === `${at}.image`)) {
+      own.push(...validateInPod(volume, podName, at));
+    }
+    own.push(...requiredAt(volume.name, `${at}.name`, labelAt));
+    if (valid.has(volume.name)) own.push(duplicate(`${at}.name`, volume.name));
+    if (own.length === 0) valid.set(volume.name, volume);
+    errors.push(...own);
   }
-  return errors;
+  return { errors: podName === undefined ? errors : [...errors, ...ephemeralClaimUses(volumes, path, podName)], valid };
 }
 
-function validateSource(volume: Volume, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const sources = Object.keys(volume).filter((key) => key !== "name");
-  if (sources.length === 0) errors.push(required(path, "must specify a volume type"));
-  for (const source of sources.slice(1)) {
-    errors.push(forbidden(`${path}.${source}`, "may not specify more than 1 volume type"));
-  }
-  const sizeLimit = volume.emptyDir?.sizeLimit;
-  if (sizeLimit !== undefined && parseQuantity(sizeLimit).nanos < 0n) {
-    errors.push(forbidden(`${path}.emptyDir.sizeLimit`, "SizeLimit field must be a valid resource quantity"));
-  }
-  if (volume.hostPath !== undefined) {
-    const at = `${path}.hostPath`;
-    if (unset(volume.hostPath.path)) errors.push(required(`${at}.path`));
-    else errors.push(...noBacksteps(volume.hostPath.path, `${at}.path`));
-    errors.push(...optionalOneOf(volume.hostPath.type, `${at}.type`, hostPathTypes));
-  }
-  if (volume.configMap !== undefined) {
-    if (unset(volume.configMap.name)) errors.push(required(`${path}.configMap.name`));
-    errors.push(...validateMode(volume.configMap.defaultMode, `${path}.configMap.defaultMode`));
-    errors.push(...validateItems(volume.configMap.items, `${path}.configMap.items`));
-  }
-  if (volume.secret !== undefined) {
-    if (unset(volume.secret.secretName)) errors.push(required(`${path}.secret.secretName`));
-    errors.push(...validateMode(volume.secret.defaultMode, `${path}.secret.defaultMode`));
-    errors.push(...validateItems(volume.secret.items, `${path}.secret.items`));
-  }
-  if (volume.downwardAPI !== undefined) {
-    errors.push(...validateMode(volume.downwardAPI.defaultMode, `${path}.downwardAPI.defaultMode`));
-    errors.push(...validateDownward(volume.downwardAPI.items, `${path}.downwardAPI`));
-  }
-  if (volume.projected !== undefined) {
-    errors.push(...validateMode(volume.projected.defaultMode, `${path}.projected.defaultMode`));
-    for (const [i, source] of (volume.projected.sources ?? []).entries()) {
-      errors.push(...validateProjection(source, `${path}.projected.sources[${i}]`));
-    }
-  }
-  if (volume.persistentVolumeClaim !== undefined && unset(volume.persistentVolumeClaim.claimName)) {
-    errors.push(required(`${path}.persistentVolumeClaim.claimName`));
-  }
-  if (volume.nfs !== undefined) {
-    if (unset(volume.nfs.server)) errors.push(required(`${path}.nfs.server`));
-    if (unset(volume.nfs.path)) errors.push(required(`${path}.nfs.path`));
-    else if (!volume.nfs.path.startsWith("/")) {
-      errors.push(invalid(`${path}.nfs.path`, volume.nfs.path, "must be an absolute path"));
-    }
-  }
-  if (volume.csi !== undefined && unset(volume.csi.driver)) errors.push(required(`${path}.csi.driver`));
-  return errors;
+function validateInPod({ name, ephemeral, image }: Volume, podName: string, path: string): FieldError[] {
+  // A template may leave it to a higher-level tool to fill the reference in.
+  if (image !== undefined) return requiredFields(image, `${path}.image`, "reference");
+  if (ephemeral === undefined || podName === "" || name === "") return [];
+  const claim = `${podName}-${name}`;
+  return dns1123Subdomain(claim).map((problem) =>
+    invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${problem}`)
+  );
 }
 
-const hostPathTypes = [
-  "",
-  "BlockDevice",
-  "CharDevice",
-  "Directory",
-  "DirectoryOrCreate",
-  "File",
-  "FileOrCreate",
-  "Socket",
-];
+function ephemeralClaimUses(volumes: readonly Volume[], path: string, podName: string): FieldError[] {
+  const generated = new Set(volumes.flatMap(({ name, ephemeral }) => ephemeral ? [`${podName}-${name}`] : []));
+  if (generated.size === 0) return [];
+  return eachItem(volumes, path, ({ persistentVolumeClaim: claim }, at) => {
+    if (claim === undefined || !generated.has(claim.claimName)) return [];
+    const text = "must not reference a PVC that gets created for an ephemeral volume";
+    return [invalid(`${at}.persistentVolumeClaim.claimName`, claim.claimName, text)];
+  });
+}
+
+function validateEphemeral({ volumeClaimTemplate: template }: EphemeralVolumeSource, path: string): FieldError[] {
+  const at = `${path}.volumeClaimTemplate`;
+  if (template === undefined) return [required(at)];
+  return [
+    ...validateTemplateMeta(template.metadata, `${at}.metadata`),
+    ...validateClaimSpec(template.spec, `${at}.spec`),
+  ];
+}
 
 function validateMode(mode: number | undefined, path: string): FieldError[] {
-  return mode !== undefined && (mode < 0 || mode > 0o777) ? [invalid(path, mode, modeText)] : [];
+  const text = "must be a number between 0 and 0777 (octal), both inclusive";
+  return mode !== undefined && (mode < 0 || mode > 0o777) ? [invalid(path, mode, text)] : [];
 }
 
-function validateItems(items: readonly KeyToPath[] | undefined, path: string): FieldError[] {
-  return (items ?? []).flatMap((item, i) => {
-    const at = `${path}[${i}]`;
-    const errors = unset(item.key) ? [required(`${at}.key`)] : [];
-    if (unset(item.path)) errors.push(required(`${at}.path`));
-    else errors.push(...localNonReservedPath(item.path, `${at}.path`));
-    return [...errors, ...validateMode(item.mode, `${at}.mode`)];
-  });
+function validateFiles(source: { defaultMode?: number; items?: KeyToPath[] }, path: string): FieldError[] {
+  return [
+    ...validateMode(source.defaultMode, `${path}.defaultMode`),
+    ...eachItem(source.items, `${path}.items`, (item, at) => [
+      ...requiredFields(item, at, "key"),
+      ...requiredAt(item.path, `${at}.path`, localNonReservedPath),
+      ...validateMode(item.mode, `${at}.mode`),
+    ]),
+  ];
 }
 
-function validateDownward(items: readonly DownwardAPIVolumeFile[] | undefined, path: string): FieldError[] {
-  return (items ?? []).flatMap((item) => {
-    const errors = unset(item.path) ? [required(`${path}.path`)] : localNonReservedPath(item.path, `${path}.path`);
-    if (item.fieldRef !== undefined) {
-      errors.push(...validateFieldRef(item.fieldRef, "volume", `${path}.fieldRef`));
-      if (item.resourceFieldRef !== undefined) {
-        errors.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
-      }
-    } else if (item.resourceFieldRef !== undefined) {
-      errors.push(...validateResourceFieldRef(item.resourceFieldRef, true, `${path}.resourceFieldRef`));
-    } else {
-      errors.push(required(path, "one of fieldRef and resourceFieldRef is required"));
+function validateDownward(item: DownwardAPIVolumeFile, path: string): FieldError[] {
+  const errors = requiredAt(item.path, `${path}.path`, localNonReservedPath);
+  if (item.fieldRef !== undefined) {
+    errors.push(...validateFieldRef(item.fieldRef, "volume", `${path}.fieldRef`));
+    if (item.resourceFieldRef !== undefined) {
+      errors.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
     }
-    return [...errors, ...validateMode(item.mode, `${path}.mode`)];
-  });
+  } else if (item.resourceFieldRef !== undefined) {
+    errors.push(...validateResourceFieldRef(item.resourceFieldRef, true, `${path}.resourceFieldRef`));
+  } else {
+    errors.push(required(path, "one of fieldRef and resourceFieldRef is required"));
+  }
+  return [...errors, ...validateMode(item.mode, `${path}.mode`)];
+}
+
+function validateProjected({ defaultMode, sources }: ProjectedVolumeSource, path: string): FieldError[] {
+  const isRepeat = repeats();
+  const conflict = (file: string, shown: string | undefined) =>
+    file !== "" && isRepeat(file) ? [invalid(path, shown ?? "", "conflicting duplicate paths")] : [];
+  return [
+    ...validateMode(defaultMode, `${path}.defaultMode`),
+    ...eachItem(sources, `${path}.sources`, (source, at) => {
+      const { secret, configMap, downwardAPI, serviceAccountToken: token, clusterTrustBundle: bundle } = source;
+      return [
+        ...validateProjection(source, at),
+        ...[secret, configMap].flatMap((from) => from?.items?.flatMap((item) => conflict(item.path, from.name)) ?? []),
+        ...downwardAPI?.items?.flatMap((item) => conflict(item.path, item.path)) ?? [],
+        ...bundle === undefined ? [] : conflict(bundle.path, bundle.path),
+        ...token?.path === "" ? [required(`${path}.path`)] : [],
+      ];
+    }),
+  ];
 }
 
 function validateProjection(source: VolumeProjection, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const kinds = Object.keys(source);
-  if (kinds.length === 0) errors.push(required(path, "must specify a volume type"));
-  for (const kind of kinds.slice(1)) {
-    errors.push(forbidden(`${path}.${kind}`, "may not specify more than 1 volume type"));
+  for (const kind of ["secret", "configMap"] as const) {
+    const from = source[kind];
+    if (from === undefined) continue;
+    errors.push(...requiredFields(from, `${path}.${kind}`, "name"), ...validateFiles(from, `${path}.${kind}`));
   }
-  for (const kind of ["configMap", "secret"] as const) {
-    const reference = source[kind];
-    if (reference === undefined) continue;
-    if (unset(reference.name)) errors.push(required(`${path}.${kind}.name`));
-    errors.push(...validateItems(reference.items, `${path}.${kind}.items`));
-  }
-  if (source.downwardAPI !== undefined) {
-    errors.push(...validateDownward(source.downwardAPI.items, `${path}.downwardAPI`));
+  for (const item of source.downwardAPI?.items ?? []) errors.push(...validateDownward(item, `${path}.downwardAPI`));
+  if (source.serviceAccountToken !== undefined) {
+    errors.push(...validateToken(source.serviceAccountToken, `${path}.serviceAccountToken`, path));
   }
   if (source.clusterTrustBundle !== undefined) {
     errors.push(...validateBundleProjection(source.clusterTrustBundle, `${path}.clusterTrustBundle`));
@@ -144,69 +200,19 @@ function validateProjection(source: VolumeProjection, path: string): FieldError[
   if (source.podCertificate !== undefined) {
     errors.push(...validateCertificateProjection(source.podCertificate, `${path}.podCertificate`));
   }
-  const token = source.serviceAccountToken;
-  if (token !== undefined) {
-    const at = `${path}.serviceAccountToken`;
-    const seconds = token.expirationSeconds ?? 0;
-    if (seconds < 600) {
-      errors.push(invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes"));
-    }
-    if (seconds > 2 ** 32) {
-      errors.push(invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds"));
-    }
-    if (unset(token.path)) errors.push(required(`${at}.path`));
-    else errors.push(...localNonReservedPath(token.path, `${at}.path`));
+  if (Object.keys(source).length > 1) {
+    errors.push(forbidden(path, "may not specify more than 1 volume type per source"));
   }
   return errors;
 }
 
-/** @param volumes the pod's volumes by name */
-export function validateMounts(
-  container: Container,
-  volumes: ReadonlyMap<string, Volume>,
-  path: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const paths = new Set<string>();
-  const devices = container.volumeDevices ?? [];
-  for (const [i, mount] of (container.volumeMounts ?? []).entries()) {
-    const at = `${path}[${i}]`;
-    if (unset(mount.name)) errors.push(required(`${at}.name`));
-    if (!volumes.has(mount.name)) errors.push(notFound(`${at}.name`, mount.name ?? ""));
-    if (unset(mount.mountPath)) errors.push(required(`${at}.mountPath`));
-    if (paths.has(mount.mountPath)) errors.push(invalid(`${at}.mountPath`, mount.mountPath ?? "", "must be unique"));
-    paths.add(mount.mountPath);
-    if (devices.some((device) => device.name === mount.name)) {
-      errors.push(invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices"));
-    }
-    if (devices.some((device) => device.devicePath === mount.mountPath)) {
-      const text = "must not already exist as a path in volumeDevices";
-      errors.push(invalid(`${at}.mountPath`, mount.mountPath, text));
-    }
-    errors.push(...validateSubPath(mount, at, path));
-    errors.push(...validatePropagation(mount, container, path));
-  }
-  return errors;
-}
-
-/** Upstream names sub-paths without the mount's index. */
-function validateSubPath(mount: VolumeMount, at: string, path: string): FieldError[] {
-  const errors = unset(mount.subPath) ? [] : localDescendingPath(mount.subPath, `${path}.subPath`);
-  if (!unset(mount.subPathExpr)) {
-    if (!unset(mount.subPath)) {
-      errors.push(invalid(`${at}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"));
-    }
-    errors.push(...localDescendingPath(mount.subPathExpr, `${path}.subPathExpr`));
-  }
-  return errors;
-}
-
-function validatePropagation(mount: VolumeMount, container: Container, path: string): FieldError[] {
-  const at = `${path}.mountPropagation`;
-  const modes = ["Bidirectional", "HostToContainer", "None"];
-  const errors = optionalOneOf(mount.mountPropagation, at, modes);
-  if (mount.mountPropagation === "Bidirectional" && container.securityContext?.privileged !== true) {
-    errors.push(forbidden(at, "Bidirectional mount propagation is available only to privileged containers"));
-  }
-  return errors;
+function validateToken(token: ServiceAccountTokenProjection, path: string, sourcePath: string): FieldError[] {
+  const { expirationSeconds: seconds = 0 } = token;
+  const refuse = (
+    what: string,
+  ) => [invalid(`${path}.expirationSeconds`, seconds, `may not specify a duration ${what}`)];
+  return [
+    ...seconds < 600 ? refuse("less than 10 minutes") : seconds > 2 ** 32 ? refuse("larger than 2^32 seconds") : [],
+    ...ifSet(token.path, `${sourcePath.replace(/\.sources\[\d+\]$/, "")}.path`, localNonReservedPath),
+  ];
 }

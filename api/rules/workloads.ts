@@ -1,5 +1,5 @@
 /** What every kind that makes pods from a template is asked: that it selects them, and that they can run. */
-import { type FieldError, forbidden, invalid, invalidNull, notSupported, required } from "../field_errors.ts";
+import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { IntOrString, LabelSelector, PodTemplateSpec } from "../gen/types.ts";
 import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
 import { nonNegative } from "./common.ts";
@@ -51,7 +51,7 @@ export function validateMatch({ selector, template }: Selected, path: string): F
 export function mismatch(labels: Readonly<Record<string, string>> | undefined, path: string): FieldError {
   const text = "`selector` does not match template `labels`";
   const at = `${path}.metadata.labels`;
-  return labels === undefined ? invalidNull(at, text) : invalid(at, labels, text);
+  return invalid(at, labels, text);
 }
 
 /** The template of pods that never end. @param kind that is named in messages */
@@ -69,7 +69,8 @@ export function validateTemplate(template: PodTemplateSpec | undefined, path: st
 }
 
 export function isZero(value: IntOrString): boolean {
-  return value === 0 || (typeof value === "string" && /^0+%$/.test(value));
+  // Text that is no number or percentage counts as zero, too.
+  return Number(/^[-+]?\d+(?=%?$)/.exec(String(value))?.[0] ?? 0) === 0;
 }
 
 export interface Counts {
@@ -79,11 +80,21 @@ export interface Counts {
   readyReplicas?: number;
   availableReplicas?: number;
   fullyLabeledReplicas?: number;
+  currentReplicas?: number;
+  unavailableReplicas?: number;
+  terminatingReplicas?: number;
 }
 
-export function validateCounts(status: Counts, parts: readonly (keyof Counts)[]): FieldError[] {
+/** @param parts counts of some of the replicas @param ready how the message names the ready ones */
+export function validateCounts(
+  status: Counts,
+  parts: readonly (keyof Counts)[],
+  ready = "readyReplicas",
+): FieldError[] {
   const errors: FieldError[] = [];
-  for (const name of ["observedGeneration", "replicas", ...parts] as const) {
+  for (
+    const name of ["observedGeneration", "replicas", "unavailableReplicas", "terminatingReplicas", ...parts] as const
+  ) {
     errors.push(...nonNegative(status[name], `status.${name}`));
   }
   for (const name of parts) {
@@ -94,7 +105,13 @@ export function validateCounts(status: Counts, parts: readonly (keyof Counts)[])
   }
   const available = status.availableReplicas ?? 0;
   if (available > (status.readyReplicas ?? 0)) {
-    errors.push(invalid("status.availableReplicas", available, "cannot be greater than readyReplicas"));
+    errors.push(invalid("status.availableReplicas", available, `cannot be greater than ${ready}`));
   }
   return errors;
+}
+
+export function validateCollisions(next: number | undefined, old: number | undefined): FieldError[] {
+  const errors = nonNegative(next, "status.collisionCount");
+  if (old === undefined || (next !== undefined && next >= old)) return errors;
+  return [...errors, invalid("status.collisionCount", next ?? 0, "cannot be decremented")];
 }

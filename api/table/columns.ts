@@ -28,17 +28,17 @@ export interface Printer {
 }
 
 /**
- * A column spec is `Name`, with `*` for wide only, `#` for an integer and `?` for a boolean:
+ * A column spec is `Name`, with `*` for wide only, `#` for an integer, `?` for a boolean and `@` for a date:
  * `["Name", "Age", "IP*", "Count#*"]`.
  */
 export function columns(...specs: readonly string[]): Column[] {
   return specs.map((spec) => {
-    const name = spec.replace(/[*#?]+$/, "");
+    const name = spec.replace(/[*#?@]+$/, "");
     const marks = spec.slice(name.length);
     return {
       name,
-      type: marks.includes("#") ? "integer" : marks.includes("?") ? "boolean" : "string",
-      format: name === "Name" && !marks.includes("*") ? "name" : "",
+      type: marks.includes("#") ? "integer" : marks.includes("?") ? "boolean" : marks.includes("@") ? "date" : "string",
+      format: name === "Name" ? "name" : "",
       description: "",
       priority: marks.includes("*") ? 1 : 0,
     };

@@ -9,6 +9,7 @@ import type {
   PodTemplateSpec,
 } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
+import { isDerivedProfile } from "../rules/pod_annotations.ts";
 import { fractionalBytes, hostnameWarnings, oldAnnotations } from "./common.ts";
 import { nodeSelectorWarnings, nodeTermWarnings, oldNodeLabelKey, oldNodeLabels } from "./node_labels.ts";
 import { volumeWarnings } from "./pod_volumes.ts";
@@ -20,19 +21,18 @@ const seccomp = 'non-functional in v1.27+; use the "seccompProfile" field instea
 /** What a pod says that is taken, but hardly meant. Upstream says nothing at updates, which people seldom do. */
 export function podWarnings(pod: Pod, old: Pod | null): string[] {
   if (old !== null) return [];
-  return [...hostnameWarnings(pod, "the Pod's hostname"), ...specWarnings(pod.spec, pod.metadata, "", false)];
+  return [...hostnameWarnings(pod, "the Pod's hostname"), ...specWarnings(pod.spec, pod.metadata, "")];
 }
 
 /** The same of what pods are made from. @param path where the template is: `spec.template` */
 export function templateWarnings(template: PodTemplateSpec | undefined, path: string): string[] {
-  return specWarnings(template?.spec, template?.metadata, `${path}.`, true);
+  return specWarnings(template?.spec, template?.metadata, `${path}.`);
 }
 
 function specWarnings(
   spec: PodSpec | undefined,
   metadata: ObjectMeta | undefined,
   at: string,
-  isTemplate: boolean,
 ): string[] {
   if (spec === undefined) return [];
   const path = `${at}spec`;
@@ -69,12 +69,13 @@ function specWarnings(
       : []),
     ...containers.flatMap(({ container, path }) => {
       const { name, resources, securityContext } = container;
-      const isProfiled = (spec.securityContext?.appArmorProfile ?? securityContext?.appArmorProfile) !== undefined;
+      const profile = securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
+      const isProfiled = profile !== undefined && !isDerivedProfile(profile);
       return [
         ...(securityContext?.seccompProfile === undefined
           ? oldAnnotation(`container.seccomp.security.alpha.kubernetes.io/${name}`, seccomp)
           : []),
-        ...(isTemplate && !isProfiled
+        ...(!isProfiled
           ? oldAnnotation(
             `container.apparmor.security.beta.kubernetes.io/${name}`,
             'deprecated since v1.30; use the "appArmorProfile" field instead',
@@ -134,6 +135,9 @@ function hiddenVariables({ env }: Placed["container"], path: string): string[] {
   });
 }
 
+/** More would not fit into a response, and comparing all pairs is quadratic. */
+const clashesMax = 16;
+
 function portWarnings(containers: readonly Placed[]): string[] {
   const ports = containers.flatMap(({ container, path }) =>
     (container.ports ?? []).map((port, i) => ({ port, path: `${path}.ports[${i}]` }))
@@ -143,7 +147,7 @@ function portWarnings(containers: readonly Placed[]): string[] {
     const { port, path } = each;
     const key = `${port.containerPort}/${port.protocol ?? "TCP"}`;
     const others = byNumber.get(key) ?? [];
-    byNumber.set(key, [...others, each]);
+    if (others.length < clashesMax) byNumber.set(key, [...others, each]);
     const alone = (port.hostIP ?? "") !== "" && (port.hostPort ?? 0) === 0
       ? [`${path}: hostIP set without hostPort: ${goText(port)}`]
       : [];

@@ -90,7 +90,7 @@ Deno.test("files of one volume that hide each other are named, and volumes that 
     { name: "g", gitRepo: { repository: "r" } },
   ];
   assert.deepEqual(warningsOf(pods, { spec: { containers: [container], volumes } }), [
-    "spec.volumes[2].gitRepo: deprecated in v1.11",
+    "spec.volumes[2].gitRepo: deprecated in v1.11, and disabled by default in v1.33+",
     'volume "c" (ConfigMap "m"): overlapping paths: "x/y" with "x"',
     'volume "p" (Projected) has no sources provided',
     'volume "p" (Projected): overlapping paths: "t" (Secret "s") with "t" (ServiceAccountToken)',

@@ -1,0 +1,311 @@
+/** Webhooks, admission policies and their bindings. The apiserver compiles their CEL. */
+import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
+import type {
+  MatchCondition,
+  MatchResources,
+  MutatingAdmissionPolicySpec,
+  MutatingWebhook,
+  NamedRuleWithOperations,
+  ParamKind,
+  ParamRef,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  Validation,
+} from "../gen/types.ts";
+import { byteLength } from "../go_text.ts";
+import { validateLabelSelector } from "../labels.ts";
+import { dns1035Label, qualifiedName } from "../names.ts";
+import {
+  each,
+  eachItem,
+  fullyQualifiedAt,
+  ifSet,
+  maxItems,
+  oneOf,
+  optionalOneOf,
+  qualifiedAt,
+  repeats,
+  requiredAt,
+  requiredFields,
+  subdomainAt,
+  unset,
+} from "./common.ts";
+import { validateConditions } from "./conditions.ts";
+import { pathSegmentAt } from "./schema_rules.ts";
+import { validateClientConfig, validateReviewVersions } from "./webhook_client.ts";
+
+const failurePolicies = ["Fail", "Ignore"];
+const matchPolicies = ["Equivalent", "Exact"];
+const reinvocationPolicies = ["IfNeeded", "Never"];
+
+/** Not empty, and `*` stands alone. */
+function wildcardList(list: readonly string[] = [], path: string, what: string): FieldError[] {
+  if (list.length === 0) return [required(path)];
+  return list.length > 1 && list.includes("*")
+    ? [invalid(path, list, `if '*' is present, must not specify other ${what}`)]
+    : [];
+}
+
+/** An entry may not repeat what a wildcard before it covers. */
+function validateResources(resources: readonly string[] = [], path: string): FieldError[] {
+  if (resources.length === 0) return [required(path)];
+  const earlier = new Set<string>();
+  const errors = eachItem(resources, path, (entry, at) => {
+    if (entry === "") return [required(at)];
+    const slash = entry.indexOf("/");
+    const covering = slash < 0
+      ? []
+      : [`${entry.slice(0, slash)}/*`, `*${entry.slice(slash)}`].filter((it) => earlier.has(it));
+    earlier.add(entry);
+    return covering.map((wildcard) => invalid(at, entry, `if '${wildcard}' is present, must not specify ${entry}`));
+  });
+  if (resources.length > 1 && earlier.has("*/*")) {
+    errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
+  }
+  // Kubernetes looks only at the last entry that has no subresource.
+  if (earlier.has("*") && resources.findLast((entry) => entry !== "" && !entry.includes("/")) !== "*") {
+    errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
+  }
+  return errors;
+}
+
+function validateRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
+  const isRepeat = repeats();
+  return [
+    ...eachItem(rule.resourceNames, `${path}.resourceNames`, (name, at) => [
+      ...pathSegmentAt(name, at),
+      ...isRepeat(name) ? [duplicate(at, name)] : [],
+    ]),
+    ...wildcardList(rule.operations, `${path}.operations`, "operations"),
+    ...eachItem(
+      rule.operations,
+      `${path}.operations`,
+      (operation, at) => optionalOneOf(operation, at, ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"]),
+    ),
+    ...wildcardList(rule.apiGroups, `${path}.apiGroups`, "API groups"),
+    ...wildcardList(rule.apiVersions, `${path}.apiVersions`, "API versions"),
+    ...eachItem(rule.apiVersions, `${path}.apiVersions`, (version, at) => version === "" ? [required(at)] : []),
+    ...validateResources(rule.resources, `${path}.resources`),
+    ...optionalOneOf(rule.scope, `${path}.scope`, ["*", "Cluster", "Namespaced"]),
+  ];
+}
+
+function validateMatchConditions(conditions: readonly MatchCondition[] | undefined, path: string): FieldError[] {
+  const isRepeat = repeats();
+  return [
+    ...maxItems(conditions, 64, path),
+    ...eachItem(conditions, path, ({ name }, at) => [
+      ...requiredAt(name, `${at}.name`, qualifiedAt),
+      ...name !== "" && isRepeat(name) ? [duplicate(`${at}.name`, name)] : [],
+    ]),
+  ];
+}
+
+function validateSelectors(
+  match: Pick<MatchResources, "namespaceSelector" | "objectSelector">,
+  path: string,
+): FieldError[] {
+  return [
+    ...validateLabelSelector(match.namespaceSelector, `${path}.namespaceSelector`),
+    ...validateLabelSelector(match.objectSelector, `${path}.objectSelector`),
+  ];
+}
+
+export function validateWebhooks(webhooks: readonly MutatingWebhook[] | undefined): FieldError[] {
+  const isRepeat = repeats();
+  return eachItem(webhooks, "webhooks", (hook, at) => {
+    const { name, timeoutSeconds: seconds = 10 } = hook;
+    const timeoutProblems = seconds < 1 || seconds > 30 ? ["the timeout value must be between 1 and 30 seconds"] : [];
+    return [
+      ...fullyQualifiedAt(name, `${at}.name`, 3),
+      ...name !== "" && isRepeat(name) ? [duplicate(`${at}.name`, name)] : [],
+      ...eachItem(hook.rules, `${at}.rules`, validateRule),
+      ...optionalOneOf(hook.failurePolicy, `${at}.failurePolicy`, failurePolicies),
+      ...optionalOneOf(hook.matchPolicy, `${at}.matchPolicy`, matchPolicies),
+      ...hook.sideEffects === undefined
+        ? [required(`${at}.sideEffects`, "must specify one of None, NoneOnDryRun")]
+        : [],
+      ...optionalOneOf(hook.sideEffects, `${at}.sideEffects`, ["None", "NoneOnDryRun"]),
+      ...each(timeoutProblems, `${at}.timeoutSeconds`, seconds),
+      ...validateSelectors(hook, at),
+      ...optionalOneOf(hook.reinvocationPolicy, `${at}.reinvocationPolicy`, reinvocationPolicies),
+      ...validateClientConfig(hook.clientConfig, `${at}.clientConfig`),
+      ...validateMatchConditions(hook.matchConditions, `${at}.matchConditions`),
+      ...validateReviewVersions(hook.admissionReviewVersions, `${at}.admissionReviewVersions`),
+    ];
+  });
+}
+
+function validateMatch(match: MatchResources | undefined, path: string): FieldError[] {
+  if (match === undefined) return [];
+  return [
+    ...optionalOneOf(match.matchPolicy, `${path}.matchPolicy`, matchPolicies),
+    ...validateSelectors(match, path),
+    ...eachItem(match.resourceRules, `${path}.resourceRules`, validateRule),
+    ...eachItem(match.excludeResourceRules, `${path}.excludeResourceRules`, validateRule),
+  ];
+}
+
+function validateParamKind({ apiVersion, kind }: ParamKind, path: string): FieldError[] {
+  const joined = (problems: string[], at: string, value: string, lead = "") =>
+    problems.length === 0 ? [] : [invalid(at, value, lead + problems.join(","))];
+  return [
+    ...requiredAt(apiVersion, `${path}.apiVersion`, (text, at) => {
+      const [version = "", group, ...more] = text.split("/").reverse();
+      if (more.length > 0) return [invalid(at, text, `unexpected GroupVersion string: ${text}`)];
+      return [
+        ...ifSet(group, at, subdomainAt),
+        ...version === ""
+          ? [invalid(at, text, "version must be specified")]
+          : joined(dns1035Label(version), at, version),
+      ];
+    }),
+    ...requiredAt(
+      kind,
+      `${path}.kind`,
+      (text, at) =>
+        joined(dns1035Label(text.toLowerCase()), at, text, "may have mixed case, but should otherwise match: "),
+    ),
+  ];
+}
+
+const celKeywords = new Set(
+  ("true false null in as break const continue else for function if import let loop package namespace return var " +
+    "void while").split(" "),
+);
+
+/** What validating and mutating policies have in common. */
+function validatePolicySpec(spec: Omit<MutatingAdmissionPolicySpec, "mutations">): FieldError[] {
+  const { matchConstraints: match, paramKind } = spec;
+  return [
+    ...optionalOneOf(spec.failurePolicy, "spec.failurePolicy", failurePolicies),
+    ...paramKind === undefined ? [] : validateParamKind(paramKind, "spec.paramKind"),
+    ...match === undefined
+      ? [required("spec.matchConstraints")]
+      : requiredFields(match, "spec.matchConstraints", "resourceRules"),
+    ...validateMatch(match, "spec.matchConstraints"),
+    ...validateMatchConditions(spec.matchConditions, "spec.matchConditions"),
+    ...eachItem(spec.variables, "spec.variables", ({ name }, at) => {
+      if (name.trim() === "") return [required(`${at}.name`, "name is not specified")];
+      const isIdentifier = /^[_a-zA-Z]\w*$/.test(name) && !celKeywords.has(name);
+      return isIdentifier ? [] : [invalid(`${at}.name`, name, "must be a valid CEL identifier")];
+    }),
+  ];
+}
+
+function validateValidation({ message = "", reason }: Validation, path: string): FieldError[] {
+  const problems = message !== "" && message.trim() === ""
+    ? ["must be non-empty if specified"]
+    : /[\n\r]/.test(message.trim())
+    ? ["must not contain line breaks"]
+    : [];
+  return [
+    ...each(problems, `${path}.message`, message),
+    ...optionalOneOf(reason, `${path}.reason`, ["Forbidden", "Invalid", "RequestEntityTooLarge"]),
+  ];
+}
+
+const auditAnnotationsMax = 20;
+const auditExpressionBytesMax = 5 * 1024;
+
+export function validateValidatingPolicy({ metadata, spec = {} }: ValidatingAdmissionPolicy): FieldError[] {
+  const { validations = [], auditAnnotations = [] } = spec;
+  const name = metadata?.name ?? "";
+  const errors = [...validatePolicySpec(spec), ...eachItem(validations, "spec.validations", validateValidation)];
+  if (validations.length + auditAnnotations.length === 0) {
+    const text = "validations or auditAnnotations must contain at least one item";
+    errors.push(required("spec.validations", text), required("spec.auditAnnotations", text));
+  }
+  if (auditAnnotations.length > auditAnnotationsMax) {
+    const text = `must not have more than ${auditAnnotationsMax} auditAnnotations`;
+    errors.push(invalid("spec.auditAnnotations", auditAnnotations, text));
+  }
+  const isRepeat = repeats();
+  return errors.concat(eachItem(auditAnnotations, "spec.auditAnnotations", ({ key, valueExpression }, at) => [
+    ...name === ""
+      ? [invalid(`${at}.key`, key, "requires metadata.name be non-empty")]
+      : each(qualifiedName(`${name}/${key}`), `${at}.key`, `${name}/${key}`),
+    ...isRepeat(key) ? [duplicate(`${at}.key`, key)] : [],
+    ...byteLength(valueExpression.trim()) > auditExpressionBytesMax
+      ? [required(`${at}.valueExpression`, `must not exceed ${auditExpressionBytesMax} bytes in length`)]
+      : [],
+  ]));
+}
+
+export function validatePolicyStatus({ status }: ValidatingAdmissionPolicy): FieldError[] {
+  return [
+    ...eachItem(status?.typeChecking?.expressionWarnings, "status.typeChecking.expressionWarnings", (warning, at) => [
+      ...requiredFields(warning, at, "warning", "fieldRef"),
+      ...each(
+        /^[^\w.[]/.test(warning.fieldRef) || warning.fieldRef.includes("../") ? ["invalid JSONPath"] : [],
+        `${at}.fieldRef`,
+        warning.fieldRef,
+      ),
+    ]),
+    ...validateConditions(status?.conditions, "status.conditions"),
+  ];
+}
+
+export function validateMutatingPolicy(spec: MutatingAdmissionPolicySpec): FieldError[] {
+  const rules = spec.matchConstraints?.resourceRules;
+  return [
+    ...validatePolicySpec(spec),
+    ...eachItem(
+      rules,
+      "spec.matchConstraints.resourceRules",
+      ({ operations }, at) =>
+        eachItem(
+          operations,
+          `${at}.operations`,
+          (operation, at) =>
+            operation === "DELETE" ? optionalOneOf(operation, at, ["*", "CONNECT", "CREATE", "UPDATE"]) : [],
+        ),
+    ),
+    ...spec.mutations === undefined ? [required("spec.mutations", "mutations must contain at least one item")] : [],
+    ...eachItem(spec.mutations, "spec.mutations", (mutation, at) => {
+      const { patchType } = mutation;
+      const errors = oneOf(patchType, `${at}.patchType`, ["ApplyConfiguration", "JSONPatch"]);
+      const other = patchType === "JSONPatch" ? "applyConfiguration" : "jsonPatch";
+      if (errors.length > 0 || mutation[other] === undefined) return errors;
+      return [invalid(`${at}.${other}`, `{${other}}`, `must not be specified when patchType is ${patchType}`)];
+    }),
+    ...oneOf(spec.reinvocationPolicy, "spec.reinvocationPolicy", reinvocationPolicies),
+  ];
+}
+
+function validateParamRef({ name, selector, parameterNotFoundAction: action }: ParamRef, path: string): FieldError[] {
+  const errors = [
+    ...ifSet(name, `${path}.name`, pathSegmentAt),
+    ...validateLabelSelector(selector, `${path}.selector`),
+    ...oneOf(action, `${path}.parameterNotFoundAction`, ["Deny", "Allow"]),
+  ];
+  if (unset(name) && selector === undefined) errors.push(required(path, "one of name or selector must be specified"));
+  if (unset(name) || selector === undefined) return errors;
+  return [
+    ...errors,
+    ...["name", "selector"].map((field) => forbidden(`${path}.${field}`, "name and selector are mutually exclusive")),
+  ];
+}
+
+/** Of either kind of policy. */
+export function validateBinding({ spec }: ValidatingAdmissionPolicyBinding): FieldError[] {
+  return [
+    ...requiredAt(spec?.policyName, "spec.policyName", subdomainAt),
+    ...spec?.paramRef === undefined ? [] : validateParamRef(spec.paramRef, "spec.paramRef"),
+    ...validateMatch(spec?.matchResources, "spec.matchResources"),
+  ];
+}
+
+export function validateValidationActions(actions: readonly string[] = []): FieldError[] {
+  const path = "spec.validationActions";
+  if (actions.length === 0) return [required(path, "at least one validation action is required")];
+  const isRepeat = repeats();
+  const errors = eachItem(actions, path, (action, at) => [
+    ...optionalOneOf(action, at, ["Audit", "Deny", "Warn"]),
+    ...isRepeat(action) ? [duplicate(at, action)] : [],
+  ]);
+  if (!actions.includes("Deny") || !actions.includes("Warn")) return errors;
+  const text = "must not contain both Deny and Warn (repeating the same validation failure information in the API " +
+    "response and headers serves no purpose)";
+  return [...errors, invalid(path, actions, text)];
+}

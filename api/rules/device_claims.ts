@@ -1,0 +1,257 @@
+/** ResourceClaims and their templates. */
+import { duplicate, type FieldError, forbidden, invalid, required } from "../field_errors.ts";
+import type {
+  AllocatedDeviceStatus,
+  AllocationResult,
+  DeviceConstraint,
+  DeviceRequest,
+  DeviceToleration,
+  ExactDeviceRequest,
+  ResourceClaimSpec,
+  ResourceV1ResourceClaim as ResourceClaim,
+} from "../gen/types.ts";
+import { labelValue } from "../names.ts";
+import {
+  each,
+  eachItem,
+  ifSet,
+  labelAt,
+  maxBytes,
+  maxItems,
+  oneOf,
+  optionalOneOf,
+  qualifiedAt,
+  repeats,
+  requiredAt,
+  requiredFields,
+  subdomainAt,
+} from "./common.ts";
+import { validateConditions } from "./conditions.ts";
+import {
+  attributeNameAt,
+  boundedList,
+  itemsMax,
+  jsonObjectAt,
+  poolNameAt,
+  validateBindingConditions,
+  validateOpaque,
+  validateSelectors,
+} from "./devices.ts";
+import { interfaceAddressAt } from "./ip_fields.ts";
+import { immutable } from "./meta.ts";
+import { validateNodeSelector } from "./placement.ts";
+import { csiDriverNameAt } from "./volume_sources.ts";
+
+export const taintEffects = ["NoExecute", "NoSchedule", "None"];
+
+/** Requests and subrequests alike. */
+export function exactRequestsOf({ devices }: ResourceClaimSpec): ExactDeviceRequest[] {
+  return (devices?.requests ?? []).flatMap((
+    { exactly, firstAvailable = [] },
+  ) => [...exactly ? [exactly] : [], ...firstAvailable]);
+}
+
+export function defaultClaim(spec: ResourceClaimSpec, status?: ResourceClaim["status"]): void {
+  const requests = exactRequestsOf(spec);
+  for (const request of requests) {
+    request.allocationMode ||= "ExactCount";
+    if (request.allocationMode === "ExactCount") request.count ||= 1;
+  }
+  for (const { tolerations = [] } of [...requests, ...status?.allocation?.devices?.results ?? []]) {
+    for (const toleration of tolerations) toleration.operator ||= "Equal";
+  }
+}
+
+type NameCheck = (name: string, path: string) => FieldError[];
+
+/** For fields that name a request of the claim, or `request/subrequest`. */
+function referenceCheck({ devices }: ResourceClaimSpec): NameCheck {
+  const names = new Set(
+    devices?.requests?.flatMap((
+      { name, firstAvailable = [] },
+    ) => [name, ...firstAvailable.map((sub) => `${name}/${sub.name}`)]),
+  );
+  const text = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+  return (name, path) => {
+    const parts = name.split("/");
+    return [
+      ...parts.length > 2 ? [] : parts.flatMap((part) => labelAt(part, path)),
+      ...names.has(name) ? [] : [invalid(path, name, text)],
+    ];
+  };
+}
+
+export function validateClaim(spec: ResourceClaimSpec, specPath: string): FieldError[] {
+  const { requests, constraints, config } = spec.devices ?? {};
+  const path = `${specPath}.devices`;
+  const isRequest = referenceCheck(spec);
+  const references = (names: string[] | undefined, at: string) =>
+    boundedList(names, itemsMax, `${at}.requests`, isRequest, "");
+  return [
+    ...boundedList(requests, itemsMax, `${path}.requests`, validateRequest, "name"),
+    ...boundedList(
+      constraints,
+      itemsMax,
+      `${path}.constraints`,
+      (each, at) => [...references(each.requests, at), ...validateConstraint(each, at)],
+    ),
+    ...boundedList(
+      config,
+      itemsMax,
+      `${path}.config`,
+      (each, at) => [...references(each.requests, at), ...validateOpaque(each, at)],
+    ),
+  ];
+}
+
+function validateRequest({ name, exactly, firstAvailable }: DeviceRequest, path: string): FieldError[] {
+  const errors = [
+    ...labelAt(name, `${path}.name`),
+    ...exactly === undefined ? [] : validateExact(exactly, `${path}.exactly`),
+    ...boundedList(
+      firstAvailable,
+      8,
+      `${path}.firstAvailable`,
+      (sub, at) => [...labelAt(sub.name, `${at}.name`), ...validateExact(sub, at)],
+      "name",
+    ),
+  ];
+  const text = "exactly one of `exactly` or `firstAvailable` is required";
+  if (exactly === undefined && firstAvailable === undefined) errors.push(required(path, text));
+  if (exactly !== undefined && firstAvailable !== undefined) {
+    errors.push(invalid(path, null, `${text}, but multiple fields are set`));
+  }
+  return errors;
+}
+
+function validateExact(request: ExactDeviceRequest, path: string): FieldError[] {
+  const { allocationMode: mode = "", count = 0 } = request;
+  const countProblems = mode === "All" && count !== 0
+    ? ["must not be specified when allocationMode is 'All'"]
+    : mode === "ExactCount" && count <= 0
+    ? ["must be greater than zero"]
+    : [];
+  return [
+    ...requiredAt(request.deviceClassName, `${path}.deviceClassName`, subdomainAt),
+    ...validateSelectors(request.selectors, `${path}.selectors`),
+    ...optionalOneOf(mode, `${path}.allocationMode`, ["All", "ExactCount"]),
+    ...each(countProblems, `${path}.count`, count),
+    ...eachItem(request.tolerations, `${path}.tolerations`, validateToleration),
+  ];
+}
+
+function validateToleration({ key, operator, value = "", effect }: DeviceToleration, path: string): FieldError[] {
+  const valueProblems = operator === "Equal"
+    ? labelValue(value)
+    : operator === "Exists" && value !== ""
+    ? ["must be empty for operator `Exists`"]
+    : [];
+  return [
+    ...ifSet(key, `${path}.key`, qualifiedAt),
+    ...oneOf(operator, `${path}.operator`, ["Equal", "Exists"]),
+    ...each(valueProblems, `${path}.value`, value),
+    ...optionalOneOf(effect, `${path}.effect`, taintEffects),
+  ];
+}
+
+function validateConstraint(constraint: DeviceConstraint, path: string): FieldError[] {
+  const field = constraint.matchAttribute === undefined ? "distinctAttribute" : "matchAttribute";
+  const name = constraint[field];
+  if (name === undefined) {
+    return [
+      required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
+    ];
+  }
+  const at = `${path}.${field}`;
+  return [
+    ...attributeNameAt(name, at),
+    ...name === "" || name.includes("/") ? [] : [invalid(at, name, "must include a domain")],
+  ];
+}
+
+export function validateDeviceClaimStatus(next: ResourceClaim, old: ResourceClaim): FieldError[] {
+  const { allocation, reservedFor, devices } = next.status ?? {};
+  const before = old.status ?? {};
+  const allocated = new Set(allocation?.devices?.results?.map(deviceId));
+  const isRepeat = repeats();
+  const errors = [
+    ...boundedList(
+      reservedFor,
+      256,
+      "status.reservedFor",
+      (each, at) => requiredFields(each, at, "resource", "name", "uid"),
+      "uid",
+    ),
+    ...eachItem(devices, "status.devices", (device, at) => [
+      ...validateDeviceStatus(device, at),
+      ...allocated.has(deviceId(device))
+        ? []
+        : [invalid(at, referenceOf(device), "must be an allocated device in the claim")],
+      ...isRepeat(deviceId(device)) ? [duplicate(`${at}.deviceID`, referenceOf(device))] : [],
+    ]),
+  ];
+  const reserved = new Set(before.reservedFor?.map(({ uid }) => uid));
+  if (reservedFor !== undefined && allocation === undefined) {
+    errors.push(forbidden("status.reservedFor", "may not be specified when `allocated` is not set"));
+  } else if (next.metadata?.deletionTimestamp !== undefined && reservedFor?.some(({ uid }) => !reserved.has(uid))) {
+    const text = "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
+    errors.push(forbidden("status.reservedFor", text));
+  }
+  if (allocation === undefined) return errors;
+  if (before.allocation !== undefined) {
+    return [...errors, ...immutable(allocation, before.allocation, "status.allocation")];
+  }
+  return [...errors, ...validateAllocation(allocation, referenceCheck(next.spec))];
+}
+
+type DeviceReference = Pick<AllocatedDeviceStatus, "driver" | "pool" | "device" | "shareID">;
+
+function referenceOf({ driver, pool, device, shareID }: DeviceReference): DeviceReference {
+  return { driver, pool, device, ...shareID ? { shareID } : {} };
+}
+
+function deviceId(reference: DeviceReference): string {
+  return JSON.stringify(referenceOf(reference));
+}
+
+function validateDeviceReference({ driver, pool, device, shareID }: DeviceReference, path: string): FieldError[] {
+  const isUuid = shareID === undefined || /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(shareID);
+  return [
+    ...csiDriverNameAt(driver, `${path}.driver`),
+    ...poolNameAt(pool, `${path}.pool`),
+    ...labelAt(device, `${path}.device`),
+    ...isUuid
+      ? []
+      : [invalid(`${path}.shareID`, shareID, `error validating uid: invalid UUID length: ${shareID.length}`)],
+  ];
+}
+
+function validateAllocation({ devices, nodeSelector }: AllocationResult, isRequest: NameCheck): FieldError[] {
+  const path = "status.allocation";
+  return [
+    ...boundedList(devices?.results, itemsMax, `${path}.devices.results`, (result, at) => [
+      ...isRequest(result.request, `${at}.request`),
+      ...validateDeviceReference(result, at),
+      ...validateBindingConditions(result, at),
+    ]),
+    ...boundedList(devices?.config, 2 * itemsMax, `${path}.devices.config`, (config, at) => [
+      ...oneOf(config.source, `${at}.source`, ["FromClaim", "FromClass"]),
+      ...boundedList(config.requests, itemsMax, `${at}.requests`, isRequest, ""),
+      ...validateOpaque(config, at),
+    ]),
+    ...nodeSelector === undefined ? [] : validateNodeSelector(nodeSelector, `${path}.nodeSelector`),
+  ];
+}
+
+function validateDeviceStatus(device: AllocatedDeviceStatus, path: string): FieldError[] {
+  const { conditions, data, networkData: network } = device;
+  return [
+    ...validateDeviceReference(device, path),
+    ...maxItems(conditions, 8, `${path}.conditions`),
+    ...validateConditions(conditions, `${path}.conditions`),
+    ...data === undefined ? [] : jsonObjectAt(data, `${path}.data`),
+    ...maxBytes(network?.interfaceName, 256, `${path}.networkData.interfaceName`),
+    ...maxBytes(network?.hardwareAddress, 128, `${path}.networkData.hardwareAddress`),
+    ...boundedList(network?.ips, 16, `${path}.networkData.ips`, interfaceAddressAt, ""),
+  ];
+}

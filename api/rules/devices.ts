@@ -1,0 +1,116 @@
+/** What DeviceClasses, ResourceClaims and ResourceSlices have in common. The apiserver compiles their CEL. */
+import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
+import type { DeviceClass, DeviceSelector, OpaqueDeviceConfiguration } from "../gen/types.ts";
+import { isRecord } from "../json_value.ts";
+import { cIdentifier, dns1123Subdomain } from "../names.ts";
+import { each, eachItem, maxBytes, maxItems, qualifiedAt, repeats, requiredAt } from "./common.ts";
+import { isExtendedResource } from "./resource_lists.ts";
+import { csiDriverNameAt } from "./volume_sources.ts";
+
+/** Of most lists in these kinds. */
+export const itemsMax = 32;
+const textBytesMax = 10 * 1024;
+
+/** A list of bounded length. @param key the field by which items must differ; "" for texts themselves */
+export function boundedList<T>(
+  list: readonly T[] | undefined,
+  max: number,
+  path: string,
+  check: (item: T, path: string) => FieldError[],
+  key?: (keyof T & string) | "",
+): FieldError[] {
+  const isRepeat = repeats();
+  const errors = eachItem(list, path, check).concat(maxItems(list, max, path));
+  if (key === undefined) return errors;
+  return errors.concat(eachItem(list, path, (item, at) => {
+    const value = String(key === "" ? item : item[key]);
+    return isRepeat(value) ? [duplicate(key === "" ? at : `${at}.${key}`, value)] : [];
+  }));
+}
+
+export function poolNameAt(name: string, path: string): FieldError[] {
+  return requiredAt(name, path, () => [
+    ...maxBytes(name, 253, path),
+    ...name.split("/").flatMap((part) => each(dns1123Subdomain(part), path, part)),
+  ]);
+}
+
+/** `domain/identifier`, or the identifier alone. */
+export function attributeNameAt(name: string, path: string): FieldError[] {
+  if (name === "") return [required(path, "name required")];
+  const [id = "", domain, ...more] = name.split("/").reverse();
+  if (more.length > 0) return [];
+  return [
+    ...domain === undefined
+      ? []
+      : domain === ""
+      ? [required(path, "the domain must not be empty")]
+      : csiDriverNameAt(domain, path),
+    ...id === ""
+      ? [required(path, "the name must not be empty")]
+      : [...maxBytes(id, 32, path), ...each(cIdentifier(id), path, id)],
+  ];
+}
+
+export function validateSelectors(selectors: readonly DeviceSelector[] | undefined, path: string): FieldError[] {
+  return boundedList(
+    selectors,
+    itemsMax,
+    path,
+    ({ cel }, at) =>
+      cel === undefined ? [required(`${at}.cel`)] : maxBytes(cel.expression, textBytesMax, `${at}.cel.expression`),
+  );
+}
+
+export function jsonObjectAt(value: unknown, path: string): FieldError[] {
+  if (value === undefined) return [required(path)];
+  if (!isRecord(value)) return [invalid(path, "<value omitted>", "must be a valid JSON object")];
+  return maxBytes(JSON.stringify(value), textBytesMax, path);
+}
+
+export function validateOpaque({ opaque }: { opaque?: OpaqueDeviceConfiguration }, path: string): FieldError[] {
+  if (opaque === undefined) return [required(`${path}.opaque`)];
+  return [
+    ...csiDriverNameAt(opaque.driver, `${path}.opaque.driver`),
+    ...jsonObjectAt(opaque.parameters, `${path}.opaque.parameters`),
+  ];
+}
+
+export function validateBindingConditions(
+  { bindingConditions: ready, bindingFailureConditions: failed }: {
+    bindingConditions?: string[];
+    bindingFailureConditions?: string[];
+  },
+  path: string,
+): FieldError[] {
+  const [readyAt, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
+  const known = new Set(ready);
+  const errors = [
+    ...boundedList(ready, 4, readyAt, qualifiedAt, ""),
+    ...boundedList(failed, 4, failedAt, qualifiedAt, ""),
+    ...eachItem(
+      failed,
+      failedAt,
+      (type, at) =>
+        known.has(type) ? [invalid(at, type, "bindingFailureConditions must not overlap with bindingConditions")] : [],
+    ),
+  ];
+  if (ready === undefined && failed !== undefined) {
+    errors.push(invalid(readyAt, null, "bindingConditions are required to use bindingFailureConditions"));
+  }
+  if (ready !== undefined && failed === undefined) {
+    errors.push(invalid(failedAt, null, "bindingFailureConditions are required to use bindingConditions"));
+  }
+  return errors;
+}
+
+export function validateDeviceClass({ spec }: DeviceClass): FieldError[] {
+  const { extendedResourceName: name } = spec;
+  return [
+    ...validateSelectors(spec.selectors, "spec.selectors"),
+    ...boundedList(spec.config, itemsMax, "spec.config", validateOpaque),
+    ...name === undefined || isExtendedResource(name)
+      ? []
+      : [invalid("spec.extendedResourceName", name, "must be a valid extended resource name")],
+  ];
+}

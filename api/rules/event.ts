@@ -1,0 +1,73 @@
+/** Events. Errors name the fields of the core group, also for events.k8s.io. */
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { CoreV1Event } from "../gen/types.ts";
+import { byteLength } from "../go_text.ts";
+import { equalJson } from "../json_value.ts";
+import { qualifiedAt, requiredFields } from "./common.ts";
+import { immutable } from "./meta.ts";
+
+const lengthsMax = [["reportingInstance", 128], ["action", 128], ["reason", 128], ["message", 1024]] as const;
+
+/** @param reporter what the API version calls reportingComponent */
+export function validateEvent(event: CoreV1Event, reporter: string): FieldError[] {
+  const namespace = event.metadata?.namespace ?? "";
+  const about = event.involvedObject.namespace ?? "";
+  const mismatch = [invalid("involvedObject.namespace", about, "does not match event.namespace")];
+  // Objects without a namespace have their Events in "default", an old convention.
+  if (event.eventTime === undefined) return namespace === (about || "default") ? [] : mismatch;
+  const { reportingComponent = "" } = event;
+  return [
+    ...about === "" && namespace !== "kube-system" && namespace !== "default" ? mismatch : [],
+    ...reportingComponent === "" ? [required(reporter)] : [],
+    ...qualifiedAt(reportingComponent, reporter),
+    ...requiredFields(event, "", "reportingInstance", "action", "reason"),
+    ...lengthsMax.filter(([field, max]) => byteLength(event[field] ?? "") > max)
+      .map(([field, max]) => invalid(field, "", `can have at most ${max} characters`)),
+  ];
+}
+
+/** Only the series goes on. */
+const fixed = [
+  "involvedObject",
+  "reason",
+  "message",
+  "source",
+  "firstTimestamp",
+  "lastTimestamp",
+  "count",
+  "type",
+  "eventTime",
+  "action",
+  "related",
+  "reportingComponent",
+  "reportingInstance",
+] as const;
+
+/** Of events.k8s.io, which leaves nothing to older clients. */
+export function validateNewEvent(event: CoreV1Event, old: CoreV1Event | undefined): FieldError[] {
+  const { series, type = "" } = event;
+  const errors = validateEvent(event, "reportingController");
+  if (series !== undefined && !equalJson(series, old?.series)) {
+    if ((series.count ?? 0) < 2) errors.push(invalid("series.count", "", "should be at least 2"));
+    errors.push(...requiredFields(series, "series", "lastObservedTime"));
+  }
+  if (old !== undefined) {
+    return errors.concat(fixed.flatMap((field) => {
+      const zero = typeof old[field] === "string" && field !== "eventTime" ? "" : undefined;
+      if (equalJson(event[field], old[field])) return [];
+      return immutable(
+        event[field] ?? zero,
+        old[field],
+        field === "reportingComponent" ? "reportingController" : field,
+      );
+    }));
+  }
+  errors.push(...requiredFields(event, "", "eventTime"));
+  if (type !== "Normal" && type !== "Warning") errors.push(invalid("type", "", `has invalid value: ${type}`));
+  for (const field of ["firstTimestamp", "lastTimestamp", "count", "source"] as const) {
+    if (event[field] !== undefined && !equalJson(event[field], {})) {
+      errors.push(invalid(field, "", "needs to be unset"));
+    }
+  }
+  return errors;
+}

@@ -1,0 +1,151 @@
+/** Jobs: their defaults, their generated selector, and what may change. */
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { Job, JobSpec, PodTemplateSpec } from "../gen/types.ts";
+import { clone } from "../json_value.ts";
+import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
+import { dns1123Label } from "../names.ts";
+import { specOf } from "./generic.ts";
+import { validateJobSpec } from "./job_spec.ts";
+import { validateJobStatus } from "./job_status.ts";
+import { immutable } from "./meta.ts";
+import { defaultPodTemplate } from "./pod_defaults.ts";
+import type { SchemaRuleOptions } from "./schema_rules.ts";
+import { isUsable, mismatch } from "./workloads.ts";
+
+const maxInt32 = 2_147_483_647;
+const uidLabel = "batch.kubernetes.io/controller-uid";
+
+export const jobRules: SchemaRuleOptions<Job> = {
+  generationOf: ["spec"],
+  setDefaults(job) {
+    const spec = specOf(job);
+    if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
+    spec.parallelism ??= 1;
+    spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : maxInt32;
+    spec.completionMode ??= "NonIndexed";
+    spec.suspend ??= false;
+    spec.manualSelector ??= false;
+    spec.podReplacementPolicy ??= spec.podFailurePolicy === undefined ? "TerminatingOrFailed" : "Failed";
+    defaultJobTemplate(spec);
+    inheritLabels(job);
+  },
+  /** Pods are found by the Job's own uid, unless its author asks for a selector of their own. */
+  prepareForCreate(job) {
+    const { spec } = job;
+    if (spec === undefined || spec.manualSelector === true) return;
+    // In place: a Job that inherited its template's labels shares them, and gets these too.
+    const labels = (spec.template.metadata ??= {}).labels ??= {};
+    for (const [key, value] of Object.entries(generatedLabels(job))) labels[key] ??= value;
+    spec.selector = {
+      ...spec.selector,
+      matchLabels: { [uidLabel]: job.metadata?.uid ?? "", ...spec.selector?.matchLabels },
+    };
+    inheritLabels(job);
+  },
+  check(job, old) {
+    const { metadata, spec } = job;
+    if (spec === undefined) return [required("spec")];
+    const errors = [...validateJobSpec(spec, "spec"), ...validateSelector(spec)];
+    const lastHostname = `${metadata?.name ?? ""}-${(spec.completions ?? 0) - 1}`;
+    if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0 && dns1123Label(lastHostname).length > 0) {
+      errors.push(
+        invalid(
+          "metadata.name",
+          metadata?.name ?? "",
+          `will not able to create pod with invalid DNS label: ${lastHostname}`,
+        ),
+      );
+    }
+    return spec.manualSelector === true || spec.selector === undefined
+      ? errors
+      : [...errors, ...validateGenerated(job, spec, old)];
+  },
+  checkUpdate({ spec }, old) {
+    const before = old.spec;
+    if (spec === undefined || before === undefined) return [];
+    const fixed = [
+      "selector",
+      "completionMode",
+      "podFailurePolicy",
+      "backoffLimitPerIndex",
+      "managedBy",
+      "successPolicy",
+    ] as const;
+    return [
+      ...validateCompletionsUpdate(spec, before),
+      ...fixed.flatMap((name) => immutable(spec[name], before[name], `spec.${name}`)),
+      ...immutable(fixedTemplate(spec, old), fixedTemplate(before, old), "spec.template"),
+    ];
+  },
+  checkStatus: validateJobStatus,
+};
+
+/** What a CronJob's template gets, too. */
+export function defaultJobTemplate({ podFailurePolicy, template }: Partial<JobSpec>): void {
+  for (const rule of podFailurePolicy?.rules ?? []) {
+    for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
+  }
+  defaultPodTemplate(template);
+}
+
+function inheritLabels(job: Job): void {
+  const labels = job.spec?.template.metadata?.labels;
+  if (labels !== undefined) (job.metadata ??= {}).labels ??= labels;
+}
+
+function generatedLabels({ metadata: { name = "", uid = "" } = {} }: Job): Record<string, string> {
+  return { "controller-uid": uid, [uidLabel]: uid, "job-name": name, "batch.kubernetes.io/job-name": name };
+}
+
+function validateGenerated(job: Job, { template, selector }: JobSpec, old: Job | undefined): FieldError[] {
+  const labels = template.metadata?.labels;
+  const expected = generatedLabels(job);
+  // Jobs from before the labels with a prefix do not have those.
+  const needsPrefixed = old === undefined || old.spec?.template.metadata?.labels?.[uidLabel] !== undefined;
+  const errors = Object.entries(expected).filter(([key, value]) =>
+    labels?.[key] !== value && (needsPrefixed || !key.includes("/"))
+  )
+    .map(([key, value]) => {
+      const [at, detail] = [`spec.template.metadata.labels[${key}]`, `must be '${value}'`];
+      return labels?.[key] === undefined ? required(at, detail) : invalid(at, labels, detail);
+    });
+  if (!isUsable(selector) || matchesLabelSelector(selector, expected)) return errors;
+  return [...errors, invalid("spec.selector", selector, "`selector` not auto-generated")];
+}
+
+function validateSelector({ selector, template }: JobSpec): FieldError[] {
+  const errors = selector === undefined
+    ? [required("spec.selector")]
+    : validateLabelSelector(selector, "spec.selector");
+  const labels = template.metadata?.labels;
+  return isUsable(selector) && !matchesLabelSelector(selector, labels)
+    ? [...errors, mismatch(labels, "spec.template")]
+    : errors;
+}
+
+/** Indexed Jobs grow and shrink by both numbers together. */
+function validateCompletionsUpdate({ completionMode, completions, parallelism }: JobSpec, old: JobSpec): FieldError[] {
+  if (completionMode !== "Indexed") return immutable(completions, old.completions, "spec.completions");
+  if (completions === undefined || completions === old.completions || completions === parallelism) return [];
+  return [invalid("spec.completions", completions, "can only be modified in tandem with spec.parallelism")];
+}
+
+/** A suspended Job without pods may be told where to run, and with what. */
+function fixedTemplate({ template }: JobSpec, old: Job): PodTemplateSpec {
+  const { startTime, active = 0, conditions = [] } = old.status ?? {};
+  const rests = startTime === undefined ||
+    (active === 0 && conditions.some(({ type, status }) => type === "Suspended" && status === "True"));
+  if (old.spec?.suspend !== true || !rests) return template;
+  const copy = clone(template);
+  delete copy.metadata?.labels;
+  delete copy.metadata?.annotations;
+  delete copy.spec?.nodeSelector;
+  delete copy.spec?.tolerations;
+  delete copy.spec?.schedulingGates;
+  delete (copy.spec ? copy.spec.affinity ??= {} : {}).nodeAffinity;
+  for (const container of [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []]) {
+    delete container.resources?.limits;
+    delete container.resources?.requests;
+  }
+  return copy;
+}

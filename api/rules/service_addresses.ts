@@ -1,0 +1,95 @@
+/** A Service's cluster IPs and IP families. The cluster has IPv4 alone. */
+import { duplicate, type FieldError, invalid, required } from "../field_errors.ts";
+import type { ServiceSpec } from "../gen/types.ts";
+import { eachItem, optionalOneOf, repeats, unset } from "./common.ts";
+import { ipAt, repeatsFamily } from "./ip_fields.ts";
+import { hasManualEndpoints, isHeadless, needsAddress } from "./service_defaults.ts";
+
+/** Kubernetes checks these in stages, before all else, and reports only the first stage that fails. */
+export function validateAddresses(spec: ServiceSpec, old: ServiceSpec | undefined): FieldError[] {
+  if (!needsAddress(spec)) return [];
+  for (const stage of [validateFields, validatePolicy, validateConfigured]) {
+    const errors = stage(spec, old);
+    if (errors.length > 0) return errors;
+  }
+  return [];
+}
+
+function familyOf(address: string): string {
+  return address.includes(":") ? "IPv6" : "IPv4";
+}
+
+function validateFields({ clusterIP, clusterIPs = [], ipFamilies = [], ipFamilyPolicy }: ServiceSpec): FieldError[] {
+  const path = "spec.clusterIPs";
+  const isRepeat = repeats();
+  const errors = [
+    ...eachItem(ipFamilies, "spec.ipFamilies", (family, at) => [
+      ...optionalOneOf(family, at, ["IPv4", "IPv6"]),
+      ...isRepeat(family) ? [duplicate(at, family)] : [],
+    ]),
+    ...optionalOneOf(ipFamilyPolicy, "spec.ipFamilyPolicy", ["PreferDualStack", "RequireDualStack", "SingleStack"]),
+  ];
+  const refuse = (detail: string) => errors.push(invalid(path, clusterIPs, detail));
+  if (unset(clusterIP)) {
+    if (clusterIPs.length > 0) refuse("must be empty when `clusterIP` is not specified");
+  } else if (clusterIPs.length === 0) errors.push(required(path));
+  else if (clusterIPs[0] !== clusterIP) refuse("first value must match `clusterIP`");
+  const isNone = clusterIPs[0] === "None";
+  if (isNone && clusterIPs.length > 1) refuse("'None' must be the first and only value");
+  if (clusterIPs.length > 2) refuse("may only hold up to 2 values");
+  const malformed = clusterIPs.flatMap((address, i) => i === 0 && isNone ? [] : ipAt(address, `${path}[${i}]`));
+  if (isNone || malformed.length > 0) return [...errors, ...malformed];
+  if (repeatsFamily(clusterIPs)) refuse("may specify no more than one IP for each IP family");
+  return errors.concat(clusterIPs.flatMap((address, i) => {
+    const family = ipFamilies[i];
+    if ((family !== "IPv4" && family !== "IPv6") || family === familyOf(address)) return [];
+    return [invalid(`${path}[${i}]`, address, `expected an ${family} value as indicated by \`ipFamilies[${i}]\``)];
+  }));
+}
+
+function validatePolicy(spec: ServiceSpec, old: ServiceSpec | undefined): FieldError[] {
+  const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [] } = spec;
+  const refuse = (detail: string) => [invalid("spec.ipFamilyPolicy", policy, detail)];
+  if (policy !== "SingleStack") {
+    const isReduced = ipFamilies.length === 1 && old?.ipFamilies?.length === 2;
+    return isReduced ? refuse("must be 'SingleStack' to release the secondary IP family") : [];
+  }
+  const dualStack = "must be 'RequireDualStack' or 'PreferDualStack' when multiple";
+  return [
+    ...clusterIPs.length === 2 ? refuse(`${dualStack} cluster IPs are specified`) : [],
+    ...ipFamilies.length === 2 ? refuse(`${dualStack} IP families are specified`) : [],
+  ];
+}
+
+function validateConfigured(spec: ServiceSpec): FieldError[] {
+  const { ipFamilyPolicy: policy, ipFamilies = [], clusterIPs = [] } = spec;
+  if (hasManualEndpoints(spec)) return [];
+  const inferred = clusterIPs.findIndex((address, i) => i >= ipFamilies.length && familyOf(address) === "IPv6");
+  if (inferred >= 0) {
+    return [
+      invalid(
+        `spec.clusterIPs[${inferred}]`,
+        clusterIPs,
+        "may not use IPv6 on a cluster which is not configured for it",
+      ),
+    ];
+  }
+  return [
+    ...policy === "RequireDualStack"
+      ? [invalid("spec.ipFamilyPolicy", policy, "this cluster is not configured for dual-stack services")]
+      : [],
+    ...eachItem(
+      ipFamilies,
+      "spec.ipFamilies",
+      (family, at) => family === "IPv6" ? [invalid(at, family, "not configured on this cluster")] : [],
+    ),
+  ];
+}
+
+/** The first address and family of a Service are for life, unless it is or becomes an ExternalName. */
+export function validateAddressChange(next: ServiceSpec, old: ServiceSpec): FieldError[] {
+  if (!needsAddress(next) || !needsAddress(old)) return [];
+  const fixed = isHeadless(next) || isHeadless(old) ? ["clusterIPs"] as const : ["clusterIPs", "ipFamilies"] as const;
+  return fixed.filter((field) => old[field] !== undefined && next[field]?.[0] !== old[field][0])
+    .map((field) => invalid(`spec.${field}[0]`, next[field], "may not change once set"));
+}

@@ -1,0 +1,58 @@
+import { type Json, record } from "../json_value.ts";
+import { elementType, type FieldSchema, type FieldType, schemaOf } from "../schema.ts";
+
+export interface Occurrence {
+  /** The full name of the structure, or of a list's items. */
+  readonly type: string;
+  readonly path: string;
+  readonly value: unknown;
+}
+
+/** Finds the values of some types in any object, and visits only the fields below which there can be one. */
+export class TypeWalk {
+  readonly #structures: ReadonlySet<string>;
+  readonly #lists: ReadonlySet<string>;
+  readonly #leadingFields = new Map<string, readonly FieldSchema[]>();
+
+  /** @param lists types of which whole lists are wanted @param skipped types that are not looked into */
+  constructor(structures: Iterable<string>, lists: Iterable<string> = [], skipped: Iterable<string> = []) {
+    this.#structures = new Set(structures);
+    this.#lists = new Set(lists);
+    for (const type of skipped) this.#leadingFields.set(type, []);
+  }
+
+  /** Outer ones come before those inside them. */
+  find(object: object, type: string): Occurrence[] {
+    const found: Occurrence[] = [];
+    for (const field of this.#fieldsOf(type)) this.#visit(field.type, (object as Json)[field.name], field.name, found);
+    return found;
+  }
+
+  #visit(type: FieldType, value: unknown, path: string, found: Occurrence[]): void {
+    if (value === undefined || value === null) return;
+    if (type.kind === "list" && type.of.kind === "ref" && this.#lists.has(type.of.type)) {
+      found.push({ type: type.of.type, path, value });
+    } else if (type.kind === "list" || type.kind === "map") {
+      for (const [key, item] of Object.entries(value)) this.#visit(type.of, item, `${path}[${key}]`, found);
+    } else if (type.kind === "ref") {
+      if (this.#structures.has(type.type)) found.push({ type: type.type, path, value });
+      for (const { name, type: inner } of this.#fieldsOf(type.type)) {
+        const child = record(value)[name];
+        if (child !== undefined) this.#visit(inner, child, `${path}.${name}`, found);
+      }
+    }
+  }
+
+  #fieldsOf(type: string): readonly FieldSchema[] {
+    const known = this.#leadingFields.get(type);
+    if (known !== undefined) return known;
+    this.#leadingFields.set(type, []); // ends the recursion of JSONSchemaProps
+    const fields = [...schemaOf(type).fields.values()].filter((field) => {
+      const inner = elementType(field.type);
+      return inner.kind === "ref" &&
+        (this.#structures.has(inner.type) || this.#lists.has(inner.type) || this.#fieldsOf(inner.type).length > 0);
+    });
+    this.#leadingFields.set(type, fields);
+    return fields;
+  }
+}

@@ -1,0 +1,62 @@
+/** How an admission or conversion webhook is reached. */
+import { type FieldError, invalid, required } from "../field_errors.ts";
+import type { AdmissionregistrationV1WebhookClientConfig as WebhookClientConfig } from "../gen/types.ts";
+import { dns1035Label, dns1123Subdomain, portNumber } from "../names.ts";
+import { each, eachItem, repeats, requiredFields } from "./common.ts";
+
+export function validateClientConfig({ url, service }: WebhookClientConfig, path: string): FieldError[] {
+  if (url !== undefined && service === undefined) return validateUrl(url, `${path}.url`);
+  if (url !== undefined || service === undefined) return [required(path, "exactly one of url or service is required")];
+  const { port = 443 } = service;
+  return [
+    ...requiredFields(service, `${path}.service`, "name", "namespace"),
+    ...each(portNumber(port).map((problem) => `port is not valid: ${problem}`), `${path}.service.port`, port),
+    ...each(pathProblems(service.path ?? ""), `${path}.service.path`, service.path),
+  ];
+}
+
+function pathProblems(path: string): string[] {
+  if (path === "" || path === "/") return [];
+  if (path === "//") return ["segment[0] may not be empty"];
+  return [
+    ...path.startsWith("/") ? [] : ["must start with a '/'"],
+    ...path.slice(1).replace(/\/$/, "").split("/").flatMap((segment, i) =>
+      segment === ""
+        ? [`segment[${i}] may not be empty`]
+        : dns1123Subdomain(segment).map((text) => `segment[${i}]: ${text}`)
+    ),
+  ];
+}
+
+/** RFC 3986, appendix B. */
+const urlParts = /^(?:([a-zA-Z][\w+.-]*):)?(?:\/\/(?:([^/?#]*)@)?([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/s;
+
+/** No credentials, no query, no fragment: only a place. */
+function validateUrl(url: string, path: string): FieldError[] {
+  const [, scheme = "", user, host = "", query = "", fragment = ""] = urlParts.exec(url) ?? [];
+  const form = "; desired format: https://host[/path]";
+  if (/\p{Cc}/u.test(url) || /[ <>]|:(?!\d*$)[^:\]]*$/.test(host)) {
+    return [required(path, `url must be a valid URL${form}`)];
+  }
+  const errors: FieldError[] = [];
+  if (scheme.toLowerCase() !== "https") {
+    errors.push(invalid(path, scheme, `'https' is the only allowed URL scheme${form}`));
+  }
+  if (host === "") errors.push(invalid(path, host, `host must be specified${form}`));
+  if (user !== undefined) errors.push(invalid(path, user, "user information is not permitted in the URL"));
+  if (fragment !== "") errors.push(invalid(path, fragment, "fragments are not permitted in the URL"));
+  if (query !== "") errors.push(invalid(path, query, "query parameters are not permitted in the URL"));
+  return errors;
+}
+
+export function validateReviewVersions(versions: readonly string[], path: string): FieldError[] {
+  if (versions.length === 0) return [required(path, "must specify one of v1, v1beta1")];
+  const isRepeat = repeats();
+  const errors = eachItem(
+    versions,
+    path,
+    (version, at) => each(isRepeat(version) ? ["duplicate version"] : dns1035Label(version), at, version),
+  );
+  if (versions.includes("v1") || versions.includes("v1beta1")) return errors;
+  return [...errors, invalid(path, versions, "must include at least one of v1, v1beta1")];
+}
