@@ -131,6 +131,9 @@ export const limits = {
   /** What a webhook may answer, and how many warnings it may give. */
   webhookAnswerBytes: 3 * 1024 * 1024,
   webhookWarnings: 16,
+  /** Of all warnings of a response together; beyond it each is cut short, and the last ones are left out. */
+  warningsLength: 4096,
+  truncatedWarningLength: 256,
   /** How long an extension apiserver may take to answer an upgrade. */
   upgradeDialMs: 30_000,
   /** How long an extension apiserver may take to answer a check, how often one is tried, and the pause between checks. */

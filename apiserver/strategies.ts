@@ -37,12 +37,13 @@ export function strategiesOf(
   { clock, config }: { readonly clock: Clock; readonly config: ServerConfig },
 ): Strategy[] {
   const context = () => ({ now: clock.now(), allowLoopbackEndpoints: config.allowLoopbackEndpoints });
+  const isServed = (info: ResourceInfo) => kinds.some((kind) => kind.info === info);
   return kinds.map((kind) => {
     const { info, prefix, fields, storedAs } = kind;
     const form = storedAs && { info: storedAs.kind.info, read: storedAs.read, write: storedAs.write };
     const cache = new ResourceCache(storedResource(info, prefix, fields, form));
     const versions = kinds.filter((it) => it.info.group === info.group && it.info.resource === info.resource);
-    const strategy = kindStrategy(kind, { cache, versions, context });
+    const strategy = kindStrategy(kind, { cache, versions, context, isServed });
     return ratcheted(withServerRules.get(info)?.(strategy, clock) ?? strategy);
   });
 }

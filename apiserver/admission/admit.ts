@@ -13,12 +13,8 @@ export interface Admitter {
 
 /** @param definitions in the order in which they are asked */
 export function startAdmission(definitions: readonly AdmissionPluginDefinition[], needs: AdmissionNeeds): Admitter {
-  const plugins = definitions.map(({ make, seesValidOnly = false }) => ({ ...make(needs), seesValidOnly }));
-  const early = [
-    ...stepsOf(plugins, "mutate"),
-    ...stepsOf(plugins.filter(({ seesValidOnly }) => !seesValidOnly), "validate"),
-  ];
-  const late = stepsOf(plugins.filter(({ seesValidOnly }) => seesValidOnly), "validate");
+  const plugins = definitions.map(({ make }) => make(needs));
+  const [early, late] = [stepsOf(plugins, "mutate"), stepsOf(plugins, "validate")];
   return {
     admit: (write, context) => ask(early, write, context),
     review: (write, context) => ask(late, write, context),

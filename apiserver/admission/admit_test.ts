@@ -18,22 +18,21 @@ const context = { user: anonymous, dryRun: false, warnings: [] };
 // None of the plug-ins here needs anything.
 const needs = {} as AdmissionNeeds;
 
-Deno.test("admit() lets every plug-in change the object before any judges it; what needs a valid one waits for review()", async () => {
+Deno.test("admit() lets every plug-in change the object, and review() lets every one judge it", async () => {
   const said: string[] = [];
-  const plugin = (name: string, seesValidOnly: boolean): AdmissionPluginDefinition => ({
+  const plugin = (name: string): AdmissionPluginDefinition => ({
     name,
     takesPart: "always",
-    seesValidOnly,
     make: () => ({
       mutate: async () => void said.push(`${name} changes`),
       validate: () => void said.push(`${name} judges`),
     }),
   });
-  const admission = startAdmission([plugin("a", true), plugin("b", false), plugin("c", false)], needs);
+  const admission = startAdmission(["a", "b", "c"].map(plugin), needs);
   await admission.admit(write, context);
-  deepEqual(said.splice(0), ["a changes", "b changes", "c changes", "b judges", "c judges"]);
+  deepEqual(said.splice(0), ["a changes", "b changes", "c changes"]);
   await admission.review(write, context);
-  deepEqual(said, ["a judges"]);
+  deepEqual(said, ["a judges", "b judges", "c judges"]);
 });
 
 Deno.test("admit() ends with the first refusal", async () => {

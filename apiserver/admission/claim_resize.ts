@@ -10,7 +10,6 @@ import type { AdmissionPluginDefinition } from "./plugin.ts";
 export const claimResize: AdmissionPluginDefinition = {
   name: "PersistentVolumeClaimResize",
   takesPart: "by default",
-  seesValidOnly: true,
   make: (objects) => ({
     validate({ info, subresource, name, object, old }) {
       if (info !== persistentVolumeClaims || subresource !== "" || object === null || old === null) return;

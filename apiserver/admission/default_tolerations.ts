@@ -11,7 +11,7 @@ export const defaultTolerations: AdmissionPluginDefinition = {
   takesPart: "by default",
   make: ({ podTolerationSeconds }) => ({
     mutate({ operation, info, subresource, object }) {
-      if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
+      if (operation === "CONNECT" || info !== pods || subresource !== "" || object === null) return;
       if (podTolerationSeconds > 0) addTolerations(object, podTolerationSeconds);
     },
   }),

@@ -52,7 +52,6 @@ function isAnyoneInterested({ strategy }: Objects): boolean {
 export const policiesAndWebhooks: AdmissionPluginDefinition = {
   name: "PoliciesAndWebhooks",
   takesPart: "always",
-  seesValidOnly: true,
   make: (needs) => ({
     mutate(write, context) {
       if (!isAnyoneInterested(needs)) return;

@@ -36,7 +36,7 @@ export interface Admission {
 export interface AdmissionPlugin {
   /** Changes `write.object` in place, or refuses the write. */
   mutate?(write: Admission, context: WriteContext): Promise<void> | void;
-  /** Refuses the write; sees what all others have made of the object, and changes nothing. */
+  /** Refuses the write, and changes nothing. Sees the object as it would be stored, after the kind's own validation. */
   validate?(write: Admission, context: WriteContext): Promise<void> | void;
 }
 
@@ -45,8 +45,6 @@ export interface AdmissionPluginDefinition {
   readonly name: string;
   /** `always`: no flag knows it. */
   readonly takesPart: "always" | "by default" | "when enabled";
-  /** Its `validate` comes after the kind's own validation rather than before. */
-  readonly seesValidOnly?: boolean;
   /** Asks for no more than it uses, and remembers nothing: a traced request has plug-ins made for itself. */
   make(needs: AdmissionNeeds): AdmissionPlugin;
 }

@@ -2,6 +2,7 @@ import { certificateApproval, certificateSigning, certificateSubjects, signingRe
 import { claimResize } from "./claim_resize.ts";
 import { defaultIngressClass, defaultStorageClass } from "./default_classes.ts";
 import { defaultTolerations } from "./default_tolerations.ts";
+import { deviceAdminAccess } from "./device_admin_access.ts";
 import { roleEscalation } from "./escalation.ts";
 import { denyExternalIps } from "./external_ips.ts";
 import { limitRanger } from "./limit_ranger.ts";
@@ -39,6 +40,7 @@ export const admissionPlugins: readonly AdmissionPluginDefinition[] = [
   defaultStorageClass,
   storageProtection,
   claimResize,
+  deviceAdminAccess,
   runtimeClass,
   certificateApproval,
   certificateSigning,

@@ -37,7 +37,6 @@ export const trustBundleAttest: AdmissionPluginDefinition = {
 export const podCertificates: AdmissionPluginDefinition = {
   name: "PodCertificates",
   takesPart: "always",
-  seesValidOnly: true,
   make: (needs) => ({
     validate(write, { user }) {
       const { info, object } = write;

@@ -20,6 +20,11 @@ export const runtimeClass: AdmissionPluginDefinition = {
       if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
       return setRuntimeClass(objects, object);
     },
+    validate({ operation, info, subresource, object }) {
+      const pod = object as Pod | null;
+      if (operation !== "CREATE" || info !== pods || subresource !== "" || pod?.spec?.overhead === undefined) return;
+      return checkOverhead(objects, pod);
+    },
   }),
 };
 
@@ -34,15 +39,22 @@ async function setRuntimeClass(objects: Objects, object: KubeObject): Promise<vo
     : await findObject(objects, runtimeClasses, "", name) as Readonly<RuntimeClass> | null;
   if (name !== undefined && runtimeClass === null) throw refuse(`pod rejected: RuntimeClass "${name}" not found`);
   const overhead = runtimeClass?.overhead?.podFixed;
-  if (overhead === undefined) {
-    if (spec.overhead === undefined) return addScheduling(pod, runtimeClass);
-    throw refuse("pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
-  }
+  if (overhead === undefined) return addScheduling(pod, runtimeClass);
   if (spec.overhead !== undefined && !sameAmounts(spec.overhead, overhead)) {
     throw refuse("pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
   }
   spec.overhead = { ...overhead };
   addScheduling(pod, runtimeClass);
+}
+
+async function checkOverhead(objects: Objects, { metadata, spec }: Pod): Promise<void> {
+  const name = spec?.runtimeClassName;
+  const runtimeClass = name === undefined
+    ? null
+    : await findObject(objects, runtimeClasses, "", name) as RuntimeClass | null;
+  if (runtimeClass?.overhead?.podFixed !== undefined) return;
+  const why = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
+  throw forbidden(pods, metadata?.name ?? "", why);
 }
 
 function sameAmounts(a: Record<string, string>, b: Record<string, string>): boolean {

@@ -1,4 +1,4 @@
-import { invalidNull } from "../../api/field_errors.ts";
+import { invalid } from "../../api/field_errors.ts";
 import type { CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
 import { versionInfo } from "../../api/custom_resources.ts";
 import { clone, equalJson, type Json } from "../../api/json_value.ts";
@@ -50,7 +50,7 @@ export function customStrategy(parts: VersionParts): Strategy {
     }
     const text = "some validation rules were not checked because the object was invalid; " +
       "correct the existing errors to complete validation";
-    return [...errors, invalidNull("<nil>", text)];
+    return [...errors, invalid("<nil>", null, text)];
   };
   return {
     info,

@@ -31,14 +31,12 @@ export function definitionStrategy(base: Strategy, clock: Clock): Strategy {
     validateCreate: (object) => {
       const errors = base.validateCreate(object);
       if (isIncomplete(errors)) return errors;
-      return [...errors, ...validateDefinition(asDefinition(object), ready())].filter(distinct);
+      return distinct([...errors, ...validateDefinition(asDefinition(object), ready())]);
     },
     validateUpdate: (object, old) => {
       const errors = base.validateUpdate(object, old);
       if (isIncomplete(errors)) return errors;
-      return [...errors, ...validateDefinitionUpdate(asDefinition(object), asDefinition(old), ready())].filter(
-        distinct,
-      );
+      return distinct([...errors, ...validateDefinitionUpdate(asDefinition(object), asDefinition(old), ready())]);
     },
   };
 }

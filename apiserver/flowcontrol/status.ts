@@ -1,14 +1,10 @@
-import { applyConfig, decodeManagers } from "../../api/apply/mod.ts";
-import { invariant } from "../../base/assert.ts";
 import type { FlowSchema, FlowSchemaCondition } from "../../api/gen/types.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import type { Clock, Log, Timers } from "../../platform/mod.ts";
-import { loopbackUser } from "../authn/user.ts";
 import { Loop } from "../loop.ts";
+import { applyStatus } from "../registry/apply_status.ts";
 import type { Modifying } from "../registry/context.ts";
-import { applyTypeFor, setManagers, writerOf } from "../registry/managed_fields.ts";
-import { modify } from "../registry/write.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
 
 type Needs = Modifying & { readonly clock: Clock; readonly log: Log; readonly timers: Timers };
@@ -63,38 +59,19 @@ export class FlowSchemaStatus implements Subscriber {
 
   async #updateAll(): Promise<void> {
     const strategy = this.#registry.strategy(flowSchemas);
-    const context = { user: loopbackUser, dryRun: false, warnings: [], manager };
     for (const { name, parsed } of this.#schemas.list("")) {
-      if (this.#dueCondition(parsed) === null) continue;
-      await modify(this.#registry, context, {
-        strategy,
-        namespace: "",
-        name,
-        next: ({ object }) => {
-          const condition = object === null ? null : this.#dueCondition(object);
-          if (object === null || condition === null) return { kind: "keep" };
-          const applied = applyConfig(
-            decodeManagers(object.metadata?.managedFields) ?? [],
-            { ...object, metadata: { ...object.metadata } },
-            { status: { conditions: [condition] } },
-            applyTypeFor(strategy),
-            { writer: writerOf(this.#registry, context, strategy, "status"), force: true, ignored: () => false },
-          );
-          invariant(applied.kind === "applied", "a forced apply has no conflicts");
-          setManagers(applied.object, applied.managers);
-          return { kind: "put", object: applied.object };
-        },
-      });
+      if (this.#dueStatus(parsed) === null) continue;
+      await applyStatus(this.#registry, { strategy, name, manager }, (schema) => this.#dueStatus(schema));
     }
   }
 
   /** Null when the schema's condition is right already. */
-  #dueCondition({ spec, status }: Readonly<FlowSchema>): FlowSchemaCondition | null {
+  #dueStatus({ spec, status }: Readonly<FlowSchema>): object | null {
     const level = spec?.priorityLevelConfiguration?.name ?? "";
     const wanted = danglingCondition(level, this.#levels.get("", level) !== undefined);
     if (status?.conditions?.some(({ type, message }) => type === wanted.type && message === wanted.message)) {
       return null;
     }
-    return { ...wanted, lastTransitionTime: formatTime(this.#registry.clock.now()) };
+    return { conditions: [{ ...wanted, lastTransitionTime: formatTime(this.#registry.clock.now()) }] };
   }
 }

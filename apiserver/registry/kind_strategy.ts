@@ -5,6 +5,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import { validateByType } from "../../api/rules/by_type.ts";
 import type { RuleContext } from "../../api/rules/types.ts";
+import { dropGatedFields } from "../../api/rules/gated_fields.ts";
 import { fieldsOf } from "../../api/rules/generic.ts";
 import { typeAt } from "../../api/schema.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
@@ -25,10 +26,11 @@ function typedCodec({ group, version, kind, type }: ResourceInfo): ObjectCodec {
 /** @param versions all kinds of the same resource, this one among them @param context of now */
 export function kindStrategy(
   { info, rules, ...kind }: Kind,
-  { cache, versions, context }: {
+  { cache, versions, context, isServed }: {
     readonly cache: ResourceCache;
     readonly versions: readonly Kind[];
     readonly context: () => RuleContext;
+    readonly isServed: (info: ResourceInfo) => boolean;
   },
 ): Strategy {
   const { prepareForApproval, validateApproval } = rules;
@@ -55,16 +57,24 @@ export function kindStrategy(
     returnsDeleted: kind.returnsDeleted,
     ...(kind.orphans === undefined ? {} : { orphans: kind.orphans }),
     ...(kind.deprecated === "" ? {} : { warning: kind.deprecated }),
+    ...(kind.unowned === undefined ? {} : { unowned: kind.unowned }),
     warnings: kind.warnings,
     ...(rules.views === undefined ? {} : { views: rules.views }),
     setDefaults,
     upgradeStored: setDefaults,
     prepareForCreate(object) {
+      dropGatedFields(info.type, object, null, isServed);
       rules.prepareForCreate(object, context());
       normalizeStatus(object);
     },
-    prepareForUpdate: (object, old) => rules.prepareForUpdate(object, old, context()),
-    prepareForStatusUpdate: (object, old) => rules.prepareForStatusUpdate(object, old, context()),
+    prepareForUpdate(object, old) {
+      dropGatedFields(info.type, object, old, isServed);
+      rules.prepareForUpdate(object, old, context());
+    },
+    prepareForStatusUpdate(object, old) {
+      dropGatedFields(info.type, object, old, isServed);
+      rules.prepareForStatusUpdate(object, old, context());
+    },
     validateCreate: (object) => orByType(rules.validate(object, context()), object, "rest"),
     validateUpdate: (object, old) => orByType(rules.validateUpdate(object, old, context()), object, "rest"),
     validateStatusUpdate: (object, old) =>

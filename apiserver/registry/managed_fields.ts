@@ -20,14 +20,16 @@ import type { WriteContext } from "./context.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Strategy } from "./strategy.ts";
 
-export function applyTypeFor(strategy: Strategy): ApplyType {
+type Tracked = Pick<Strategy, "info" | "applyType" | "unowned">;
+
+export function applyTypeFor(strategy: Tracked): ApplyType {
   return strategy.applyType ?? applyTypeOf(strategy.info.type);
 }
 
 export function writerOf(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Strategy,
+  strategy: Tracked,
   subresource: string,
 ): Writer {
   return {
@@ -45,7 +47,7 @@ export function writerOf(
 export function trackCreate(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Strategy,
+  strategy: Tracked,
   object: KubeObject,
   given: NonNullable<KubeObject["metadata"]>["managedFields"],
 ): void {
@@ -54,13 +56,19 @@ export function trackCreate(
   const type = applyTypeFor(strategy);
   const before = decodeManagers(given) ?? [];
   // A status with a sub-resource of its own is not its creator's.
-  const whole = withNulls(object, strategy.info.type);
-  const { status: _status, ...rest } = whole as Json;
+  const whole = trackable(strategy, object);
+  const { status: _status, ...rest } = whole;
   const owned = strategy.info.subresources.includes("status") ? rest : whole;
   const blank = blankOf(strategy.info.type);
   if (before.length > 0) return setManagers(object, trackUpdate(before, writer, blank, owned, type));
   const managedFields = trackNew(writer, owned, type, blank);
   if (managedFields.length > 0) object.metadata = { ...object.metadata, managedFields };
+}
+
+/** As Go writes it, without what no one can own. */
+function trackable({ info, unowned }: Tracked, object: KubeObject): Json {
+  const whole: Json = withNulls(object as Json, info.type);
+  return unowned === undefined ? whole : { ...whole, [unowned]: undefined };
 }
 
 /** A memo of a pure function of the generated schemas. */
@@ -85,7 +93,7 @@ function blankOf(type: string): Json {
 export function trackChange(
   registry: { readonly clock: Clock },
   context: WriteContext,
-  strategy: Strategy,
+  strategy: Tracked,
   subresource: string,
   object: KubeObject,
   old: KubeObject,
@@ -104,8 +112,13 @@ export function trackChange(
   const managers = own ?? decodeManagers(old.metadata?.managedFields) ?? [];
   if (managers.length === 0 || context.manager === undefined) return;
   const writer = writerOf(registry, context, strategy, subresource);
-  const { type } = strategy.info;
-  const next = trackUpdate(managers, writer, withNulls(old, type), withNulls(object, type), applyTypeFor(strategy));
+  const next = trackUpdate(
+    managers,
+    writer,
+    trackable(strategy, old),
+    trackable(strategy, object),
+    applyTypeFor(strategy),
+  );
   if (next !== managers) setManagers(object, next);
 }
 

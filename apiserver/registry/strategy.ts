@@ -45,6 +45,8 @@ export interface Strategy {
   warnings?(next: KubeObject, old: KubeObject | null): readonly string[];
   /** Loads what the functions below need; called before a write. */
   prepare?(): Promise<void>;
+  /** A top-level field that has no owners in managedFields, since no update can change it. */
+  readonly unowned?: string;
   setDefaults(object: KubeObject): void;
   /** Gives a stored object the defaults and zero values of today, so that an update is not taken to change them. */
   upgradeStored?(old: KubeObject): void;

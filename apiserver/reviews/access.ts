@@ -1,3 +1,5 @@
+import type { ResourceAttributes } from "../../api/gen/types.ts";
+import { ignoredSelectors, validateSelectorAttributes } from "./selectors.ts";
 import { type FieldError, invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { badRequest, invalid } from "../../api/status.ts";
@@ -14,7 +16,7 @@ const group = "authorization.k8s.io";
 /** SelfSubjectAccessReview: may I? */
 export async function reviewOwnAccess(registry: Needs, user: User, review: KubeObject): Promise<Json> {
   const problems = [...attributeProblems(review), ...metadataProblems(review, [], "must be empty")];
-  if (problems.length > 0) throw invalid({ group, kind: "SelfSubjectAccessReview" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
   return await decided(registry, user, review);
 }
 
@@ -25,7 +27,7 @@ export async function reviewAccess(registry: Needs, review: KubeObject): Promise
     ...subjectProblems(review),
     ...metadataProblems(review, [], "must be empty"),
   ];
-  if (problems.length > 0) throw invalid({ group, kind: "SubjectAccessReview" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
   return await decided(registry, subjectOf(review), review);
 }
 
@@ -33,7 +35,7 @@ export async function reviewAccess(registry: Needs, review: KubeObject): Promise
 export async function reviewLocalAccess(registry: Needs, namespace: string, review: KubeObject): Promise<Json> {
   const given = review.metadata?.namespace ?? "";
   if (given !== "" && given !== namespace) {
-    throw badRequest(`namespace, must match: ${namespace} vs ${given}`);
+    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
   }
   review.metadata = { ...review.metadata, namespace };
   const problems = [
@@ -50,13 +52,18 @@ export async function reviewLocalAccess(registry: Needs, namespace: string, revi
   if (isRecord(path)) {
     problems.push(invalidField("spec.nonResourceAttributes", path, "disallowed on this kind of request"));
   }
-  if (problems.length > 0) throw invalid({ group, kind: "LocalSubjectAccessReview" }, "", problems);
+  if (problems.length > 0) throw invalid({ group, kind: "" }, "", problems);
   return await decided(registry, subjectOf(review), review);
 }
 
 async function decided(registry: Needs, user: User, review: KubeObject): Promise<Json> {
   const { allowed, reason } = await decideLoaded(registry.authorizer, user, attributesOf(record(dig(review, "spec"))));
-  return { allowed, ...(reason === "" ? {} : { reason }) };
+  const ignored = ignoredSelectors(resourceAttributesOf(review));
+  return { allowed, ...(reason === "" ? {} : { reason }), ...(ignored === "" ? {} : { evaluationError: ignored }) };
+}
+
+function resourceAttributesOf(review: KubeObject): ResourceAttributes {
+  return record(dig(review, "spec", "resourceAttributes"));
 }
 
 function subjectOf(review: KubeObject): User {
@@ -109,7 +116,7 @@ function attributeProblems(review: KubeObject): FieldError[] {
     const why = "cannot be specified in combination with resourceAttributes";
     return [invalidField("spec.nonResourceAttributes", path, why)];
   }
-  if (isRecord(resource) || isRecord(path)) return [];
+  if (isRecord(resource) || isRecord(path)) return validateSelectorAttributes(resourceAttributesOf(review));
   const why = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
   return [invalidField("spec.resourceAttributes", null, why)];
 }

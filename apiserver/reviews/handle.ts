@@ -1,3 +1,8 @@
+import { withNulls } from "../../api/nulls.ts";
+import { formatTime } from "../../api/time.ts";
+import { normalizeZeros } from "../../api/zero_values.ts";
+import type { Clock } from "../../platform/mod.ts";
+import { trackCreate } from "../registry/managed_fields.ts";
 import { invariant } from "../../base/assert.ts";
 import {
   apiVersionOf,
@@ -24,6 +29,7 @@ import { reviewRules } from "./rules.ts";
 
 export type ReviewNeeds = {
   readonly authorizer: Authorizer;
+  readonly clock: Clock;
   readonly authenticateToken: TokenAuthenticator;
   readonly tokens: ServiceAccountTokens;
 };
@@ -35,12 +41,22 @@ export async function handleReview(
   request: ResourceRequest,
 ): Promise<Response> {
   const negotiated = agree(exchange, { shapes: false });
-  writeContext(exchange);
+  const { info } = request;
   const object = decoded(exchange, request);
+  normalizeZeros(object, info.type);
+  trackCreate(registry, writeContext(exchange), { info }, object, undefined);
   const status = await answer(registry, exchange, request, object);
-  const { kind: _kind, apiVersion: _version, metadata, ...rest } = object as KubeObject & Json;
-  const review = { kind: request.info.kind, apiVersion: apiVersionOf(request.info), metadata: metadata ?? {} };
-  return respondValue(201, { ...review, ...rest, status }, negotiated);
+  // These two are answered with a new object, not with the one that was sent.
+  const base = info === selfSubjectReviews
+    ? { metadata: { creationTimestamp: formatTime(registry.clock.now()) } }
+    : info === selfSubjectRulesReviews
+    ? { metadata: {}, spec: {} }
+    : object;
+  return respondValue(
+    201,
+    withNulls({ kind: info.kind, apiVersion: apiVersionOf(info), ...base, status }, info.type),
+    negotiated,
+  );
 }
 
 function decoded(exchange: Exchange, { info: { group, version, kind, type } }: ResourceRequest): KubeObject {

@@ -110,6 +110,7 @@ Deno.test("faults of an autoscaler of autoscaling/v1 are told by the fields of w
     [
       "spec.minReplicas: Invalid value: 0: must be greater than or equal to 1",
       "spec.maxReplicas: Required value: must be set and greater than 0",
+      "spec.metrics: Forbidden: must specify at least one Object or External metric to support scaling to zero replicas",
       "spec.scaleTargetRef.name: Invalid value: \"a/b\": may not contain '/'",
       'spec.scaleTargetRef.apiVersion: Invalid value: "": apiVersion must specify API group',
       "spec.metrics[0].resource.target.averageUtilization: Invalid value: 0: must be greater than 0",

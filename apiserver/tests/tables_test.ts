@@ -142,9 +142,9 @@ Deno.test("rows of the other kinds", () => {
   };
   const cases: [string, Record<string, unknown>, unknown[]][] = [
     ["namespaces", { metadata, status: { phase: "Active" } }, ["x", "Active", "60m"]],
-    ["configmaps", { metadata, data: { a: "", b: "" }, binaryData: { c: "" } }, ["x", "3", "60m"]],
-    ["secrets", { metadata, type: "Opaque", data: {} }, ["x", "Opaque", "0", "60m"]],
-    ["serviceaccounts", { metadata }, ["x", "0", "60m"]],
+    ["configmaps", { metadata, data: { a: "", b: "" }, binaryData: { c: "" } }, ["x", 3, "60m"]],
+    ["secrets", { metadata, type: "Opaque", data: {} }, ["x", "Opaque", 0, "60m"]],
+    ["serviceaccounts", { metadata }, ["x", 0, "60m"]],
     ["leases", { metadata, spec: { holderIdentity: "me" } }, ["x", "me", "60m"]],
     [
       "deployments",
@@ -295,7 +295,7 @@ Deno.test("as=Table answers rows with partial objects; includeObject chooses wha
   assert.deepEqual(list.body.columnDefinitions.map((it: { name: string }) => it.name), ["Name", "Data", "Age"]);
   assert.equal(list.body.columnDefinitions[0].format, "name");
   const [row] = list.body.rows;
-  assert.deepEqual(row.cells, ["a", "1", "0s"]);
+  assert.deepEqual(row.cells, ["a", 1, "0s"]);
   assert.equal(row.object.kind, "PartialObjectMetadata");
   assert.deepEqual(row.object.metadata.labels, { x: "y" });
   assert.equal(row.object.data, undefined);

@@ -1,17 +1,17 @@
 import type { ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
 import { validatingAdmissionPolicies } from "../../../api/resources.ts";
-import { loopbackUser } from "../../authn/user.ts";
 import { Loop } from "../../loop.ts";
+import { applyStatus } from "../../registry/apply_status.ts";
 import type { Modifying } from "../../registry/context.ts";
 import type { Catalog } from "../../catalog.ts";
-import type { Log, Timers } from "../../../platform/mod.ts";
+import type { Clock, Log, Timers } from "../../../platform/mod.ts";
 import type { Expressions } from "../../../api/cel/expressions.ts";
-import { modify } from "../../registry/write.ts";
 import type { ResourceCache, Subscriber } from "../../watchcache/resource_cache.ts";
 import { typeWarnings } from "./type_check.ts";
 
 type Needs = Modifying & {
   readonly catalog: Catalog;
+  readonly clock: Clock;
   readonly expressions: Expressions;
   readonly log: Log;
   readonly timers: Timers;
@@ -63,17 +63,15 @@ export class PolicyStatus implements Subscriber {
       const engine = await this.#registry.expressions.of(cached);
       const expressionWarnings = typeWarnings(policy, this.#registry.catalog, engine);
       const typeChecking = expressionWarnings.length === 0 ? {} : { expressionWarnings };
-      await modify(this.#registry, { user: loopbackUser, dryRun: false, warnings: [] }, {
-        strategy: this.#registry.strategy(validatingAdmissionPolicies),
-        namespace: "",
-        name: cached.name,
-        next: ({ object }) => {
-          const current = object as ValidatingAdmissionPolicy | null;
-          if (current?.metadata?.generation !== generation || isChecked(current, generation)) return { kind: "keep" };
-          const status = { ...current.status, observedGeneration: generation, typeChecking };
-          return { kind: "put", object: { ...current, status } as ValidatingAdmissionPolicy };
-        },
-      });
+      const strategy = this.#registry.strategy(validatingAdmissionPolicies);
+      await applyStatus(
+        this.#registry,
+        { strategy, name: cached.name, manager: "validatingadmissionpolicy-status" },
+        (current) =>
+          current.metadata?.generation !== generation || isChecked(current, generation)
+            ? null
+            : { observedGeneration: generation, typeChecking },
+      );
     }
   }
 }

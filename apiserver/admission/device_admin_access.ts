@@ -1,0 +1,37 @@
+import { forbidden } from "../../api/field_errors.ts";
+import type { ResourceClaimTemplate, ResourceV1ResourceClaim as ResourceClaim } from "../../api/gen/types.ts";
+import { namespaces, resourceClaims, resourceClaimTemplates } from "../../api/resources.ts";
+import { invalid } from "../../api/status.ts";
+import type { Admission, AdmissionPluginDefinition } from "./plugin.ts";
+
+const label = "resource.kubernetes.io/admin-access";
+
+/** Admin access reaches devices that other tenants use, so only a namespace with the label may have it. */
+export const deviceAdminAccess: AdmissionPluginDefinition = {
+  name: "DeviceAdminAccess",
+  takesPart: "always",
+  make: (objects) => ({
+    validate(write) {
+      const { info, namespace, name } = write;
+      const path = info === resourceClaims || info === resourceClaimTemplates ? newAdminAccess(write) : undefined;
+      if (path === undefined) return;
+      if (objects.strategy(namespaces).cache.get("", namespace)?.labels[label] === "true") return;
+      const text = `admin access to devices requires the \`${label}: true\` label on the containing namespace`;
+      throw invalid(info, name, [forbidden(path, text)]);
+    },
+  }),
+};
+
+/** The first field by which this write asks for admin access, or grants it. The spec is immutable, an allocation too. */
+function newAdminAccess({ info, operation, subresource, object, old }: Admission): string | undefined {
+  const claim: ResourceClaim | undefined = info === resourceClaims
+    ? object as ResourceClaim
+    : (object as ResourceClaimTemplate | null)?.spec;
+  if (operation === "CREATE") {
+    const i = claim?.spec.devices?.requests?.findIndex(({ exactly }) => exactly?.adminAccess === true) ?? -1;
+    return i < 0 ? undefined : `spec.devices.requests[${i}].adminAccess`;
+  }
+  if (subresource !== "status" || (old as ResourceClaim | null)?.status?.allocation !== undefined) return undefined;
+  const i = claim?.status?.allocation?.devices?.results?.findIndex(({ adminAccess }) => adminAccess === true) ?? -1;
+  return i < 0 ? undefined : `status.allocation.devices.results[${i}].adminAccess`;
+}
