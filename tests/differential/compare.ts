@@ -38,8 +38,10 @@ function codeCategory(theirs: number, ours: number): Category {
   return theirs < 400 && ours >= 400 ? "refused" : "code";
 }
 
+export const separator = " <there | here> ";
+
 function both(theirs: string, ours: string): string {
-  return `${theirs} <there | here> ${ours}`;
+  return theirs + separator + ours;
 }
 
 function summary({ code, body }: ApiResponse): string {
@@ -63,14 +65,18 @@ function compareErrors(theirs: unknown, ours: unknown): Difference[] {
     return compareValues(theirs, ours).map(({ detail }) => ({ category: "message", detail }));
   }
   const identity = ({ field, reason }: { field: string; reason: string }) => `${field} ${reason}`;
-  const category = compareSets("causes", their.map(identity), our.map(identity)).length > 0 ? "causes" : "message";
-  const texts = (causes: typeof their) => causes.map(({ field, message }) => `${field}: ${message}`);
+  const [theirFields, ourFields] = [new Set(their.map(identity)), new Set(our.map(identity))];
+  // A cause is either missing on the other side, or there in other words.
+  const texts = (causes: typeof their, shared: boolean) =>
+    causes.filter((cause) => shared === (theirFields.has(identity(cause)) && ourFields.has(identity(cause))))
+      .map(({ field, message }) => `${field}: ${message}`);
   const head = (status: unknown) => ({
     reason: dig(status, "reason"),
     details: { ...record(dig(status, "details")), causes: [] },
   });
   return [
-    ...compareSets(category, texts(their), texts(our)),
+    ...compareSets("causes", texts(their, false), texts(our, false)),
+    ...compareSets("message", texts(their, true), texts(our, true)),
     ...compareValues(head(theirs), head(ours)).map(({ detail }): Difference => ({ category: "message", detail })),
   ];
 }

@@ -1,3 +1,4 @@
+import { objectDeviations } from "./objects/deviations.ts";
 import { requestDeviations } from "./requests/deviations.ts";
 import type { KnownDifference } from "./versions.ts";
 
@@ -16,4 +17,5 @@ export const deviations: readonly KnownDifference[] = [
     detail: /^Namespace\/.*(ContentRemoved|All content successfully removed|conditions\[0\].status: "False")/,
     reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
   },
+  ...objectDeviations,
 ];

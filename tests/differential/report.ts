@@ -1,13 +1,21 @@
-import { categories, type Difference } from "./compare.ts";
+import { categories, separator } from "./compare.ts";
 import { deviations } from "./deviations.ts";
 import type { Result } from "./suite.ts";
 import { type KnownDifference, versionDifferences } from "./versions.ts";
 
 function without(known: readonly KnownDifference[], result: Result): Result {
-  const excuses = ({ category, detail }: Difference) => (entry: KnownDifference) =>
-    (entry.categories?.includes(category) ?? true) && entry.detail.test(detail) &&
-    (entry.cases?.test(`${result.group}: ${result.name}`) ?? true);
-  return { ...result, differences: result.differences.filter((difference) => !known.some(excuses(difference))) };
+  const differences = result.differences.filter(({ category, detail }) => {
+    const entries = known.filter((entry) =>
+      (entry.categories?.includes(category) ?? true) && entry.detail.test(detail) &&
+      (entry.cases?.test(`${result.group}: ${result.name}`) ?? true)
+    );
+    if (entries.some(({ normalize }) => normalize === undefined)) return false;
+    const [theirs, ours] = detail.split(separator).map((side) =>
+      entries.reduce((text, { normalize }) => normalize?.(text) ?? text, side).split("; ").sort().join()
+    );
+    return entries.length === 0 || theirs !== ours;
+  });
+  return { ...result, differences };
 }
 
 /** The cases with a difference that neither the versions nor a listed deviation explain. */

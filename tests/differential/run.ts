@@ -4,6 +4,7 @@ import type { Result, Suite, SuiteOptions } from "./suite.ts";
 /** Loaded on demand, so that running one suite does not compile the others. */
 export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   requests: async () => (await import("./requests/mod.ts")).requests,
+  objects: async () => (await import("./objects/suite.ts")).objectsSuite,
 };
 
 /** Yields each suite's results as it ends. */

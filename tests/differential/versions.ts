@@ -29,6 +29,8 @@ export interface KnownDifference {
   readonly cases?: RegExp;
   readonly categories?: readonly Category[];
   readonly detail: RegExp;
+  /** If given, this removes the known part from both sides' texts, and only what is then the same is excused. */
+  readonly normalize?: (text: string) => string;
   readonly reason: string;
 }
 
@@ -78,5 +80,64 @@ export const versionDifferences: readonly VersionDifference[] = [
     detail: /^ResourceClaim.*blockOwnerDeletion: true <there \| here> absent/,
     reason: "A claim from a template does not block its pod's deletion.",
     source: "pkg/controller/resourceclaim/controller.go",
+  },
+  {
+    categories: ["message", "warnings"],
+    detail: /no more than 63/,
+    normalize: (text) => text.replaceAll("no more than 63 bytes", "no more than 63 characters"),
+    reason: "The length of a label is given in bytes.",
+    source: "apimachinery: pkg/api/validate/content/kube.go",
+  },
+  {
+    categories: ["message"],
+    detail: /a qualified name must/,
+    normalize: (text) => text.replaceAll("a qualified name must", "a valid label key must"),
+    reason: "A qualified name is called a label key.",
+    source: "apimachinery: pkg/api/validate/content/kube.go",
+  },
+  {
+    cases: /WebhookConfiguration.*service/,
+    detail: /^webhooks\[0\]\.clientConfig\.service\.name(space)?: Required/,
+    reason: "A webhook's missing Service name and namespace are no longer mixed up.",
+    source: "apiserver: pkg/util/webhook/validation.go",
+  },
+  {
+    cases: /^Resource(Slice|Claim)/,
+    detail: /"NoSchedule", "None"|taints: Too many|[cC]ounter|^spec\.devices: null|f:spec\.f:devices: \{\}/,
+    reason: "Devices have the taint effect None and other limits, and counters have slices of their own.",
+    source: "api: resource/v1/types.go",
+  },
+  {
+    cases: /^Service:/,
+    categories: ["warnings"],
+    detail: /^nothing .* spec\.externalIPs is deprecated[^;]*$/,
+    reason: "externalIPs is deprecated.",
+    source: "kubernetes: pkg/api/service/warnings.go",
+  },
+  {
+    cases: /^ServiceCIDR:/,
+    categories: ["object", "managedFields", "zeros"],
+    detail: /status/,
+    reason: "Only /status writes a ServiceCIDR's status.",
+    source: "kubernetes: pkg/features/kube_features.go, ServiceCIDRStatusFieldWiping",
+  },
+  {
+    categories: ["message"],
+    detail: /"RestartAllContainers"/,
+    normalize: (text) => text.replaceAll(', "RestartAllContainers"', ""),
+    reason: "A restart rule can restart all containers.",
+    source: "kubernetes: pkg/features/kube_features.go, RestartAllContainersOnContainerExits",
+  },
+  {
+    cases: /^Job: suspended update .*\.resources/,
+    detail: /^422 spec\.template: .* 200$/,
+    reason: "A suspended Job's resources may change.",
+    source: "kubernetes: pkg/features/kube_features.go, MutablePodResourcesForSuspendedJobs",
+  },
+  {
+    cases: /^HorizontalPodAutoscaler/,
+    detail: /spec\.maxReplicas: [^;]*greater than 0/,
+    reason: "maxReplicas is validated declaratively.",
+    source: "api: autoscaling/v2/types.go",
   },
 ];
