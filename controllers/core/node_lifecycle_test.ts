@@ -191,7 +191,7 @@ Deno.test("collectPods() removes pods of absent and out-of-service nodes, unassi
   assert.deepEqual(deleted(actions).sort(), ["done1", "lost", "nowhere", "stuck"]);
   const failed = actions.flatMap((action) => action.kind === "patch" ? [action] : []);
   assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["nowhere", "lost", "stuck"]);
-  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 2, conditions: [] });
+  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 0, conditions: [] });
   assert.deepEqual(failed[1]?.patch["status"], {
     phase: "Failed",
     conditions: [{

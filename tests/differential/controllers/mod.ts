@@ -23,7 +23,10 @@ import { scheduling } from "./scenarios/scheduling.ts";
 import { statefulSets } from "./scenarios/stateful_sets.ts";
 import { volumes } from "./scenarios/volumes.ts";
 
-/** The scenarios of a wave run at once. The second adds nodes, which would change the scheduler's messages in the first. */
+/** Scenarios mostly wait. With many more at once, the queues of a busy machine would use up their patience. */
+const concurrency = 40;
+
+/** The scenarios of a wave run side by side. The second adds nodes, which the first one's messages would count. */
 const waves = [
   {
     Deployment: deployments,
@@ -74,7 +77,11 @@ export async function compareControllers(
   }
   const results: Result[] = [];
   for (const wave of chosen) {
-    results.push(...await Promise.all(wave.map((each) => play({ ...each, clusters, patienceMs }))));
+    const waiting = wave.entries();
+    const first = results.length;
+    await Promise.all(Array.from({ length: concurrency }, async () => {
+      for (const [i, each] of waiting) results[first + i] = await play({ ...each, clusters, patienceMs });
+    }));
   }
   const differences = [...ours.audit.faults].map((detail): Difference => ({ category: "refused", detail }));
   return [...results, { group: "writes", name: "are valid and change something", refused: false, differences }];

@@ -26,6 +26,9 @@ function behind(manifest: Json, ...pods: Json[]): Step[] {
   return [create(...pods), settle(count("Pod/*", pods.length, { status: { startTime: true } })), create(manifest)];
 }
 
+/** Kubernetes rewrites a slice without ports whenever it looks, and the second time without a trigger time. */
+const racesWithoutPorts = /^EndpointSlice.*metadata|FailedTo(Update|Create)Endpoint/;
+
 const scenarios: Scenario[] = [
   {
     name: "ready, not ready, terminating, gone",
@@ -65,12 +68,12 @@ const scenarios: Scenario[] = [
   },
   {
     name: "a named port that no pod has",
-    // Kubernetes rewrites a slice without ports whenever it looks, and the second time without a trigger time.
-    races: /^EndpointSlice.*metadata|FailedTo(Update|Create)Endpoint/,
+    races: racesWithoutPorts,
     steps: [...behind(service({ ports: [{ port: 80, targetPort: "http" }] }), pod("a")), settle(has(slice))],
   },
   {
     name: "headless, without ports, with host names",
+    races: racesWithoutPorts,
     steps: [
       ...behind(
         service({ clusterIP: "None", ports: null }),
