@@ -18,6 +18,7 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
     },
   },
   rules: {
+    anyFinalizer: true,
     generationOf: ["spec"],
     setDefaults(object) {
       const spec = specOf(object);

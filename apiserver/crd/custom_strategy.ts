@@ -36,7 +36,7 @@ export function customStrategy(parts: VersionParts): Strategy {
   const info = versionInfo(source.outline, version);
   const compiled = () => source.compiled(version.name);
   const cache = new ResourceCache(storedCustom(parts, info));
-  const meta = metadataRules({ namespaced: info.namespaced, name: dns1123Subdomain });
+  const meta = metadataRules({ namespaced: info.namespaced, name: dns1123Subdomain, anyFinalizer: true });
   const hasStatus = info.subresources.includes("status");
   const context = { now: 0, allowLoopbackEndpoints: false };
   const check = (object: KubeObject, old?: KubeObject) => {

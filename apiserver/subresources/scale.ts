@@ -157,7 +157,11 @@ function readWanted(
 
 function scaled(current: KubeObject, scale: KubeObject, { strategy, name }: UpdateTarget): KubeObject {
   const replicas = whole(dig(scale, "spec", "replicas"));
-  const problems = validateMeta(scale.metadata, { namespaced: strategy.info.namespaced, name: () => [] });
+  const problems = validateMeta(scale.metadata, {
+    namespaced: strategy.info.namespaced,
+    name: () => [],
+    anyFinalizer: true,
+  });
   if (replicas < 0) problems.push(invalidField("spec.replicas", replicas, "must be greater than or equal to 0"));
   if (problems.length > 0) throw invalid(scales, name, problems);
   const { uid, resourceVersion } = scale.metadata ?? {};
