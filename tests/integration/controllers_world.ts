@@ -177,7 +177,7 @@ export class World implements AsyncDisposable {
       } else if (run && this.living.has(node) && pod.status?.phase !== "Running") {
         const at = formatTime(this.server.time.now());
         const condition = { type: "Ready", status: "True", lastTransitionTime: at };
-        const status = { phase: "Running", podIP: `127.9.0.${++next}`, conditions: [condition] };
+        const status = { phase: "Running", podIP: `127.9.${8 + (++next >> 8)}.${next & 255}`, conditions: [condition] };
         await this.client.patch(pods, { name, namespace, subresource: "status" }, "merge", { status });
       }
     }

@@ -105,7 +105,7 @@ Deno.test("types are checked once for each generation; the status says what cann
   const path = `${group}/validatingadmissionpolicies/p`;
   const warnings = async (generation: number) =>
     (await until(() => server.get(path), ({ body }) => body.status?.observedGeneration === generation)).body.status
-      .typeChecking.expressionWarnings;
+      .typeChecking?.expressionWarnings;
   const deployments = { apiGroups: ["apps"], apiVersions: ["v1"], operations: ["*"], resources: ["deployments"] };
   await policy(server, {
     matchConstraints: { resourceRules: [deployments] },
