@@ -18,6 +18,12 @@ export interface FieldError {
   readonly reason: CauseReason;
   readonly field: string;
   readonly message: string;
+  /** The structure that the message shows, for api/internal_form.ts. */
+  readonly value?: object;
+}
+
+function showing(value: unknown, error: FieldError): FieldError {
+  return typeof value === "object" && value !== null ? { ...error, value } : error;
 }
 
 function withDetail(head: string, detail: string): string {
@@ -29,7 +35,8 @@ export function required(field: string, detail = ""): FieldError {
 }
 
 export function invalid(field: string, value: unknown, detail: string): FieldError {
-  return { reason: "FieldValueInvalid", field, message: withDetail(`Invalid value: ${printValue(value)}`, detail) };
+  const message = withDetail(`Invalid value: ${printValue(value)}`, detail);
+  return showing(value, { reason: "FieldValueInvalid", field, message });
 }
 
 /** Where there is no one value to show. */
@@ -44,11 +51,8 @@ export function typeInvalid(field: string, value: unknown, detail: string): Fiel
 /** @param supported the values as they are to be listed (upstream lists sets in sorted order) */
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
   const detail = supported.length === 0 ? "" : `supported values: ${supported.map(quote).join(", ")}`;
-  return {
-    reason: "FieldValueNotSupported",
-    field,
-    message: withDetail(`Unsupported value: ${printValue(value)}`, detail),
-  };
+  const message = withDetail(`Unsupported value: ${printValue(value)}`, detail);
+  return showing(value, { reason: "FieldValueNotSupported", field, message });
 }
 
 export function forbidden(field: string, detail: string): FieldError {
@@ -56,7 +60,7 @@ export function forbidden(field: string, detail: string): FieldError {
 }
 
 export function duplicate(field: string, value: unknown): FieldError {
-  return { reason: "FieldValueDuplicate", field, message: `Duplicate value: ${printValue(value)}` };
+  return showing(value, { reason: "FieldValueDuplicate", field, message: `Duplicate value: ${printValue(value)}` });
 }
 
 export function notFound(field: string, value: unknown): FieldError {

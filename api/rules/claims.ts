@@ -1,4 +1,5 @@
 /** PersistentVolumeClaims, by themselves and as templates. */
+import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec, TypedObjectReference } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
@@ -102,12 +103,15 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   const isBound = old.status?.phase === "Bound";
   const fixed = (spec: PersistentVolumeClaimSpec) => ({
     ...spec,
-    ...unset(before.volumeName) ? { volumeName: undefined } : {},
-    ...gainsClass ? { storageClassName: undefined } : {},
+    ...unset(before.volumeName) ? { volumeName: now.volumeName } : {},
+    ...gainsClass ? { storageClassName: now.storageClassName } : {},
     ...isBound
       ? {
-        volumeAttributesClassName: undefined,
-        resources: { ...spec.resources, requests: { ...spec.resources?.requests, storage: "" } },
+        volumeAttributesClassName: before.volumeAttributesClassName,
+        resources: {
+          ...spec.resources,
+          requests: { ...spec.resources?.requests, storage: before.resources?.requests?.storage },
+        },
       }
       : {},
   });
@@ -118,7 +122,9 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   if (!equalJson(fixed(now), fixed(before))) {
     const text =
       "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
-    errors.push(forbidden("spec", text));
+    errors.push(
+      forbidden("spec", `${text}\n${internalDiff(fixed(before), fixed(now), "core.v1.PersistentVolumeClaimSpec")}`),
+    );
   }
   const attributes = now.volumeAttributesClassName;
   if (

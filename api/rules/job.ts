@@ -1,7 +1,7 @@
 /** Jobs: their defaults, their generated selector, and what may change. */
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { Job, JobSpec, PodTemplateSpec } from "../gen/types.ts";
-import { clone } from "../json_value.ts";
+import { clone, equalJson } from "../json_value.ts";
 import { matchesLabelSelector, validateLabelSelector } from "../labels.ts";
 import { dns1123Label } from "../names.ts";
 import { specOf } from "./generic.ts";
@@ -74,7 +74,9 @@ export const jobRules: SchemaRuleOptions<Job> = {
     return [
       ...validateCompletionsUpdate(spec, before),
       ...fixed.flatMap((name) => immutable(spec[name], before[name], `spec.${name}`)),
-      ...immutable(fixedTemplate(spec, old), fixedTemplate(before, old), "spec.template"),
+      ...equalJson(fixedTemplate(spec, old), fixedTemplate(before, old))
+        ? []
+        : immutable(spec.template, before.template, "spec.template"),
     ];
   },
   checkStatus: validateJobStatus,

@@ -1,4 +1,6 @@
 /** PersistentVolumes, by themselves and inline in a VolumeAttachment. */
+import { internalDiff } from "../internal_form.ts";
+import { persistentSourceFields } from "../internal_types.ts";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../field_errors.ts";
 import type { PersistentVolume, PersistentVolumeSpec } from "../gen/types.ts";
 import { equalJson, record } from "../json_value.ts";
@@ -92,12 +94,13 @@ export function validateVolumeUpdate(
 ): FieldError[] {
   const errors = immutable(spec.volumeMode, old.volumeMode, "volumeMode");
   // The secret for expansion may be given later.
-  const sourceOf = ({ csi, ...rest }: PersistentVolumeSpec) => [
-    ...Object.keys(persistentSources).map((field) => record(rest)[field]),
-    csi && old.csi?.controllerExpandSecretRef === undefined ? { ...csi, controllerExpandSecretRef: undefined } : csi,
-  ];
-  if (!equalJson(sourceOf(spec), sourceOf(old))) {
-    errors.push(forbidden("spec.persistentvolumesource", "spec.persistentvolumesource is immutable after creation"));
+  const { controllerExpandSecretRef: _, ...csi } = spec.csi ?? {};
+  const compared = spec.csi && old.csi?.controllerExpandSecretRef === undefined ? { ...spec, csi } : spec;
+  if (Object.keys(persistentSources).some((field) => !equalJson(record(compared)[field], record(old)[field]))) {
+    const diff = internalDiff(old, compared, "core.v1.PersistentVolumeSpec", persistentSourceFields);
+    errors.push(
+      forbidden("spec.persistentvolumesource", `spec.persistentvolumesource is immutable after creation\n${diff}`),
+    );
   }
   if (old.nodeAffinity !== undefined && !equalJson(withStableLabels(spec), withStableLabels(old))) {
     errors.push(

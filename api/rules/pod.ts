@@ -1,7 +1,8 @@
 /** Pods. */
+import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { Container, Pod, PodSpec } from "../gen/types.ts";
-import { clone, equalJson, isRecord } from "../json_value.ts";
+import { clone, equalJson } from "../json_value.ts";
 import { rangeText } from "../names.ts";
 import { podQosClass } from "../qos.ts";
 import { formatTime } from "../time.ts";
@@ -136,7 +137,7 @@ export function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
   if (equalJson(spec, before)) return errors;
   const munged = withUpdatableFieldsOf(spec, before, errors);
   if (!equalJson(munged, before)) {
-    const changes = describeChanges(before, munged);
+    const changes = internalDiff(before, munged, "core.v1.PodSpec");
     errors.push(forbidden("spec", `pod updates may not change fields other than ${updatableFields}\n${changes}`));
   }
   return errors;
@@ -217,26 +218,4 @@ function putBack<T extends PodSpec | Container, K extends keyof T>(to: T, from: 
   const value = from?.[key];
   if (value === undefined) delete to[key];
   else to[key] = value;
-}
-
-const changesMax = 20;
-
-/** One line for each leaf that differs, `-` as it was and `+` as it would be; Go's own diff cannot be had here. */
-function describeChanges(old: unknown, next: unknown): string {
-  const lines: string[] = [];
-  function walk(path: string, before: unknown, after: unknown): void {
-    if (lines.length >= changesMax || equalJson(before, after)) return;
-    if (Array.isArray(before) && Array.isArray(after)) {
-      for (let i = 0; i < Math.max(before.length, after.length); i++) walk(`${path}[${i}]`, before[i], after[i]);
-    } else if (isRecord(before) && isRecord(after)) {
-      for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
-        walk(`${path}.${key}`, before[key], after[key]);
-      }
-    } else {
-      if (before !== undefined) lines.push(`- ${path}: ${JSON.stringify(before)}`);
-      if (after !== undefined) lines.push(`+ ${path}: ${JSON.stringify(after)}`);
-    }
-  }
-  walk("spec", old, next);
-  return `${lines.join("\n")}\n`;
 }

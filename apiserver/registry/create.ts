@@ -1,3 +1,4 @@
+import { withInternalValues } from "../../api/internal_form.ts";
 import type { Admission } from "../admission/plugin.ts";
 import type { ManagedFieldsEntry } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -62,7 +63,7 @@ export async function create(
       object.metadata = { ...object.metadata, name, ...stamp };
       if (!reviewed) strategy.prepareForCreate(object);
       const problems = strategy.validateCreate(object);
-      if (problems.length > 0) throw invalid(info, name, problems);
+      if (problems.length > 0) throw invalid(info, name, withInternalValues(problems, object, info.type));
       if (!reviewed) {
         context.warnings.push(...strategy.warnings?.(object, null) ?? []);
         await registry.admission.review(admissionOf(strategy, namespace, object), context);

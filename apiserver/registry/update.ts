@@ -1,3 +1,4 @@
+import { withInternalValues } from "../../api/internal_form.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { keepField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
@@ -218,5 +219,7 @@ function validate(target: UpdateTarget, object: KubeObject, old: KubeObject): vo
     : subresource === "approval"
     ? strategy.validateApproval?.(object, old) ?? []
     : strategy.validateUpdate(object, old);
-  if (problems.length > 0) throw invalid(strategy.info, target.name, problems);
+  if (problems.length > 0) {
+    throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));
+  }
 }

@@ -1,0 +1,122 @@
+/** Values as Kubernetes's validation messages show them: the JSON of its internal Go types, with every field. */
+import { structuredPatch } from "diff";
+import type { FieldError } from "./field_errors.ts";
+import { presenceOf } from "./go_shape.ts";
+import { compareStrings, jsonText } from "./go_text.ts";
+import { internalFields, podNamespaceFields } from "./internal_types.ts";
+import { isRecord, type Json, record } from "./json_value.ts";
+import { type FieldSchema, type FieldType, findSchema, schemaOf } from "./schema.ts";
+
+/** The internal form can be fifty times as long as the API's. Larger values are left in the API's form. */
+const sourceLengthMax = 64 * 1024;
+/** Finding a diff is quadratic in its length. */
+const diffLinesMax = 2000;
+
+/** Rewrites the structures in the messages. Each is found in `object` by identity, which gives its type. */
+export function withInternalValues(errors: readonly FieldError[], object: object, type: string): readonly FieldError[] {
+  const wanted = new Set(errors.flatMap(({ value }) => value === undefined ? [] : [value]));
+  if (wanted.size === 0 || findSchema(type) === undefined) return errors;
+  const types = new Map<unknown, FieldType>();
+  findTypes(object, { kind: "ref", type }, wanted, types);
+  return errors.map((error) => {
+    const found = types.get(error.value);
+    const text = found === undefined ? undefined : jsonText(error.value);
+    if (found === undefined || text === undefined || text.length > sourceLengthMax) return error;
+    return { ...error, message: error.message.replace(text, () => goJson(internalForm(error.value, found))) };
+  });
+}
+
+function findTypes(
+  value: unknown,
+  type: FieldType,
+  wanted: ReadonlySet<unknown>,
+  found: Map<unknown, FieldType>,
+): void {
+  if (typeof value !== "object" || value === null) return;
+  if (wanted.has(value)) found.set(value, type);
+  for (const [key, inner] of Object.entries(value)) {
+    const innerType = type.kind === "ref" ? schemaOf(type.type).fields.get(key)?.type : "of" in type && type.of;
+    if (innerType) findTypes(inner, innerType, wanted, found);
+  }
+}
+
+/**
+ * A unified diff of two structures; "" if they are too large for one.
+ * @param type such as `core.v1.PodSpec` @param fields those to show, if not all
+ */
+export function internalDiff(old: object, next: object, type: string, fields?: string): string {
+  if (jsonText([old, next]).length > 2 * sourceLengthMax) return "";
+  const [before = "", after = ""] = [old, next].map((value) =>
+    `${goJson(structure(record(value), `io.k8s.api.${type}`, fields), 1)}\n`
+  );
+  const patch = structuredPatch("", "", before, after, "", "", { context: 3, maxEditLength: diffLinesMax });
+  return (patch?.hunks ?? []).map(({ oldStart, oldLines, newStart, newLines, lines }) =>
+    `@@ -${oldStart},${oldLines} +${newStart},${newLines} @@\n${lines.join("\n")}\n`
+  ).join("");
+}
+
+function goJson(value: unknown, indent = 0): string {
+  return JSON.stringify(JSON.parse(jsonText(value)), null, indent)
+    .replace(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);
+}
+
+function internalForm(value: unknown, type: FieldType): unknown {
+  if (type.kind === "list" && Array.isArray(value)) {
+    return value.length === 0 ? null : value.map((item) => internalForm(item, type.of));
+  }
+  if (!isRecord(value)) return value;
+  if (type.kind === "ref") return structure(value, type.type);
+  if (type.kind !== "map") return value;
+  const keys = Object.keys(value).sort(compareStrings);
+  return Object.fromEntries(keys.map((key) => [key, internalForm(value[key], type.of)]));
+}
+
+function structure(value: Json, type: string, shown?: string): Json {
+  const schema = schemaOf(type);
+  if (schema.opaque) return value;
+  const result: Json = {};
+  // The types of apimachinery have no internal form.
+  const isInternal = type.startsWith("io.k8s.api.");
+  for (const { field, goName } of layoutOf(type, shown)) {
+    const inner = value[field.name];
+    if (!isInternal) {
+      if (inner !== undefined) result[field.name] = internalForm(inner, field.type);
+    } else if (field.name === "metadata") Object.assign(result, internalForm(inner, field.type));
+    else result[goName] = fieldForm(inner, type, field);
+  }
+  if (type === "io.k8s.api.core.v1.PodSpec" && shown === undefined) {
+    result.SecurityContext = { ...structure(value, type, podNamespaceFields), ...record(result.SecurityContext) };
+  }
+  return result;
+}
+
+function fieldForm(value: unknown, owner: string, field: FieldSchema): unknown {
+  if (value !== undefined) return internalForm(value, field.type);
+  const { type } = field;
+  const presence = presenceOf(owner, field);
+  if (type.kind === "ref") return presence === "always" ? structure({}, type.type) : null;
+  return presence === "pointer" || presence === "nullable" ? null : zeros[type.kind] ?? null;
+}
+
+const zeros: Readonly<Record<string, unknown>> = {
+  string: "",
+  bool: false,
+  int32: 0,
+  int64: 0,
+  "int-or-string": 0,
+  quantity: "0",
+};
+
+const initialisms = "api aws cel csi dns fc fs gce gmsa grpc http ip iqn iscsi nfs os pd rbd se ssl tcp tty uid";
+const firstWord = new RegExp(`^(${initialisms.replaceAll(" ", "|")})(?![a-z])|^.`);
+
+function layoutOf(type: string, shown = internalFields[type.replace("io.k8s.api.", "")]) {
+  const { fields } = schemaOf(type);
+  const entries = shown?.split(" ") ??
+    [...fields.values()].sort((a, b) => (a.pb ?? 0) - (b.pb ?? 0)).map(({ name }) => name);
+  return entries.flatMap((entry) => {
+    const [name = "", goName = name.replace(firstWord, (word) => word.toUpperCase())] = entry.split(":");
+    const field = fields.get(name);
+    return field === undefined ? [] : [{ field, goName }];
+  });
+}
