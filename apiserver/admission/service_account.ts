@@ -37,7 +37,7 @@ async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObjec
   const account = await findAccount(needs, namespace, name);
   if (account === null) {
     const why = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
-    throw forbidden(pods, pod.metadata?.name ?? "", why);
+    throw forbidden(pods, pod.metadata?.name || (pod.metadata?.generateName ?? ""), why);
   }
   const secrets = items(dig(account, "imagePullSecrets"));
   // Copied: the account's own are shared by all that read it.

@@ -170,7 +170,7 @@ Deno.test("reconcileNode() marks the ready pods of an unreachable node not ready
 Deno.test("collectPods() removes pods of absent and out-of-service nodes, unassigned deleted ones, and old finished ones", () => {
   const terminating = (each: Pod): Pod => ({ ...each, metadata: { ...each.metadata, deletionTimestamp: "x" } });
   const on = (name: string, nodeName: string, phase = "Running"): Pod => ({
-    metadata: { name, uid: name, creationTimestamp: `2026-01-01T00:00:0${name.length}Z` },
+    metadata: { name, uid: name, generation: 2, creationTimestamp: `2026-01-01T00:00:0${name.length}Z` },
     spec: { containers: [], nodeName },
     status: { phase },
   });
@@ -191,13 +191,15 @@ Deno.test("collectPods() removes pods of absent and out-of-service nodes, unassi
   assert.deepEqual(deleted(actions).sort(), ["done1", "lost", "nowhere", "stuck"]);
   const failed = actions.flatMap((action) => action.kind === "patch" ? [action] : []);
   assert.deepEqual(failed.map((each) => each.object.metadata?.name), ["nowhere", "lost", "stuck"]);
-  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 0, conditions: [] });
+  assert.deepEqual(failed[2]?.patch["status"], { phase: "Failed", observedGeneration: 2, conditions: [] });
   assert.deepEqual(failed[1]?.patch["status"], {
+    observedGeneration: 2,
     phase: "Failed",
     conditions: [{
       type: "DisruptionTarget",
       status: "True",
       reason: "DeletionByPodGC",
+      observedGeneration: 2,
       message: "PodGC: node no longer exists",
       lastTransitionTime: "2026-01-01T12:00:00Z",
     }],

@@ -6,14 +6,14 @@ import { type Server, startSauropod } from "../servers.ts";
 import type { Result, SuiteOptions } from "../suite.ts";
 import { startOurCluster, startTheirCluster } from "./cluster.ts";
 import { sharedNodes } from "./manifests.ts";
-import { play, until } from "./play.ts";
+import { play, replayNamespace, until } from "./play.ts";
 import { accounts, certificates } from "./scenarios/accounts.ts";
 import { autoscalers } from "./scenarios/autoscalers.ts";
 import { cronJobs } from "./scenarios/cron_jobs.ts";
 import { daemonSets } from "./scenarios/daemon_sets.ts";
 import { deployments } from "./scenarios/deployments.ts";
 import { devices } from "./scenarios/devices.ts";
-import { endpoints } from "./scenarios/endpoints.ts";
+import { endpoints, serviceRanges } from "./scenarios/endpoints.ts";
 import { garbage } from "./scenarios/garbage.ts";
 import { jobs } from "./scenarios/jobs.ts";
 import { budgets, quotas } from "./scenarios/limits.ts";
@@ -45,7 +45,7 @@ const waves = [
     devices,
     scheduling,
   },
-  { DaemonSet: daemonSets, nodes: nodeLifecycle },
+  { DaemonSet: daemonSets, nodes: nodeLifecycle, ServiceCIDR: serviceRanges },
 ];
 
 /**
@@ -68,7 +68,7 @@ export async function compareControllers(
   const theirs = await startTheirCluster(stack);
   const ours = await startOurCluster(stack.use(await startOurServer()), stack);
   const clusters = [theirs, ours] as const;
-  const shared: Json[] = sharedNodes(chosen.flat().map(({ namespace }) => namespace));
+  const shared: Json[] = sharedNodes(chosen.flat().flatMap(({ namespace }) => [namespace, replayNamespace(namespace)]));
   for (const { client } of clusters) for (const node of shared) await client.create(nodes, node);
   // Admission taints new nodes. Until the taints are gone, pods would fail to be scheduled on one side only.
   const isTainted = async ({ client }: typeof theirs) => JSON.stringify(await client.list(nodes)).includes("not-ready");

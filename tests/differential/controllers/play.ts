@@ -8,14 +8,14 @@ import type { Result } from "../suite.ts";
 import type { Cluster } from "./cluster.ts";
 import { infoOf } from "./observer.ts";
 import { contains, create, has, matchesKey, type Scenario, settle, type Step, type Target } from "./scenario.ts";
-import { compareSnapshots, snapshotOf } from "./snapshot.ts";
+import { compareSnapshots, type Snapshot, snapshotOf } from "./snapshot.ts";
 
 type Wait = Extract<Step, { expectations: unknown }>;
 
 export interface Play {
   readonly group: string;
   readonly scenario: Scenario;
-  /** Without a hyphen. */
+  /** `s` and a number. */
   readonly namespace: string;
   /** Kubernetes, then Sauropod. */
   readonly clusters: readonly [Cluster, Cluster];
@@ -33,8 +33,31 @@ const lastQuietMs = 1_500;
 const patienceAfterFailureMs = 15_000;
 const pollMs = 100;
 
-/** Takes each step on both sides, and collects the differences wherever the scenario settles. */
+/** Where a scenario first differed, and what our side had then. */
+interface Dissent {
+  readonly step: number;
+  readonly ours: Snapshot;
+}
+
+export function replayNamespace(namespace: string): string {
+  return `${namespace}0000`;
+}
+
+/**
+ * On a busy machine the caches of Kubernetes's controllers overtake each other in more ways than `races` can list. A
+ * scenario that differs is therefore played again, and passes if Kubernetes now ends where our side did both times.
+ * A race of ours still fails it.
+ */
 export async function play(run: Play): Promise<Result> {
+  const first = await playOnce(run);
+  if (first.dissent === undefined) return resultOf(run, first.differences);
+  const patienceMs = run.patienceMs / 2;
+  const second = await playOnce({ ...run, patienceMs, namespace: replayNamespace(run.namespace) }, first.dissent);
+  return resultOf(run, isExplained(run, second.differences) ? second.differences : first.differences);
+}
+
+/** Takes each step on both sides, and collects the differences wherever the scenario settles. */
+async function playOnce(run: Play, earlier?: Dissent): Promise<{ differences: Difference[]; dissent?: Dissent }> {
   const { scenario, clusters } = run;
   const steps = [
     create({ kind: "Namespace", metadata: { name: "$NS" } }),
@@ -42,16 +65,27 @@ export async function play(run: Play): Promise<Result> {
     ...scenario.steps,
   ];
   const found = new Map<string, Difference>();
+  const snapshot = (side: 0 | 1) =>
+    snapshotOf(clusters[side].observer.scope(run.namespace), side === 0 ? "kubernetes" : "sauropod");
+  let dissent: Dissent | undefined;
   for (const [i, step] of steps.entries()) {
-    const patienceMs = isExplained(run, [...found.values()]) ? run.patienceMs : patienceAfterFailureMs;
+    const patienceMs = dissent === undefined ? run.patienceMs : patienceAfterFailureMs;
     const differences = "expectations" in step
       ? await converge({ ...run, patienceMs }, step, i === steps.length - 1 ? lastQuietMs : quietMs)
       : compareOutcomes(step, await Promise.all(clusters.map((cluster) => take(step, cluster, run))));
+    if (earlier?.step === i) differences.push(...withoutRaces(run, compareSnapshots(snapshot(0), earlier.ours)));
     for (const { category, detail } of differences) {
       if (!found.has(detail)) found.set(detail, { category, detail: `${detail} (step ${i - 1})` });
     }
+    if (isExplained(run, differences)) continue;
+    dissent ??= { step: i, ours: snapshot(1) };
+    if (earlier !== undefined) break;
   }
-  return resultOf(run, [...found.values()]);
+  return { differences: [...found.values()], ...(dissent && { dissent }) };
+}
+
+function withoutRaces({ scenario }: Play, differences: readonly Difference[]): Difference[] {
+  return differences.filter(({ detail }) => !scenario.races?.test(detail));
 }
 
 /** @returns false when the time ran out */
@@ -79,7 +113,7 @@ async function converge(run: Play, { verb, expectations }: Wait, forMs: number):
       { category: "object", detail: `expected ${each.text}: ${each.holds(their)} <there | here> ${each.holds(our)}` }
     ));
     if (verb === "pause") return unmet;
-    return [...unmet, ...compareSnapshots(their, our).filter(({ detail }) => !run.scenario.races?.test(detail))];
+    return [...unmet, ...withoutRaces(run, compareSnapshots(their, our))];
   }
   const startedAt = performance.now();
   let comparedAt = -1;

@@ -79,6 +79,7 @@ function maskText(value: string, { hashes, reworded }: Context): string {
   return masked
     .replace(/(?<=")web-[bcdf4-9]{6,10}(?=")/g, "web-HASH")
     .replace(/a{200,}/g, "LONG")
+    .replace(/\bs\d+\b/g, "ns")
     .replace(/^X509SHA256=.*/, "FINGERPRINT")
     .replace(/-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, "-*")
     .replace(/^\d{4}-\d\d-\d\dT[\d:.]+Z$|^NOW$/, "TIME")

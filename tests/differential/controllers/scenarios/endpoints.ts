@@ -227,6 +227,15 @@ const scenarios: Scenario[] = [
       settle(event("TopologyAwareHintsEnabled")),
     ],
   },
+];
+
+/** Kubernetes tells of its conflicts and of its stale caches, and may write one change of a slice in two steps. */
+const races = /^Event .* FailedTo(Update|Create)Endpoint|^EndpointSlice.*metadata.generation/;
+
+export const endpoints = scenarios.map((scenario): Scenario => ({ races, ...scenario }));
+
+/** Not beside scenarios with Services, which would get addresses of the range. */
+export const serviceRanges: Scenario[] = [
   {
     name: "a range of Service addresses",
     steps: [
@@ -237,8 +246,3 @@ const scenarios: Scenario[] = [
     ],
   },
 ];
-
-/** Kubernetes tells of its conflicts and of its stale caches, and may write one change of a slice in two steps. */
-const races = /^Event .* FailedTo(Update|Create)Endpoint|^EndpointSlice.*metadata.generation/;
-
-export const endpoints = scenarios.map((scenario): Scenario => ({ races, ...scenario }));
