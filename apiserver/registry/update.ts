@@ -113,13 +113,10 @@ export async function change(
       const object = await desired(old);
       checkVersion(strategy, object, old);
       await prepare(registry, context, target, object, old);
-      // An update that itself sets deletionTimestamp is invalid, and must delete nothing.
-      if (old.metadata?.deletionTimestamp !== undefined && isFinished(object)) {
-        return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
-      }
       if (target.applied === true) keepTimesIfUnchanged(object, old);
       validate(target, object, old);
       await registry.admission.review(admissionOf(target, object, old), context);
+      if (isFinished(object)) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
       const allocation = target.subresource === ""
         ? sideWritesFor(registry, strategy, object, old)

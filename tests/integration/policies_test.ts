@@ -162,3 +162,16 @@ Deno.test("what policies note reaches the audit log: annotations, and validation
     validationActions: ["Audit", "Warn"],
   }]);
 });
+
+Deno.test("the update that removes the last finalizer passes validation and policies before it deletes", async () => {
+  await using server = await start();
+  await server.post(maps, { metadata: { name: "held", finalizers: ["example.com/a"] } });
+  await server.delete(`${maps}/held`);
+  const release = (more: Loose = {}) => server.patch(`${maps}/held`, { metadata: { finalizers: null, ...more } });
+  assert.equal((await release({ labels: { "bad key": "" } })).code, 422);
+  await policy(server, { validations: [{ expression: "has(object.metadata.finalizers)" }] });
+  assert.equal((await release()).code, 422);
+  await server.delete(`${group}/validatingadmissionpolicybindings/b`);
+  assert.equal((await release()).code, 200);
+  assert.equal((await server.get(`${maps}/held`)).code, 404);
+});
