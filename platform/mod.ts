@@ -161,6 +161,8 @@ export interface Disk {
 export interface PeerIdentity {
   readonly commonName: string;
   readonly organizations: readonly string[];
+  /** The certificate's SHA-256, in hex. Simulated certificates have none. */
+  readonly fingerprint?: string;
 }
 
 /** PEM texts. */

@@ -23,7 +23,9 @@ export const loopbackUser: User = { name: "system:apiserver", uid: "", groups: [
 /** The subject of a certificate that the cluster CA signed: CN is the name, each O a group. */
 export function userOfCertificate(peer: PeerIdentity): User | null {
   if (peer.commonName === "") return null;
-  return { name: peer.commonName, uid: "", groups: [...peer.organizations, authenticatedGroup] };
+  const user = { name: peer.commonName, uid: "", groups: [...peer.organizations, authenticatedGroup] };
+  if (peer.fingerprint === undefined) return user;
+  return { ...user, extra: { [`${extraPrefix}credential-id`]: [`X509SHA256=${peer.fingerprint}`] } };
 }
 
 /** What a service account's token is bound to. */

@@ -34,11 +34,13 @@ function texts(value: unknown): string[] {
  */
 export function peerOf(socket: TLSSocket): PeerIdentity | null {
   if (socket.authorized !== true) return null;
-  const subject: unknown = socket.getPeerCertificate()?.subject;
+  const certificate = socket.getPeerCertificate();
+  const subject: unknown = certificate?.subject;
   if (typeof subject !== "object" || subject === null) return null;
   const commonName = "CN" in subject ? texts(subject.CN)[0] : undefined;
   if (commonName === undefined) return null;
-  return { commonName, organizations: "O" in subject ? texts(subject.O) : [] };
+  const fingerprint = certificate.fingerprint256.replaceAll(":", "").toLowerCase();
+  return { commonName, organizations: "O" in subject ? texts(subject.O) : [], fingerprint };
 }
 
 /** Stops and restarts the delivery of a socket's data. */
