@@ -95,6 +95,7 @@ function fieldForm(value: unknown, owner: string, field: FieldSchema): unknown {
   const { type } = field;
   const presence = presenceOf(owner, field);
   if (type.kind === "ref") return presence === "always" ? structure({}, type.type) : null;
+  if (type.kind === "quantity") return presence === "always" ? "0" : null;
   return presence === "pointer" || presence === "nullable" ? null : zeros[type.kind] ?? null;
 }
 
@@ -104,7 +105,6 @@ const zeros: Readonly<Record<string, unknown>> = {
   int32: 0,
   int64: 0,
   "int-or-string": 0,
-  quantity: "0",
 };
 
 const initialisms = "api aws cel csi dns fc fs gce gmsa grpc http ip iqn iscsi nfs os pd rbd se ssl tcp tty uid";

@@ -31,10 +31,10 @@ export const event = defineKind<CoreV1Event>(events, {
     cells: (it, now) => {
       const involved = record(it["involvedObject"]);
       const first = since(text(it["firstTimestamp"]) || it["eventTime"], now);
-      const lastSeen = text(dig(it, "series", "lastObservedTime")) || text(it["lastTimestamp"]);
+      const lastSeen = text(it["series"] === undefined ? it["lastTimestamp"] : dig(it, "series", "lastObservedTime"));
       const target = `${text(involved["kind"]).toLowerCase()}${involved["name"] ? `/${text(involved["name"])}` : ""}`;
       return [
-        lastSeen === "" ? first : since(lastSeen, now),
+        lastSeen === "" && it["series"] === undefined ? first : since(lastSeen, now),
         text(it["type"]),
         text(it["reason"]),
         target,
@@ -42,7 +42,7 @@ export const event = defineKind<CoreV1Event>(events, {
         eventSource(it),
         text(it["message"]).trim(),
         first,
-        whole(dig(it, "series", "count")) || whole(it["count"]) || 1,
+        it["series"] === undefined ? whole(it["count"]) || 1 : whole(dig(it, "series", "count")),
         nameOf(it),
       ];
     },

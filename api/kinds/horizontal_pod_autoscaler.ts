@@ -14,7 +14,7 @@ export const horizontalPodAutoscaler = defineKind<V2HorizontalPodAutoscaler>(hor
   },
   rules: autoscalerOptions,
   printer: {
-    columns: columns("Name", "Reference", "Targets", "MinPods", "MaxPods", "Replicas#", "Age"),
+    columns: columns("Name", "Reference", "Targets", "MinPods", "MaxPods", "Replicas", "Age"),
     cells: (it, now) => {
       const spec = record(it["spec"]);
       return [
@@ -22,7 +22,7 @@ export const horizontalPodAutoscaler = defineKind<V2HorizontalPodAutoscaler>(hor
         `${text(dig(spec, "scaleTargetRef", "kind"))}/${text(dig(spec, "scaleTargetRef", "name"))}`,
         targets(it),
         orElse(spec["minReplicas"], "<unset>"),
-        orElse(spec["maxReplicas"], ""),
+        whole(spec["maxReplicas"]),
         whole(dig(it, "status", "currentReplicas")),
         age(it, now),
       ];

@@ -142,5 +142,5 @@ function nodeRoles(node: Json): string {
 
 function nodeAddress(node: Json, type: string): string {
   const address = items(dig(node, "status", "addresses")).map(record).find((it) => it["type"] === type);
-  return text(address?.["address"]) || "<none>";
+  return address === undefined ? "<none>" : text(address["address"]);
 }

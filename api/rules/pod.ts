@@ -200,7 +200,13 @@ function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
     affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
   );
   if (before.length > 0 && terms.length !== before.length) {
-    return [invalid(path, terms, "no additions/deletions to non-empty NodeSelectorTerms list are allowed")];
+    return [
+      invalid(
+        path,
+        terms.length === 0 ? null : terms,
+        "no additions/deletions to non-empty NodeSelectorTerms list are allowed",
+      ),
+    ];
   }
   const begins = (list: readonly unknown[] = [], start: readonly unknown[] = []) =>
     equalJson(list.slice(0, start.length), start);

@@ -151,9 +151,9 @@ export function validateCsiNode({ spec }: CSINode): FieldError[] {
 
 /** Of a registered driver only the number of volumes may change. */
 export function validateCsiNodeUpdate({ spec }: CSINode, old: CSINode): FieldError[] {
-  const before = new Map(old.spec.drivers.map(({ allocatable: _, ...driver }) => [driver.name, driver]));
-  return spec.drivers.flatMap(({ allocatable: _, ...driver }) =>
-    immutable(driver, before.get(driver.name) ?? driver, "spec.drivers")
+  const before = new Map(old.spec.drivers.map((driver) => [driver.name, driver]));
+  return spec.drivers.flatMap((driver) =>
+    immutable(driver, { ...before.get(driver.name) ?? driver, allocatable: driver.allocatable }, "spec.drivers")
   );
 }
 
@@ -173,7 +173,7 @@ export function validateAttachment(
   const text = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
   const at = "spec.source.persistentVolumeName";
   const errors = [
-    ...old !== undefined && attacher !== "" ? [] : csiDriverNameAt(attacher, "spec.attacher"),
+    ...old === undefined ? csiDriverNameAt(attacher, "spec.attacher") : requiredAt(attacher, "spec.attacher", () => []),
     ...subdomainAt(nodeName, "spec.nodeName"),
   ];
   if (name === undefined) {

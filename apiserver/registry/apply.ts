@@ -194,7 +194,9 @@ export function merged(
   }
   // Decoding drops the nulls and empty collections again.
   const head = { apiVersion: config.apiVersion, kind: config.kind };
-  const { object } = strategy.codec.decodeValue({ ...head, ...applied.object }, "Ignore");
+  // No one owns a new object's status, but a Node keeps it; the other kinds reset it.
+  const { status } = exists ? {} : config as Json;
+  const { object } = strategy.codec.decodeValue({ ...head, ...status ? { status } : {}, ...applied.object }, "Ignore");
   const meta = object.metadata ??= {};
   for (const name of ["name", "namespace", "resourceVersion", "uid"] as const) {
     const given = config.metadata?.[name];
