@@ -1,18 +1,7 @@
 import type { KnownDifference } from "../versions.ts";
 
+/** In the order of docs/differences.md. */
 export const objectDeviations: readonly KnownDifference[] = [
-  {
-    categories: ["message"],
-    detail: /value: ([[{]|null)/,
-    normalize: (text) => text.replace(/(?<=value: )(null|[[{].*?[\]}])(?=: [^"]|; [a-z]|$)/g, "STRUCTURE"),
-    reason: "A structure in a message is printed in its API form, not in that of Go's internal type.",
-  },
-  {
-    categories: ["message"],
-    detail: /\n@@ /,
-    normalize: (text) => text.replace(/\n(@@|[-+]) .*?(\n(?=; |$)|$)/gs, ""),
-    reason: "A message about an immutable spec has no diff of Go's internal type; a pod's lists the changed fields.",
-  },
   {
     cases: /^Service:/,
     categories: ["refused"],
@@ -22,18 +11,91 @@ export const objectDeviations: readonly KnownDifference[] = [
   {
     cases: /^Service: .* spec\.ports = /,
     detail: /^500 .*<there \| here> 422 |^(spec\.ports\[\d+\]\.nodePort: Duplicate value: 32769(; )?)+ /,
-    reason:
-      "A Service is validated before node ports are allocated, so an invalid one gets 422, not an allocator's error.",
+    reason: "A Service is validated before node ports are allocated, so an invalid one gets 422.",
   },
   {
-    cases: /^(APIService|ResourceClaim): \S+ status table/,
-    detail: /^406 /,
-    reason: "Every kind's /status can be had as a Table.",
+    cases: /^Pod: .* spec\.(runtimeClassName|serviceAccountName) = /,
+    detail: /resource name.* <there \| here> .*not found/,
+    reason: "A RuntimeClass or ServiceAccount whose name cannot exist is not found.",
+  },
+  {
+    cases: /^Pod: .*\.resources/,
+    categories: ["object"],
+    detail: /^status\.qosClass: "BestEffort" /,
+    reason: "Empty pod-level resources leave the QoS class to the containers.",
+  },
+  {
+    cases: /^Pod: .* update spec\.securityContext\.seLinuxChangePolicy/,
+    detail: /"MountOption", /,
+    normalize: (text) => text.replace('"MountOption", ', ""),
+    reason: "`MountOption` is not listed as supported in a pod's update either.",
+  },
+  {
+    categories: ["causes"],
+    detail: /^\S+: Internal error: [^;]*dual stack[^;]* <there \| here> nothing$/,
+    reason: "An invalid address in a list gets no second cause about dual stack.",
+  },
+  {
+    cases:
+      /^(Job: .* create metadata\.name|PersistentVolume(Claim)?: .* (spec\.(nodeAffinity|dataSourceRef|flexVolume))|ResourceClaim: .* spec\.devices\.requests)/,
+    categories: ["causes"],
+    detail: /metadata\.labels: Invalid|nodeAffinity: Invalid|dataSourceRef\.apiGroup|spec\.flexVolume|adminAccess/,
+    reason: "An object that both sides refuse has one cause more or less.",
+  },
+  {
+    categories: ["message"],
+    detail: /null/,
+    normalize: (text) =>
+      text.replace(/(?<=": ?|value: )(\[\]|\{\})|(?<="Partition":)0|(?<="Allocatable":)\{.*?\}/g, "null"),
+    reason: "An empty list or map in a message is null; a CSINode's driver is shown with its limit.",
+  },
+  {
+    categories: ["message"],
+    detail: /\n@@ /,
+    cases: / update spec(\.\w+(\[\d+\])?)* (removed|= [[{])/,
+    normalize: (text) => text.replace(/\n@@ .*?\n(?=; |$)/gs, ""),
+    reason: "The diff of a change in many lines may be divided otherwise.",
+  },
+  {
+    cases: /^(\w*AccessReview|ResourceClaim: \S+ status|ConfigMap: .*ownerReferences)/,
+    categories: ["message"],
+    detail: /value: [[{]/,
+    normalize: (text) => text.replace(/(?<=value: )[[{].*?[\]}](?=: [^"]|; [a-z]|$)/g, "STRUCTURE"),
+    reason: "A review's attributes, a device's ID and owner references are printed in another form or order.",
+  },
+  {
+    cases: /^(Secret|ValidatingAdmissionPolicy: \S+ status)/,
+    categories: ["message"],
+    detail: /invalid JSON(Path)?$/,
+    reason: "A message about invalid JSON or JSONPath lacks the Go parser's details.",
+  },
+  {
+    cases: /^(Pod: host create|ReplicationController: \S+ update)/,
+    categories: ["warnings"],
+    detail: /apparmor.* <there \| here> nothing|^nothing <there \| here> spec\.template\./,
+    reason: "A refused pod gets no warning; a ReplicationController's changed template does.",
   },
   {
     categories: ["managedFields"],
-    cases: / = \[\]$/,
-    detail: /absent$/,
-    reason: "An empty list that is stored as null, such as `rules: []`, has no owner after a create or an update.",
+    cases:
+      / = \[\]$|^ServiceAccount: .* secrets|^Node: \S+ status status\.(allocatable|config)|lastPhaseTransitionTime|^CertificateSigningRequest: \S+ apply/,
+    detail: /absent/,
+    reason: "Owners differ for empty lists, for items without their key, and for a few fields that the server sets.",
+  },
+  {
+    cases: /caBundle = ""|deprecatedTopology/,
+    detail: /^metadata\.generation: /,
+    reason: "A change that is not stored makes no new generation.",
+  },
+  { cases: /metadata\.selfLink/, detail: /^metadata\.selfLink: /, reason: "`metadata.selfLink` is dropped." },
+  {
+    cases: /^SelfSubjectRulesReview/,
+    detail: /^status\.(nonR|r)esourceRules\[/,
+    reason: "Rules come in the order of their bindings' names, not in that of a Go map.",
+  },
+  {
+    cases: /^ValidatingAdmissionPolicyBinding/,
+    detail: /&LabelSelector/,
+    reason: "A Table shows the selector of a binding's parameters as text, not as a Go structure.",
   },
 ];

@@ -36,6 +36,8 @@ export async function objectsSuite(options: SuiteOptions): Promise<Result[]> {
       const [their, our] = [theirs[i], ours[i]];
       // There is nothing to be alike with where kube-apiserver panics, or does not know the field yet.
       if (their === undefined || our === undefined || their.code === 0) continue;
+      // Two kinds have no Table of their /status there; that says nothing about the object.
+      if (their.code === 406) continue;
       if (their.warnings.some((warning) => warning.startsWith("unknown field"))) continue;
       results.push({
         group,
