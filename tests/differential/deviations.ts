@@ -18,9 +18,4 @@ export const deviations: readonly KnownDifference[] = [
     reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
   },
   ...objectDeviations,
-  {
-    cases: /^certificates: /,
-    detail: /^CertificateSigningRequest.*spec.extra: .*credential-id.* <there \| here> absent/,
-    reason: "A user who has a client certificate gets no credential-id.",
-  },
 ];
