@@ -14,7 +14,8 @@ export interface BaseImage {
 }
 
 const packages = "systemd systemd-sysv udev dbus dbus-user-session libpam-systemd openssh-server sudo apparmor " +
-  "uidmap passt slirp4netns kmod linux-image-amd64 initramfs-tools zstd iproute2 nftables iptables procps curl busybox-static";
+  "uidmap passt slirp4netns kmod linux-image-amd64 initramfs-tools zstd iproute2 nftables iptables procps curl busybox-static " +
+  "containerd runc containernetworking-plugins";
 
 /** Runs inside the new root. The second disk holds what is under test (payload.ts). */
 const installScript = `
@@ -29,6 +30,7 @@ echo 'nameserver 10.0.2.3' >/etc/resolv.conf
 printf '/dev/vda / ext4 defaults 0 0\\n/dev/vdb /opt ext4 defaults 0 0\\n' >/etc/fstab
 printf '[Match]\\nName=en*\\n[Network]\\nAddress=10.0.2.15/24\\nGateway=10.0.2.2\\n' >/etc/systemd/network/wired.network
 systemctl enable systemd-networkd
+systemctl disable containerd
 systemctl mask apt-daily.timer apt-daily-upgrade.timer systemd-networkd-wait-online.service
 useradd --create-home --shell /bin/bash --uid ${user.uid} ${user.name}
 echo '${user.name} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/${user.name}

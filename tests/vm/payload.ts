@@ -63,7 +63,11 @@ export async function makePayload(directory: string): Promise<string> {
     if (await exists(`${denoDir}/${part}`)) await run(["cp", "-a", `${denoDir}/${part}`, `${staging}/deno-cache/0/`]);
   }
   await makeBusyboxRoot(`${staging}/scratch/image/root`);
-  await Deno.writeTextFile(`${staging}/scratch/image/Dockerfile`, 'FROM scratch\nCOPY root/ /\nCMD ["sh"]\n');
+  // With this command it serves as containerd's sandbox image, too.
+  await Deno.writeTextFile(
+    `${staging}/scratch/image/Dockerfile`,
+    'FROM scratch\nCOPY root/ /\nCMD ["sleep", "1000000"]\n',
+  );
   await run(["unshare", "--mount", "sh", "-ec", prepareScript, "sh", staging]);
   const disk = `${directory}/payload.img`;
   await run(["mke2fs", "-q", "-t", "ext4", "-d", staging, disk, "6G"]);

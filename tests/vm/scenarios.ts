@@ -6,7 +6,7 @@ import { step } from "./commands.ts";
 import type { Guest } from "./guest.ts";
 import { image, kernelTests } from "./payload.ts";
 
-export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = { rootless, root, fix };
+export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = { rootless, root, fix, cri };
 
 async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
   await checks.firstUse();
@@ -102,4 +102,37 @@ async function fix(guest: Guest): Promise<void> {
   await checks.firstUse();
   await checks.survivesLogout(); // although logind now kills what a login has started
   await checks.down();
+}
+
+/** As on a Kubernetes node: with systemd's cgroup driver, for which runc refuses any parent but a slice. */
+const startContainerd = `
+containerd config default | sed -e 's/SystemdCgroup = false/SystemdCgroup = true/' -e 's#/opt/cni/bin#/usr/lib/cni#' \\
+  -e 's#sandbox_image = .*#sandbox_image = "docker.io/library/${image.name}"#' >/etc/containerd/config.toml
+grep 'SystemdCgroup = true' /etc/containerd/config.toml
+mkdir -p /etc/cni/net.d
+echo '${
+  JSON.stringify({
+    cniVersion: "1.0.0",
+    name: "test",
+    plugins: [{ type: "bridge", isGateway: true, ipam: { type: "host-local", subnet: "10.88.0.0/24" } }],
+  })
+}' >/etc/cni/net.d/10-test.conflist
+systemctl start containerd
+ctr -n k8s.io images import ${image.archive}`;
+
+async function cri(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, "root");
+  await checks.step("up on containerd with systemd's cgroup driver", async () => {
+    await checks.run(startContainerd.trim());
+    await checks.run(`${up} --addons none --runtime cri --cri-socket /run/containerd/containerd.sock`);
+  });
+  await checks.step("a pod, in a slice", async () => {
+    await checks.run(`kubectl run web --image=${image.name} -- httpd -f`);
+    assert.match(await guest.until("root", cgroupOfWeb), /\/sauropod\.slice\/cri-containerd-\w+\.scope/);
+  });
+  await checks.memoryLimit();
+  await checks.step("down ends the pods", async () => {
+    await checks.run("sauropod down");
+    await guest.until("root", "! pgrep -a 'deno|httpd|sleep'", 120_000);
+  });
 }
