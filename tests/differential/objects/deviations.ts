@@ -22,7 +22,7 @@ export const objectDeviations: readonly KnownDifference[] = [
     cases: /^Pod: .*\.resources/,
     categories: ["object"],
     detail: /^status\.qosClass: "BestEffort" /,
-    reason: "Empty pod-level resources leave the QoS class to the containers.",
+    reason: "Neither empty pod-level resources nor a given status decide a new pod's QoS class.",
   },
   {
     cases: /^Pod: .* update spec\.securityContext\.seLinuxChangePolicy/,
@@ -53,7 +53,7 @@ export const objectDeviations: readonly KnownDifference[] = [
     categories: ["message"],
     detail: /\n@@ /,
     cases: / update spec(\.\w+(\[\d+\])?)* (removed|= [[{])/,
-    normalize: (text) => text.replace(/\n@@ .*?\n(?=; |$)/gs, ""),
+    normalize: (text) => text.replace(/\n(@@ .*?\n)?(?=; |$)/gs, ""),
     reason: "The diff of a change in many lines may be divided otherwise.",
   },
   {
