@@ -20,15 +20,24 @@ export const priority: AdmissionPluginDefinition = {
   name: "Priority",
   takesPart: "by default",
   make: (objects) => ({
-    mutate({ operation, info, subresource, object }) {
-      if (operation !== "CREATE" || info !== pods || subresource !== "" || object === null) return;
-      return setPriority(objects, object);
+    mutate({ info, subresource, object, old }) {
+      if (info !== pods || subresource !== "" || object === null) return;
+      return old === null ? setPriority(objects, object) : keepPriority(object, old);
     },
     validate({ info, subresource, object }) {
       if (info === priorityClasses && subresource === "" && object !== null) checkPriorityClass(objects, object);
     },
   }),
 };
+
+/** A manifest that replaces its pod does not name what this plug-in added. */
+function keepPriority(pod: KubeObject, old: KubeObject): void {
+  const spec = record(dig(pod, "spec"));
+  for (const field of ["priority", "preemptionPolicy"]) {
+    const before = dig(old, "spec", field);
+    if (before !== undefined) spec[field] ??= before;
+  }
+}
 
 /** Turns spec.priorityClassName into spec.priority and spec.preemptionPolicy; without one, the default class counts. */
 async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
