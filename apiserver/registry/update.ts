@@ -209,13 +209,15 @@ function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
 
 function validate(target: UpdateTarget, object: KubeObject, old: KubeObject): void {
   const { strategy, subresource } = target;
-  const problems = subresource === "status"
+  const all = subresource === "status"
     ? strategy.validateStatusUpdate(object, old)
     : strategy.views?.[subresource] !== undefined
     ? strategy.views[subresource].validate(object, old)
     : subresource === "approval"
     ? strategy.validateApproval?.(object, old) ?? []
     : strategy.validateUpdate(object, old);
+  // Whatever an earlier release stored must be able to go; nothing of this update is kept.
+  const problems = isFinished(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {
     throw invalid(strategy.info, target.name, withInternalValues(problems, object, strategy.info.type));
   }
