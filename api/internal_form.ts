@@ -1,16 +1,16 @@
 /** Values as Kubernetes's validation messages show them: the JSON of its internal Go types, with every field. */
-import { structuredPatch } from "diff";
 import type { FieldError } from "./field_errors.ts";
 import { presenceOf } from "./go_shape.ts";
 import { compareStrings, jsonText } from "./go_text.ts";
 import { internalFields, podNamespaceFields } from "./internal_types.ts";
 import { isRecord, type Json, record } from "./json_value.ts";
 import { type FieldSchema, type FieldType, findSchema, schemaOf } from "./schema.ts";
+import { unifiedDiff } from "./unified_diff.ts";
 
 /** The internal form can be fifty times as long as the API's. Larger values are left in the API's form. */
 const sourceLengthMax = 64 * 1024;
-/** Finding a diff is quadratic in its length. */
-const diffLinesMax = 2000;
+/** Finding a diff is quadratic in the number of lines. */
+const diffLinesMax = 3000;
 
 /** Rewrites the structures in the messages. Each is found in `object` by identity, which gives its type. */
 export function withInternalValues(errors: readonly FieldError[], object: object, type: string): readonly FieldError[] {
@@ -46,13 +46,9 @@ function findTypes(
  */
 export function internalDiff(old: object, next: object, type: string, fields?: string): string {
   if (jsonText([old, next]).length > 2 * sourceLengthMax) return "";
-  const [before = "", after = ""] = [old, next].map((value) =>
-    `${goJson(structure(record(value), `io.k8s.api.${type}`, fields), 1)}\n`
-  );
-  const patch = structuredPatch("", "", before, after, "", "", { context: 3, maxEditLength: diffLinesMax });
-  return (patch?.hunks ?? []).map(({ oldStart, oldLines, newStart, newLines, lines }) =>
-    `@@ -${oldStart},${oldLines} +${newStart},${newLines} @@\n${lines.join("\n")}\n`
-  ).join("");
+  const linesOf = (value: object) => goJson(structure(record(value), `io.k8s.api.${type}`, fields), 1).split("\n");
+  const [before, after] = [linesOf(old), linesOf(next)];
+  return Math.max(before.length, after.length) > diffLinesMax ? "" : unifiedDiff(before, after);
 }
 
 function goJson(value: unknown, indent = 0): string {

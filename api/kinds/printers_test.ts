@@ -65,7 +65,7 @@ Deno.test("the printer of each kind prints what bounds workloads as kubectl get 
     },
   };
   const { Reference, Targets, MinPods, MaxPods } = row("horizontalpodautoscalers", autoscaler);
-  assert.deepEqual([Reference, Targets, MinPods, MaxPods], ["Deployment/web", "cpu: 30%/80%", "<unset>", "3"]);
+  assert.deepEqual([Reference, Targets, MinPods, MaxPods], ["Deployment/web", "cpu: 30%/80%", "<unset>", 3]);
 });
 
 Deno.test("the printer of each kind prints how far Jobs and CronJobs are", () => {

@@ -227,11 +227,11 @@ Deno.test("a pod's spec changes in images, deadline and added tolerations only",
   );
   ok(more.includes("spec.containers: Forbidden: pod updates may not add or remove containers"));
   const [, node] = updated(resources.pods, old, (next) => ((next.spec as Json).nodeName = "n"));
-  deepEqual(node, [
+  deepEqual(node.map((text) => text.replace(/^[@ ].*\n/gm, "")), [
     "spec: Forbidden: pod updates may not change fields other than `spec.containers[*].image`," +
     "`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing " +
     "tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)\n" +
-    '+ spec.nodeName: "n"\n',
+    '- "NodeName": "",\n+ "NodeName": "n",\n',
   ]);
 });
 

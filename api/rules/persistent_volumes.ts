@@ -95,7 +95,7 @@ export function validateVolumeUpdate(
   const errors = immutable(spec.volumeMode, old.volumeMode, "volumeMode");
   // The secret for expansion may be given later.
   const { controllerExpandSecretRef: _, ...csi } = spec.csi ?? {};
-  const compared = spec.csi && old.csi?.controllerExpandSecretRef === undefined ? { ...spec, csi } : spec;
+  const compared = spec.csi && old.csi && old.csi.controllerExpandSecretRef === undefined ? { ...spec, csi } : spec;
   if (Object.keys(persistentSources).some((field) => !equalJson(record(compared)[field], record(old)[field]))) {
     const diff = internalDiff(old, compared, "core.v1.PersistentVolumeSpec", persistentSourceFields);
     errors.push(

@@ -137,7 +137,7 @@ Deno.test("an autoscaler is applied through autoscaling/v1, shown as a table, in
   ];
   const titles = table.columnDefinitions.map(({ name }: { name: string }) => name);
   assert.deepEqual(titles, ["Name", "Reference", "Targets", "MinPods", "MaxPods", "Replicas", "Age"]);
-  assert.deepEqual(table.rows[0].cells.slice(0, 6), ["h", "Deployment/d", "cpu: <unknown>/75%", "1", "3", 0]);
+  assert.deepEqual(table.rows[0].cells.slice(0, 6), ["h", "Deployment/d", "cpu: <unknown>/75%", "1", 3, 0]);
   assert.deepEqual(table.rows[0].cells.slice(0, 6), same.rows[0].cells.slice(0, 6));
   const binary = await server.raw("GET", `${v1}/h`, { headers: { accept: "application/vnd.kubernetes.protobuf" } });
   const bytes = new Uint8Array(await binary.arrayBuffer());

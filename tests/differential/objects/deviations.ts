@@ -51,10 +51,9 @@ export const objectDeviations: readonly KnownDifference[] = [
   },
   {
     categories: ["message"],
-    detail: /\n@@ /,
-    cases: / update spec(\.\w+(\[\d+\])?)* (removed|= [[{])/,
+    detail: /\n@@ [^]* <there \| here> [^@]*$/,
     normalize: (text) => text.replace(/\n(@@ .*?\n)?(?=; |$)/gs, ""),
-    reason: "The diff of a change in many lines may be divided otherwise.",
+    reason: "A very large spec gets no diff.",
   },
   {
     cases: /^(\w*AccessReview|ResourceClaim: \S+ status|ConfigMap: .*ownerReferences)/,

@@ -1,0 +1,86 @@
+/**
+ * A unified diff by the Ratcliff/Obershelp method: take the longest common run of lines, then do the same on both
+ * sides of it. Kubernetes's messages are made that way; Myers's method would divide the same change otherwise.
+ */
+
+const contextLines = 3;
+
+/** `a[aStart..aEnd)` and `b[bStart..bEnd)`. */
+interface Span {
+  readonly aStart: number;
+  readonly aEnd: number;
+  readonly bStart: number;
+  readonly bEnd: number;
+}
+
+export function unifiedDiff(a: readonly string[], b: readonly string[]): string {
+  const hunks: Span[][] = [];
+  for (const change of changesOf(a, b)) {
+    const last = hunks.at(-1);
+    if (last !== undefined && change.aStart - (last.at(-1)?.aEnd ?? 0) <= 2 * contextLines) last.push(change);
+    else hunks.push([change]);
+  }
+  return hunks.map((changes) => hunkText(a, b, changes)).join("");
+}
+
+function hunkText(a: readonly string[], b: readonly string[], changes: readonly Span[]): string {
+  const [first] = changes;
+  if (first === undefined) return "";
+  const before = Math.min(contextLines, first.aStart);
+  const lines: string[] = [];
+  const add = (mark: string, texts: readonly string[]) => lines.push(...texts.map((text) => mark + text));
+  let at = first.aStart - before;
+  for (const { aStart, aEnd, bStart, bEnd } of changes) {
+    add(" ", a.slice(at, aStart));
+    add("-", a.slice(aStart, aEnd));
+    add("+", b.slice(bStart, bEnd));
+    at = aEnd;
+  }
+  add(" ", a.slice(at, at + contextLines));
+  const range = (start: number, otherMark: string) => {
+    const length = lines.filter((line) => !line.startsWith(otherMark)).length;
+    return length === 1 ? `${start + 1}` : `${length === 0 ? start : start + 1},${length}`;
+  };
+  return `@@ -${range(first.aStart - before, "+")} +${range(first.bStart - before, "-")} @@\n${lines.join("\n")}\n`;
+}
+
+/** The spans without a common run, in order. */
+function changesOf(a: readonly string[], b: readonly string[]): Span[] {
+  const positions = Map.groupBy(b.keys(), (j) => b[j]);
+  // In a long text, a frequent line begins no run.
+  const frequent = b.length < 200 ? Infinity : Math.floor(b.length / 100) + 1;
+  for (const [line, found] of positions) if (found.length > frequent) positions.delete(line);
+  const changes: Span[] = [];
+  const left: Span[] = [{ aStart: 0, aEnd: a.length, bStart: 0, bEnd: b.length }];
+  for (let span = left.pop(); span !== undefined; span = left.pop()) {
+    const run = longestRun(a, b, positions, span);
+    if (run.aEnd > run.aStart) {
+      left.push({ ...span, aStart: run.aEnd, bStart: run.bEnd }, { ...span, aEnd: run.aStart, bEnd: run.bStart });
+    } else if (span.aEnd > span.aStart || span.bEnd > span.bStart) changes.push(span);
+  }
+  return changes;
+}
+
+function longestRun(
+  a: readonly string[],
+  b: readonly string[],
+  positions: ReadonlyMap<string | undefined, readonly number[]>,
+  { aStart, aEnd, bStart, bEnd }: Span,
+): Span {
+  let [i, j, size] = [aStart, bStart, 0];
+  /** The length of the run that ends at the previous line of `a` and at this line of `b`. */
+  let lengths = new Map<number, number>();
+  for (let inA = aStart; inA < aEnd; inA++) {
+    const next = new Map<number, number>();
+    for (const inB of positions.get(a[inA]) ?? []) {
+      if (inB < bStart || inB >= bEnd) continue;
+      const length = (lengths.get(inB - 1) ?? 0) + 1;
+      next.set(inB, length);
+      if (length > size) [i, j, size] = [inA - length + 1, inB - length + 1, length];
+    }
+    lengths = next;
+  }
+  while (i > aStart && j > bStart && a[i - 1] === b[j - 1]) [i, j, size] = [i - 1, j - 1, size + 1];
+  while (i + size < aEnd && j + size < bEnd && a[i + size] === b[j + size]) size++;
+  return { aStart: i, aEnd: i + size, bStart: j, bEnd: j + size };
+}
