@@ -67,6 +67,10 @@ export function notFound(field: string, value: unknown): FieldError {
   return { reason: "FieldValueNotFound", field, message: `Not found: ${printValue(value)}` };
 }
 
+export function internalError(field: string, detail: string): FieldError {
+  return { reason: "InternalError", field, message: `Internal error: ${detail}` };
+}
+
 export function tooLong(field: string, bytesMax: number): FieldError {
   return { reason: "FieldValueTooLong", field, message: `Too long: may not be more than ${bytesMax} bytes` };
 }

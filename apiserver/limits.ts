@@ -126,6 +126,9 @@ export const limits = {
   /** What one call of a CEL expression, and all of those for one object, may cost; upstream's runtime limits. */
   celCallBudget: 1_000_000,
   celObjectBudget: 10_000_000,
+  /** The estimated worst case of one rule of a definition, over all values it applies to, and of a whole schema. */
+  celRuleEstimate: 10_000_000,
+  celSchemaEstimate: 100_000_000,
   /** Match conditions of one webhook or policy, together. */
   celMatchBudget: 1_000_000,
   /** What a webhook may answer, and how many warnings it may give. */

@@ -1,16 +1,20 @@
 import type { Kind } from "../api/kinds/kind.ts";
 import {
   customResourceDefinitions,
+  deviceClasses,
   flowSchemas,
   mutatingAdmissionPolicies,
   mutatingWebhookConfigurations,
   priorityLevelConfigurations,
+  resourceClaims,
+  resourceClaimTemplates,
   type ResourceInfo,
   validatingAdmissionPolicies,
   validatingWebhookConfigurations,
 } from "../api/resources.ts";
 import type { Clock } from "../platform/mod.ts";
-import { expressionStrategy } from "./admission/expressions.ts";
+import { deviceSelectorStrategy } from "./admission/device_selectors.ts";
+import { mutatingPolicyStrategy, validatingPolicyStrategy, webhookStrategy } from "./admission/expressions.ts";
 import type { ServerConfig } from "./config.ts";
 import { definitionStrategy } from "./crd/definition_strategy.ts";
 import { mandatoryFlowStrategy } from "./flowcontrol/mandatory.ts";
@@ -25,10 +29,13 @@ const withServerRules: ReadonlyMap<ResourceInfo, (strategy: Strategy, clock: Clo
   [customResourceDefinitions, definitionStrategy],
   [flowSchemas, mandatoryFlowStrategy],
   [priorityLevelConfigurations, mandatoryFlowStrategy],
-  [mutatingAdmissionPolicies, expressionStrategy],
-  [mutatingWebhookConfigurations, expressionStrategy],
-  [validatingAdmissionPolicies, expressionStrategy],
-  [validatingWebhookConfigurations, expressionStrategy],
+  [mutatingAdmissionPolicies, mutatingPolicyStrategy],
+  [mutatingWebhookConfigurations, webhookStrategy],
+  [validatingAdmissionPolicies, validatingPolicyStrategy],
+  [validatingWebhookConfigurations, webhookStrategy],
+  [deviceClasses, deviceSelectorStrategy],
+  [resourceClaims, deviceSelectorStrategy],
+  [resourceClaimTemplates, deviceSelectorStrategy],
 ]);
 
 /** A cache and a strategy for each kind. */

@@ -38,6 +38,7 @@ function check(value: unknown, type: ApplyType, path: string, report: Report): v
 function scalarProblem(value: unknown, expected: string | undefined): string | null {
   const actual = typeof value === "bigint" ? "number" : typeof value;
   if (expected === undefined || expected === actual) return null;
+  if (expected === "any") return actual === "object" ? `expected any scalar, got &{${goValue(value)}}` : null;
   if (expected === "boolean") return `expected boolean, got &{${goValue(value)}}`;
   if (expected === "string") return `expected string, got &value.valueUnstructured{Value:${goValue(value)}}`;
   const other = Array.isArray(value) ? "[]interface {}" : "map[string]interface {}";
@@ -54,6 +55,9 @@ function checkList(list: readonly unknown[], type: ApplyType & { kind: "list" },
     if (type.listType === "map" && !isRecord(item)) {
       const what = item === null ? "a null element" : "non-map elements";
       return report(path, `element ${i}: associative list with keys may not have ${what}`);
+    }
+    if (item === null) {
+      return report(path, `element ${i}: associative list without keys has an element that's an explicit null`);
     }
     const key = printElement(itemKey(type, item));
     if (seen.has(key)) report(path, `duplicate entries for key ${key}`);

@@ -5,8 +5,8 @@ import { type FieldSchema, type FieldType, findSchema, schemaOf } from "../schem
  * have theirs from the schema tables; a custom resource's is made from its own schema.
  */
 export type ApplyType =
-  /** @property of absent where there are several, as for a quantity */
-  | { readonly kind: "scalar"; readonly of?: "string" | "number" | "boolean" }
+  /** @property of absent where any value goes, as for a quantity */
+  | { readonly kind: "scalar"; readonly of?: "string" | "number" | "boolean" | "any" }
   /** No schema: maps by key, lists as a whole. */
   | { readonly kind: "untyped" }
   | {

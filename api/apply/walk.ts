@@ -122,6 +122,10 @@ export function compareValues(before: unknown, after: unknown, type: ApplyType):
 
 function compare(found: Comparison, path: string[], before: unknown, after: unknown, type: ApplyType): void {
   if (before === after) return;
+  if (type.kind === "untyped" && isRecord(after) && (before ?? null) !== null && !isRecord(before)) {
+    insert(found.modified, path);
+    return compare(found, path, undefined, after, type);
+  }
   const whole = before ?? after;
   const bothEmpty = isEmptyContainer(before) && isEmptyContainer(after);
   if (bothEmpty || isLeaf(type, whole) || (after !== undefined && after !== null && isLeaf(type, after))) {

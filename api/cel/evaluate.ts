@@ -1,7 +1,7 @@
 import type { Budget } from "./budget.ts";
-import { callFunction, type Engine } from "./functions.ts";
+import { callFunction, type Engine, isFunction } from "./functions.ts";
 import { loopOf, runLoop } from "./loops.ts";
-import type { Node } from "./parse.ts";
+import { type Node, qualifiedName } from "./parse.ts";
 import {
   AuthorizerValue,
   BudgetError,
@@ -15,6 +15,7 @@ import {
   isList,
   isMap,
   type Key,
+  KeyedList,
   Message,
   Optional,
   present,
@@ -45,9 +46,9 @@ export function evaluate(node: Node, scope: Scope, budget: Budget, engine: Engin
 }
 
 const types: ReadonlyMap<string, TypeValue> = new Map(
-  ["bool", "bytes", "double", "int", "list", "map", "null_type", "string", "type", "uint"].map((
-    name,
-  ) => [name, new TypeValue(name)]),
+  ["bool", "bytes", "double", "int", "list", "map", "null_type", "optional_type", "string", "type", "uint"]
+    .concat("google.protobuf.Duration", "google.protobuf.Timestamp", "net.IP", "net.CIDR")
+    .map((name) => [name, new TypeValue(name)]),
 );
 
 class Evaluation {
@@ -71,12 +72,14 @@ class Evaluation {
         if (value === undefined) throw new CelError(`no such attribute(s): ${node.name}`);
         return value;
       }
-      case "select":
+      case "select": {
         this.#budget.spend(1);
-        return this.#select(this.run(node.of, scope), node.field, node.optional);
+        const type = node.field < "a" ? types.get(qualifiedName(node) ?? "") : undefined;
+        return type ?? this.#select(this.run(node.of, scope), node.field, node.optional);
+      }
       case "index":
         this.#budget.spend(1);
-        return this.#index(this.run(node.of, scope), this.run(node.at, scope), node.optional);
+        return this.#index(this.run(node.of, scope), this.run(node.key, scope), node.optional);
       case "list":
         this.#budget.spend(node.items.length);
         return node.items.flatMap((item) => this.#item(item, scope));
@@ -204,9 +207,13 @@ class Evaluation {
     if (receiver !== null) {
       const macro = this.#macro(name, receiver, args, scope);
       if (macro !== undefined) return macro;
-      const space = receiver.op === "id" && scope.get(receiver.name) === undefined ? receiver.name : null;
-      if (space !== null) {
-        return callFunction(`${space}.${name}`, args.map((it) => this.run(it, scope)), this.#budget, this.#engine);
+      if (receiver.op === "id" && isFunction(`${receiver.name}.${name}`) && receiver.name !== "_") {
+        return callFunction(
+          `${receiver.name}.${name}`,
+          args.map((it) => this.run(it, scope)),
+          this.#budget,
+          this.#engine,
+        );
       }
       const all = [this.run(receiver, scope), ...args.map((it) => this.run(it, scope))];
       return callFunction(`_.${name}`, all, this.#budget, this.#engine);
@@ -303,7 +310,7 @@ function arithmetic(name: string, a: Value, b: Value): Value {
   if (a instanceof Uint && b instanceof Uint) return unsigned(integers(name, a.value, b.value));
   if (typeof a === "number" && typeof b === "number") return doubles(name, a, b);
   if (name === "+" && typeof a === "string" && typeof b === "string") return a + b;
-  if (name === "+" && isList(a) && isList(b)) return [...a, ...b];
+  if (name === "+" && isList(a) && isList(b)) return a instanceof KeyedList ? a.merge(b) : [...a, ...b];
   if (name === "+" && a instanceof Uint8Array && b instanceof Uint8Array) return new Uint8Array([...a, ...b]);
   return times(name, a, b);
 }

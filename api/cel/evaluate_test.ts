@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { loadPatterns } from "./patterns.ts";
 import { Budget } from "./budget.ts";
-import { checkNames } from "./check.ts";
 import { evaluate, scopeOf } from "./evaluate.ts";
 import { loadParser } from "./parse.ts";
 import { BudgetError, CelError, fromJson, toJson, type Value } from "./values.ts";
@@ -18,9 +17,7 @@ const self = fromJson({
 });
 
 function run(text: string, budget = 1_000_000): Value {
-  const node = parse(text);
-  checkNames(node, new Set(["self"]));
-  return evaluate(node, scopeOf({ self }), new Budget(budget), engine);
+  return evaluate(parse(text), scopeOf({ self }), new Budget(budget), engine);
 }
 
 Deno.test("evaluate() gives what cel-go gives", () => {
@@ -133,8 +130,8 @@ Deno.test("evaluate() fails in cel-go's words", () => {
     ["9223372036854775807 + 1", /^integer overflow$/],
     ["1 + 'a'", /^no such overload$/],
     ["self.none.x", /^no such key: x$/],
-    ["other > 1", /undeclared reference to 'other'/],
-    ["self.list.frobnicate()", /undeclared reference to 'frobnicate'/],
+    ["other > 1", /^no such attribute\(s\): other$/],
+    ["self.list.frobnicate()", /^no such overload: frobnicate/],
     ["1 +", /Syntax error/],
   ];
   for (const [text, wanted] of cases) {

@@ -33,13 +33,22 @@ export function isFunction(name: string): boolean {
 
 export function callFunction(name: string, args: readonly Value[], budget: Budget, engine: Engine): Value {
   const found = all.get(name);
-  if (found === undefined) {
-    throw new CelError(`no such overload: ${name.replace("_.", "")}(${args.map(typeName).join(", ")})`);
+  if (found === undefined) throw noSuchOverload(name, args);
+  const isCounted = (name === "size" || name === "_.size") && typeof args[0] !== "string";
+  if (isCounted) budget.spend(1);
+  else budget.spendText(...args.map(weight));
+  try {
+    const result = found(args, budget, engine);
+    if (typeof result === "string" || isList(result)) budget.spendText(result.length);
+    return result;
+  } catch (error) {
+    throw error instanceof CelError && error.message === "no such overload" ? noSuchOverload(name, args) : error;
   }
-  budget.spendText(...args.map(weight));
-  const result = found(args, budget, engine);
-  if (typeof result === "string" || isList(result)) budget.spendText(result.length);
-  return result;
+}
+
+function noSuchOverload(name: string, args: readonly Value[]): CelError {
+  const plain = name.replace("_.", "");
+  return new CelError(`no such overload: ${plain}${plain === "size" ? "" : `(${args.map(typeName).join(", ")})`}`);
 }
 
 function weight(value: Value): number {

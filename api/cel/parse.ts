@@ -2,29 +2,28 @@ import { optionalMark, rewriteLiterals } from "./literals.ts";
 import { messageCall, rewriteMessages } from "./messages.ts";
 import { CelError } from "./values.ts";
 
-/** An expression's tree. Macros are calls: the evaluator knows them by name. */
-export type Node =
+/**
+ * An expression's tree. Macros are calls: the evaluator knows them by name.
+ * @property at the offset that cel-go reports: of the operator, the dot or the opening bracket, or else of the start
+ */
+export type Node = Shape & { readonly at: number };
+
+type Shape =
   | { readonly op: "value"; readonly value: unknown }
   | { readonly op: "id"; readonly name: string }
-  /** @property at where the dot stands in the text */
-  | {
-    readonly op: "select";
-    readonly of: Node;
-    readonly field: string;
-    readonly optional: boolean;
-    readonly at: number;
-  }
-  | { readonly op: "index"; readonly of: Node; readonly at: Node; readonly optional: boolean }
+  | { readonly op: "select"; readonly of: Node; readonly field: string; readonly optional: boolean }
+  | { readonly op: "index"; readonly of: Node; readonly key: Node; readonly optional: boolean }
   | { readonly op: "call"; readonly name: string; readonly receiver: Node | null; readonly args: readonly Node[] }
   | { readonly op: "list"; readonly items: readonly Node[] }
   | { readonly op: "message"; readonly type: string; readonly fields: readonly (readonly [string, Node])[] }
   | { readonly op: "map"; readonly entries: readonly (readonly [Node, Node])[] }
   /** @property name `?` is around the value of an item or entry that is left out where that is empty */
   | { readonly op: "unary"; readonly name: string; readonly args: readonly Node[] }
-  /** @property at where the operator stands in the text */
-  | { readonly op: "binary"; readonly name: string; readonly args: readonly Node[]; readonly at: number }
+  | { readonly op: "binary"; readonly name: string; readonly args: readonly Node[] }
   | { readonly op: "and" | "or"; readonly left: Node; readonly right: Node }
   | { readonly op: "if"; readonly args: readonly [Node, Node, Node] };
+
+export type Call = Node & { readonly op: "call" };
 
 export type Parser = (text: string) => Node;
 
@@ -47,15 +46,20 @@ export async function loadParser(): Promise<Parser> {
   };
 }
 
-/** @property start where it begins in the text, and where it ends */
-type Raw = { readonly op: string; readonly args: unknown; readonly start: number; readonly end: number };
+/** The parser's node. @property input the whole text, in which it reaches from `start` to `end` */
+interface Raw {
+  readonly op: string;
+  readonly args: unknown;
+  readonly input: string;
+  readonly start: number;
+  readonly end: number;
+}
 
 function rawOf(value: unknown): Raw {
   if (typeof value !== "object" || value === null || !("op" in value) || !("args" in value)) {
     throw new CelError("ERROR: <input>:1:1: Syntax error: unexpected tree");
   }
-  const { start, end } = value as { start?: unknown; end?: unknown };
-  return { op: String(value.op), args: value.args, start: Number(start ?? 0), end: Number(end ?? 0) };
+  return value as Raw;
 }
 
 function listOf(value: unknown): readonly unknown[] {
@@ -63,7 +67,21 @@ function listOf(value: unknown): readonly unknown[] {
 }
 
 function convert(value: unknown): Node {
-  const { op, args } = rawOf(value);
+  const raw = rawOf(value);
+  return Object.assign(shapeOf(raw), { at: offsetOf(raw) });
+}
+
+const beforeOperator = /(?:[\s)]|\/\/.*)*/y;
+
+function offsetOf({ op, args, input, start }: Raw): number {
+  if (["value", "id", "list", "map", "!_", "-_"].includes(op)) return start;
+  if (op === "call") return input.indexOf("(", start);
+  beforeOperator.lastIndex = rawOf(listOf(args)[op === "rcall" ? 1 : 0]).end;
+  beforeOperator.test(input);
+  return op === "rcall" ? input.indexOf("(", beforeOperator.lastIndex) : beforeOperator.lastIndex;
+}
+
+function shapeOf({ op, args }: Raw): Shape {
   const list = listOf(args);
   switch (op) {
     case "value":
@@ -72,16 +90,10 @@ function convert(value: unknown): Node {
       return { op: "id", name: String(args) };
     case ".":
     case ".?":
-      return {
-        op: "select",
-        of: convert(list[0]),
-        field: String(list[1]),
-        optional: op === ".?",
-        at: rawOf(list[0]).end,
-      };
+      return { op: "select", of: convert(list[0]), field: String(list[1]), optional: op === ".?" };
     case "[]":
     case "[?]":
-      return { op: "index", of: convert(list[0]), at: convert(list[1]), optional: op === "[?]" };
+      return { op: "index", of: convert(list[0]), key: convert(list[1]), optional: op === "[?]" };
     case "call":
       if (list[0] === messageCall) return messageOf(listOf(list[1] ?? []));
       return { op: "call", name: String(list[0]), receiver: null, args: listOf(list[1] ?? []).map(convert) };
@@ -100,8 +112,12 @@ function convert(value: unknown): Node {
         entries: withOptionals(list.map(listOf)).map(([key, value]) => [convert(key), value] as const),
       };
     case "!_":
-    case "-_":
-      return { op: "unary", name: op.slice(0, 1), args: list.map(convert) };
+    case "-_": {
+      const operand = convert(list[0]);
+      const number = op === "-_" && operand.op === "value" ? operand.value : undefined;
+      if (typeof number === "bigint" || typeof number === "number") return { op: "value", value: -number };
+      return { op: "unary", name: op.slice(0, 1), args: [operand] };
+    }
     case "&&":
       return { op: "and", left: convert(list[0]), right: convert(list[1]) };
     case "||":
@@ -109,7 +125,7 @@ function convert(value: unknown): Node {
     case "?:":
       return { op: "if", args: [convert(list[0]), convert(list[1]), convert(list[2])] };
     default:
-      return { op: "binary", name: op, args: list.map(convert), at: rawOf(list[0]).end };
+      return { op: "binary", name: op, args: list.map(convert) };
   }
 }
 
@@ -119,15 +135,23 @@ function withOptionals(pairs: readonly (readonly unknown[])[]): [key: unknown, v
   return pairs.flatMap((pair, i): [unknown, Node][] => {
     if (isMark(pair)) return [];
     const value = convert(pair[1]);
-    return [[pair[0], isMark(pairs[i - 1]) ? { op: "unary", name: "?", args: [value] } : value]];
+    return [[pair[0], isMark(pairs[i - 1]) ? { op: "unary", name: "?", args: [value], at: value.at } : value]];
   });
 }
 
-function messageOf([type, fields]: readonly unknown[]): Node {
+function messageOf([type, fields]: readonly unknown[]): Shape {
   const entries = withOptionals(listOf(rawOf(fields).args).map(listOf)).map(([key, value]) =>
     [String(rawOf(key).args), value] as const
   );
   return { op: "message", type: String(rawOf(type).args), fields: entries };
+}
+
+/** `a`, `a.b` or `a.b.c`; no type or variable has a longer name. */
+export function qualifiedName(node: Node, partsMax = 3): string | undefined {
+  if (node.op === "id") return node.name;
+  if (node.op !== "select" || node.optional || partsMax === 1) return undefined;
+  const prefix = qualifiedName(node.of, partsMax - 1);
+  return prefix && `${prefix}.${node.field}`;
 }
 
 /** Every name that is used as a variable, iteration variables included. */
@@ -144,7 +168,7 @@ export function childrenOf(node: Node): readonly Node[] {
     case "select":
       return [node.of];
     case "index":
-      return [node.of, node.at];
+      return [node.of, node.key];
     case "call":
       return node.receiver === null ? node.args : [node.receiver, ...node.args];
     case "list":

@@ -100,15 +100,41 @@ export interface AskedResource {
   readonly name: string;
 }
 
+/** @param account asks about this ServiceAccount instead of the request's user */
 export type Ask = (
   verb: string,
   about: AskedResource | string,
+  account?: { readonly namespace: string; readonly name: string },
 ) => { readonly allowed: boolean; readonly reason: string };
 
 export class AuthorizerValue {
   readonly question: Question;
   constructor(question: Question) {
     this.question = question;
+  }
+}
+
+/** A custom resource's list of type `set` or `map`: its order does not count, and `+` merges by key. */
+export class KeyedList extends Array<Value> {
+  keyOf: (item: Value) => string = () => "";
+
+  static override get [Symbol.species](): ArrayConstructor {
+    return Array;
+  }
+
+  static by(keyOf: (item: Value) => string, items: Iterable<Value>): KeyedList {
+    const list = Object.assign(new KeyedList(), { keyOf });
+    for (const item of items) list.push(item);
+    return list;
+  }
+
+  merge(others: readonly Value[]): KeyedList {
+    return KeyedList.by(this.keyOf, new Map([...this, ...others].map((item) => [this.keyOf(item), item])).values());
+  }
+
+  hasSameItems(others: readonly Value[]): boolean {
+    const byKey = new Map(this.map((item) => [this.keyOf(item), item]));
+    return this.length === others.length && others.every((item) => equals(byKey.get(this.keyOf(item)) ?? null, item));
   }
 }
 
@@ -233,6 +259,7 @@ export function equals(a: Value, b: Value): boolean {
   // deno-lint-ignore eqeqeq -- the one place where 1n and 1 are to be equal
   if (left !== undefined && right !== undefined) return left == right;
   if (a === b) return true;
+  if (a instanceof KeyedList && isList(b)) return a.hasSameItems(b);
   if (isList(a) && isList(b)) return a.length === b.length && a.every((item, i) => equals(item, b[i] ?? null));
   if (isMap(a) && isMap(b)) {
     if (a.size !== b.size) return false;

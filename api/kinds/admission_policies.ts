@@ -72,7 +72,10 @@ export const mutatingAdmissionPolicy = defineKind<MutatingAdmissionPolicy>(mutat
   example: {
     spec: {
       matchConstraints: { resourceRules: [rule] },
-      mutations: [{ patchType: "JSONPatch", jsonPatch: { expression: "[]" } }],
+      mutations: [{
+        patchType: "JSONPatch",
+        jsonPatch: { expression: "[JSONPatch{op: 'test', path: '/kind', value: 'Pod'}]" },
+      }],
       reinvocationPolicy: "Never",
     },
   },

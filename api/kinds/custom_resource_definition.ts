@@ -1,11 +1,11 @@
-import { type FieldError, invalid } from "../field_errors.ts";
+import { invalid } from "../field_errors.ts";
 import type { CustomResourceDefinition } from "../gen/types.ts";
 import { customResourceDefinitions } from "../resources.ts";
 import { unset } from "../rules/common.ts";
 import { specOf } from "../rules/generic.ts";
 import { defineKind } from "./kind.ts";
 
-/** The apiserver adds what needs CEL: `apiserver/crd/definition_strategy.ts`. */
+/** The apiserver adds the rest of the validation: `apiserver/crd/definition_strategy.ts`. */
 export const customResourceDefinition = defineKind<CustomResourceDefinition>(customResourceDefinitions, {
   updatesUnconditionally: false,
   example: {
@@ -20,6 +20,7 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
   rules: {
     anyFinalizer: true,
     generationOf: ["spec"],
+    anyGenerateName: true,
     setDefaults(object) {
       const spec = specOf(object);
       spec.conversion ??= { strategy: "None" };
@@ -28,25 +29,25 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
       const { names } = spec;
       if (names === undefined) return;
       if (unset(names.singular)) names.singular = (names.kind ?? "").toLowerCase();
-      if (unset(names.listKind)) names.listKind = `${names.kind ?? ""}List`;
+      if (unset(names.listKind) && !unset(names.kind)) names.listKind = `${names.kind}List`;
+      if ((object.status?.storedVersions ?? []).length === 0) {
+        object.status = { ...object.status, storedVersions: storageVersion(object) };
+      }
     },
-    check(object) {
-      const { metadata, spec } = object;
-      const errors: FieldError[] = [];
-      const wanted = `${spec?.names?.plural ?? ""}.${spec?.group ?? ""}`;
-      if (metadata?.name !== wanted) {
-        errors.push(invalid("metadata.name", metadata?.name ?? "", 'must be spec.names.plural+"."+spec.group'));
-      }
-      if ((spec?.versions ?? []).filter((version) => version.storage).length !== 1) {
-        const text = "must have exactly one version marked as storage version";
-        errors.push(invalid("spec.versions", spec?.versions ?? [], text));
-      }
-      return errors;
+    check({ metadata = {}, spec }, old) {
+      const wanted = `${spec.names.plural}.${spec.group}`;
+      return (["generateName", "name"] as const)
+        .filter((field) => old === undefined && !unset(metadata[field]) && metadata[field] !== wanted)
+        .map((field) => invalid(`metadata.${field}`, metadata[field], 'must be spec.names.plural+"."+spec.group'));
     },
     prepareForCreate(object) {
-      const storage = (object.spec?.versions ?? []).filter((version) => version.storage);
-      object.status = { storedVersions: storage.map((version) => version.name) };
+      object.status = { storedVersions: storageVersion(object) };
     },
   },
   storedUnder: "apiextensions.k8s.io/customresourcedefinitions",
 });
+
+/** As a list of one name, or of none. */
+function storageVersion({ spec }: CustomResourceDefinition): string[] {
+  return spec.versions.filter(({ storage }) => storage).slice(0, 1).map(({ name }) => name);
+}

@@ -9,7 +9,7 @@ import { csiDriverNameAt } from "./volume_sources.ts";
 
 /** Of most lists in these kinds. */
 export const itemsMax = 32;
-const textBytesMax = 10 * 1024;
+export const textBytesMax = 10 * 1024;
 
 /** A list of bounded length. @param key the field by which items must differ; "" for texts themselves */
 export function boundedList<T>(

@@ -1,100 +1,134 @@
-import { type FieldError, invalid, required } from "../../api/field_errors.ts";
+/** The CEL of policies and webhook configurations is compiled before it is stored. */
+import type { Environment } from "../../api/cel/check.ts";
+import { compile } from "../../api/cel/compile.ts";
+import { type ExpressionEngine, Expressions } from "../../api/cel/expressions.ts";
+import { bool, dyn, fullNameOf, listOf, nullType, sameType, string, type Type } from "../../api/cel/types.ts";
+import { type FieldError, internalError, invalid, required } from "../../api/field_errors.ts";
 import type {
   MatchCondition,
   MutatingAdmissionPolicy,
+  MutatingAdmissionPolicySpec,
   MutatingWebhookConfiguration,
   ValidatingAdmissionPolicy,
 } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { mutatingAdmissionPolicies, validatingAdmissionPolicies } from "../../api/resources.ts";
-import { checkNames } from "../../api/cel/check.ts";
-import { loadParser, type Parser } from "../../api/cel/parse.ts";
-import { CelError } from "../../api/cel/values.ts";
+import { eachItem } from "../../api/rules/common.ts";
+import { must } from "../../base/assert.ts";
 import type { Strategy } from "../registry/strategy.ts";
+import {
+  appliedType,
+  authorizerVariables,
+  jsonPatchType,
+  mutationTypes,
+  requestVariables,
+  variablesOf,
+} from "./policies/environment.ts";
 
-/** An expression and where it stands. */
-interface Place {
-  readonly path: string;
-  readonly expression: string;
-}
-
-const conditionNames: ReadonlySet<string> = new Set(["object", "oldObject", "request", "authorizer"]);
-const policyNames: ReadonlySet<string> = new Set([...conditionNames, "params", "namespaceObject", "variables"]);
-/** What mutations may make. */
-const mutationNames: ReadonlySet<string> = new Set([...policyNames, "Object", "JSONPatch"]);
-
-/** Policies and webhook configurations: their expressions are read before they are stored. */
-export function expressionStrategy(base: Strategy): Strategy {
-  let parse: Parser | null = null;
-  const placesOf = base.info === validatingAdmissionPolicies
-    ? ofPolicy
-    : base.info === mutatingAdmissionPolicies
-    ? ofMutations
-    : ofWebhooks;
-  const names = base.info === validatingAdmissionPolicies
-    ? policyNames
-    : base.info === mutatingAdmissionPolicies
-    ? mutationNames
-    : conditionNames;
-  const check = (object: KubeObject): FieldError[] => {
-    return placesOf(object).flatMap((place) => parse === null ? [] : errorsAt(place, parse, names));
-  };
-  return {
-    ...base,
-    prepare: async () => void (parse ??= await loadParser()),
-    validateCreate: (object) => [...base.validateCreate(object), ...check(object)],
-    validateUpdate: (object, old) => [...base.validateUpdate(object, old), ...check(object)],
+/** Adds `check` to a kind's validation. The codec has seen to it that the object is a `T`. */
+export function withExpressions<T extends KubeObject>(
+  check: (object: T, engine: ExpressionEngine) => FieldError[],
+): (base: Strategy) => Strategy {
+  return (base) => {
+    const expressions = new Expressions();
+    let engine: ExpressionEngine | null = null;
+    const errors = (object: KubeObject) => check(object as T, must(engine, "a strategy is prepared before a write"));
+    return {
+      ...base,
+      prepare: async () => void (engine ??= await expressions.engine()),
+      validateCreate: (object) => [...base.validateCreate(object), ...errors(object)],
+      validateUpdate: (object, old) => [...base.validateUpdate(object, old), ...errors(object)],
+    };
   };
 }
 
-function errorsAt({ path, expression }: Place, parse: Parser, names: ReadonlySet<string>): FieldError[] {
-  if ((expression ?? "").trim() === "") return [required(path)];
-  try {
-    checkNames(parse(expression), names);
-    return [];
-  } catch (error) {
-    if (!(error instanceof CelError)) throw error;
-    return [invalid(path, expression, `compilation failed: ${error.message}`)];
-  }
+/** @param missing what is said of an empty expression @param shown the expression in a message */
+type Check = (expression: string | undefined, path: string, missing: string, shown?: string) => FieldError[];
+
+/** @param results the types that the expression may have; none: any. `dyn` passes for no other type. */
+function checker(environment: Environment, results: readonly Type[], engine: ExpressionEngine): Check {
+  return (expression = "", path, missing, shown = expression) => {
+    if (expression.trim() === "") return [required(path, missing)];
+    const { issues, constantProblem, type } = compile(expression, environment, engine);
+    if (issues !== undefined) return [invalid(path, shown, `compilation failed: ${issues}`)];
+    if (results.length > 0 && !results.some((result) => sameType(result, type))) {
+      const names = results.map(fullNameOf).join(" ");
+      const wanted = results.length === 1 ? names : `one of [${names}]`;
+      return [invalid(path, shown, `must evaluate to ${wanted} but got ${fullNameOf(type)}`)];
+    }
+    if (constantProblem === undefined) return [];
+    return [internalError(path, `program instantiation failed: ${constantProblem}`)];
+  };
 }
 
-function conditions(list: readonly MatchCondition[] | undefined, path: string): Place[] {
-  return (list ?? []).map(({ expression }, i) => ({ path: `${path}[${i}].expression`, expression }));
+/** Match conditions cannot use a policy's variables. */
+function conditionErrors(
+  conditions: readonly MatchCondition[] | undefined,
+  path: string,
+  given: Environment["variables"],
+  engine: ExpressionEngine,
+): FieldError[] {
+  const check = checker({ variables: { ...given, ...authorizerVariables } }, [bool], engine);
+  return eachItem(conditions, path, ({ expression }, at) => check(expression.trim(), `${at}.expression`, ""));
 }
 
-// Both are looked up by their resource, whose schema the codec has checked.
-function ofWebhooks(object: KubeObject): Place[] {
-  const { webhooks = [] } = object as MutatingWebhookConfiguration;
-  return webhooks.flatMap((hook, i) => conditions(hook.matchConditions, `webhooks[${i}].matchConditions`));
+export const webhookStrategy = withExpressions<MutatingWebhookConfiguration>(({ webhooks }, engine) =>
+  eachItem(
+    webhooks,
+    "webhooks",
+    (hook, at) => conditionErrors(hook.matchConditions, `${at}.matchConditions`, requestVariables, engine),
+  )
+);
+
+const unspecified = "expression is not specified";
+
+/** What both kinds of policy have. @returns also what the other expressions may name, beside the authorizer */
+function checkCommon(
+  spec: Pick<MutatingAdmissionPolicySpec, "paramKind" | "matchConditions" | "variables">,
+  engine: ExpressionEngine,
+): { errors: FieldError[]; declared: Environment["variables"] } {
+  const given = spec.paramKind === undefined ? requestVariables : { ...requestVariables, params: dyn };
+  const errors = conditionErrors(spec.matchConditions, "spec.matchConditions", given, engine);
+  if (spec.variables === undefined) return { errors, declared: given };
+  const variables = variablesOf(spec.variables, given, engine, (expression, environment, index) => {
+    errors.push(...checker(environment, [], engine)(expression, `spec.variables[${index}].expression`, unspecified));
+  });
+  return { errors, declared: { ...given, variables } };
 }
 
-function ofPolicy(object: KubeObject): Place[] {
-  const { spec } = object as ValidatingAdmissionPolicy;
+export const validatingPolicyStrategy = withExpressions<ValidatingAdmissionPolicy>(({ spec = {} }, engine) => {
+  const { errors, declared } = checkCommon(spec, engine);
+  const environment = { variables: { ...declared, ...authorizerVariables } };
+  const condition = checker(environment, [bool], engine);
+  const message = checker({ variables: declared }, [string], engine);
+  const annotation = checker(environment, [string, nullType], engine);
   return [
-    ...(spec?.variables ?? []).map(({ expression }, i) => ({ path: `spec.variables[${i}].expression`, expression })),
-    ...conditions(spec?.matchConditions, "spec.matchConditions"),
-    ...(spec?.validations ?? []).flatMap(({ expression, messageExpression }, i) => [
-      { path: `spec.validations[${i}].expression`, expression },
-      ...(messageExpression === undefined
-        ? []
-        : [{ path: `spec.validations[${i}].messageExpression`, expression: messageExpression }]),
+    ...errors,
+    ...eachItem(spec.validations, "spec.validations", ({ expression, messageExpression: text = "" }, at) => [
+      ...condition(expression, `${at}.expression`, unspecified),
+      ...text.trim() !== "" ? message(text, `${at}.messageExpression`, "") : [],
+      ...text !== "" && text.trim() === ""
+        ? [invalid(`${at}.messageExpression`, text, "must be non-empty if specified")]
+        : [],
     ]),
-    ...(spec?.auditAnnotations ?? []).map(({ valueExpression }, i) => ({
-      path: `spec.auditAnnotations[${i}].valueExpression`,
-      expression: valueExpression,
-    })),
+    ...eachItem(
+      spec.auditAnnotations,
+      "spec.auditAnnotations",
+      ({ valueExpression: text }, at) =>
+        annotation(text.trim(), `${at}.valueExpression`, "valueExpression is not specified", text),
+    ),
   ];
-}
+});
 
-function ofMutations(object: KubeObject): Place[] {
-  const { spec } = object as MutatingAdmissionPolicy;
-  return [
-    ...(spec?.variables ?? []).map(({ expression }, i) => ({ path: `spec.variables[${i}].expression`, expression })),
-    ...conditions(spec?.matchConditions, "spec.matchConditions"),
-    ...(spec?.mutations ?? []).flatMap(({ patchType, applyConfiguration, jsonPatch }, i) => {
-      const field = patchType === "JSONPatch" ? "jsonPatch" : "applyConfiguration";
-      const expression = (patchType === "JSONPatch" ? jsonPatch : applyConfiguration)?.expression ?? "";
-      return [{ path: `spec.mutations[${i}].${field}.expression`, expression }];
-    }),
-  ];
-}
+export const mutatingPolicyStrategy = withExpressions<MutatingAdmissionPolicy>(({ spec = {} }, engine) => {
+  const { errors, declared } = checkCommon(spec, engine);
+  const environment = { variables: { ...declared, ...authorizerVariables }, ...mutationTypes };
+  return errors.concat(eachItem(spec.mutations, "spec.mutations", (mutation, at) => {
+    const { patchType } = mutation;
+    if (patchType !== "JSONPatch" && patchType !== "ApplyConfiguration") return [];
+    const field = patchType === "JSONPatch" ? "jsonPatch" : "applyConfiguration";
+    const patch = mutation[field];
+    if (patch === undefined) return [required(`${at}.${field}`, `must be specified when patchType is ${patchType}`)];
+    const check = checker(environment, [patchType === "JSONPatch" ? listOf(jsonPatchType) : appliedType], engine);
+    return check(patch.expression?.trim(), `${at}.${field}.expression`, "");
+  }));
+});

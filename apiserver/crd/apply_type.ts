@@ -1,7 +1,7 @@
 import { type ApplyType, applyTypeOf, type ListKey, untyped } from "../../api/apply/mod.ts";
 import type { Schema } from "./schema.ts";
+import { objectMeta } from "./validate_extensions.ts";
 
-const objectMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 const scalar: ApplyType = { kind: "scalar" };
 
 /**
@@ -9,56 +9,52 @@ const scalar: ApplyType = { kind: "scalar" };
  * `x-kubernetes-map-type`. What the schema does not speak of is owned by its leaves. @see KEP-555, topologies
  */
 export function applyTypeOfSchema(schema: Schema): ApplyType {
-  const meta = applyTypeOf(objectMeta);
-  const root = nodeType(schema);
-  const field = (name: string): ApplyType | undefined => {
-    if (name === "metadata") return meta;
-    if (name === "apiVersion" || name === "kind") return scalar;
-    return root.kind === "struct" ? root.field(name) : root.kind === "map" ? root.of : untyped;
-  };
+  const [root, fixed] = [nodeType(schema), resourceFields()];
+  const field = (name: string): ApplyType | undefined =>
+    fixed.get(name) ?? (root.kind === "struct" ? root.field(name) : root.kind === "map" ? root.of : untyped);
   return { kind: "struct", atomic: false, field };
 }
 
-function nodeType(schema: Schema): ApplyType {
+const scalars = new Map<string, ApplyType>([
+  ["string", { kind: "scalar", of: "string" }],
+  ["integer", { kind: "scalar", of: "number" }],
+  ["number", { kind: "scalar", of: "number" }],
+  ["boolean", { kind: "scalar", of: "boolean" }],
+]);
+
+/** @param below a node above preserves unknown fields: then they can be applied here too, and are pruned afterwards */
+function nodeType(schema: Schema, below = false): ApplyType {
+  const open = below || schema.preserveUnknown;
   if (schema.intOrString) return scalar;
-  switch (schema.type) {
-    case "object":
-      return objectType(schema);
-    case "array":
-      return listType(schema);
-    case "":
-      return untyped;
-    default:
-      return scalar;
-  }
+  if (schema.type === "object") return objectType(schema, open);
+  if (schema.type === "array") return listType(schema, open);
+  // A string with a format may be any scalar.
+  const isFormatted = schema.type === "string" && (schema.props.format ?? "byte") !== "byte";
+  return isFormatted ? { kind: "scalar", of: "any" } : scalars.get(schema.type) ?? untyped;
 }
 
-function objectType(schema: Schema): ApplyType {
-  const atomic = schema.props["x-kubernetes-map-type"] === "atomic";
-  if (schema.properties.size === 0 && schema.additional !== null) {
-    return { kind: "map", atomic, of: schema.additional === true ? untyped : nodeType(schema.additional) };
+function objectType({ properties, additional, closed, embedded, props }: Schema, open: boolean): ApplyType {
+  const atomic = props["x-kubernetes-map-type"] === "atomic";
+  if (properties.size === 0 && !embedded && !closed) {
+    return {
+      kind: "map",
+      atomic,
+      of: additional === null || additional === true ? untyped : nodeType(additional, open),
+    };
   }
-  // Without any word on its fields it is a map of anything, or, when it is embedded, an object.
-  if (schema.properties.size === 0 && !schema.embedded) return { kind: "map", atomic, of: untyped };
-  if (schema.embedded) return applyTypeOfEmbedded(schema, atomic);
-  const fields = new Map([...schema.properties].map(([name, inner]) => [name, nodeType(inner)]));
-  const other = schema.preserveUnknown ? untyped : undefined;
+  const fields = new Map([...properties].map(([name, inner]) => [name, nodeType(inner, open)]));
+  if (embedded) { for (const [name, type] of resourceFields()) fields.set(name, type); }
+  const other = open || (additional === true && !closed) ? untyped : undefined;
   return { kind: "struct", atomic, field: (name) => fields.get(name) ?? other };
 }
 
-function applyTypeOfEmbedded(schema: Schema, atomic: boolean): ApplyType {
-  const fields = new Map([...schema.properties].map(([name, inner]) => [name, nodeType(inner)]));
-  const meta = applyTypeOf(objectMeta);
-  const field = (name: string): ApplyType | undefined => {
-    if (name === "metadata") return meta;
-    if (name === "apiVersion" || name === "kind") return scalar;
-    return fields.get(name) ?? (schema.preserveUnknown ? untyped : undefined);
-  };
-  return { kind: "struct", atomic, field };
+function resourceFields(): ReadonlyMap<string, ApplyType> {
+  const text = scalars.get("string") ?? scalar;
+  return new Map([["apiVersion", text], ["kind", text], ["metadata", applyTypeOf(objectMeta)]]);
 }
 
-function listType({ items, listType, listKeys }: Schema): ApplyType {
-  const of = items === null ? untyped : nodeType(items);
+function listType({ items, listType, listKeys }: Schema, open: boolean): ApplyType {
+  const of = items === null ? untyped : nodeType(items, open);
   if (listType !== "map") return { kind: "list", listType, of };
   const keys = listKeys.map((name): ListKey => {
     const fallback = items?.properties.get(name)?.fallback;

@@ -9,15 +9,16 @@ import {
 import { codecLimits } from "../../api/codec/limits.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
-import { badRequest } from "../../api/status.ts";
-import { clone, isRecord, type Json } from "../../api/json_value.ts";
+import { normalizeZeros } from "../../api/zero_values.ts";
+import { fieldErrorText, invalid } from "../../api/field_errors.ts";
+import { badRequest, invalid as invalidObject } from "../../api/status.ts";
+import { clone, dig, isRecord, type Json, text } from "../../api/json_value.ts";
 import { printPlain, quote } from "../../api/go_text.ts";
 import type { ObjectCodec } from "../registry/strategy.ts";
 import { dropNulls, setDefaults } from "./default.ts";
 import { prune } from "./prune.ts";
 import type { Schema } from "./schema.ts";
-
-const objectMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
+import { objectMeta, sortKeys, walkValue } from "./validate_extensions.ts";
 
 /** Reads custom resources: defaults, then prunes; what was pruned is an unknown field to strict decoding. */
 export function customCodec(info: ResourceInfo, schema: () => Schema): ObjectCodec {
@@ -30,6 +31,15 @@ export function customCodec(info: ResourceInfo, schema: () => Schema): ObjectCod
     decodeValue: (value, validation) => {
       checkBounds(value);
       return read(clone(value), [], info, schema(), validation);
+    },
+    decodeApplied: (given, stage) => {
+      checkBounds(given);
+      const value = clone(given);
+      readMetadata(value, info, "");
+      if (stage === "config") return value;
+      prune(value, schema());
+      forEmbedded(value, schema(), (inner, path) => readMetadata(inner, info, path));
+      return value;
     },
   };
 }
@@ -49,9 +59,9 @@ function read(
   const unknown: string[] = [];
   const report = (path: string) => void (unknown.length < 100 && unknown.push(`unknown field ${quote(path)}`));
   prune(value, schema, report);
-  readMetadata(value, info, "", unknown);
-  readEmbedded(value, schema, info, "", unknown);
-  const strictErrors = [...syntax, ...unknown];
+  const inMetadata = readMetadata(value, info, "");
+  const inEmbedded = forEmbedded(value, schema, (inner, path) => readEmbedded(inner, info, path));
+  const strictErrors = [...syntax, ...inMetadata, ...unknown.sort(), ...inEmbedded.sort()];
   if (strictErrors.length > 0 && validation === "Strict") {
     throw cannotHandle(info, `strict decoding error: ${strictErrors.join(", ")}`);
   }
@@ -64,8 +74,9 @@ function read(
 function checkHead(value: Json, info: ResourceInfo): void {
   const { apiVersion = "", kind = "" } = value;
   const wanted = apiVersionOf(info);
-  if (kind === "" || apiVersion === "") {
-    throw badRequest(`Object '${kind === "" ? "Kind" : "apiVersion"}' is missing in '${jsonText(value)}'`);
+  if (kind === "") {
+    const why = `Object 'Kind' is missing in '${jsonText(value)}'`;
+    throw badRequest(`the object provided is unrecognized (must be of type ${info.kind}): ${why}`);
   }
   if (apiVersion !== wanted) {
     throw badRequest(
@@ -73,48 +84,50 @@ function checkHead(value: Json, info: ResourceInfo): void {
     );
   }
   if (kind !== info.kind) {
-    throw badRequest(
-      `${printPlain(kind)} in version ${quote(info.version)} cannot be handled as a ${info.kind}: ` +
-        `the kind in the data (${printPlain(kind)}) does not match the expected kind`,
+    throw invalidObject({ group: info.group, kind: printPlain(kind) }, text(dig(value, "metadata", "name")), [
+      invalid("kind", kind, `must be ${info.kind}`),
+    ]);
+  }
+}
+
+export function cannotHandle(info: ResourceInfo, why: string): Error {
+  return badRequest(`${info.kind} in version ${quote(info.version)} cannot be handled as a ${info.kind}: ${why}`);
+}
+
+/** @param path of an embedded resource, or "" @returns the unknown fields */
+function readMetadata(value: Json, info: ResourceInfo, path: string): string[] {
+  const { metadata } = value;
+  if (metadata === undefined) return [];
+  const at = path === "" ? "metadata" : `${path}.metadata`;
+  try {
+    const { object, unknownFields } = decodeTyped(metadata ?? {}, objectMeta);
+    normalizeZeros(object, objectMeta);
+    value["metadata"] = object;
+    return unknownFields.map((it) => it.replace('"', () => `"${at}.`));
+  } catch (error) {
+    if (!(error instanceof TypeMismatchError)) throw error;
+    throw cannotHandle(
+      info,
+      path === "" ? error.message : fieldErrorText(invalid(at, sortKeys(metadata), error.message)),
     );
   }
 }
 
-function cannotHandle(info: ResourceInfo, why: string): Error {
-  return badRequest(`${info.kind} in version ${quote(info.version)} cannot be handled as a ${info.kind}: ${why}`);
+/** @returns the unknown fields that `read` returns */
+function forEmbedded(root: Json, schema: Schema, read: (value: Json, path: string) => string[]): string[] {
+  const unknown: string[] = [];
+  walkValue(root, schema, "", (value, { embedded }, path) => {
+    if (embedded && value !== root && isRecord(value)) unknown.push(...read(value, path));
+  });
+  return unknown.slice(0, codecLimits.strictErrorsMax);
 }
 
-/** @param path of the object whose metadata they are; "" or with a dot at its end */
-function readMetadata(value: Json, info: ResourceInfo, path: string, unknown: string[]): void {
-  if (value["metadata"] === undefined || value["metadata"] === null) {
-    delete value["metadata"];
-    return;
+function readEmbedded(value: Json, info: ResourceInfo, path: string): string[] {
+  for (const name of ["apiVersion", "kind"]) {
+    if (value[name] === undefined || typeof value[name] === "string") continue;
+    throw cannotHandle(info, fieldErrorText(invalid(`${path}.${name}`, sortKeys(value[name]), "must be a string")));
   }
-  try {
-    const { object, unknownFields } = decodeTyped(value["metadata"], objectMeta);
-    value["metadata"] = object;
-    unknown.push(...unknownFields.map((it) => it.replace('"', `"${path}metadata.`)));
-  } catch (error) {
-    if (error instanceof TypeMismatchError) throw cannotHandle(info, error.message);
-    throw error;
-  }
-}
-
-/** The metadata of objects inside the object have the same form. */
-function readEmbedded(value: unknown, schema: Schema, info: ResourceInfo, path: string, unknown: string[]): void {
-  if (Array.isArray(value)) {
-    const { items } = schema;
-    if (items === null) return;
-    for (const [i, item] of value.entries()) readEmbedded(item, items, info, `${path}[${i}]`, unknown);
-    return;
-  }
-  if (!isRecord(value)) return;
-  const prefix = path === "" ? "" : `${path}.`;
-  if (schema.embedded) readMetadata(value, info, prefix, unknown);
-  for (const key of Object.keys(value)) {
-    const inner = schema.properties.get(key) ?? schema.additional;
-    if (inner !== null && inner !== true) readEmbedded(value[key], inner, info, `${prefix}${key}`, unknown);
-  }
+  return readMetadata(value, info, path);
 }
 
 /** Whole numbers beyond 64 bits would be rounded in silence; everything after this may recurse. */

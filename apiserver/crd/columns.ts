@@ -3,7 +3,9 @@ import type { CustomResourceColumnDefinition } from "../../api/gen/types.ts";
 import { dig, type Json, text } from "../../api/json_value.ts";
 import type { Cell, Column, Printer } from "../../api/table/columns.ts";
 import { since } from "../../api/table/duration.ts";
-import { findAll, type JsonPath, parseJsonPath } from "./json_path.ts";
+import { parseTime } from "../../api/time.ts";
+import { findFirst, type JsonPath, tryJsonPath } from "./json_path.ts";
+import { sortKeys } from "./validate_extensions.ts";
 
 const nameColumn: Column = {
   name: "Name",
@@ -23,7 +25,7 @@ const ageColumn: CustomResourceColumnDefinition = {
 /** Prints custom resources by their definition's columns; without any, their age. */
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const shown = definitions === undefined || definitions.length === 0 ? [ageColumn] : definitions;
-  const paths = shown.map((column) => ({ column, path: parseJsonPath(column.jsonPath) }));
+  const paths = shown.map((column) => ({ column, path: tryJsonPath(column.jsonPath) }));
   return {
     columns: [
       nameColumn,
@@ -42,14 +44,13 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
   };
 }
 
-function cellOf(object: Json, type: string, path: JsonPath, now: number): Cell {
-  const found = findAll(path, object);
-  const first = found[0];
-  if (first === undefined || first === null) return null;
+function cellOf(object: Json, type: string, path: JsonPath | undefined, now: number): Cell {
+  const first = findFirst(path, object);
+  if (first === undefined || first === null) return first === null && type === "string" ? "<no value>" : null;
   if (typeof first === "bigint" && (type === "integer" || type === "number")) return first;
   switch (type) {
     case "string":
-      return found.map((it) => typeof it === "string" ? it : jsonText(it)).join(" ");
+      return typeof first === "string" ? first : jsonText(sortKeys(first));
     case "integer":
       return typeof first === "number" ? Math.trunc(first) : null;
     case "number":
@@ -58,7 +59,7 @@ function cellOf(object: Json, type: string, path: JsonPath, now: number): Cell {
       return typeof first === "boolean" ? first : null;
     case "date":
       if (typeof first !== "string") return null;
-      return Number.isNaN(Date.parse(first)) ? "<invalid>" : since(first, now);
+      return first !== "" && parseTime(first) === undefined ? "<invalid>" : since(first, now);
     default:
       return null;
   }

@@ -1,12 +1,9 @@
-import { invalid } from "../../api/field_errors.ts";
 import type { CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
 import { versionInfo } from "../../api/custom_resources.ts";
 import { clone, equalJson, type Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { ApiError, methodNotAllowed } from "../../api/status.ts";
-import { metadataRules } from "../../api/rules/generic.ts";
-import { dns1123Subdomain } from "../../api/names.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { type StoredResource, storedResource } from "../watchcache/cached.ts";
 import { Conversion, type Converter } from "../watchcache/conversion.ts";
@@ -14,12 +11,11 @@ import { ResourceCache } from "../watchcache/resource_cache.ts";
 import { customCodec } from "./codec.ts";
 import { customPrinter } from "./columns.ts";
 import { dropNulls, setDefaults } from "./default.ts";
-import { findFirst, parseJsonPath } from "./json_path.ts";
+import { findFirst, tryJsonPath } from "./json_path.ts";
 import { prune } from "./prune.ts";
-import { checkRules } from "./rules.ts";
 import type { Schema } from "./schema.ts";
 import type { DefinitionSource } from "./source.ts";
-import { validateValue } from "./validate.ts";
+import { resourceValidation } from "./validate_resource.ts";
 import type { Convert } from "./webhook_conversion.ts";
 
 export interface VersionParts {
@@ -36,22 +32,7 @@ export function customStrategy(parts: VersionParts): Strategy {
   const info = versionInfo(source.outline, version);
   const compiled = () => source.compiled(version.name);
   const cache = new ResourceCache(storedCustom(parts, info));
-  const meta = metadataRules({ namespaced: info.namespaced, name: dns1123Subdomain, anyFinalizer: true });
   const hasStatus = info.subresources.includes("status");
-  const context = { now: 0, allowLoopbackEndpoints: false };
-  const check = (object: KubeObject, old?: KubeObject) => {
-    const { schema, rules } = compiled();
-    const errors = validateValue(object, schema, "", old);
-    const tree = rules();
-    if (tree === null) return errors;
-    // Rules rely on types, and their cost on sizes: they run only where no more than a value is wrong.
-    if (errors.every(({ reason }) => reason === "FieldValueInvalid" || reason === "FieldValueDuplicate")) {
-      return [...errors, ...checkRules(tree, object, old, source.engine)];
-    }
-    const text = "some validation rules were not checked because the object was invalid; " +
-      "correct the existing errors to complete validation";
-    return [...errors, invalid("<nil>", null, text)];
-  };
   return {
     info,
     cache,
@@ -90,9 +71,7 @@ export function customStrategy(parts: VersionParts): Strategy {
       if (status === undefined) delete fields(object)["status"];
       else fields(object)["status"] = status;
     },
-    validateCreate: (object) => [...meta.validate(object, context), ...check(object)],
-    validateUpdate: (object, old) => [...meta.validateUpdate(object, old, context), ...check(object, old)],
-    validateStatusUpdate: (object, old) => [...meta.validateStatusUpdate(object, old, context), ...check(object, old)],
+    ...resourceValidation(compiled, info.namespaced, version.subresources?.scale),
     ...(info.subresources.includes("scale") ? { scale: version.subresources?.scale } : {}),
     ...warningOf(info, version),
   };
@@ -132,7 +111,7 @@ function storedCustom({ source, version, convert }: VersionParts, info: Resource
   const storageInfo = versionInfo(source.outline, storage);
   const selectable = (version.selectableFields ?? []).map(({ jsonPath }) => ({
     name: jsonPath.replace(/^\./, ""),
-    path: parseJsonPath(jsonPath),
+    path: tryJsonPath(jsonPath),
   }));
   const select = (object: KubeObject) =>
     Object.fromEntries(selectable.map(({ name, path }) => [name, fieldText(findFirst(path, object))]));

@@ -43,10 +43,9 @@ export function dropNulls(value: unknown, schema: Schema): void {
   }
   if (!isRecord(value)) return;
   for (const key of Object.keys(value)) {
-    const property = schema.properties.get(key);
-    const inner = property ?? (schema.additional === true ? null : schema.additional);
+    const inner = schema.properties.get(key) ?? (schema.additional === true ? null : schema.additional);
     if (inner === null) continue;
-    if (property !== undefined && value[key] === null && !property.nullable && property.fallback === undefined) {
+    if (value[key] === null && !inner.nullable && inner.fallback === undefined) {
       delete (value as Json)[key];
     } else {
       dropNulls(value[key], inner);

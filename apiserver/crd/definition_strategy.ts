@@ -1,54 +1,74 @@
-import type { CustomResourceDefinition } from "../../api/gen/types.ts";
-import type { FieldError } from "../../api/field_errors.ts";
-import { distinct } from "../../api/rules/generic.ts";
+import { type ExpressionEngine, Expressions } from "../../api/cel/expressions.ts";
+import type { CustomResourceDefinition, JSONSchemaProps } from "../../api/gen/types.ts";
+import { quote } from "../../api/go_text.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { distinct } from "../../api/rules/generic.ts";
+import { must } from "../../base/assert.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { beginDeletion } from "./clean_up.ts";
-import { loadParser } from "../../api/cel/parse.ts";
-import type { RuleEngine } from "./rules.ts";
-import { loadPatterns } from "../../api/cel/patterns.ts";
-import { validateDefinition, validateDefinitionUpdate } from "./validate_definition.ts";
+import { decodeNestedSchemas } from "./nested_schemas.ts";
+import { allSchemas } from "./schema.ts";
+import { isKnownFormat } from "./validate.ts";
+import { namesErrors, validateDefinition } from "./validate_definition.ts";
 
 // The codec has checked the object against the schema of definitions.
 const asDefinition = (object: KubeObject): CustomResourceDefinition => object as CustomResourceDefinition;
 
 /** Definitions: what is common to all kinds, with what only they have to be checked for. */
 export function definitionStrategy(base: Strategy, clock: Clock): Strategy {
-  let engine: RuleEngine | null = null;
-  const ready = () => {
-    if (engine === null) throw new Error("definitions are validated before their expressions can be");
-    return engine;
-  };
+  const expressions = new Expressions();
+  let engine: ExpressionEngine | null = null;
+  const ownErrors = (object: KubeObject, old?: KubeObject) =>
+    validateDefinition(
+      asDefinition(object),
+      old && asDefinition(old),
+      must(engine, "a strategy is prepared before a write"),
+    );
+  function setDefaults(object: KubeObject): void {
+    base.setDefaults(object);
+    schemasOf(object).forEach(decodeNestedSchemas);
+  }
   return {
     ...base,
-    prepare: async () => void (engine ??= { patterns: await loadPatterns(), parse: await loadParser() }),
+    prepare: async () => void (engine ??= await expressions.engine()),
+    setDefaults,
+    upgradeStored: setDefaults,
     prepareForDelete: (object) => beginDeletion(asDefinition(object), clock.now()),
     prepareForUpdate(object, old) {
       base.prepareForUpdate(object, old);
       rememberStorage(asDefinition(object));
     },
-    validateCreate: (object) => {
-      const errors = base.validateCreate(object);
-      if (isIncomplete(errors)) return errors;
-      return distinct([...errors, ...validateDefinition(asDefinition(object), ready())]);
-    },
-    validateUpdate: (object, old) => {
-      const errors = base.validateUpdate(object, old);
-      if (isIncomplete(errors)) return errors;
-      return distinct([...errors, ...validateDefinitionUpdate(asDefinition(object), asDefinition(old), ready())]);
+    validateCreate: (object) => distinct([...base.validateCreate(object), ...ownErrors(object)]),
+    validateUpdate: (object, old) => distinct([...base.validateUpdate(object, old), ...ownErrors(object, old)]),
+    validateStatusUpdate: (object, old) => [
+      ...base.validateStatusUpdate(object, old),
+      ...namesErrors(asDefinition(object).status?.acceptedNames ?? {}, "status.acceptedNames"),
+    ],
+    warnings(object, old) {
+      const formats = unknownFormats(object);
+      const added = formats.size === 0 || old === null ? formats : formats.difference(unknownFormats(old));
+      return [...added].map((format) => `unrecognized format ${quote(format)}`);
     },
   };
 }
 
-/** What lacks required fields cannot be read as a definition any further. */
-function isIncomplete(errors: readonly FieldError[]): boolean {
-  return errors.some((error) => error.reason === "FieldValueRequired");
+function schemasOf(object: KubeObject): JSONSchemaProps[] {
+  return asDefinition(object).spec.versions.flatMap(({ schema }) => schema?.openAPIV3Schema ?? []);
+}
+
+function unknownFormats(object: KubeObject): Set<string> {
+  const nodes = schemasOf(object).flatMap((schema) => allSchemas(schema, ""));
+  return new Set(
+    nodes.flatMap(({ props: { type = "", format } }) =>
+      typeof format !== "string" || isKnownFormat(type, format) ? [] : [format]
+    ),
+  );
 }
 
 /** A version that objects are stored in from now on stays listed until someone has migrated them. */
 function rememberStorage(definition: CustomResourceDefinition): void {
-  const storage = definition.spec?.versions?.find((version) => version.storage)?.name;
+  const storage = definition.spec.versions.find((version) => version.storage)?.name;
   const status = definition.status ?? {};
   const stored = status.storedVersions ?? [];
   if (storage === undefined || stored.includes(storage)) return;

@@ -5,8 +5,11 @@ type Step =
   | { readonly kind: "field"; readonly name: string }
   | { readonly kind: "index"; readonly index: number }
   | { readonly kind: "all" }
-  /** Items whose `path` equals `value`. */
-  | { readonly kind: "filter"; readonly path: JsonPath; readonly value: unknown };
+  | { readonly kind: "slice"; readonly from: number; readonly to: number }
+  /** `..`: the value and everything in it. */
+  | { readonly kind: "descend" }
+  /** Items whose `path` compares so with `value`; without an operator, that have it. */
+  | { readonly kind: "filter"; readonly path: JsonPath; readonly operator: string; readonly value: unknown };
 
 /** Far longer than any path in use, and short enough for patterns that look back. */
 const lengthMax = 1024;
@@ -31,7 +34,7 @@ export function parseJsonPath(text: string): JsonPath {
       const name = text.slice(at + 1, end).replaceAll("\\", "");
       if (name === "*") steps.push({ kind: "all" });
       else if (name !== "") steps.push({ kind: "field", name });
-      else if (text[end] !== "[" && end < text.length) throw new JsonPathError(`unexpected end of field at ${text}`);
+      else if (text[end] === ".") steps.push({ kind: "descend" });
       at = end;
     } else if (text[at] === "[") {
       const end = bracketEnd(text, at);
@@ -41,7 +44,18 @@ export function parseJsonPath(text: string): JsonPath {
       throw new JsonPathError(`unrecognized character in action: ${JSON.stringify(text[at])}`);
     }
   }
+  if (steps.filter(({ kind }) => kind === "descend").length > 1) throw new JsonPathError("more than one descent");
   return steps;
+}
+
+/** Kubernetes stores any path that begins with a dot. One that cannot be read leads to nothing. */
+export function tryJsonPath(text: string): JsonPath | undefined {
+  try {
+    return parseJsonPath(text);
+  } catch (error) {
+    if (error instanceof JsonPathError) return undefined;
+    throw error;
+  }
 }
 
 function fieldEnd(text: string, from: number): number {
@@ -71,12 +85,15 @@ function bracket(inner: string): Step {
   if (/^-?\d+$/.test(inner)) return { kind: "index", index: Number(inner) };
   const quoted = /^(['"])(.*)\1$/.exec(inner);
   if (quoted !== null) return { kind: "field", name: (quoted[2] as string).replaceAll("\\", "") };
-  const filter = /^\?\(\s*@([^=]*)==\s*(.*?)\s*\)$/.exec(inner);
-  if (filter === null) throw new JsonPathError(`invalid array index ${inner}`);
-  const literal = filter[2] as string;
+  const [slice, from, to] = /^(-?\d+)?:(-?\d+)?$/.exec(inner) ?? [];
+  if (slice !== undefined) return { kind: "slice", from: Number(from ?? 0), to: Number(to ?? Infinity) };
+  const [filter, path = "", operator = "", given = ""] = /^\?\(\s*@([^=!<>]*)(?:([=!]=|[<>]=?)(.*))?\)$/.exec(inner) ??
+    [];
+  if (filter === undefined) throw new JsonPathError(`invalid array index ${inner}`);
+  const literal = given.trim();
   const text = /^(['"])(.*)\1$/.exec(literal);
   const value = text === null ? plainLiteral(literal) : text[2];
-  return { kind: "filter", path: parseJsonPath((filter[1] as string).trim()), value };
+  return { kind: "filter", path: parseJsonPath(path.trim()), operator, value };
 }
 
 function plainLiteral(literal: string): unknown {
@@ -86,14 +103,14 @@ function plainLiteral(literal: string): unknown {
 }
 
 /** Everything that the path leads to. */
-export function findAll(path: JsonPath, value: unknown): unknown[] {
+function findAll(path: JsonPath, value: unknown): unknown[] {
   let found: unknown[] = [value];
   for (const step of path) found = found.flatMap((each) => take(step, each));
   return found;
 }
 
-export function findFirst(path: JsonPath, value: unknown): unknown {
-  return findAll(path, value)[0];
+export function findFirst(path: JsonPath | undefined, value: unknown): unknown {
+  return path && findAll(path, value)[0];
 }
 
 function take(step: Step, value: unknown): unknown[] {
@@ -106,17 +123,28 @@ function take(step: Step, value: unknown): unknown[] {
     }
     case "all":
       return Array.isArray(value) ? value : isRecord(value) ? Object.values(value) : [];
+    case "slice":
+      return Array.isArray(value) ? value.slice(step.from, step.to) : [];
+    case "descend":
+      return [value, ...take({ kind: "all" }, value).flatMap((inner) => take(step, inner))];
     case "filter":
-      return Array.isArray(value) ? value.filter((item) => findAll(step.path, item)[0] === step.value) : [];
+      return Array.isArray(value)
+        ? value.filter((item) => holds(findFirst(step.path, item), step.operator, step.value))
+        : [];
   }
 }
 
-/** The path as names alone: what writing needs. Undefined where it is more than that. */
-export function plainNames(path: JsonPath): string[] | undefined {
-  const names: string[] = [];
-  for (const step of path) {
-    if (step.kind !== "field") return undefined;
-    names.push(step.name);
-  }
-  return names;
+function holds(found: unknown, operator: string, wanted: unknown): boolean {
+  if (found === undefined || operator === "") return found !== undefined;
+  if (typeof found !== typeof wanted) return false;
+  if (operator === "!=" || found === wanted) return operator === "!=" ? found !== wanted : operator.endsWith("=");
+  const isLess = typeof found === "number" ? found < Number(wanted) : String(found) < String(wanted);
+  return operator.startsWith(isLess ? "<" : ">");
+}
+
+/** The fields that a path of the scale subresource leads through. */
+export function scaleFieldNames(text: string): string[] {
+  const steps = tryJsonPath(text);
+  const names = steps?.flatMap((step) => step.kind === "field" ? [step.name] : []) ?? [];
+  return names.length === steps?.length ? names : text.slice(1).split(".");
 }

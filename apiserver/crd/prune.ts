@@ -9,24 +9,31 @@ export const metaFields: ReadonlySet<string> = new Set(["apiVersion", "kind", "m
  * document @see apiextensions-apiserver pkg/apiserver/schema/pruning
  */
 export function prune(object: Json, schema: Schema, report: (path: string) => void = () => {}): void {
-  pruneObject(object, schema, true, "", report);
+  pruneObject(object, schema, true, "", report, schema.preserveUnknown);
 }
 
 type Report = (path: string) => void;
 
-function pruneValue(value: unknown, schema: Schema | null, path: string, report: Report): void {
+/** @param keep unknown fields stay: a list that preserves them says so for its items too */
+export function pruneValue(value: unknown, schema: Schema | null, path: string, report: Report, keep = false): void {
+  const preserves = keep || schema?.preserveUnknown === true;
   if (Array.isArray(value)) {
-    // Without items a list's own fields are kept only where unknown ones are.
-    if (schema?.preserveUnknown === true && schema.items === null) return;
     for (const [index, item] of value.entries()) {
-      pruneValue(item, schema?.items ?? null, `${path}[${index}]`, report);
+      pruneValue(item, schema?.items ?? null, `${path}[${index}]`, report, preserves);
     }
   } else if (isRecord(value)) {
-    pruneObject(value, schema, false, path, report);
+    pruneObject(value, schema, false, path, report, preserves);
   }
 }
 
-function pruneObject(object: Json, schema: Schema | null, root: boolean, path: string, report: Report): void {
+function pruneObject(
+  object: Json,
+  schema: Schema | null,
+  root: boolean,
+  path: string,
+  report: Report,
+  preserves: boolean,
+): void {
   const keepsMeta = root || schema?.embedded === true;
   for (const key of Object.keys(object)) {
     if (keepsMeta && metaFields.has(key)) continue;
@@ -36,7 +43,7 @@ function pruneObject(object: Json, schema: Schema | null, root: boolean, path: s
       pruneValue(object[key], property, place, report);
     } else if (schema !== null && schema.additional !== null) {
       pruneValue(object[key], schema.additional === true ? null : schema.additional, place, report);
-    } else if (schema?.preserveUnknown !== true) {
+    } else if (!preserves) {
       delete object[key];
       report(place);
     }

@@ -1,195 +1,188 @@
-import { jsonText } from "../../api/codec/json.ts";
-import { duplicate, type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
-import type { ValidationRule } from "../../api/gen/types.ts";
-import type { KubeObject } from "../../api/meta.ts";
+/** Evaluates `x-kubernetes-validations`. */
 import { Budget } from "../../api/cel/budget.ts";
-import { checkNames } from "../../api/cel/check.ts";
-import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
-import { namesIn, type Node, type Parser } from "../../api/cel/parse.ts";
-import { BudgetError, CelError, fromJson, Optional, type Value } from "../../api/cel/values.ts";
+import { evaluate, type Scope, scopeOf } from "../../api/cel/evaluate.ts";
+import { PatternError } from "../../api/cel/patterns.ts";
+import { BudgetError, CelError, Optional, type Value } from "../../api/cel/values.ts";
+import {
+  duplicate,
+  type FieldError,
+  fieldErrorText,
+  forbidden,
+  invalid,
+  invalidBare,
+  required,
+} from "../../api/field_errors.ts";
+import type { ValidationRule } from "../../api/gen/types.ts";
+import { byteLength } from "../../api/go_text.ts";
 import { isRecord } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
-import { PatternError, type Patterns } from "../../api/cel/patterns.ts";
+import { celValue } from "./cel_values.ts";
+import type { CompiledRule, Rules } from "./compile_rules.ts";
+import { fieldBefore, isUnchanged, itemsBefore } from "./correlate.ts";
+import { childPath, orNil, resolveFieldPath } from "./field_path.ts";
 import type { Schema } from "./schema.ts";
 
-export interface RuleEngine {
-  readonly parse: Parser;
-  readonly patterns: Patterns;
+export interface RuleOptions {
+  readonly path?: string;
+  /** What the value replaces. */
+  readonly old?: unknown;
+  /** If given, a rule that fails for an unchanged value is a warning, unless it is a transition rule. */
+  readonly warn?: ((warning: string) => void) | undefined;
+  /** A rule that fails the type check is an error, and does not run. */
+  readonly strict?: boolean;
 }
 
-interface CompiledRule {
-  readonly rule: ValidationRule;
-  readonly expression: Node;
-  readonly message: Node | null;
-  /** Compares with the value before: runs only where there is one. */
-  readonly isTransition: boolean;
-}
-
-const declared: ReadonlySet<string> = new Set(["self", "oldSelf"]);
-
-/** @throws CelError */
-export function compileRule(rule: ValidationRule, parse: Parser): CompiledRule {
-  const expression = parse(rule.rule);
-  checkNames(expression, declared);
-  const message = rule.messageExpression === undefined ? null : parse(rule.messageExpression);
-  if (message !== null) checkNames(message, declared);
-  return { rule, expression, message, isTransition: [...namesIn(expression)].includes("oldSelf") };
-}
-
-/** The rules of a schema and of all below it, compiled. */
-export interface RuleTree {
-  readonly schema: Schema;
-  readonly rules: readonly CompiledRule[];
-  readonly properties: ReadonlyMap<string, RuleTree>;
-  readonly additional: RuleTree | null;
-  readonly items: RuleTree | null;
-}
-
-/** Null: there are no rules at or below `schema`. @throws CelError */
-export function compileRules(schema: Schema, parse: Parser): RuleTree | null {
-  const rules = schema.rules.map((rule) => compileRule(rule, parse));
-  const properties = new Map<string, RuleTree>();
-  for (const [name, inner] of schema.properties) {
-    const tree = compileRules(inner, parse);
-    if (tree !== null) properties.set(name, tree);
-  }
-  const { additional } = schema;
-  const other = additional === null || additional === true ? null : compileRules(additional, parse);
-  const items = schema.items === null ? null : compileRules(schema.items, parse);
-  if (rules.length === 0 && properties.size === 0 && other === null && items === null) return null;
-  return { schema, rules, properties, additional: other, items };
-}
-
-/** Evaluates the rules on an object. @param old undefined for new objects */
-export function checkRules(
-  tree: RuleTree,
-  object: KubeObject,
-  old: KubeObject | undefined,
-  engine: RuleEngine,
-): FieldError[] {
-  const run: Run = { engine, budget: new Budget(limits.celObjectBudget), errors: [] };
-  try {
-    visit(tree, object, old, "", run);
-  } catch (error) {
-    if (!(error instanceof BudgetError)) throw error;
-    const text = "validation failed due to running out of cost budget, no further validation rules will be run";
-    run.errors.push(invalid("<nil>", "", text));
-  }
+export function checkRules(value: unknown, schema: Schema, rules: Rules, options: RuleOptions = {}): FieldError[] {
+  const run = new Run(rules, options);
+  run.visit({ value, old: options.old, schema, path: options.path ?? "" });
   return run.errors;
 }
 
-interface Run {
-  readonly engine: RuleEngine;
-  readonly budget: Budget;
-  readonly errors: FieldError[];
+interface Place {
+  readonly value: unknown;
+  readonly old: unknown;
+  readonly schema: Schema;
+  readonly path: string;
+  /** For a place without a predecessor: the nearest one above it that has one. */
+  readonly anchor?: Place | undefined;
 }
 
-/** @throws BudgetError when nothing is left for the object */
-function visit(tree: RuleTree, value: unknown, old: unknown, path: string, run: Run): void {
-  if (value === null || value === undefined) return;
-  if (tree.rules.length > 0) {
-    const self = withDoubles(value, tree.schema);
-    const before = old === undefined || old === null ? undefined : withDoubles(old, tree.schema);
-    for (const rule of tree.rules) checkRule(rule, tree.schema, self, before, path, run);
+const messageBytesMax = 5 * 1024;
+
+class Run {
+  readonly errors: FieldError[] = [];
+  readonly #rules: Rules;
+  readonly #options: RuleOptions;
+  readonly #unchanged = new Map<Place, boolean>();
+  #costLeft: number = limits.celObjectBudget;
+  #stopped = false;
+
+  constructor(rules: Rules, options: RuleOptions) {
+    this.#rules = rules;
+    this.#options = options;
   }
-  if (Array.isArray(value)) {
-    const { items } = tree;
-    if (items === null) return;
-    const find = itemsBefore(tree.schema, old);
-    for (const [index, item] of value.entries()) visit(items, item, find(item), `${path}[${index}]`, run);
-  } else if (isRecord(value)) {
-    const before = isRecord(old) ? old : undefined;
-    for (const key of Object.keys(value)) {
-      const inner = tree.properties.get(key) ?? (tree.schema.properties.has(key) ? null : tree.additional);
-      if (inner === null) continue;
-      const was = before !== undefined && Object.hasOwn(before, key) ? before[key] : undefined;
-      visit(inner, value[key], was, path === "" ? key : `${path}.${key}`, run);
+
+  visit(place: Place): void {
+    const { value, old, schema, path } = place;
+    if (value === null || value === undefined || this.#stopped) return;
+    if (schema.rules.length > 0) this.#checkAll(place);
+    const anchor = old === undefined ? place.anchor : place;
+    if (Array.isArray(value) && schema.items?.hasRules) {
+      const before = itemsBefore(schema, old);
+      for (const [index, item] of value.entries()) {
+        this.visit({ value: item, old: before(item), schema: schema.items, path: `${path}[${index}]`, anchor });
+      }
+    } else if (isRecord(value)) {
+      for (const key of Object.keys(value)) {
+        const property = schema.properties.get(key);
+        const inner = property ?? schema.additional;
+        if (inner === null || inner === true || !inner.hasRules) continue;
+        const at = property === undefined ? `${path}[${key}]` : childPath(path, key);
+        this.visit({ value: value[key], old: fieldBefore(old, key), schema: inner, path: at, anchor });
+      }
     }
   }
-}
 
-/** Only items of a `map` list can be found again. */
-function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
-  if (schema.listType !== "map" || !Array.isArray(old)) return () => undefined;
-  const keyOf = (item: unknown) => jsonText(schema.listKeys.map((key) => isRecord(item) ? item[key] : undefined));
-  const byKey = new Map(old.map((item) => [keyOf(item), item]));
-  return (item) => byKey.get(keyOf(item));
-}
-
-/** Fields that the schema calls numbers are doubles, whole or not. */
-function withDoubles(value: unknown, schema: Schema): Value {
-  if ((typeof value === "number" || typeof value === "bigint") && schema.type === "number") return Number(value);
-  if (Array.isArray(value)) {
-    return value.map((item) => schema.items === null ? fromJson(item) : withDoubles(item, schema.items));
+  #checkAll(place: Place): void {
+    const { value, old = null, schema, path } = place;
+    const [self, oldSelf] = [converter(value, schema), converter(old, schema)];
+    for (const compiled of this.#rules.at(schema)) {
+      const { rule, problem, isTransition } = compiled;
+      if (this.#stopped) return;
+      if (problem !== undefined && this.#options.strict) {
+        this.errors.push(invalid(orNil(path), schema.type, `rule compile error: ${problem}`));
+      } else if (!isTransition || old !== null || rule.optionalOldSelf === true) {
+        const typed = problem === undefined;
+        const get = (name: string) => {
+          if (name !== "oldSelf") return undefined;
+          const before = old === null ? undefined : oldSelf(typed);
+          return rule.optionalOldSelf === true ? new Optional(before) : before;
+        };
+        this.#check(compiled, scopeOf({ self: self(typed) }, { get }), place);
+      }
+    }
   }
-  if (!isRecord(value)) return fromJson(value);
-  return new Map(
-    Object.entries(value).filter(([, it]) => it !== undefined).map(([key, it]) => {
-      const inner = schema.properties.get(key) ?? schema.additional;
-      return [key, inner === null || inner === true ? fromJson(it) : withDoubles(it, inner)];
-    }),
-  );
-}
 
-function checkRule(
-  compiled: CompiledRule,
-  schema: Schema,
-  self: Value,
-  before: Value | undefined,
-  path: string,
-  run: Run,
-): void {
-  const { rule, expression, isTransition } = compiled;
-  if (isTransition && before === undefined && rule.optionalOldSelf !== true) return;
-  const oldSelf = rule.optionalOldSelf === true ? new Optional(before) : before;
-  const scope = scopeOf({ self, ...(oldSelf === undefined ? {} : { oldSelf }) });
-  const result = attempt(expression, scope, run);
-  if (result.error !== undefined) {
-    const text = `${result.error} evaluating rule: ${rule.message ?? rule.rule}`;
-    run.errors.push(invalid(path || "<nil>", schema.type, text));
-  } else if (result.value !== true) {
-    run.errors.push(errorFor(rule, self, path, messageOf(compiled, scope, run)));
+  #check({ rule, isTransition }: CompiledRule, scope: Scope, place: Place): void {
+    const result = this.#evaluate(rule.rule, scope);
+    if (result === true) return;
+    if (result instanceof Error) {
+      this.errors.push(invalid(orNil(place.path), place.schema.type, this.#failureText(result, rule)));
+      return;
+    }
+    const error = errorFor(rule, place, this.#message(rule, scope));
+    const { warn } = this.#options;
+    if (warn !== undefined && !isTransition && this.#isUnchanged(place)) warn(fieldErrorText(error));
+    else this.errors.push(error);
   }
-}
 
-function messageOf({ rule, message }: CompiledRule, scope: ReturnType<typeof scopeOf>, run: Run): string {
-  const made = message === null ? undefined : attempt(message, scope, run).value;
-  if (typeof made === "string" && made.trim() !== "" && !made.includes("\n")) return made;
-  return rule.message ?? `failed rule: ${rule.rule}`;
-}
+  #isUnchanged(place: Place): boolean {
+    const compared = place.old === undefined ? place.anchor : place;
+    if (compared === undefined) return false;
+    const same = this.#unchanged.get(compared) ?? isUnchanged(compared.value, compared.old, compared.schema);
+    this.#unchanged.set(compared, same);
+    return same;
+  }
 
-/** Each call has a budget of its own within the object's. @throws BudgetError when the object's is spent */
-function attempt(node: Node, scope: ReturnType<typeof scopeOf>, run: Run): { value?: Value; error?: string } {
-  const given = Math.min(limits.celCallBudget, run.budget.left);
-  const budget = new Budget(given);
-  try {
-    return { value: evaluate(node, scope, budget, run.engine) };
-  } catch (error) {
+  /** Each evaluation has a budget of its own within the object's. */
+  #evaluate(expression: string, scope: Scope): Value | Error {
+    const given = Math.min(limits.celCallBudget, this.#costLeft);
+    const budget = new Budget(given);
+    const { engine } = this.#rules;
+    try {
+      return evaluate(engine.parse(expression), scope, budget, engine);
+    } catch (error) {
+      if (error instanceof CelError || error instanceof PatternError) return error;
+      throw error;
+    } finally {
+      this.#costLeft -= given - Math.max(0, budget.left);
+    }
+  }
+
+  #failureText(error: Error, rule: ValidationRule): string {
+    const name = (rule.message ?? rule.rule).trim();
     if (error instanceof BudgetError) {
-      if (given < limits.celCallBudget) throw error;
-      return { error: "call cost exceeds limit" };
+      this.#stopped = true;
+      return this.#costLeft <= 0
+        ? "validation failed due to running out of cost budget, no further validation rules will be run"
+        : `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${name}`;
     }
-    if (error instanceof CelError || error instanceof PatternError) return { error: error.message };
-    throw error;
-  } finally {
-    run.budget.spend(Math.max(0, given - Math.max(0, budget.left)));
+    if (!error.message.startsWith("no such overload")) return `${error.message} evaluating rule: ${name}`;
+    const mismatch = "call arguments did not match a supported operator, function or macro signature";
+    return `'${error.message}': ${mismatch} for rule: ${name}`;
+  }
+
+  #message({ rule, message, messageExpression }: ValidationRule, scope: Scope): string {
+    const made = messageExpression === undefined ? null : this.#evaluate(messageExpression, scope);
+    const text = typeof made === "string" ? made.trim() : "";
+    if (text !== "" && !text.includes("\n") && byteLength(text) <= messageBytesMax) return text;
+    return message?.trim() ?? `failed rule: ${rule.trim()}`;
   }
 }
 
-function errorFor(rule: ValidationRule, value: Value, path: string, text: string): FieldError {
-  const field = (path + (rule.fieldPath ?? "")).replace(/^\./, "") || "<nil>";
+/** Converts on first use. */
+function converter(value: unknown, schema: Schema): (typed: boolean) => Value {
+  const made: Value[] = [];
+  return (typed) => made[Number(typed)] ??= celValue(value, schema, typed);
+}
+
+function errorFor(
+  { reason, fieldPath = "" }: ValidationRule,
+  { value, schema, path }: Place,
+  text: string,
+): FieldError {
+  const inner = resolveFieldPath(fieldPath, schema, true);
+  const field = orNil(childPath(path, "path" in inner ? inner.path : ""));
   // Objects and lists are too long to show.
   const shown = typeof value !== "object";
-  switch (rule.reason) {
+  switch (reason) {
     case "FieldValueForbidden":
       return forbidden(field, text);
     case "FieldValueRequired":
       return required(field, text);
     case "FieldValueDuplicate":
-      return shown ? duplicate(field, value) : { reason: rule.reason, field, message: "Duplicate value" };
+      return shown ? duplicate(field, value) : { reason, field, message: "Duplicate value" };
     default:
-      return shown
-        ? invalid(field, value, text)
-        : { reason: "FieldValueInvalid", field, message: `Invalid value: ${text}` };
+      return shown ? invalid(field, value, text) : invalidBare(field, text);
   }
 }

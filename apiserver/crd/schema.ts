@@ -13,6 +13,8 @@ export interface Schema {
   readonly properties: ReadonlyMap<string, Schema>;
   /** Schema of values under other keys; true: any value; null: none are specified. */
   readonly additional: Schema | true | null;
+  /** `additionalProperties: false`: other keys are not pruned, but refused. */
+  readonly closed: boolean;
   readonly items: Schema | null;
   readonly listType: "atomic" | "set" | "map";
   readonly listKeys: readonly string[];
@@ -27,6 +29,8 @@ export interface Schema {
   readonly oneOf: readonly Schema[];
   readonly not: Schema | null;
   readonly rules: readonly ValidationRule[];
+  /** Whether this node or one below has rules. */
+  readonly hasRules: boolean;
   /** Read where they are checked. */
   readonly props: Bounds;
 }
@@ -66,6 +70,8 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
   const additional = additionalOf(props.additionalProperties, compile);
   const items = isRecord(props.items) ? compile(props.items) : null;
   const { default: fallback, pattern } = props;
+  const rules = props["x-kubernetes-validations"] ?? nothing;
+  const children = [...properties.values(), additional === true ? null : additional, items];
   return {
     type: props.type ?? "",
     nullable: props.nullable === true,
@@ -74,19 +80,20 @@ export function compileSchema(props: Readonly<JSONSchemaProps>, matchers: Matche
     embedded: props["x-kubernetes-embedded-resource"] === true,
     properties,
     additional,
+    closed: props.additionalProperties === false,
     items,
     listType: listTypeOf(props),
     listKeys: props["x-kubernetes-list-map-keys"] ?? nothing,
     fallback,
-    hasDefaults: fallback !== undefined || [...properties.values()].some((inner) => inner.hasDefaults) ||
-      (additional !== null && additional !== true && additional.hasDefaults) || items?.hasDefaults === true,
+    hasDefaults: fallback !== undefined || children.some((inner) => inner?.hasDefaults),
     matches: pattern === undefined || matchers === null ? null : (text) => matchers.compile(pattern)(text),
     required: props.required ?? nothing,
     allOf: props.allOf?.map(compile) ?? nothing,
     anyOf: props.anyOf?.map(compile) ?? nothing,
     oneOf: props.oneOf?.map(compile) ?? nothing,
     not: props.not === undefined ? null : compile(props.not),
-    rules: props["x-kubernetes-validations"] ?? nothing,
+    rules,
+    hasRules: rules.length > 0 || children.some((inner) => inner?.hasRules),
     props: boundsOf(props),
   };
 }
@@ -105,7 +112,7 @@ function propertiesOf(given: JSONSchemaProps["properties"], compile: Compile): R
 }
 
 function additionalOf(given: unknown, compile: Compile): Schema | true | null {
-  if (given === true) return true;
+  if (typeof given === "boolean") return true;
   return isRecord(given) ? compile(given) : null;
 }
 

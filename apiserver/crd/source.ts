@@ -4,21 +4,21 @@ import type { ApplyType } from "../../api/apply/mod.ts";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../api/gen/types.ts";
 import { equalJson, type Json } from "../../api/json_value.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import type { Expressions } from "../../api/cel/expressions.ts";
+import type { ExpressionEngine, Expressions } from "../../api/cel/expressions.ts";
 import { contentHash } from "../discovery/etag.ts";
 import type { IdleCache, Lazy } from "../idle_cache.ts";
 import { type CachedObject, parseCached } from "../watchcache/cached.ts";
 import { applyTypeOfSchema } from "./apply_type.ts";
 import { openApiOf } from "./openapi.ts";
-import { compileRules, type RuleEngine, type RuleTree } from "./rules.ts";
+import { Rules } from "./compile_rules.ts";
 import { compileSchema, type Matchers, type Schema } from "./schema.ts";
 
 /** Everything that is made of one version's schema. */
 export interface Compiled {
   readonly schema: Schema;
   readonly applyType: ApplyType;
-  /** Null: there are none. {@linkcode DefinitionSource.prepare} comes first. @throws CelError */
-  readonly rules: () => RuleTree | null;
+  /** {@linkcode DefinitionSource.prepare} comes first. */
+  readonly rules: () => Rules;
   /** Whether values are matched with expressions of either kind. */
   readonly hasExpressions: boolean;
 }
@@ -33,7 +33,7 @@ const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true 
 export class DefinitionSource {
   #cached: CachedObject;
   #outline: CustomResourceDefinition;
-  #engine: RuleEngine | null = null;
+  #engine: ExpressionEngine | null = null;
   #hashes: ReadonlyMap<string, string> | null = null;
   readonly #expressions: Expressions;
   readonly #compiled: Lazy<ReadonlyMap<string, Compiled>>;
@@ -80,7 +80,7 @@ export class DefinitionSource {
     this.#engine = await this.#expressions.engine();
   }
 
-  get engine(): RuleEngine {
+  get engine(): ExpressionEngine {
     return must(this.#engine, "expressions are loaded before anything is validated");
   }
 
@@ -123,15 +123,15 @@ export class DefinitionSource {
   }
 }
 
-function compile(schema: Schema, engine: () => RuleEngine): Compiled {
+function compile(schema: Schema, engine: () => ExpressionEngine): Compiled {
   let applyType: ApplyType | undefined;
-  let rules: RuleTree | null | undefined;
+  let rules: Rules | undefined;
   return {
     schema,
     get applyType() {
       return applyType ??= applyTypeOfSchema(schema);
     },
-    rules: () => rules === undefined ? rules = compileRules(schema, (text) => engine().parse(text)) : rules,
+    rules: () => rules ??= new Rules(schema, engine()),
     hasExpressions: hasExpressions(schema),
   };
 }

@@ -15,7 +15,8 @@ const emptyType: Readonly<Record<Level, string>> = {
 export function structuralErrors(props: Props, path: string): FieldError[] {
   const errors: FieldError[] = [];
   checkNode(props, "root", path, errors);
-  checkComplete(props, path, errors);
+  // Kubernetes asks this of the root's branches only.
+  for (const branch of branchesOf(props, path)) checkCovered(branch.props, props, branch.path, path, errors);
   const order = (error: FieldError) => `${error.field}: ${error.message}`;
   return errors.sort((a, b) => order(a) < order(b) ? -1 : 1);
 }
@@ -33,7 +34,7 @@ function checkNode(props: Props, level: Level, path: string, errors: FieldError[
   for (const [name, inner] of Object.entries(props.properties ?? {})) {
     checkNode(inner, "field", `${path}.properties[${name}]`, errors);
   }
-  if (props.additionalProperties !== undefined && props.additionalProperties !== false && level === "root") {
+  if (props.additionalProperties !== undefined && level === "root") {
     errors.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
   }
   if (additional !== undefined) checkNode(additional, "field", `${path}.additionalProperties`, errors);
@@ -96,7 +97,7 @@ function checkMeta(props: Props, level: Level, path: string, errors: FieldError[
   const at = `${path}.properties[metadata]`;
   if (metadata.type !== "object") errors.push(invalid(`${at}.type`, metadata.type ?? "", "must be object"));
   if (level !== "root") return;
-  const { type: _type, properties: names = {}, description: _description, ...rest } = metadata;
+  const { type: _type, properties: names = {}, default: _default, ...rest } = metadata;
   if (Object.keys(rest).length > 0 || Object.keys(names).some((name) => name !== "name" && name !== "generateName")) {
     const text = "must not specify anything other than name and generateName, but metadata is implicitly specified";
     errors.push(forbidden(at, text));
@@ -124,7 +125,6 @@ const forbiddenInBranches = [
   ["title", "must be empty to be structural"],
   ["description", "must be empty to be structural"],
   ["nullable", "must be false to be structural"],
-  ["externalDocs", "must be undefined to be structural"],
   ["x-kubernetes-preserve-unknown-fields", "must be false to be structural"],
   ["x-kubernetes-embedded-resource", "must be false to be structural"],
   ["x-kubernetes-int-or-string", "must be false to be structural"],
@@ -143,22 +143,10 @@ function checkNested(props: Props, path: string, errors: FieldError[], skipAny: 
   }
   for (const [name, text] of forbiddenInBranches) {
     const value = props[name];
-    if (value !== undefined && value !== false && value !== "") errors.push(forbidden(`${path}.${name}`, text));
+    if (value !== undefined && (value !== false || name === "default")) errors.push(forbidden(`${path}.${name}`, text));
   }
   if (props.properties?.["metadata"] !== undefined) {
     errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
-  }
-}
-
-/** Every field that a branch speaks of must be specified outside of branches too. */
-function checkComplete(props: Props, path: string, errors: FieldError[]): void {
-  for (const { props: branch, path: at } of branchesOf(props, path)) checkCovered(branch, props, at, path, errors);
-  const items = schemaAt(props.items);
-  if (items !== undefined) checkComplete(items, `${path}.items`, errors);
-  const additional = schemaAt(props.additionalProperties);
-  if (additional !== undefined) checkComplete(additional, `${path}.additionalProperties`, errors);
-  for (const [name, inner] of Object.entries(props.properties ?? {})) {
-    checkComplete(inner, `${path}.properties[${name}]`, errors);
   }
 }
 
@@ -169,6 +157,7 @@ function branchesOf(props: Props, path: string): { props: Props; path: string }[
   return props.not === undefined ? lists : [...lists, { props: props.not, path: `${path}.not` }];
 }
 
+/** Every field that a branch speaks of must be specified outside of branches too. */
 function checkCovered(branch: Props, whole: Props | undefined, at: string, path: string, errors: FieldError[]): void {
   if (whole === undefined) {
     errors.push(required(path, `because it is defined in ${at}`));
@@ -181,7 +170,7 @@ function checkCovered(branch: Props, whole: Props | undefined, at: string, path:
     const place = `properties[${name}]`;
     const own = whole.properties !== undefined && Object.hasOwn(whole.properties, name)
       ? whole.properties[name]
-      : schemaAt(whole.additionalProperties);
+      : undefined;
     checkCovered(inner, own, `${at}.${place}`, `${path}.${place}`, errors);
   }
 }

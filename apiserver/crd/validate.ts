@@ -1,6 +1,5 @@
-import { jsonText } from "../../api/codec/json.ts";
+/** Validates a value by its schema's types and bounds, as kube-openapi's validator does and in its words. */
 import {
-  duplicate,
   type FieldError,
   invalid,
   notSupported,
@@ -9,219 +8,208 @@ import {
   tooMany,
   typeInvalid,
 } from "../../api/field_errors.ts";
+import { jsonText, quote } from "../../api/go_text.ts";
 import { equalJson, isRecord, type Json } from "../../api/json_value.ts";
+import { hasFormat, isStringFormat } from "../../api/string_formats.ts";
 import { limits } from "../limits.ts";
-import { hasFormat } from "../../api/string_formats.ts";
-import { metaFields } from "./prune.ts";
+import { fieldBefore, isUnchanged, itemsBefore } from "./correlate.ts";
+import { childPath, orNil } from "./field_path.ts";
 import type { Schema } from "./schema.ts";
 
 /**
- * What is wrong with a value by its schema's types and bounds, in the words of kube-openapi's validator.
- * @param old the value it replaces: what has not changed is not complained about (KEP-4008); undefined for new objects
+ * @param base the value's path: it leads the errors' fields, and is not part of their messages
+ * @param old the value it replaces: what has not changed is not complained about (KEP-4008)
  */
-export function validateValue(value: unknown, schema: Schema, path: string, old?: unknown): FieldError[] {
-  const errors: FieldError[] = [];
-  check(value, schema, path, old, errors);
-  return errors;
+export function validateValue(value: unknown, schema: Schema, base: string, old?: unknown): FieldError[] {
+  const run = new Run(base);
+  run.check(value, schema, "", old);
+  return run.errors;
 }
 
-function check(value: unknown, schema: Schema, path: string, old: unknown, errors: FieldError[]): void {
-  if (errors.length >= limits.schemaErrors) return;
-  if (old !== undefined && equalJson(value, old)) return;
-  if (value === null || value === undefined) {
-    if (!schema.nullable && schema.type !== "" && !schema.intOrString) {
-      errors.push(typeError(path, schema.type, "null"));
-    }
-    return;
-  }
-  checkType(value, schema, path, errors);
-  checkBranches(value, schema, path, errors);
-  if (typeof value === "string") checkString(value, schema, path, errors);
-  else if (typeof value === "number" || typeof value === "bigint") checkNumber(value, schema, path, errors);
-  else if (Array.isArray(value)) checkList(value, schema, path, old, errors);
-  else if (isRecord(value)) checkObject(value, schema, path, old, errors);
-  const allowed = schema.props.enum;
-  if (allowed !== undefined && !allowed.some((each) => equalJson(each, value))) {
-    errors.push(notSupported(path, value, allowed.map((it) => typeof it === "string" ? it : JSON.stringify(it))));
-  }
+/** Other formats are ignored. */
+export function isKnownFormat(type: string, format: string): boolean {
+  if (type === "integer") return format === "int32" || format === "int64";
+  if (type === "number") return format === "float" || format === "double";
+  return (type === "string" || type === "") && isStringFormat(format);
 }
 
-function typeError(path: string, wanted: string, found: string): FieldError {
-  return typeInvalid(path, found, `${path} in body must be of type ${wanted}: ${JSON.stringify(found)}`);
+function formatOf({ type, intOrString, props: { format } }: Schema): string {
+  return format !== undefined && isKnownFormat(intOrString ? "" : type, format) ? format : "";
+}
+
+function isInteger(value: unknown): value is number | bigint {
+  return typeof value === "bigint" || (Number.isInteger(value) && Math.abs(Number(value)) < 2 ** 63);
 }
 
 function typeOf(value: unknown): string {
-  if (Array.isArray(value)) return "array";
-  if (typeof value === "number") return Number.isInteger(value) ? "integer" : "number";
-  return typeof value === "bigint" ? "integer" : typeof value;
+  if (value === null || value === undefined) return "null";
+  return Array.isArray(value) ? "array" : isInteger(value) ? "integer" : typeof value;
 }
 
-function checkType(value: unknown, schema: Schema, path: string, errors: FieldError[]): void {
-  const found = typeOf(value);
-  if (schema.intOrString) {
-    if (found !== "integer" && found !== "string") errors.push(typeError(path, "integer,string", found));
-    return;
-  }
-  if (schema.type === "" || schema.type === found || (schema.type === "number" && found === "integer")) return;
-  errors.push(typeError(path, schema.type, found));
-}
-
-function checkString(value: string, schema: Schema, path: string, errors: FieldError[]): void {
-  const { maxLength, minLength, format, pattern } = schema.props;
-  if (maxLength !== undefined || minLength !== undefined) {
-    const length = [...value].length;
-    if (maxLength !== undefined && length > maxLength) errors.push(tooLong(path, maxLength));
-    if (minLength !== undefined && length < minLength) {
-      errors.push(invalid(path, value, `${path} in body should be at least ${minLength} chars long`));
-    }
-  }
-  if (schema.matches !== null && !schema.matches(value)) {
-    errors.push(invalid(path, value, `${path} in body should match '${pattern}'`));
-  }
-  if (format !== undefined && (schema.type === "string" || schema.type === "") && !hasFormat(format, value)) {
-    errors.push(typeInvalid(path, value, `${path} in body must be of type ${format}: ${JSON.stringify(value)}`));
-  }
-}
-
-function checkNumber(value: number | bigint, schema: Schema, path: string, errors: FieldError[]): void {
-  const { maximum, minimum, exclusiveMaximum, exclusiveMinimum, multipleOf } = schema.props;
-  const format = schema.props.format === "int32" ? "int32" : "int64";
-  const bound = format === "int32" ? 2 ** 31 : 2 ** 63;
-  if (schema.type === "integer" && (value >= bound || value < -bound)) {
-    errors.push(invalid("<nil>", "", `Checked value must be of type integer with format ${format} in ${path}`));
-  }
-  const say = (text: string) => errors.push(invalid(path, value, `${path} in body should be ${text}`));
-  if (multipleOf !== undefined && multipleOf > 0 && !isMultiple(value, multipleOf)) say(`a multiple of ${multipleOf}`);
-  if (maximum !== undefined && (exclusiveMaximum === true ? value >= maximum : value > maximum)) {
-    say(`less than ${exclusiveMaximum === true ? "" : "or equal to "}${maximum}`);
-  }
-  if (minimum !== undefined && (exclusiveMinimum === true ? value <= minimum : value < minimum)) {
-    say(`greater than ${exclusiveMinimum === true ? "" : "or equal to "}${minimum}`);
-  }
+function isInRange(value: number | bigint, type: string, format: string): boolean {
+  if (type !== "integer") return format !== "float" || Number.isFinite(Math.fround(Number(value)));
+  return isInteger(value) && (format !== "int32" || (value >= -(2 ** 31) && value < 2 ** 31));
 }
 
 function isMultiple(value: number | bigint, factor: number): boolean {
-  if (typeof value === "bigint" && Number.isInteger(factor)) return value % BigInt(factor) === 0n;
+  if (isInteger(value) && Number.isInteger(factor)) return BigInt(value) % BigInt(factor) === 0n;
   const quotient = Number(value) / factor;
-  return Math.abs(quotient - Math.round(quotient)) < 1e-9;
+  return Math.abs(quotient) < 2 ** 53 && Math.abs(quotient - Math.round(quotient)) <= 1e-9 * Math.abs(quotient);
 }
 
-function checkList(
-  value: readonly unknown[],
-  schema: Schema,
-  path: string,
-  old: unknown,
-  errors: FieldError[],
-): void {
-  const { maxItems, minItems } = schema.props;
-  if (maxItems !== undefined && value.length > maxItems) errors.push(tooMany(path, value.length, maxItems));
-  if (minItems !== undefined && value.length < minItems) {
-    errors.push(invalid(path, value.length, `${path} in body should have at least ${minItems} items`));
+class Run {
+  readonly errors: FieldError[] = [];
+  readonly #base: string;
+  /** Of several branches that fail, the one that applied to the most values is reported. */
+  #visited = 0;
+
+  constructor(base: string) {
+    this.#base = base;
   }
-  const { items } = schema;
-  if (items !== null) {
+
+  check(value: unknown, schema: Schema, path: string, old: unknown): void {
+    if (this.errors.length >= limits.schemaErrors || isUnchanged(value, old, schema)) return;
+    this.#visited++;
+    this.#type(value, schema, path);
+    if (value !== null) this.#branches(value, schema, path);
+    if (typeof value === "string") this.#string(value, schema, path);
+    else if (typeof value === "number" || typeof value === "bigint") this.#number(value, schema, path);
+    else if (Array.isArray(value)) this.#list(value, schema, path, old);
+    else if (isRecord(value)) this.#object(value, schema, path, old);
+    const allowed = schema.props.enum;
+    if (allowed !== undefined && (value === null || !allowed.some((each) => equalJson(each, value)))) {
+      const names = allowed.map((each) => typeof each === "string" ? each : jsonText(each));
+      this.errors.push(notSupported(this.#field(path), value, names));
+    }
+  }
+
+  #field(path: string): string {
+    return orNil(childPath(this.#base, path.replace(/^\./, "")));
+  }
+
+  #should(path: string, shown: unknown, text: string): void {
+    this.errors.push(invalid(this.#field(path), shown, `${path} in body should ${text}`));
+  }
+
+  /** Kubernetes reports these at no path. */
+  #fail(text: string): void {
+    this.errors.push(invalid(this.#field(""), "", text));
+  }
+
+  #wrongType(path: string, wanted: string, found: string): void {
+    this.errors.push(
+      typeInvalid(this.#field(path), found, `${path} in body must be of type ${wanted}: ${quote(found)}`),
+    );
+  }
+
+  #type(value: unknown, schema: Schema, path: string): void {
+    const wanted = schema.intOrString ? "integer,string" : schema.type;
+    const found = typeOf(value);
+    if (wanted.includes(found) || (wanted === "number" && found === "integer")) return;
+    const format = found === "null" || found === "string" ? "" : formatOf(schema);
+    if (format !== "" && found !== "array") {
+      this.#wrongType(path, format, found === "integer" ? "int64" : found === "number" ? "float64" : "");
+    } else if (wanted !== "" && !(found === "null" && schema.nullable) && !(format !== "" && wanted === "string")) {
+      // Kubernetes lets a list pass for a string that has a format.
+      this.#wrongType(path, wanted, found);
+    }
+  }
+
+  #string(value: string, schema: Schema, path: string): void {
+    const { maxLength, minLength, pattern } = schema.props;
+    const length = (maxLength ?? minLength) === undefined ? 0 : [...value].length;
+    if (maxLength !== undefined && length > maxLength) this.errors.push(tooLong(this.#field(path), maxLength));
+    else if (length < (minLength ?? 0)) this.#should(path, value, `be at least ${minLength} chars long`);
+    else if (schema.matches?.(value) === false) this.#should(path, value, `match '${pattern}'`);
+    const format = formatOf(schema);
+    if (format !== "" && !hasFormat(format, value)) this.#wrongType(path, format, value);
+  }
+
+  #number(value: number | bigint, schema: Schema, path: string): void {
+    const { maximum, minimum, exclusiveMaximum, exclusiveMinimum, multipleOf } = schema.props;
+    const [type, format] = [schema.intOrString ? "" : schema.type, formatOf(schema)];
+    const fits = (number: number | bigint, what: string) => {
+      if (isInRange(number, type, format)) return true;
+      const form = format === "" ? "(default format)" : `with format ${format}`;
+      this.#fail(`${what} value must be of type ${type} ${form} in ${path}`);
+      return false;
+    };
+    // For a whole number, Kubernetes cuts a bound's fraction off.
+    const bound = (limit: number, what: string) => fits(limit, what) && isInteger(value) ? Math.trunc(limit) : limit;
+    fits(value, "Checked");
+    if (multipleOf !== undefined) {
+      const factor = bound(multipleOf, "MultipleOf");
+      const problem = `factor MultipleOf declared for ${path} must be positive: ${factor}`;
+      if (factor <= 0) this.errors.push(invalid(this.#field(path), factor, problem));
+      else if (!isMultiple(value, factor)) this.#should(path, value, `be a multiple of ${factor}`);
+    }
+    const least = minimum === undefined ? NaN : bound(minimum, "Minimum boundary");
+    if (exclusiveMinimum ? value <= least : value < least) {
+      this.#should(path, value, `be greater than ${exclusiveMinimum ? "" : "or equal to "}${least}`);
+    }
+    const most = maximum === undefined ? NaN : bound(maximum, "Maximum boundary");
+    if (exclusiveMaximum ? value >= most : value > most) {
+      this.#should(path, value, `be less than ${exclusiveMaximum ? "" : "or equal to "}${most}`);
+    }
+  }
+
+  #list(value: readonly unknown[], schema: Schema, path: string, old: unknown): void {
+    const { items, props: { maxItems = Infinity, minItems = 0 } } = schema;
+    if (value.length > maxItems) this.errors.push(tooMany(this.#field(path), value.length, maxItems));
+    if (value.length < minItems) this.#should(path, value.length, `have at least ${minItems} items`);
+    if (items === null) return;
     const before = itemsBefore(schema, old);
-    for (const [index, item] of value.entries()) check(item, items, `${path}[${index}]`, before(item), errors);
+    for (const [index, item] of value.entries()) this.check(item, items, `${path}[${index}]`, before(item));
   }
-  if (schema.listType !== "atomic") checkUnique(value, schema, path, errors);
-}
 
-/** How a list's item finds itself in the list that it replaces: by its keys, or not at all. */
-function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
-  if (schema.listType !== "map" || !Array.isArray(old)) return () => undefined;
-  const byKey = new Map(old.map((item) => [keyOf(item, schema), item]));
-  return (item) => byKey.get(keyOf(item, schema));
-}
-
-function keyOf(item: unknown, schema: Schema): string {
-  return jsonText(keyFields(item, schema));
-}
-
-/** A list item's keys, with the defaults that they would have. */
-function keyFields(item: unknown, schema: Schema): Json {
-  const fields: Json = {};
-  for (const name of schema.listKeys) {
-    const value = isRecord(item) && Object.hasOwn(item, name)
-      ? item[name]
-      : schema.items?.properties.get(name)?.fallback;
-    if (value !== undefined) fields[name] = value;
-  }
-  return fields;
-}
-
-function checkUnique(value: readonly unknown[], schema: Schema, path: string, errors: FieldError[]): void {
-  const seen = new Set<string>();
-  for (const [index, item] of value.entries()) {
-    const shown = schema.listType === "map" ? keyFields(item, schema) : item;
-    const key = jsonText(shown);
-    if (seen.has(key)) errors.push(duplicate(`${path}[${index}]`, shown));
-    seen.add(key);
-  }
-}
-
-function checkObject(value: Json, schema: Schema, path: string, old: unknown, errors: FieldError[]): void {
-  const keys = Object.keys(value);
-  const { maxProperties, minProperties } = schema.props;
-  if (maxProperties !== undefined && keys.length > maxProperties) {
-    errors.push(tooMany(path, keys.length, maxProperties));
-  }
-  if (minProperties !== undefined && keys.length < minProperties) {
-    errors.push(invalid(path, keys.length, `${path} in body should have at least ${minProperties} properties`));
-  }
-  const root = path === "";
-  for (const name of schema.required) {
-    if (!Object.hasOwn(value, name) && !(root && metaFields.has(name))) errors.push(required(join(path, name)));
-  }
-  if (schema.embedded) checkEmbedded(value, path, errors);
-  const before = isRecord(old) ? old : undefined;
-  for (const key of keys) {
-    if ((root || schema.embedded) && metaFields.has(key) && key !== "metadata") continue;
-    const inner = schema.properties.get(key) ?? schema.additional;
-    if (inner === null || inner === true) continue;
-    const was = before !== undefined && Object.hasOwn(before, key) ? before[key] : undefined;
-    check(value[key], inner, join(path, key), was, errors);
-  }
-}
-
-function join(path: string, name: string): string {
-  return path === "" ? name : `${path}.${name}`;
-}
-
-function checkEmbedded(value: Json, path: string, errors: FieldError[]): void {
-  for (const name of ["apiVersion", "kind"]) {
-    if (typeof value[name] !== "string" || value[name] === "") {
-      errors.push(required(`${path}.${name}`, "must not be empty"));
+  #object(value: Json, schema: Schema, path: string, old: unknown): void {
+    const keys = Object.keys(value);
+    const { maxProperties = Infinity, minProperties = 0 } = schema.props;
+    if (keys.length > maxProperties) this.errors.push(tooMany(this.#field(path), keys.length, maxProperties));
+    if (keys.length < minProperties) this.#should(path, keys.length, `have at least ${minProperties} properties`);
+    for (const name of schema.required) {
+      if (!Object.hasOwn(value, name)) this.errors.push(required(this.#field(childPath(path, name))));
+    }
+    for (const key of keys) {
+      const inner = schema.properties.get(key) ?? schema.additional;
+      const at = schema.properties.has(key) ? childPath(path, key) : `${path}.${key}`;
+      if (inner !== null && inner !== true) this.check(value[key], inner, at, fieldBefore(old, key));
+      if (inner !== true || !schema.closed || this.errors.length >= limits.schemaErrors) continue;
+      this.errors.push(invalid(this.#field(path), key, `${at} in body is a forbidden property`));
     }
   }
-}
 
-/** allOf, anyOf, oneOf, not. Upstream reports them at no path at all. */
-function checkBranches(value: unknown, schema: Schema, path: string, errors: FieldError[]): void {
-  const { allOf, anyOf, oneOf, not } = schema;
-  const say = (text: string) => errors.push(invalid("<nil>", "", `"${path}" ${text}`));
-  if (not !== null && validateValue(value, not, path).length === 0) say("must not validate the schema (not)");
-  if (anyOf.length > 0) {
-    const failures = anyOf.map((branch) => validateValue(value, branch, path));
-    if (!failures.some((each) => each.length === 0)) {
-      say("must validate at least one schema (anyOf)");
-      errors.push(...failures[0] ?? []);
+  /** allOf, anyOf, oneOf and not. */
+  #branches(value: unknown, { allOf, anyOf, oneOf, not }: Schema, path: string): void {
+    if (allOf.length + anyOf.length + oneOf.length === 0 && not === null) return;
+    const attempt = (branch: Schema) => {
+      const run = new Run(this.#base);
+      run.check(value, branch, path, undefined);
+      return run;
+    };
+    const failing = (branches: readonly Schema[]) => branches.map(attempt).filter(({ errors }) => errors.length > 0);
+    const closest = (runs: readonly Run[]) =>
+      runs.reduce((best, run) => run.#visited > best.#visited ? run : best).errors;
+    const must = (text: string) => this.#fail(`${quote(path)} must ${text}`);
+
+    const notAny = failing(anyOf);
+    if (anyOf.length > 0 && notAny.length === anyOf.length) {
+      must("validate at least one schema (anyOf)");
+      this.errors.push(...closest(notAny));
     }
-  }
-  if (oneOf.length > 0) {
-    const failures = oneOf.map((branch) => validateValue(value, branch, path));
-    const valid = failures.filter((each) => each.length === 0).length;
-    if (valid === 0) {
-      say("must validate one and only one schema (oneOf). Found none valid");
-      errors.push(...failures[0] ?? []);
-    } else if (valid > 1) {
-      say(`must validate one and only one schema (oneOf). Found ${valid} valid alternatives`);
+    const notOne = failing(oneOf);
+    const valid = oneOf.length - notOne.length;
+    if (oneOf.length > 0 && valid !== 1) {
+      must(
+        `validate one and only one schema (oneOf). Found ${valid === 0 ? "none valid" : `${valid} valid alternatives`}`,
+      );
+      if (valid === 0) this.errors.push(...closest(notOne));
     }
-  }
-  if (allOf.length > 0) {
-    const failures = allOf.map((branch) => validateValue(value, branch, path));
-    const valid = failures.filter((each) => each.length === 0).length;
-    errors.push(...failures.flat());
-    if (valid === 0) say("must validate all the schemas (allOf). None validated");
-    else if (valid < allOf.length) say("must validate all the schemas (allOf)");
+    const notAll = failing(allOf);
+    if (notAll.length > 0) {
+      this.errors.push(...notAll.flatMap(({ errors }) => errors).slice(0, limits.schemaErrors));
+      must(`validate all the schemas (allOf)${notAll.length === allOf.length ? ". None validated" : ""}`);
+    }
+    if (not !== null && attempt(not).errors.length === 0) must("not validate the schema (not)");
   }
 }

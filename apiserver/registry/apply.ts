@@ -103,7 +103,7 @@ export function readConfig(
   }
   let config: KubeObject;
   try {
-    config = reader.codec.decodeValue(value, "Strict").object;
+    config = reader.codec.decodeApplied?.(value, "config") ?? reader.codec.decodeValue(value, "Strict").object;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const why = error.message.replace(/^.*? cannot be handled as a \S+: /, "");
@@ -196,7 +196,8 @@ export function merged(
   const head = { apiVersion: config.apiVersion, kind: config.kind };
   // No one owns a new object's status, but a Node keeps it; the other kinds reset it.
   const { status } = exists ? {} : config as Json;
-  const { object } = strategy.codec.decodeValue({ ...head, ...status ? { status } : {}, ...applied.object }, "Ignore");
+  const whole = { ...head, ...status ? { status } : {}, ...applied.object };
+  const object = strategy.codec.decodeApplied?.(whole, "result") ?? strategy.codec.decodeValue(whole, "Ignore").object;
   const meta = object.metadata ??= {};
   for (const name of ["name", "namespace", "resourceVersion", "uid"] as const) {
     const given = config.metadata?.[name];

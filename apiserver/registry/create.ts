@@ -25,7 +25,7 @@ import { type Allocation, sideWritesFor } from "./allocations.ts";
 import type { WriteContext, Writing, Written } from "./context.ts";
 import { trackCreate } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
-import { bytesToStore, keyOf, namespaceKey, writeObject } from "./write.ts";
+import { asReadBack, bytesToStore, keyOf, namespaceKey, writeObject } from "./write.ts";
 
 /**
  * POST, in upstream's order: default, note the owners of fields, mutate, name, prepare, validate, review,
@@ -117,7 +117,7 @@ async function insert(
     const stored = await bytesToStore(cache.resource, copy);
     if (context.dryRun) {
       if (cache.get(namespace, name) !== undefined) return "taken";
-      return { code: 201, bytes: new Uint8Array(encodeAtRest(info, copy)) };
+      return { code: 201, bytes: new Uint8Array(encodeAtRest(info, await asReadBack(strategy, copy, stored))) };
     }
     const outcome = await writeObject(registry, strategy, {
       key,

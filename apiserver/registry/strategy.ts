@@ -2,11 +2,15 @@ import type { ApplyType } from "../../api/apply/mod.ts";
 import type { Decoded, FieldValidation } from "../../api/codec/mod.ts";
 import type { FieldError } from "../../api/field_errors.ts";
 import type { CustomResourceSubresourceScale } from "../../api/gen/types.ts";
+import type { Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ViewRules } from "../../api/rules/types.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { Printer } from "../../api/table/columns.ts";
 import type { ResourceCache } from "../watchcache/resource_cache.ts";
+
+/** Takes what would be an error if the update had changed the field. */
+export type Warn = (warning: string) => void;
 
 /** How a kind's objects are read from what a client sends. */
 export interface ObjectCodec {
@@ -14,6 +18,8 @@ export interface ObjectCodec {
   decode(body: Uint8Array, contentType: string, validation: FieldValidation): Decoded<KubeObject>;
   /** The same for a value that is parsed already: a patch's result. @throws ApiError 400 */
   decodeValue(value: unknown, validation: FieldValidation): Decoded<KubeObject>;
+  /** Instead of that in a server-side apply, for custom resources: their nulls stay, and meet validation. */
+  decodeApplied?(value: Json, stage: "config" | "result"): KubeObject;
 }
 
 /**
@@ -62,6 +68,6 @@ export interface Strategy {
   prepareForApproval?(object: KubeObject, old: KubeObject): void;
   validateApproval?(object: KubeObject, old: KubeObject): readonly FieldError[];
   validateCreate(object: KubeObject): readonly FieldError[];
-  validateUpdate(object: KubeObject, old: KubeObject): readonly FieldError[];
-  validateStatusUpdate(object: KubeObject, old: KubeObject): readonly FieldError[];
+  validateUpdate(object: KubeObject, old: KubeObject, warn?: Warn): readonly FieldError[];
+  validateStatusUpdate(object: KubeObject, old: KubeObject, warn?: Warn): readonly FieldError[];
 }

@@ -14,7 +14,7 @@ import { keepTimesIfUnchanged } from "./apply_times.ts";
 import { isFinished } from "./deletion.ts";
 import { trackChange } from "./managed_fields.ts";
 import { checkName, checkStored, checkVersion, revisionOf } from "./preconditions.ts";
-import type { Strategy } from "./strategy.ts";
+import type { Strategy, Warn } from "./strategy.ts";
 import { type Current, modify, type Next } from "./write.ts";
 
 export interface UpdateTarget {
@@ -114,7 +114,7 @@ export async function change(
       checkVersion(strategy, object, old);
       await prepare(registry, context, target, object, old);
       if (target.applied === true) keepTimesIfUnchanged(object, old);
-      validate(target, object, old);
+      validate(target, object, old, (warning) => context.warnings.push(warning));
       await registry.admission.review(admissionOf(target, object, old), context);
       if (isFinished(object)) return { kind: "remove", object, side: sideWritesForRemoval(strategy, old) };
       if (target.subresource === "") context.warnings.push(...strategy.warnings?.(object, old) ?? []);
@@ -207,15 +207,15 @@ function keepAllButFinalizers(object: KubeObject, old: KubeObject): void {
   target["spec"] = kept;
 }
 
-function validate(target: UpdateTarget, object: KubeObject, old: KubeObject): void {
+function validate(target: UpdateTarget, object: KubeObject, old: KubeObject, warn: Warn): void {
   const { strategy, subresource } = target;
   const all = subresource === "status"
-    ? strategy.validateStatusUpdate(object, old)
+    ? strategy.validateStatusUpdate(object, old, warn)
     : strategy.views?.[subresource] !== undefined
     ? strategy.views[subresource].validate(object, old)
     : subresource === "approval"
     ? strategy.validateApproval?.(object, old) ?? []
-    : strategy.validateUpdate(object, old);
+    : strategy.validateUpdate(object, old, warn);
   // Whatever an earlier release stored must be able to go; nothing of this update is kept.
   const problems = isFinished(object) ? all.filter(({ field }) => field.startsWith("metadata.")) : all;
   if (problems.length > 0) {

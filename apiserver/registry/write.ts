@@ -188,7 +188,12 @@ async function tryWrite(
   }
   const code = current.object === null ? 201 : 200;
   const stored = remove ? null : await bytesToStore(strategy.cache.resource, object);
-  if (context.dryRun) return { kind: "written", written: answer(strategy, object, current.revision, code) };
+  if (context.dryRun) {
+    return {
+      kind: "written",
+      written: answer(strategy, await asReadBack(strategy, object, stored), current.revision, code),
+    };
+  }
   const outcome = await writeObject(registry, strategy, {
     key,
     expected: current.revision,
@@ -213,6 +218,18 @@ async function tryWrite(
           : await decodeCurrent(strategy.cache.resource, outcome.current.value, outcome.current.modRevision),
       };
   }
+}
+
+/** What a dry run answers with: a custom resource gets its defaults when it is read, also for a status that was reset. */
+export async function asReadBack(
+  { cache }: Strategy,
+  object: KubeObject,
+  stored: Uint8Array | null,
+): Promise<KubeObject> {
+  const { form } = cache.resource;
+  if (form === undefined || stored === null) return object;
+  const read = readStored(cache.resource, stored);
+  return await form.conversion?.value(read) ?? read;
 }
 
 /** @param revision 0: the object was not stored, and has no resourceVersion */

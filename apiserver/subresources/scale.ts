@@ -12,7 +12,7 @@ import { conflict, invalid, notFound } from "../../api/status.ts";
 import { age } from "../../api/table/cells.ts";
 import { columns, type Printer } from "../../api/table/columns.ts";
 import { textBytes } from "../respond.ts";
-import { parseJsonPath, plainNames } from "../crd/json_path.ts";
+import { scaleFieldNames } from "../crd/json_path.ts";
 import type { Exchange } from "../exchange.ts";
 import { isApply, writeOptions } from "../write_options.ts";
 import { merged, readConfig } from "../registry/apply.ts";
@@ -92,7 +92,7 @@ function faceOf(strategy: Strategy): Face {
     show: (object) => scaleOf(object, strategy.scale) as KubeObject,
     take: (object, scale) => {
       const replicas = whole(dig(scale, "spec", "replicas"));
-      setAt(object as Json, namesOf(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+      setAt(object as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
     },
   };
 }
@@ -112,7 +112,9 @@ function applied(
   const metadata = { name, namespace, uid, resourceVersion };
   const config: Json = { apiVersion: apiVersionOf(strategy.info), kind: strategy.info.kind, metadata };
   const replicas = dig(scale, "spec", "replicas");
-  if (replicas !== undefined) setAt(config, namesOf(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+  if (replicas !== undefined) {
+    setAt(config, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+  }
   const owned = { ...target, subresource: "scale" };
   return (current) => merged(registry, context, owned, current, config as KubeObject, force);
 }
@@ -163,20 +165,15 @@ function scaled(current: KubeObject, scale: KubeObject, { strategy, name }: Upda
     anyFinalizer: true,
   });
   if (replicas < 0) problems.push(invalidField("spec.replicas", replicas, "must be greater than or equal to 0"));
-  if (problems.length > 0) throw invalid(scales, name, problems);
+  // A custom resource's own validation covers its replicas.
+  if (problems.length > 0 && strategy.scale === undefined) throw invalid(scales, name, problems);
   const { uid, resourceVersion } = scale.metadata ?? {};
   const metadata = { ...current.metadata };
   if (uid !== undefined) metadata.uid = uid;
-  if (resourceVersion === undefined) delete metadata.resourceVersion;
-  else metadata.resourceVersion = resourceVersion;
+  if (resourceVersion) metadata.resourceVersion = resourceVersion;
   const next = clone(current);
-  setAt(next as Json, namesOf(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
+  setAt(next as Json, scaleFieldNames(strategy.scale?.specReplicasPath ?? ".spec.replicas"), replicas);
   return Object.assign(next, { metadata });
-}
-
-/** A simple JSONPath as names: definitions with other paths are refused. */
-function namesOf(path: string): string[] {
-  return plainNames(parseJsonPath(path)) ?? [];
 }
 
 function setAt(object: Json, names: readonly string[], value: unknown): void {
@@ -216,7 +213,7 @@ function specOf(replicas: unknown): Json {
 }
 
 function customScale(object: KubeObject | Json, paths: ScalePaths): Json {
-  const at = (path: string) => dig(object, ...namesOf(path));
+  const at = (path: string) => dig(object, ...scaleFieldNames(path));
   const { name, namespace, uid, resourceVersion, creationTimestamp } = record(dig(object, "metadata"));
   const selector = paths.labelSelectorPath === undefined ? "" : text(at(paths.labelSelectorPath));
   return {

@@ -8,6 +8,7 @@ import {
   persistentVolumeClaims,
   persistentVolumes,
   type ResourceInfo,
+  validatingAdmissionPolicies,
   volumeAttributesClasses,
 } from "../../api/resources.ts";
 import { kindOf, kinds } from "../../api/kinds/mod.ts";
@@ -15,7 +16,7 @@ import { type Answer, start, type TestServer, until } from "../testing.ts";
 
 const strategic = { headers: { "content-type": "application/strategic-merge-patch+json" } };
 
-const selfReporting = [customResourceDefinitions, flowSchemas];
+const selfReporting = [customResourceDefinitions, flowSchemas, validatingAdmissionPolicies];
 
 function minimal(info: ResourceInfo): Record<string, unknown> & { metadata: { name: string } } {
   const { metadata, ...rest } = kindOf(info).example;
@@ -43,7 +44,8 @@ async function live(server: TestServer, info: ResourceInfo): Promise<void> {
 
   let created = good(await server.post(`${collection}?fieldValidation=Strict`, object), 201, `create ${what}`).body;
   if (selfReporting.includes(info)) {
-    created = (await until(() => server.get(path), (it) => Array.isArray(it.body.status.conditions))).body;
+    created = (await until(() =>
+      server.get(path), ({ body: { status } }) => Boolean(status.conditions ?? status.typeChecking))).body;
   }
   assert.equal(created.kind, info.kind);
   assert.equal(created.apiVersion, apiVersionOf(info));

@@ -195,7 +195,9 @@ Deno.test("values are refused in kube-openapi's words; what an update leaves alo
   ]);
   assert.deepEqual(await refused({ size: 1, code: "ABCDEF" }), [
     "FieldValueTooLong spec.code: Too long: may not be more than 5 bytes",
-    `FieldValueInvalid spec.code: Invalid value: "ABCDEF": spec.code in body should match '^[a-z]+$'`,
+  ]);
+  assert.deepEqual(await refused({ size: 1, code: "ABC" }), [
+    `FieldValueInvalid spec.code: Invalid value: "ABC": spec.code in body should match '^[a-z]+$'`,
   ]);
   assert.deepEqual(await refused({ size: 1, parts: [{ name: "a" }, { name: "a" }] }), [
     'FieldValueDuplicate spec.parts[1]: Duplicate value: {"name":"a"}',
@@ -205,7 +207,7 @@ Deno.test("values are refused in kube-openapi's words; what an update leaves alo
     'spec.port in body must be of type integer,string: "boolean"',
   ]);
   assert.deepEqual(await refused({ size: 1, inner: { kind: "X" } }), [
-    "FieldValueRequired spec.inner.apiVersion: Required value: must not be empty",
+    "FieldValueRequired spec.inner.apiVersion: Required value",
   ]);
   await server.post(things, thing("old", { size: 9 }));
   const tighter = definition((it) => it.spec.versions[0].schema = { openAPIV3Schema: narrower(5) });
@@ -377,11 +379,14 @@ Deno.test("definitions are refused in upstream's words", async () => {
     'spec.scope: Unsupported value: "Global": supported values: "Cluster", "Namespaced"',
   ]);
   assert.deepEqual(await causes((it) => delete it.spec.versions[0].schema), [
-    "spec.versions[0].schema.openAPIV3Schema: Required value: schemas are required",
+    "spec.versions[0].schema.openAPIV3Schema: Required value",
+    'spec.selectableFields: Invalid value: "": may only be set when validations.schema is included',
   ]);
   const at = "spec.validation.openAPIV3Schema";
-  const withSpec = (props: Loose) => (it: Loose) =>
+  const withSpec = (props: Loose) => (it: Loose) => {
+    delete it.spec.versions[0].selectableFields;
     it.spec.versions[0].schema = { openAPIV3Schema: { type: "object", properties: { spec: props } } };
+  };
   assert.deepEqual(await causes(withSpec({ properties: {} })), [
     `${at}.properties[spec].type: Required value: must not be empty for specified object fields`,
   ]);
@@ -393,8 +398,7 @@ Deno.test("definitions are refused in upstream's words", async () => {
     "error parsing regexp: missing closing ): `(`",
   ]);
   assert.deepEqual(await causes(withSpec({ type: "string", default: 3 })), [
-    `${at}.properties[spec].default: Invalid value: "integer": ${at}.properties[spec].default in body must be of type ` +
-    'string: "integer"',
+    `${at}.properties[spec].default: Invalid value: "integer":  in body must be of type string: "integer"`,
   ]);
 });
 
@@ -409,9 +413,10 @@ Deno.test("x-kubernetes-validations: rules, transitions, messages, places and re
         message: "too many replicas",
         fieldPath: ".replicas",
       },
-      { rule: "self.size >= oldSelf.size", messageExpression: "'size was ' + string(oldSelf.size)" },
+      { rule: "self.size >= oldSelf.size", messageExpression: "'size was %d'.format([oldSelf.size])" },
       { rule: "!has(self.code) || self.code != 'no'", reason: "FieldValueForbidden" },
     ];
+    spec.properties.parts.maxItems = 10;
     spec.properties.parts.items["x-kubernetes-validations"] = [
       { rule: "!oldSelf.hasValue() || self.weight == oldSelf.value().weight", optionalOldSelf: true },
     ];

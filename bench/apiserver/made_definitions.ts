@@ -81,7 +81,13 @@ function branch(random: Prng, fields: number): JSONSchemaProps {
     inner["x-kubernetes-validations"] = [{ rule: `!has(self.${name}) || has(self.${name})`, message: "must fit" }];
   }
   if (random.int(3) > 0) return inner;
-  return { type: "array", description: sentence(random, 18), items: inner, "x-kubernetes-list-type": "atomic" };
+  return {
+    type: "array",
+    description: sentence(random, 18),
+    maxItems: 4,
+    items: inner,
+    "x-kubernetes-list-type": "atomic",
+  };
 }
 
 const duration = "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$";

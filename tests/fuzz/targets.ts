@@ -34,6 +34,8 @@ import { sampleObject } from "../../api/samples.ts";
 import { ApiError } from "../../api/status.ts";
 import { parseTime, parseTimeExact } from "../../api/time.ts";
 import { Budget } from "../../api/cel/budget.ts";
+import { compile } from "../../api/cel/compile.ts";
+import { dyn } from "../../api/cel/types.ts";
 import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
 import { parseIp } from "../../api/ip.ts";
 import { parseDuration, parseTimestamp } from "../../api/cel/functions/conversions.ts";
@@ -342,6 +344,10 @@ const texts: readonly Target[] = [
   target("CEL: parsed and evaluated within its budget", textOf(cel), (input) => {
     void evaluate(parseCel(input), scopeOf({ self }), new Budget(10_000), { patterns });
   }, [CelError]),
+  target("CEL: type-checked, and its cost estimated", textOf(cel), (input) => {
+    const { cost } = compile(input, { variables: { self: dyn }, sizeAt: () => 10 }, { parse: parseCel, patterns });
+    ok(cost >= 0, `the cost is ${cost}`);
+  }, []),
   target(
     "CEL duration, timestamp and address",
     textOf(["1", "h", "m", ".", "-", ":", "f", "2026", "T", "Z", "::"]),

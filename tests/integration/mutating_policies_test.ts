@@ -122,7 +122,6 @@ Deno.test("what a mutation may not do is refused in upstream's words, or ignored
       apply("Object{metadata: Object.spec{}}"),
       /type mismatch: unexpected type name "Object.spec", expected "Object.metadata", which matches field name path from root Object type$/,
     ],
-    ["notobject", apply("'text'"), /denied request: unsupported return type: string$/],
     [
       "fails",
       apply("Object{data: {'a': object.nope}}"),
@@ -142,6 +141,10 @@ Deno.test("what a mutation may not do is refused in upstream's words, or ignored
     assert.equal((await server.post(maps, config(`x-${name}`, { a: "1" }))).code, 201);
     await server.delete(`${group}/mutatingadmissionpolicybindings/${name}`);
   }
+  await assert.rejects(
+    policy(server, "text", { mutations: [apply("'text'")] }),
+    /must evaluate to Object but got string/,
+  );
   await policy(server, "atomic", {
     mutations: [apply("Object{spec: Object.spec{containers: [Object.spec.containers{name: 'c', command: ['x']}]}}")],
   });

@@ -49,7 +49,10 @@ Deno.test("a policy denies in upstream's words, with its variables and messages"
   assert.equal((await server.patch(`${maps}/before`, { data: { n: "8" } })).code, 422);
   assert.equal((await server.delete(`${maps}/before`)).code, 200);
   const broken = await server.post(maps, config("broken", { n: "x" }));
-  assert.match(broken.body.message, /expression 'variables.n < 5' resulted in error: strconv.ParseInt/);
+  assert.match(
+    broken.body.message,
+    /expression 'variables.n < 5' resulted in error: type conversion error from 'string' to 'int'/,
+  );
 });
 
 Deno.test("parameters, match conditions, bindings and warnings", async () => {
@@ -114,7 +117,7 @@ Deno.test("types are checked once for each generation; the status says what cann
       { expression: "object.spec.replicas > '1'" },
       { expression: "variables.replicas >= 1 && object.spec.template.spec.containers.all(c, c.image.startsWith('x'))" },
       { expression: "object.spec.template.spec.containers.exists(c, c.imagee == 'x')" },
-      { expression: "object.metadata.name", messageExpression: "1 + 1" },
+      { expression: "object.metadata.name.x == 1", messageExpression: "string(object.spec)" },
     ],
   });
   const found = await warnings(1);
@@ -130,7 +133,7 @@ Deno.test("types are checked once for each generation; the status says what cann
       " | object.spec.replicas > '1'\n | .....................^\n",
   );
   assert.match(found[1].warning, /undefined field 'imagee'/);
-  assert.match(found[2].warning, /must evaluate to bool but got string/);
+  assert.match(found[2].warning, /type 'string' does not support field selection/);
   await server.patch(path, { spec: { validations: [{ expression: "object.spec.replicas > 1" }] } });
   assert.equal(await warnings(2), undefined);
 });
@@ -143,7 +146,7 @@ Deno.test("what policies note reaches the audit log: annotations, and validation
   await policy(server, {
     auditAnnotations: [
       { key: "size", valueExpression: "string(object.data.size())" },
-      { key: "never", valueExpression: "object.data.size() > 9 ? 'many' : null" },
+      { key: "never", valueExpression: "object.data.size() > 9 ? 'many' : ''" },
     ],
     validations: [{ expression: "object.data.size() < 1", message: "too many" }],
   }, { validationActions: ["Audit", "Warn"] });

@@ -24,6 +24,18 @@ export const authorizerFunctions: Functions = {
     const { ask } = question(args, "authorizer");
     return new AuthorizerValue({ kind: "group", ask, group: textAt(args, 1) });
   },
+  "_.serviceAccount": (args) => {
+    const { ask, own } = question(args, "authorizer");
+    const account = { namespace: textAt(args, 1), name: textAt(args, 2) };
+    return new AuthorizerValue({
+      kind: "authorizer",
+      own,
+      ask: (verb, about, other) => ask(verb, about, other ?? account),
+    });
+  },
+  // The question stays one about all objects, which no authorizer allows more readily.
+  "_.fieldSelector": (args) => new AuthorizerValue(question(args, "resource")),
+  "_.labelSelector": (args) => new AuthorizerValue(question(args, "resource")),
   "_.resource": (args) => {
     const { ask, group } = question(args, "group");
     const of = { group, resource: textAt(args, 1), subresource: "", namespace: "", name: "" };

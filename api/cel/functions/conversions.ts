@@ -18,29 +18,15 @@ import {
   type Value,
 } from "../values.ts";
 import { cidrText, ipText } from "../../ip.ts";
+import { goDurationNanos } from "../../string_formats.ts";
 import { instanceAt, listAt, noOverload } from "./arguments.ts";
 
 const second = 1_000_000_000n;
-const units: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1000n,
-  "µs": 1000n,
-  ms: 1_000_000n,
-  s: 1_000_000_000n,
-  m: 60_000_000_000n,
-  h: 3_600_000_000_000n,
-};
 
 /** Go's duration text, `1h2m3.5s`. Undefined when it is none. */
 export function parseDuration(text: string): Duration | undefined {
-  const match = /^([+-]?)((?:(?:\d{1,18}(?:\.\d{0,9})?|\.\d{1,9})(?:ns|us|µs|ms|s|m|h))+|0)$/.exec(text);
-  if (match === null) return undefined;
-  let nanos = 0n;
-  for (const [, whole = "0", fraction = "", unit = "s"] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|µs|ms|s|m|h)/g)) {
-    const scale = units[unit] ?? 1n;
-    nanos += BigInt(whole) * scale + BigInt(fraction || "0") * scale / 10n ** BigInt(fraction.length);
-  }
-  return new Duration(match[1] === "-" ? -nanos : nanos);
+  const nanos = goDurationNanos(text);
+  return nanos === undefined ? undefined : new Duration(nanos);
 }
 
 export function parseTimestamp(text: string): Timestamp | undefined {
@@ -50,23 +36,21 @@ export function parseTimestamp(text: string): Timestamp | undefined {
   return new Timestamp(BigInt(milliseconds) * 1_000_000n + BigInt((match?.[1] ?? "").padEnd(9, "0")));
 }
 
-function parsed<T>(value: T | undefined, type: string, text: string): T {
+function parsed<T>(value: T | undefined, type: string): T {
   if (value === undefined) {
-    throw new CelError(`type conversion error from 'string' to '${type}': ${JSON.stringify(text)}`);
+    throw new CelError(`type conversion error from 'string' to '${type}'`);
   }
   return value;
 }
 
-function int(value: Value | undefined): bigint {
+function int(value: Value | undefined, type = "int"): bigint {
   if (typeof value === "bigint") return value;
   if (value instanceof Uint) return value.value;
   if (typeof value === "number" && Number.isFinite(value)) return BigInt(Math.trunc(value));
   if (value instanceof Timestamp) return value.nanos / 1_000_000_000n;
   if (typeof value === "string" && /^[+-]?\d{1,20}$/.test(value)) return BigInt(value.replace("+", ""));
-  if (typeof value === "string") {
-    throw new CelError(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
-  }
-  return noOverload();
+  if (value instanceof Duration) return value.nanos;
+  return typeof value === "string" ? parsed<bigint>(undefined, type) : noOverload();
 }
 
 function double(value: Value | undefined): number {
@@ -74,7 +58,7 @@ function double(value: Value | undefined): number {
   if (typeof value === "bigint") return Number(value);
   if (value instanceof Uint) return Number(value.value);
   if (typeof value === "string" && value.trim() !== "" && !Number.isNaN(Number(value))) return Number(value);
-  return typeof value === "string" ? parsed<number>(undefined, "double", value) : noOverload();
+  return typeof value === "string" ? parsed<number>(undefined, "double") : noOverload();
 }
 
 /** The text of a value, as `string()` and `%s` give it. */
@@ -111,16 +95,15 @@ function fromSeconds(seconds: bigint): Timestamp {
 
 export const conversions: Functions = {
   "int": (args) => inRange(int(args[0])),
-  "uint": (args) => unsigned(int(args[0])),
+  "uint": (args) => unsigned(int(args[0], "uint")),
   "double": (args) => double(args[0]),
-  "string": (args) => textOf(args[0]),
+  "string": ([value]) => value === null ? noOverload() : textOf(value),
   "bool": ([value]) => {
     if (typeof value === "boolean") return value;
     if (typeof value !== "string") return noOverload();
     return parsed(
       /^(1|t|T|true|True|TRUE)$/.test(value) || (/^(0|f|F|false|False|FALSE)$/.test(value) ? false : undefined),
       "bool",
-      value,
     );
   },
   "bytes": ([value]) => {
@@ -131,12 +114,12 @@ export const conversions: Functions = {
   "type": ([value]) => value === undefined ? noOverload() : new TypeValue(typeName(value)),
   "duration": ([value]) => {
     if (value instanceof Duration) return value;
-    return typeof value === "string" ? parsed(parseDuration(value), "google.protobuf.Duration", value) : noOverload();
+    return typeof value === "string" ? parsed(parseDuration(value), "google.protobuf.Duration") : noOverload();
   },
   "timestamp": ([value]) => {
     if (value instanceof Timestamp) return value;
     if (typeof value === "bigint") return fromSeconds(value);
-    return typeof value === "string" ? parsed(parseTimestamp(value), "google.protobuf.Timestamp", value) : noOverload();
+    return typeof value === "string" ? parsed(parseTimestamp(value), "google.protobuf.Timestamp") : noOverload();
   },
   "optional.unwrap": (args) => present(listAt(args, 0)),
   "_.unwrapOpt": (args) => present(listAt(args, 0)),

@@ -25,14 +25,14 @@ const checks: Readonly<Record<string, Check>> = {
   dns1123LabelPrefix: prefixOf(dns1123Label),
   dns1123SubdomainPrefix: prefixOf(dns1123Subdomain),
   dns1035LabelPrefix: prefixOf(dns1035Label),
-  uri: (text) =>
-    text.startsWith("/") || hasFormat("uri", text) ? [] : [`parse ${quote(text)}: invalid URI for request`],
+  uri: (text) => hasFormat("uri", text) ? [] : [`parse ${quote(text)}: invalid URI for request`],
   uuid: openApi("uuid", "does not match the UUID format"),
   byte: openApi("byte", "invalid base64"),
   date: openApi("date", "invalid date"),
   datetime: openApi("datetime", "invalid datetime"),
 };
 const named = new Map(Object.entries(checks).map(([name, check]) => [name, new FormatValue(check)]));
+export const formatNames: readonly string[] = [...named.keys()];
 
 /** `format.dns1123Label().validate(text)`: none, or what is wrong. @see apiserver pkg/cel/library Format */
 export const formats: Functions = {

@@ -20,6 +20,11 @@ function quantity(args: readonly Value[], index = 0): Quantity {
   return noOverload();
 }
 
+function sign(args: readonly Value[]): bigint {
+  const { nanos } = quantity(args);
+  return nanos > 0n ? 1n : nanos < 0n ? -1n : 0n;
+}
+
 function order(args: readonly Value[]): number {
   return args[0] instanceof SemverValue
     ? compareSemvers(args[0], instanceAt(args, 1, SemverValue))
@@ -69,10 +74,8 @@ export const kubernetes: Functions = {
     ));
   },
   "isQuantity": (args) => tryParseQuantity(textAt(args, 0)) !== undefined,
-  "_.sign": (args) => {
-    const { nanos } = quantity(args);
-    return nanos > 0n ? 1n : nanos < 0n ? -1n : 0n;
-  },
+  sign,
+  "_.sign": sign,
   "_.isInteger": (args) => quantity(args).nanos % nano === 0n,
   "_.asInteger": (args) => {
     const { nanos } = quantity(args);

@@ -1,5 +1,5 @@
 import type { Functions } from "../functions.ts";
-import { CelError, compare, equals, isList, isMap, Optional, Uint, type Value } from "../values.ts";
+import { CelError, compare, Duration, equals, isList, isMap, Optional, Uint, type Value } from "../values.ts";
 import { intAt, listAt, noOverload } from "./arguments.ts";
 
 function size(value: Value | undefined): bigint {
@@ -10,6 +10,9 @@ function size(value: Value | undefined): bigint {
 }
 
 function sum(list: readonly Value[]): Value {
+  if (list[0] instanceof Duration) {
+    return new Duration(list.reduce((all: bigint, it) => all + (it instanceof Duration ? it.nanos : noOverload()), 0n));
+  }
   let total: bigint | number = 0n;
   for (const item of list) {
     if (typeof item === "bigint") total = typeof total === "bigint" ? total + item : total + Number(item);

@@ -1,6 +1,6 @@
 import { quote } from "../../go_text.ts";
 import type { Functions } from "../functions.ts";
-import { CelError, type Value } from "../values.ts";
+import { CelError, equals, type Value } from "../values.ts";
 import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";
 import { textOf } from "./conversions.ts";
 
@@ -130,6 +130,6 @@ export const strings: Functions = {
 function listIndex(args: readonly Value[], last: boolean): bigint {
   const list = args[0] as readonly Value[];
   const wanted = args[1];
-  const same = (item: Value) => item === wanted;
+  const same = (item: Value) => equals(item, wanted ?? null);
   return BigInt(last ? list.findLastIndex(same) : list.findIndex(same));
 }

@@ -1,10 +1,11 @@
 import type { Variable } from "../../../api/gen/types.ts";
 import { namespaces } from "../../../api/resources.ts";
+import { serviceAccountUser } from "../../authn/user.ts";
 import { attributesOn } from "../../authz/attributes.ts";
 import { Budget } from "../../../api/cel/budget.ts";
 import { evaluate, type Scope, scopeOf } from "../../../api/cel/evaluate.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
-import { type AskedResource, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
+import { type Ask, AuthorizerValue, CelError, fromJson, type Value } from "../../../api/cel/values.ts";
 import { PatternError } from "../../../api/cel/patterns.ts";
 import { limits } from "../../limits.ts";
 import type { WriteContext } from "../../registry/context.ts";
@@ -28,11 +29,14 @@ export function sourcesOf(needs: AdmissionNeeds, context: WriteContext, it: Admi
 /** What `authorizer` is: asks about whoever sends the request. */
 export function authorizerOf(needs: AdmissionNeeds, { user }: WriteContext, it: Admission): AuthorizerValue {
   const { info, subresource, namespace, name } = it;
-  const ask = (verb: string, about: AskedResource | string) => {
+  const ask: Ask = (verb, about, account) => {
     const attributes = typeof about === "string"
       ? { kind: "path", verb, path: about } as const
       : { ...attributesOn(verb, about, about.namespace, about.name), subresource: about.subresource };
-    return needs.authorizer.decide(user, attributes);
+    return needs.authorizer.decide(
+      account ? serviceAccountUser(account.namespace, account.name, "", { id: "" }) : user,
+      attributes,
+    );
   };
   const own = { group: info.group, resource: info.resource, subresource, namespace, name };
   return new AuthorizerValue({ kind: "authorizer", ask, own });

@@ -2,10 +2,11 @@ import type { ExpressionWarning, ValidatingAdmissionPolicy } from "../../../api/
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { Catalog } from "../../catalog.ts";
 import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
-import { checkTypes, describe, type TypeScope } from "../../cel/type_check.ts";
-import { builtinType, customType, dyn, nameOf, type Type } from "../../cel/types.ts";
-import { CelError } from "../../../api/cel/values.ts";
-import { compileSchema } from "../../crd/schema.ts";
+import type { Environment } from "../../../api/cel/check.ts";
+import { compile } from "../../../api/cel/compile.ts";
+import { dyn, fullNameOf, type Type } from "../../../api/cel/types.ts";
+import { authorizerVariables, requestVariables, variablesOf } from "./environment.ts";
+import { objectType } from "./object_types.ts";
 
 /** Kinds that one policy is checked against; upstream's bound. */
 const maxTypes = 10;
@@ -23,14 +24,17 @@ export function typeWarnings(
   const params = catalog.resources.find((info) =>
     info.kind === policy.spec?.paramKind?.kind && apiVersionOf(info) === policy.spec.paramKind.apiVersion
   );
-  const paramsType = params === undefined ? dyn : typeOf(params, catalog);
+  const paramsType = params === undefined ? dyn : objectType(params, catalog);
+  const kinds = infos.map((info) => (
+    { info, environment: environmentOf(policy, objectType(info, catalog), paramsType, engine) }
+  ));
   const warnings: ExpressionWarning[] = [];
   for (const [index, { expression, messageExpression }] of (policy.spec?.validations ?? []).entries()) {
     const places = [["expression", expression], ["messageExpression", messageExpression]] as const;
     for (const [field, text] of places) {
       if (text === undefined) continue;
-      const found = infos.flatMap((info) => {
-        const problem = problemOf(text, field === "expression", policy, typeOf(info, catalog), paramsType, engine);
+      const found = kinds.flatMap(({ info, environment }) => {
+        const problem = problemOf(text, field === "expression" ? "bool" : "string", environment, engine);
         return problem === null ? [] : [`${apiVersionOf(info)}, Kind=${info.kind}: ${problem}\n`];
       });
       if (found.length > 0) warnings.push({ fieldRef: `spec.validations[${index}].${field}`, warning: found.join("") });
@@ -55,42 +59,25 @@ function kindsOf({ spec }: ValidatingAdmissionPolicy, catalog: Catalog): Resourc
   return [...found];
 }
 
-function typeOf(info: ResourceInfo, catalog: Catalog): Type {
-  const dynamic = catalog.dynamic(info.type);
-  return dynamic === undefined ? builtinType(info.type) : customType(compileSchema(dynamic.openApi(), null));
+function environmentOf(
+  { spec }: ValidatingAdmissionPolicy,
+  object: Type,
+  params: Type,
+  engine: ExpressionEngine,
+): Environment {
+  const given = { ...requestVariables, object, oldObject: object, params };
+  const variables = variablesOf(spec?.variables ?? [], given, engine);
+  return { variables: { ...given, ...authorizerVariables, variables } };
 }
 
 /** Null: nothing. */
 function problemOf(
   expression: string,
-  isCondition: boolean,
-  policy: ValidatingAdmissionPolicy,
-  object: Type,
-  params: Type,
+  wanted: string,
+  environment: Environment,
   engine: ExpressionEngine,
 ): string | null {
-  const variables = new Map<string, Type>();
-  const variablesType: Type = { kind: "object", name: "kubernetes.variables", field: (name) => variables.get(name) };
-  const known: Readonly<Record<string, Type>> = {
-    object,
-    oldObject: object,
-    params,
-    namespaceObject: builtinType("io.k8s.api.core.v1.Namespace", "kubernetes.Namespace"),
-    request: dyn,
-    authorizer: dyn,
-    variables: variablesType,
-  };
-  const scope: TypeScope = (name) => Object.hasOwn(known, name) ? known[name] : undefined;
-  try {
-    for (const { name, expression } of policy.spec?.variables ?? []) {
-      variables.set(name, checkTypes(engine.parse(expression), scope).type);
-    }
-    const { type, mistakes } = checkTypes(engine.parse(expression), scope);
-    if (mistakes.length > 0) return mistakes.map((it) => describe(it, expression)).join("\n");
-    const wanted = isCondition ? "bool" : "string";
-    return type.kind === "dyn" || type.kind === wanted ? null : `must evaluate to ${wanted} but got ${nameOf(type)}`;
-  } catch (error) {
-    if (!(error instanceof CelError)) throw error;
-    return error.message;
-  }
+  const { issues, type } = compile(expression, environment, engine);
+  if (issues !== undefined) return issues;
+  return type.name === "dyn" || type.name === wanted ? null : `must evaluate to ${wanted} but got ${fullNameOf(type)}`;
 }

@@ -1,0 +1,164 @@
+/** What one call may cost at worst, by the figures of cel-go 0.26 and Kubernetes's library. */
+import type { Overload } from "./signatures.ts";
+import type { Type } from "./types.ts";
+
+/** The size of a value that nothing bounds: the largest uint64. */
+export const unbounded = 2 ** 64;
+
+export interface Argument {
+  readonly type: Type;
+  readonly size: number;
+  /** The size of a list's items, where a schema gives it. */
+  readonly itemSize: number;
+  /** Of a literal. */
+  readonly constant: unknown;
+}
+
+export interface CallCost {
+  readonly cost: number;
+  /** Of the result, where it follows from the arguments. */
+  readonly size?: number;
+}
+
+export function times(a: number, b: number): number {
+  return Math.min(a * b, unbounded);
+}
+
+/** Reading text costs a tenth of a step a byte. */
+function scan(size: number, factor = 0.1): number {
+  return Math.ceil(size * factor);
+}
+
+function newList(size: number, factor = 1): CallCost {
+  return { cost: Math.ceil(size * factor) + 11, size };
+}
+
+export function sortCost(size: number, keys: Type | undefined): CallCost {
+  return newList(times(size, size), isText(keys) ? 2.1 : 2);
+}
+
+function isText(type: Type | undefined): boolean {
+  return type?.name === "string" || type?.name === "bytes";
+}
+
+function countOr({ constant }: Argument, otherwise: number): number {
+  return typeof constant === "bigint" ? Math.max(0, Number(constant)) : otherwise;
+}
+
+const absent: Argument = { type: { name: "", params: [] }, size: 0, itemSize: 0, constant: undefined };
+
+/** Without the cost of the arguments themselves. */
+export function callCost(name: string, { params }: Overload, args: readonly Argument[]): CallCost {
+  const [a = absent, b = absent, c = absent] = args;
+  const [first, second] = params;
+  switch (name.replace(/^_\.(?!matches|ip)/, "")) {
+    case "_==_":
+      if (a.type.name === b.type.name && /^(net|kubernetes)\./.test(a.type.name) && a.type.field === undefined) {
+        if (a.type.name === "kubernetes.NamedFormat") return { cost: scan(64) };
+        return { cost: a.type.name === "kubernetes.URL" && b.size < unbounded ? scan(b.size) : 1 };
+      }
+      return { cost: scan(Math.min(a.size, b.size)) };
+    case "_!=_":
+      return { cost: scan(Math.min(a.size, b.size)) };
+    case "_<_":
+    case "_<=_":
+    case "_>_":
+    case "_>=_":
+      return { cost: isText(first) ? scan(Math.min(a.size, b.size)) : 1 };
+    case "_+_":
+      if (isText(first)) return { cost: scan(a.size + b.size), size: a.size + b.size };
+      return first?.name === "list" ? { cost: 1, size: a.size + b.size } : { cost: 1 };
+    case "@in":
+      return { cost: second?.name === "list" ? b.size : 1 };
+    case "bytes":
+      return first?.name === "string" ? { cost: scan(a.size), size: times(a.size, 4) } : { cost: 1 };
+    case "string":
+      return first?.name === "bytes" ? { cost: scan(a.size), size: a.size } : { cost: 1 };
+    case "strings.quote":
+      return { cost: scan(a.size), size: 2 * a.size + 2 };
+    case "startsWith":
+    case "endsWith":
+      return { cost: scan(b.size) };
+    case "contains":
+      return { cost: times(scan(a.size), scan(b.size)) };
+    case "_.matches":
+      return { cost: times(scan(a.size + 1), scan(b.size, 0.25)) };
+    case "find":
+    case "findAll":
+      return { cost: times(scan(a.size + 1), scan(b.size, 0.25)), size: a.size };
+    case "lowerAscii":
+    case "upperAscii":
+    case "substring":
+    case "trim":
+    case "url":
+    case "jsonpatch.escapeKey":
+      return { cost: scan(a.size), size: a.size };
+    case "format":
+    case "ip":
+    case "cidr":
+    case "quantity":
+    case "semver":
+    case "isIP":
+    case "isCIDR":
+    case "isQuantity":
+    case "isSemver":
+      return { cost: scan(a.size) };
+    case "ip.isCanonical":
+      return { cost: scan(a.size, 0.2) };
+    case "replace":
+      return {
+        cost: scan(a.size, 0.2),
+        size: replacedSize(a.size, typeof b.constant === "string" ? b.size : 0, c.size),
+      };
+    case "split":
+      return { cost: scan(a.size, 0.2), size: Number(c.constant) < 0 ? unbounded : countOr(c, a.size) };
+    case "join": {
+      const size = times(a.size, a.type.name === "list" ? a.itemSize : 0) + times(Math.max(0, a.size - 1), b.size);
+      return { cost: scan(size), size };
+    }
+    case "isSorted":
+    case "sum":
+    case "min":
+    case "max":
+    case "indexOf":
+    case "lastIndexOf":
+      if (a.type.name !== "list") return { cost: scan(a.size) };
+      return { cost: times(a.size, 1 + (isText(a.type.params[0]) ? scan(a.itemSize) : 0)) };
+    case "sets.contains":
+    case "sets.intersects":
+      return { cost: times(a.size, b.size) + 1 };
+    case "sets.equivalent":
+      return { cost: 2 * times(a.size, b.size) + 1 };
+    case "slice":
+      return newList(Math.max(0, countOr(c, a.size) - countOr(b, 0)));
+    case "lists.range":
+      return newList(countOr(a, unbounded));
+    case "reverse":
+      return newList(a.size);
+    case "flatten":
+      return newList(a.size, b === absent ? 1 : countOr(b, unbounded));
+    case "distinct":
+      return sortCost(a.size, undefined);
+    case "sort":
+      return sortCost(a.size, first?.params[0]);
+    case "containsIP":
+      return { cost: 4 + (isText(second) ? scan(b.size) : 0) };
+    case "containsCIDR":
+      return { cost: 7 + (isText(second) ? scan(b.size) : 0) };
+    case "validate":
+      return { cost: times(scan(b.size), 32) };
+    case "fieldSelector":
+    case "labelSelector":
+      return { cost: scan(b.size) + 10 + times(scan(b.size, 0.5), 50) };
+    case "check":
+      return { cost: 350_000 };
+    default:
+      return { cost: 1 };
+  }
+}
+
+/** @param shortest the least size of what is replaced */
+function replacedSize(size: number, shortest: number, replacement: number): number {
+  if (shortest === 0) return times(size + 1, replacement) + size;
+  return replacement <= shortest ? size : times(Math.ceil(size / shortest), replacement);
+}

@@ -1,0 +1,60 @@
+import { checkTypes, type Environment, type Issue } from "./check.ts";
+import { constantProblem, literalIssues } from "./check_literals.ts";
+import { estimateCost, type SizeAt } from "./cost.ts";
+import type { ExpressionEngine } from "./expressions.ts";
+import { dyn, type Type } from "./types.ts";
+import { CelError } from "./values.ts";
+
+/** What is known of an expression before it runs. */
+export interface Compilation {
+  /** cel-go's report of syntax and type errors; undefined for a well-typed expression. */
+  readonly issues?: string;
+  /** Why a well-typed expression cannot run: one of its constants is wrong. */
+  readonly constantProblem?: string | undefined;
+  readonly type: Type;
+  /** The environment's variables that it refers to. */
+  readonly used: ReadonlySet<string>;
+  /** At worst; 0 without `sizeAt`. */
+  readonly cost: number;
+}
+
+export function compile(
+  text: string,
+  environment: Environment & { readonly sizeAt?: SizeAt },
+  engine: ExpressionEngine,
+): Compilation {
+  const failed = (issues: string): Compilation => ({ issues, type: dyn, used: new Set(), cost: 0 });
+  try {
+    const node = engine.parse(text);
+    const checked = checkTypes(node, environment);
+    const issues = checked.issues.length > 0 ? checked.issues : literalIssues(node, checked, engine);
+    if (issues.length > 0) return failed(report(issues, text));
+    return {
+      constantProblem: constantProblem(checked, engine),
+      type: checked.typeOf(node),
+      used: checked.used,
+      cost: environment.sizeAt === undefined ? 0 : estimateCost(node, checked, environment.sizeAt),
+    };
+  } catch (error) {
+    if (error instanceof CelError) return failed(error.message);
+    // The parser bounds nesting, but not a chain of thousands of operators.
+    if (error instanceof RangeError) return failed("ERROR: <input>:1:1: Syntax error: the expression is too deep");
+    throw error;
+  }
+}
+
+const issuesShownMax = 100;
+const lineShownMax = 16_384;
+
+function report(issues: readonly Issue[], text: string): string {
+  const shown = issues.slice(0, issuesShownMax).sort((a, b) => a.at - b.at);
+  return shown.map(({ at, message }) => {
+    const lines = text.slice(0, at).split("\n");
+    const before = [...lines.at(-1) ?? ""];
+    const head = `ERROR: <input>:${lines.length}:${before.length + 1}: ${message}`;
+    const line = text.split("\n")[lines.length - 1] ?? "";
+    if (line.length > lineShownMax) return head;
+    const dots = before.map((char) => char > "\x7f" ? "．" : ".").join("");
+    return `${head}\n | ${line.replaceAll("\t", " ")}\n | ${dots}${text.charAt(at) > "\x7f" ? "＾" : "^"}`;
+  }).join("\n");
+}

@@ -1,0 +1,222 @@
+/**
+ * The worst-case cost of a well-typed expression. The figure decides what Kubernetes stores, so it follows cel-go 0.26
+ * also where that is no true bound.
+ */
+import { type Argument, callCost, sortCost, times, unbounded } from "./call_costs.ts";
+import type { Checked, Resolved } from "./check.ts";
+import { type Loop, loopOf } from "./loops.ts";
+import { type Call, childrenOf, type Node } from "./parse.ts";
+import type { Type } from "./types.ts";
+
+/** @param path a variable's name, then field names, `@items`, `@keys` and `@values`. Undefined: not known. */
+export type SizeAt = (path: readonly string[]) => number | undefined;
+
+export function estimateCost(node: Node, checked: Checked, sizeAt: SizeAt): number {
+  return new Estimator(checked, sizeAt).estimate(node, () => undefined).cost;
+}
+
+/**
+ * The first `length` of `steps`. As with Go's slices, paths that extend the same path share their steps until the
+ * capacity, a power of two, is reached: in cel-go, the size of a loop's range is that of the sibling field that its body
+ * read last.
+ */
+interface Path {
+  readonly steps: string[];
+  readonly length: number;
+}
+
+function extend(path: Path | undefined, step: string): Path {
+  const { steps = [], length = 0 } = path ?? {};
+  const shared = (length & (length - 1)) === 0 ? steps.slice(0, length) : steps;
+  shared[length] = step;
+  return { steps: shared, length: length + 1 };
+}
+
+/** The sizes of the keys and values in a list or map that the expression itself makes. */
+interface Entries {
+  readonly key: number;
+  readonly value: number;
+}
+
+interface Estimate {
+  readonly cost: number;
+  readonly path?: Path | undefined;
+  readonly size?: number | undefined;
+  /** Of a local variable: counts only where its path and its type say nothing. */
+  readonly boundSize?: number | undefined;
+  readonly entries?: Entries | undefined;
+}
+
+type Sized = Estimate & { readonly size: number };
+type Locals = (name: string) => Estimate | undefined;
+
+const [listCost, mapCost, messageCost] = [10, 30, 40];
+
+/** What a macro's expansion costs once, and for each item beside its body. */
+const loopCosts: Readonly<Record<string, readonly [once: number, each: number]>> = {
+  all: [1, 3],
+  exists: [1, 4],
+  exists_one: [2, 2],
+  existsOne: [2, 2],
+  filter: [listCost + 1, listCost + 3],
+  map: [listCost + 1, listCost + 2],
+  transformList: [listCost + 1, listCost + 2],
+  sortBy: [2 * listCost + 3, listCost + 2],
+  transformMap: [mapCost + 1, 3],
+  transformMapEntry: [mapCost + 1, 2],
+};
+
+function isScalar({ name, params }: Type): boolean {
+  return name === "optional_type" ? params.every(isScalar) : /^(bool|double|duration|u?int|timestamp)$/.test(name);
+}
+
+function total(estimates: readonly Estimate[]): number {
+  return estimates.reduce((sum, { cost }) => sum + cost, 0);
+}
+
+function largest(estimates: readonly Sized[]): number {
+  return estimates.reduce((max, { size }) => Math.max(max, size), 0);
+}
+
+function union(a: Entries | undefined, b: Entries | undefined): Entries | undefined {
+  return a && b && { key: Math.max(a.key, b.key), value: Math.max(a.value, b.value) };
+}
+
+class Estimator {
+  readonly #checked: Checked;
+  readonly #sizeAt: SizeAt;
+
+  constructor(checked: Checked, sizeAt: SizeAt) {
+    this.#checked = checked;
+    this.#sizeAt = sizeAt;
+  }
+
+  estimate(node: Node, locals: Locals): Estimate {
+    const call = this.#checked.calls.get(node);
+    if (call !== undefined) return this.#call(node, call, locals);
+    switch (node.op) {
+      case "value": {
+        const { value } = node;
+        return { cost: 0, size: typeof value === "string" || value instanceof Uint8Array ? [...value].length : 1 };
+      }
+      case "id":
+        return { ...locals(node.name) ?? { path: extend(undefined, node.name) }, cost: 1 };
+      case "select": {
+        if (this.#checked.dottedNames.has(node)) return { cost: 1, path: extend(undefined, node.field) };
+        const { cost, path } = this.estimate(node.of, locals);
+        if (node.optional) return { cost: cost + 1 };
+        const { name, field } = this.#checked.typeOf(node.of);
+        return { cost: cost + (name === "map" || field !== undefined ? 1 : 0), path: extend(path, node.field) };
+      }
+      case "list": {
+        const items = node.items.map((item) => this.#sized(item, locals));
+        return { cost: listCost + total(items), size: items.length, entries: { key: 1, value: largest(items) } };
+      }
+      case "map": {
+        const keys = node.entries.map(([key]) => this.#sized(key, locals));
+        const values = node.entries.map(([, value]) => this.#sized(value, locals));
+        const entries = { key: largest(keys), value: largest(values) };
+        return { cost: mapCost + total(keys) + total(values), size: keys.length, entries };
+      }
+      case "call":
+        return this.#macro(node, locals);
+      default: {
+        const cost = total(childrenOf(node).map((child) => this.estimate(child, locals)));
+        return { cost: cost + (node.op === "message" ? messageCost : 0) };
+      }
+    }
+  }
+
+  #sizeOf(node: Node, { size, path, boundSize }: Estimate): number | undefined {
+    return size ?? (path && this.#sizeAt(path.steps.slice(0, path.length))) ??
+      (isScalar(this.#checked.typeOf(node)) ? 1 : boundSize);
+  }
+
+  #sized(node: Node, locals: Locals): Sized {
+    const estimate = this.estimate(node, locals);
+    return { ...estimate, size: this.#sizeOf(node, estimate) ?? unbounded };
+  }
+
+  #argument(node: Node, locals: Locals): Sized & Argument {
+    const estimate = this.#sized(node, locals);
+    const { path } = estimate;
+    const itemSize = (path && this.#sizeAt([...path.steps.slice(0, path.length), "@items"])) ?? unbounded;
+    const constant = node.op === "value" ? node.value : undefined;
+    return { ...estimate, type: this.#checked.typeOf(node), itemSize, constant };
+  }
+
+  #call(node: Node, { name, args: nodes, overloads }: Resolved, locals: Locals): Estimate {
+    // A method's receiver is estimated last.
+    const receiver = name.startsWith("_.") ? nodes[0] : undefined;
+    const args = nodes.slice(receiver === undefined ? 0 : 1).map((each) => this.#argument(each, locals));
+    if (receiver !== undefined) args.unshift(this.#argument(receiver, locals));
+    const [first, ...others] = args;
+    const [second, third] = others;
+    const cost = total(args);
+    if (name === "dyn") return { cost: cost + 1, size: first?.size, entries: first?.entries };
+    if (name === "_?_:_") {
+      const cheaper = Math.min(...others.map((branch) => branch.cost));
+      const dearer = cheaper === second?.cost ? third : second;
+      const both = (first?.cost ?? 0) + (dearer?.cost ?? 0);
+      return { cost: both, size: largest(others), entries: union(second?.entries, third?.entries) };
+    }
+    const container = overloads[0]?.params[0]?.name;
+    if (name === "_[_]" && container !== "optional_type") {
+      const path = extend(first?.path, container === "list" ? "@items" : "@values");
+      return { cost: cost + 1, path, size: this.#sizeOf(node, { cost, path, size: first?.entries?.value }) };
+    }
+    const costs = overloads.map((overload) => callCost(name, overload, args));
+    const sizes = costs.flatMap(({ size }) => size ?? []);
+    return {
+      cost: cost + Math.max(...costs.map((each) => each.cost)),
+      size: sizes.length === 0 ? undefined : Math.max(...sizes),
+      entries: name === "_+_" ? union(first?.entries, second?.entries) : undefined,
+    };
+  }
+
+  #macro(node: Call, locals: Locals): Estimate {
+    const { name, receiver, args } = node;
+    const [first = node, second = node, third] = args;
+    if (receiver === null) return { cost: total(childrenOf(first).map((of) => this.estimate(of, locals))) };
+    const loop = loopOf(name, args);
+    if (loop !== undefined) return this.#loop(loop, receiver, locals);
+    const binding = (value: Estimate): Locals => (wanted) =>
+      first.op === "id" && wanted === first.name ? value : locals(wanted);
+    if (third !== undefined) {
+      const { cost, path, size, entries } = this.#sized(second, locals);
+      const body = this.#sized(third, binding({ cost, path, boundSize: size, entries }));
+      return { cost: listCost + cost + body.cost, size: body.size, entries: body.entries };
+    }
+    // optMap and optFlatMap evaluate their receiver twice.
+    const optional = this.estimate(receiver, locals).cost + 1;
+    return {
+      cost: 2 * optional + listCost + this.estimate(second, binding({ cost: 0 })).cost + Number(name === "optMap"),
+    };
+  }
+
+  #loop({ name, variables: [first, second], filter, body }: Loop, receiver: Node, locals: Locals): Estimate {
+    const range = this.estimate(receiver, locals);
+    const isList = this.#checked.typeOf(receiver).name === "list";
+    const variable = (step: string, boundSize: number | undefined): Estimate => (
+      { cost: 0, path: extend(range.path, step), boundSize }
+    );
+    const key = () => variable(isList ? "@indices" : "@keys", range.entries?.key);
+    const value = () => variable(isList ? "@items" : "@values", range.entries?.value);
+    const item = isList && second === undefined ? value() : key();
+    const other = second === undefined ? undefined : value();
+    const inside: Locals = (wanted) => wanted === first ? item : wanted === second ? other : locals(wanted);
+
+    const condition = filter === undefined ? 0 : this.estimate(filter, inside).cost;
+    const step = this.#sized(body, inside);
+    const made = name === "filter" ? this.#sized({ op: "id", name: first ?? "", at: 0 }, inside) : step;
+    const count = this.#sizeOf(receiver, range) ?? unbounded;
+    const [once = 0, each = 0] = loopCosts[name] ?? [];
+    const cost = range.cost + once + times(count, each + condition + step.cost);
+    if (name === "sortBy") {
+      const sorting = sortCost(count, this.#checked.typeOf(body));
+      return { cost: cost + sorting.cost, size: sorting.size };
+    }
+    if (name === "all" || name.startsWith("exists")) return { cost, size: 1 };
+    return { cost, size: count, entries: name.startsWith("transformMap") ? undefined : { key: 1, value: made.size } };
+  }
+}

@@ -1,0 +1,81 @@
+/** Static types of CEL expressions. */
+export interface Type {
+  /** As the checker's messages print it. Two structures are the same type only if they have the same name. */
+  readonly name: string;
+  /** Of a list, map, optional or type. */
+  readonly params: readonly Type[];
+  /** Of a structure; undefined for a field that it does not have. */
+  readonly field?: (name: string) => Type | undefined;
+  /** The most items, entries or bytes that a value can have, for cost estimates. */
+  readonly sizeMax?: number;
+  /** A type variable, which is known by its identity. */
+  readonly isVariable?: true;
+}
+
+export function named(name: string, ...params: Type[]): Type {
+  return { name, params };
+}
+
+export const dyn = named("dyn");
+/** Like dyn, except that no loop can range over it. */
+export const any = named("any");
+/** Of an expression that has been reported: it fits everywhere, so that one mistake gives one message. */
+export const invalidType = named("!error!");
+export const bool = named("bool");
+export const int = named("int");
+export const double = named("double");
+export const string = named("string");
+export const bytes = named("bytes");
+export const timestamp = named("timestamp");
+export const duration = named("duration");
+export const nullType = named("null");
+
+export function listOf(item: Type): Type {
+  return named("list", item);
+}
+
+export function mapOf(key: Type, value: Type): Type {
+  return named("map", key, value);
+}
+
+export function optionalOf(value: Type): Type {
+  return named("optional_type", value);
+}
+
+export function structure(name: string, fields: Readonly<Record<string, Type>>): Type {
+  return { name, params: [], field: (wanted) => Object.hasOwn(fields, wanted) ? fields[wanted] : undefined };
+}
+
+export function isDynamic({ name }: Type): boolean {
+  return name === "dyn" || name === "any";
+}
+
+export function sameType(a: Type, b: Type): boolean {
+  if (a.isVariable || b.isVariable) return a === b;
+  return a.name === b.name && a.params.length === b.params.length &&
+    a.params.every((param, i) => sameType(param, b.params[i] ?? invalidType));
+}
+
+export function nameOf({ name, params }: Type): string {
+  return params.length === 0 ? name : `${name}(${params.map(nameOf).join(", ")})`;
+}
+
+const fullNames: Readonly<Record<string, string>> = {
+  any: "google.protobuf.Any",
+  duration: "google.protobuf.Duration",
+  null: "null_type",
+  timestamp: "google.protobuf.Timestamp",
+};
+
+/** As messages about a result's type print it. */
+export function fullNameOf({ name, params }: Type): string {
+  return params.length === 0 ? fullNames[name] ?? name : `${name}(${params.map(fullNameOf).join(", ")})`;
+}
+
+/** @param steps field names, `@items`, `@keys` and `@values` */
+export function typeAt(root: Type, steps: readonly string[]): Type | undefined {
+  return steps.reduce<Type | undefined>((type, step) => {
+    if (step === "@items" || step === "@values") return type?.params.at(-1);
+    return step === "@keys" ? type?.params.at(-2) : type?.field?.(step);
+  }, root);
+}

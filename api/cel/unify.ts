@@ -1,0 +1,82 @@
+import { dyn, invalidType, isDynamic, sameType, type Type } from "./types.ts";
+import { CelError } from "./values.ts";
+
+/** A chain of `map(x, {x: x})` doubles its type with each link. */
+const typeSizeMax = 1_000;
+
+const notNullable: ReadonlySet<string> = new Set(
+  ["bool", "bytes", "double", "int", "list", "map", "string", "type", "uint"],
+);
+
+/** The type variables of one expression, and what they have been found to be. */
+export class Unifier {
+  readonly #bound = new Map<Type, Type>();
+  /** What the current attempt has overwritten. */
+  #trail: [variable: Type, before: Type | undefined][] = [];
+
+  variable(): Type {
+    return { name: "dyn", params: [], isVariable: true };
+  }
+
+  /** Whether each given type fits the wanted one. Variables are bound only if all do. */
+  fits(given: readonly Type[], wanted: readonly Type[]): boolean {
+    this.#trail = [];
+    if (this.#all(given, wanted)) return true;
+    for (const [variable, before] of this.#trail.reverse()) {
+      if (before === undefined) this.#bound.delete(variable);
+      else this.#bound.set(variable, before);
+    }
+    return false;
+  }
+
+  /** With bound variables replaced. @param final free ones become dyn @throws CelError for a type that is too large */
+  resolve(type: Type, final = false): Type {
+    let size = 0;
+    const visit = (each: Type): Type => {
+      if (++size > typeSizeMax) throw new CelError("ERROR: <input>:1:1: the expression's type is too complex");
+      if (!each.isVariable) return each.params.length === 0 ? each : { ...each, params: each.params.map(visit) };
+      const bound = this.#bound.get(each);
+      return bound === undefined ? final ? dyn : each : visit(bound);
+    };
+    return visit(type);
+  }
+
+  #all(given: readonly Type[], wanted: readonly Type[]): boolean {
+    return given.length === wanted.length && given.every((type, i) => this.#unify(type, wanted[i] ?? dyn));
+  }
+
+  #unify(a: Type, b: Type): boolean {
+    if (a === b) return true;
+    if (b.isVariable) return this.#bind(b, a);
+    if (a.isVariable) return this.#bind(a, b);
+    if (isDynamic(a) || isDynamic(b) || a === invalidType || b === invalidType) return true;
+    if (a.name === "null" || b.name === "null") return !notNullable.has(a.name) && !notNullable.has(b.name);
+    return a.name === b.name && (a.name === "type" || this.#all(a.params, b.params));
+  }
+
+  /** A variable that meets a second type stands for the more general of the two. */
+  #bind(variable: Type, type: Type): boolean {
+    const before = this.#bound.get(variable);
+    if (before !== undefined && !this.#unify(type, before)) return false;
+    const next = before === undefined ? type : moreGeneral(type, before);
+    if (this.#occurs(variable, next)) return before !== undefined || this.resolve(next) === variable;
+    this.#trail.push([variable, before]);
+    this.#bound.set(variable, next);
+    return true;
+  }
+
+  #occurs(variable: Type, type: Type): boolean {
+    const bound = this.#bound.get(type);
+    return type === variable || (bound === undefined ? type.params : [bound]).some((it) => this.#occurs(variable, it));
+  }
+}
+
+export function moreGeneral(a: Type, b: Type): Type {
+  return covers(a, b) ? a : b;
+}
+
+function covers(a: Type, b: Type): boolean {
+  if (isDynamic(a) || isDynamic(b)) return isDynamic(a);
+  if (a.params.length === 0) return sameType(a, b);
+  return a.name === b.name && (a.name === "type" || a.params.every((param, i) => covers(param, b.params[i] ?? dyn)));
+}

@@ -1,0 +1,87 @@
+/** The types of what admission expressions may name. @see apiserver pkg/admission/plugin/cel */
+import type { Environment } from "../../../api/cel/check.ts";
+import { compile } from "../../../api/cel/compile.ts";
+import type { ExpressionEngine } from "../../../api/cel/expressions.ts";
+import { libraryType } from "../../../api/cel/signatures.ts";
+import { bool, dyn, int, listOf, mapOf, string, structure, timestamp, type Type } from "../../../api/cel/types.ts";
+import type { Variable } from "../../../api/gen/types.ts";
+
+/** @param texts the names of the fields that are strings */
+function kubernetesType(name: string, texts: string, others: Readonly<Record<string, Type>> = {}): Type {
+  const fields = (texts.match(/\w+/g) ?? []).map((field) => [field, string] as const);
+  return structure(`kubernetes.${name}`, { ...Object.fromEntries(fields), ...others });
+}
+
+const kind = kubernetesType("GroupVersionKind", "group version kind");
+const resource = kubernetesType("GroupVersionResource", "group version resource");
+
+const request = kubernetesType("AdmissionRequest", "subResource requestSubResource name namespace operation", {
+  kind,
+  requestKind: kind,
+  resource,
+  requestResource: resource,
+  userInfo: kubernetesType("UserInfo", "username uid", {
+    groups: listOf(string),
+    extra: mapOf(string, listOf(string)),
+  }),
+  dryRun: bool,
+  options: dyn,
+});
+
+const namespaceObject = kubernetesType("Namespace", "", {
+  metadata: kubernetesType("NamespaceMetadata", "name generateName namespace UID resourceVersion", {
+    labels: mapOf(string, string),
+    annotations: mapOf(string, string),
+    creationTimestamp: timestamp,
+    deletionTimestamp: timestamp,
+    deletionGracePeriodSeconds: int,
+    generation: int,
+    finalizers: listOf(string),
+  }),
+  spec: kubernetesType("NamespaceSpec", "", { finalizers: listOf(string) }),
+  status: kubernetesType("NamespaceStatus", "phase", {
+    conditions: listOf(
+      kubernetesType("NamespaceCondition", "status type message reason", { lastTransitionTime: timestamp }),
+    ),
+  }),
+});
+
+export const requestVariables: Environment["variables"] = { object: dyn, oldObject: dyn, request, namespaceObject };
+
+export const authorizerVariables: Environment["variables"] = {
+  "authorizer": libraryType("Authorizer"),
+  "authorizer.requestResource": libraryType("ResourceCheck"),
+};
+
+export const jsonPatchType = structure("JSONPatch", { op: string, from: string, path: string, value: dyn });
+export const appliedType: Type = { name: "Object", params: [], field: () => dyn };
+
+/** What only a mutation's expression has. */
+export const mutationTypes: Omit<Environment, "variables"> = {
+  extensions: ["jsonpatch.escapeKey"],
+  messageType: (name) =>
+    name === "JSONPatch" ? jsonPatchType : /^Object(\.|$)/.test(name) ? { ...appliedType, name } : undefined,
+};
+
+/** The type of `variables`. Each sees those before it. @param visit is told of each, and of what it may name */
+export function variablesOf(
+  list: readonly Variable[],
+  given: Environment["variables"],
+  engine: ExpressionEngine,
+  visit?: (expression: string, environment: Environment, index: number) => void,
+): Type {
+  const types = new Map<string, Type>();
+  const variables: Type = { name: "kubernetes.variables", params: [], field: (name) => types.get(name) };
+  const environment = { variables: { ...given, ...authorizerVariables, variables } };
+  for (const [index, { name, expression }] of list.entries()) {
+    visit?.(expression, environment, index);
+    types.set(name, declarable(compile(expression, environment, engine).type));
+  }
+  return variables;
+}
+
+/** A variable keeps the type of a scalar, list or map; anything else is dyn. */
+function declarable({ name, params }: Type): Type {
+  const isKept = /^(bool|bytes|double|duration|u?int|null|string|timestamp|list|map)$/.test(name);
+  return isKept ? { name, params: params.map(declarable) } : dyn;
+}

@@ -1,0 +1,47 @@
+import { Duration, fromJson, isList, isMap, KeyedList, Timestamp, type Value } from "../../api/cel/values.ts";
+import { parseTimestamp } from "../../api/cel/functions/conversions.ts";
+import { jsonText } from "../../api/go_text.ts";
+import { isRecord } from "../../api/json_value.ts";
+import { durationNanos, hasFormat } from "../../api/string_formats.ts";
+import type { Schema } from "./schema.ts";
+
+/**
+ * A part of a custom resource as its rules see it.
+ * @param typed false for a stored rule that fails the type check: it was written for strings of any format being
+ * strings, for lists in order, and for null fields being present
+ */
+export function celValue(value: unknown, schema: Schema | true | null, typed: boolean): Value {
+  if (schema === null || schema === true) return fromJson(value);
+  if (typeof value === "string") return typed && schema.type === "string" ? formatted(value, schema) ?? value : value;
+  if ((typeof value === "number" || typeof value === "bigint") && schema.type === "number") return Number(value);
+  if (Array.isArray(value)) {
+    const list = value.map((item) => celValue(item, schema.items, typed));
+    if (!typed || schema.listType === "atomic") return list;
+    if (schema.listType === "set") return KeyedList.by(identity, list);
+    return KeyedList.by((item) => identity(schema.listKeys.map((key) => isMap(item) && (item.get(key) ?? null))), list);
+  }
+  if (!isRecord(value)) return fromJson(value);
+  const fields = new Map<string, Value>();
+  for (const key of Object.keys(value)) {
+    const property = schema.properties.get(key);
+    if (value[key] === undefined || (typed && value[key] === null && property !== undefined)) continue;
+    fields.set(key, celValue(value[key], property ?? schema.additional, typed));
+  }
+  return fields;
+}
+
+function formatted(text: string, { props: { format } }: Schema): Value | undefined {
+  if (format === "date-time") return parseTimestamp(text.toUpperCase());
+  if (format === "date") return parseTimestamp(`${text}T00:00:00Z`);
+  if (format === "byte") return text === "" || hasFormat(format, text) ? Uint8Array.fromBase64(text) : undefined;
+  const nanos = format === "duration" ? durationNanos(text) : undefined;
+  return nanos === undefined ? undefined : new Duration(nanos);
+}
+
+/** The same text for equal values. */
+function identity(value: Value): string {
+  if (isList(value)) return `[${value.map(identity)}]`;
+  if (isMap(value)) return `{${[...value].map(identity).sort()}}`;
+  if (value instanceof Duration || value instanceof Timestamp) return String(value.nanos);
+  return typeof value === "bigint" ? String(value) : jsonText(value);
+}

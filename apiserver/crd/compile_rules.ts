@@ -1,0 +1,100 @@
+import { type Compilation, compile } from "../../api/cel/compile.ts";
+import type { ExpressionEngine } from "../../api/cel/expressions.ts";
+import { namesIn, type Node } from "../../api/cel/parse.ts";
+import { optionalOf, type Type, typeAt } from "../../api/cel/types.ts";
+import type { ValidationRule } from "../../api/gen/types.ts";
+import { schemaType } from "./cel_types.ts";
+import type { Schema } from "./schema.ts";
+
+export interface CompiledRule {
+  readonly rule: ValidationRule;
+  /** Why a new definition may not have the rule. One that an earlier release stored runs all the same. */
+  readonly problem: string | undefined;
+  readonly messageProblem: string | undefined;
+  /** It compares with the value before. */
+  readonly isTransition: boolean;
+  /** Estimated, of one evaluation. */
+  readonly cost: number;
+  readonly messageCost: number;
+}
+
+/** The rules of one version's schema, each compiled when it is first asked for. */
+export class Rules {
+  readonly engine: ExpressionEngine;
+  readonly #root: Schema;
+  readonly #compiled = new Map<Schema, readonly CompiledRule[] | undefined>();
+
+  constructor(root: Schema, { parse, patterns }: ExpressionEngine) {
+    const nodes = new Map<string, Node>();
+    this.#root = root;
+    this.engine = { patterns, parse: (text) => nodes.get(text) ?? remember(nodes, text, parse(text)) };
+  }
+
+  /** Whether the schema gives `self` a type. */
+  hasType(schema: Schema): boolean {
+    return this.#typeOf(schema) !== undefined;
+  }
+
+  /** @param schema a node of the root */
+  at(schema: Schema): readonly CompiledRule[] {
+    return this.#compiled.get(schema) ??
+      remember(this.#compiled, schema, schema.rules.map((rule) => this.#compile(rule, this.#typeOf(schema))));
+  }
+
+  #typeOf(schema: Schema): Type | undefined {
+    return schemaType(schema, "selfType", schema === this.#root || schema.embedded);
+  }
+
+  #compile(rule: ValidationRule, self: Type = { name: "dyn", params: [] }): CompiledRule {
+    const environment = {
+      variables: { self, oldSelf: rule.optionalOldSelf === true ? optionalOf(self) : self },
+      // Whatever a path begins with is taken for `self`, as in Kubernetes.
+      sizeAt(path: readonly string[]) {
+        const type = typeAt(self, path.slice(1));
+        return type && (type.sizeMax ?? 0);
+      },
+    };
+    const condition = compile(rule.rule, environment, this.engine);
+    const problem = problemOf(condition, "bool", "compilation", "cel expression", "program");
+    const { messageExpression = "" } = rule;
+    const message = messageExpression === "" || problem !== undefined
+      ? undefined
+      : compile(messageExpression, environment, this.engine);
+    const subject = "messageExpression";
+    return {
+      rule,
+      problem,
+      messageProblem: message && problemOf(message, "string", `${subject} compilation`, subject, subject),
+      isTransition: condition.issues === undefined ? condition.used.has("oldSelf") : this.#namesOldSelf(rule.rule),
+      cost: problem === undefined ? condition.cost : 0,
+      messageCost: message?.cost ?? 0,
+    };
+  }
+
+  #namesOldSelf(expression: string): boolean {
+    try {
+      return namesIn(this.engine.parse(expression)).some((name) => name === "oldSelf");
+    } catch {
+      // A syntax error, which is the rule's `problem`.
+      return false;
+    }
+  }
+}
+
+function remember<K, V>(memo: Map<K, V | undefined>, key: K, value: V): V {
+  memo.set(key, value);
+  return value;
+}
+
+/** The last three name what failed, at each of the three stages. */
+function problemOf(
+  { issues, type, constantProblem }: Compilation,
+  result: string,
+  compilation: string,
+  expression: string,
+  program: string,
+): string | undefined {
+  if (issues !== undefined) return `${compilation} failed: ${issues}`;
+  if (type.name !== result) return `${expression} must evaluate to a ${result}`;
+  return constantProblem && `${program} instantiation failed: ${constantProblem}`;
+}

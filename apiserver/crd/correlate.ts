@@ -1,0 +1,31 @@
+/** Finds a value's predecessor in an update, for transition rules and validation ratcheting (KEP-4008). */
+import { jsonText } from "../../api/codec/json.ts";
+import { equalJson, isRecord } from "../../api/json_value.ts";
+import type { Schema } from "./schema.ts";
+
+export function fieldBefore(old: unknown, key: string): unknown {
+  return isRecord(old) && Object.hasOwn(old, key) ? old[key] : undefined;
+}
+
+/** Only the items of a `map` list can be found again. */
+export function itemsBefore(schema: Schema, old: unknown): (item: unknown) => unknown {
+  if (schema.listType !== "map" || !Array.isArray(old)) return () => undefined;
+  const keyOf = (item: unknown) => jsonText(schema.listKeys.map((key) => fieldBefore(item, key)));
+  const byKey = new Map(old.toReversed().map((item) => [keyOf(item), item]));
+  return (item) => byKey.get(keyOf(item));
+}
+
+/** The order of a `map` list does not count. As in Kubernetes, an object with a field of no schema counts as changed. */
+export function isUnchanged(value: unknown, old: unknown, schema: Schema | true | null): boolean {
+  if (old === undefined || schema === null || schema === true) return false;
+  if (Array.isArray(value) && Array.isArray(old) && schema.listType === "map") {
+    const before = itemsBefore(schema, old);
+    return value.length === old.length && value.every((item) => isUnchanged(item, before(item), schema.items));
+  }
+  if (!isRecord(value) || !isRecord(old)) return equalJson(value, old);
+  const keys = Object.keys(value);
+  return keys.length === Object.keys(old).length &&
+    keys.every((key) =>
+      isUnchanged(value[key], fieldBefore(old, key), schema.properties.get(key) ?? schema.additional)
+    );
+}

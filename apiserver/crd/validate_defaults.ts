@@ -1,0 +1,62 @@
+/** A schema's defaults must be valid values. @see apiextensions-apiserver pkg/apiserver/schema/defaulting */
+import { aggregateText, type FieldError, invalid } from "../../api/field_errors.ts";
+import { clone } from "../../api/json_value.ts";
+import type { Rules } from "./compile_rules.ts";
+import { metaFields, pruneValue } from "./prune.ts";
+import { checkRules } from "./rules.ts";
+import type { Schema } from "./schema.ts";
+import { validateValue } from "./validate.ts";
+import { embeddedErrors, resourceErrors, sortKeys } from "./validate_extensions.ts";
+
+/** Builds the resource around a value that lies in its apiVersion, kind or metadata. */
+type Surround = (value: unknown) => object;
+
+export function defaultErrors(root: Schema, path: string, rules: Rules): FieldError[] {
+  // Kubernetes does not look at the defaults below additionalProperties.
+  function visit(schema: Schema | null, at: string, surround?: Surround): FieldError[] {
+    if (schema === null || !schema.hasDefaults) return [];
+    const isResource = schema === root || schema.embedded;
+    // Nor does it check the type of an int-or-string's default.
+    const own = { ...schema, embedded: isResource, intOrString: false };
+    return [
+      ...schema.fallback === undefined
+        ? []
+        : valueErrors(own, `${at}.default`, surround, () => ruleErrors(schema, at, rules)),
+      ...visit(schema.items, `${at}.items`, surround && ((item) => surround([item]))),
+      ...[...schema.properties].flatMap(([name, inner]) => {
+        const outer = isResource ? (metaFields.has(name) ? (fields: unknown) => Object(fields) : undefined) : surround;
+        return visit(inner, `${at}.properties[${name}]`, outer && ((value) => outer({ [name]: value })));
+      }),
+    ];
+  }
+  return visit(root, path);
+}
+
+/** Each check runs only if those before it have passed. */
+function valueErrors(
+  schema: Schema,
+  path: string,
+  surround: Surround | undefined,
+  byRules: () => FieldError[],
+): FieldError[] {
+  const value = schema.fallback;
+  const errors: FieldError[] = [];
+  const refuse = (text: string) => invalid(path, sortKeys(value), text);
+  let found: FieldError[];
+  if (surround === undefined) {
+    pruneValue(clone(value), schema, "", () => errors[0] ??= refuse("must not have unknown fields"));
+    found = embeddedErrors(value, schema, path);
+  } else {
+    const problems = resourceErrors({ apiVersion: "v1", kind: "Example", ...surround(value) }, "");
+    found = problems.length === 0 ? [] : [refuse(`must result in valid metadata: ${aggregateText(problems)}`)];
+  }
+  if (found.length === 0) found = validateValue(value, schema, path);
+  return [...errors, ...found.length === 0 ? byRules() : found];
+}
+
+/** A default must pass both as a value that stays, and as a new one. */
+function ruleErrors(schema: Schema, at: string, rules: Rules): FieldError[] {
+  const options = { path: `${at}.default`, strict: true };
+  const errors = checkRules(schema.fallback, schema, rules, { ...options, old: schema.fallback });
+  return errors.length > 0 ? errors : checkRules(schema.fallback, schema, rules, options);
+}

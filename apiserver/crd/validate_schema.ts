@@ -1,0 +1,61 @@
+import type { ExpressionEngine } from "../../api/cel/expressions.ts";
+import { PatternError, type Patterns } from "../../api/cel/patterns.ts";
+import { type FieldError, forbidden, invalid } from "../../api/field_errors.ts";
+import type { JSONSchemaProps } from "../../api/gen/types.ts";
+import { limits } from "../limits.ts";
+import { Rules } from "./compile_rules.ts";
+import { allSchemas, compileSchema } from "./schema.ts";
+import { structuralErrors } from "./structural.ts";
+import { defaultErrors } from "./validate_defaults.ts";
+import { isInexpressible, keywordErrors, metaFieldErrors } from "./validate_keywords.ts";
+import { ruleErrors } from "./validate_rules.ts";
+
+/** Beside the keywords' errors, those of the first stage that fails: structure, defaults, rules. */
+export function schemaErrors(root: JSONSchemaProps, path: string, engine: ExpressionEngine): FieldError[] {
+  const all = allSchemas(root, path);
+  const faults = all.flatMap((node) => keywordErrors(node.props, node.path).map((error) => ({ error, at: node.path })))
+    .concat(metaFieldErrors(root, path, true).map((error) => ({ error, at: error.field })))
+    .slice(0, limits.schemaErrors);
+  const errors = root.nullable === true ? [forbidden(`${path}.nullable`, "nullable cannot be true at the root")] : [];
+  errors.push(...faults.map(({ error }) => error));
+  if (all.some(({ props }) => isInexpressible(props))) {
+    return errors.length > 0 ? errors : [invalid(path, "", "OpenAPIV3Schema 'schema' is not supported")];
+  }
+  const schema = compileSchema(root, engine.patterns);
+  const rules = new Rules(schema, engine);
+  let staged = structuralErrors(root, path)
+    .concat(all.flatMap(({ props, path: at }) => patternErrors(props.pattern, `${at}.pattern`, engine.patterns)));
+  if (staged.length === 0) staged = defaultErrors(schema, path, rules);
+  if (staged.length === 0) staged = ruleErrors(schema, path, rules, faults.map(({ at }) => at));
+  return [...staged.slice(0, limits.schemaErrors), ...errors];
+}
+
+function patternErrors(pattern: string | undefined, path: string, patterns: Patterns): FieldError[] {
+  try {
+    if (pattern !== undefined) patterns.compile(pattern);
+    return [];
+  } catch (error) {
+    if (!(error instanceof PatternError)) throw error;
+    return [invalid(path, pattern, `must be a valid regular expression, but isn't: ${error.message}`)];
+  }
+}
+
+/** By the names of Go's fields. The status is validated by itself, so nothing at the root may speak of it. */
+const allowedWithStatus =
+  ("Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength " +
+    "MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example " +
+    "XPreserveUnknownFields XValidations").split(" ");
+
+/** For a version with the status subresource. */
+export function statusRootErrors(root: JSONSchemaProps, path: string): FieldError[] {
+  const where = "at the root of the schema if the status subresource is enabled";
+  if ((root.type ?? "object") !== "object") {
+    return [invalid(`${path}.type`, root.type, `only "object" is allowed as the type ${where}`)];
+  }
+  const goName = (key: string) => key.replace("kubernetes-", "").replace(/(?:^|-)(.)/g, (_, it) => it.toUpperCase());
+  const others = Object.entries(root).filter(([key]) => !allowedWithStatus.includes(goName(key)));
+  if (others.length === 0) return [];
+  return [
+    invalid(path, Object.fromEntries(others), `only [${allowedWithStatus.join(" ")}] fields are allowed ${where}`),
+  ];
+}

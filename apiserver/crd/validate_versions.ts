@@ -1,0 +1,193 @@
+/** `spec.versions` of a definition. */
+import type { ExpressionEngine } from "../../api/cel/expressions.ts";
+import { duplicate, type FieldError, fieldErrorText, invalid, required, tooMany } from "../../api/field_errors.ts";
+import type {
+  CustomResourceColumnDefinition,
+  CustomResourceDefinitionVersion as Version,
+  CustomResourceSubresourceScale,
+  JSONSchemaProps,
+} from "../../api/gen/types.ts";
+import { byteLength } from "../../api/go_text.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { dns1035Label } from "../../api/names.ts";
+import { each, eachItem, ifSet, repeats, requiredAt, requiredFields } from "../../api/rules/common.ts";
+import { customResourceDefinitions } from "../../api/resources.ts";
+import { resolveFieldPath } from "./field_path.ts";
+import { cannotHandle } from "./codec.ts";
+import { decodeNestedSchemas } from "./nested_schemas.ts";
+import { compileSchema } from "./schema.ts";
+import { schemaErrors, statusRootErrors } from "./validate_schema.ts";
+
+/** @param stored the versions before an update @throws ApiError 400 for a schema that cannot be decoded */
+export function versionsErrors(
+  versions: readonly Version[],
+  stored: readonly Version[],
+  engine: ExpressionEngine,
+): FieldError[] {
+  const listError = (text: string) => invalid("spec.versions", internalForm(versions), text);
+  return [
+    ...eachItem(versions, "spec.versions", (version, at) => [
+      ...labelErrors(version.name, `${at}.name`),
+      ...each(deprecationProblems(version), `${at}.deprecationWarning`, version.deprecationWarning),
+      ...version.schema?.openAPIV3Schema === undefined ? [required(`${at}.schema.openAPIV3Schema`)] : [],
+    ]),
+    ...ifSet(versions[0]?.name, "spec.version", labelErrors),
+    ...versions.map(({ name }) => name).some(repeats()) ? [listError("must contain unique version names")] : [],
+    ...versions.filter(({ storage }) => storage).length === 1
+      ? []
+      : [listError("must have exactly one version marked as storage version")],
+    ...eachPart(
+      versions,
+      "schema",
+      (version, path, users) => versionSchemaErrors(version, path, users, stored, engine),
+    ),
+    ...eachPart(versions, "subresources", (it, path) => scaleErrors(it.subresources?.scale, `${path}.scale`)),
+    ...eachPart(
+      versions,
+      "additionalPrinterColumns",
+      (it, path) => eachItem(it.additionalPrinterColumns, path, columnErrors),
+    ),
+    ...eachPart(versions, "selectableFields", (it, path) => selectableErrors(it, path, versions)),
+  ];
+}
+
+/** As Kubernetes shows them, but for the parts that differ between the versions, which may be megabytes. */
+function internalForm(versions: readonly Version[]): unknown {
+  return versions.length === 0 ? null : versions.map((it) => ({
+    Name: it.name,
+    Served: it.served,
+    Storage: it.storage,
+    Deprecated: it.deprecated ?? false,
+    DeprecationWarning: it.deprecationWarning ?? null,
+    Schema: null,
+    Subresources: null,
+    AdditionalPrinterColumns: null,
+    SelectableFields: null,
+  }));
+}
+
+export function labelErrors(name: string, path: string): FieldError[] {
+  const problems = dns1035Label(name);
+  return problems.length === 0 ? [] : [invalid(path, name, problems.join(","))];
+}
+
+function isShared(versions: readonly Version[], part: keyof Version): boolean {
+  return versions.every((version) => equalJson(version[part], versions[0]?.[part]));
+}
+
+/** A part that all versions have in common is reported once, where apiextensions.k8s.io/v1beta1 kept it. */
+function eachPart(
+  versions: readonly Version[],
+  part: keyof Version,
+  check: (version: Version, path: string, users: readonly Version[]) => FieldError[],
+): FieldError[] {
+  if (!isShared(versions, part)) {
+    return eachItem(versions, "spec.versions", (it, at) => check(it, `${at}.${part}`, [it]));
+  }
+  return versions.slice(0, 1).flatMap((it) => check(it, `spec.${part === "schema" ? "validation" : part}`, versions));
+}
+
+/** A schema keeps the faults that it was stored with; an unchanged one is not checked again. */
+function versionSchemaErrors(
+  { name, schema: { openAPIV3Schema: schema } = {} }: Version,
+  at: string,
+  users: readonly Version[],
+  stored: readonly Version[],
+  engine: ExpressionEngine,
+): FieldError[] {
+  if (schema === undefined) return [];
+  const path = `${at}.openAPIV3Schema`;
+  const root = users.some(({ subresources }) => subresources?.status !== undefined)
+    ? statusRootErrors(schema, path)
+    : [];
+  if (stored.some((version) => equalJson(version.schema?.openAPIV3Schema, schema))) return root;
+  const problem = decodeNestedSchemas(schema);
+  if (problem !== undefined) throw cannotHandle(customResourceDefinitions, problem);
+  const errors = schemaErrors(schema, path, engine);
+  const before = stored.find((version) => version.name === name)?.schema?.openAPIV3Schema;
+  const isComparable = errors.length > 0 && before !== undefined && decodeNestedSchemas(before) === undefined;
+  const known = new Set(isComparable ? schemaErrors(before, path, engine).map(fieldErrorText) : []);
+  return [...root, ...errors.filter((error) => !known.has(fieldErrorText(error)))];
+}
+
+function deprecationProblems({ deprecated, deprecationWarning: text }: Version): string[] {
+  if (text === undefined) return [];
+  if (deprecated !== true) return ["can only be set for deprecated versions"];
+  const unprintable = text.search(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u);
+  const found = `non-printable character found at index ${byteLength(text.slice(0, unprintable))}`;
+  return [
+    ...byteLength(text) > 256 ? ["must be <= 256 characters long"] : [],
+    ...text === "" ? ["must not be an empty string"] : [],
+    ...unprintable >= 0 ? [`must only contain printable UTF-8 characters; ${found}`] : [],
+  ];
+}
+
+function jsonPathErrors(text: string, path: string): FieldError[] {
+  return text.startsWith(".") ? [] : [invalid(path, text, "must be a simple json path starting with .")];
+}
+
+function scaleErrors(scale: CustomResourceSubresourceScale | undefined, path: string): FieldError[] {
+  if (scale === undefined) return [];
+  const under = (prefix: RegExp, name: string) => (text: string, at: string) =>
+    !text.startsWith(".") || prefix.test(text)
+      ? jsonPathErrors(text, at)
+      : [invalid(at, text, `should be a json path under ${name}`)];
+  return [
+    ...requiredAt(scale.specReplicasPath, `${path}.specReplicasPath`, under(/^\.spec\./, ".spec")),
+    ...requiredAt(scale.statusReplicasPath, `${path}.statusReplicasPath`, under(/^\.status\./, ".status")),
+    ...ifSet(
+      scale.labelSelectorPath,
+      `${path}.labelSelectorPath`,
+      under(/^\.(spec|status)\./, "either .spec or .status"),
+    ),
+  ];
+}
+
+const columnTypes = ["boolean", "date", "integer", "number", "string"];
+const columnFormats = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
+
+function columnErrors(column: CustomResourceColumnDefinition, path: string): FieldError[] {
+  const oneOf = (values: readonly string[]) => (value: string, at: string) => {
+    const text = `must be one of ${values.join(",")}`;
+    return values.includes(value) ? [] : [value === "" ? required(at, text) : invalid(at, value, text)];
+  };
+  return [
+    ...requiredFields(column, path, "name"),
+    ...oneOf(columnTypes)(column.type, `${path}.type`),
+    ...ifSet(column.format, `${path}.format`, oneOf(columnFormats)),
+    ...requiredAt(column.jsonPath, `${path}.JSONPath`, jsonPathErrors),
+  ];
+}
+
+const selectableFieldsMax = 8;
+
+function selectableErrors(version: Version, path: string, versions: readonly Version[]): FieldError[] {
+  const props: JSONSchemaProps | undefined = version.schema?.openAPIV3Schema;
+  if (version.selectableFields === undefined) return [];
+  // Kubernetes looks for the schema at the level where it keeps the fields: common to all versions, or each one's own.
+  const isCommon = isShared(versions, "selectableFields");
+  if (props === undefined || isCommon !== isShared(versions, "schema")) {
+    const schemaName = isCommon ? "validations.schema is" : "`version.schema.openAPIV3Schema` is not";
+    return [invalid(path, "", `may only be set when ${schemaName} included`)];
+  }
+  if (decodeNestedSchemas(props) !== undefined) return [];
+  const schema = compileSchema(props, null);
+  const seen = new Set<string>();
+  const errors = eachItem(
+    version.selectableFields,
+    path,
+    ({ jsonPath }, item) =>
+      requiredAt(jsonPath, `${item}.jsonPath`, (_, at) => {
+        const found = resolveFieldPath(jsonPath, schema, false);
+        if ("problem" in found) return [invalid(at, jsonPath, `is an invalid path: ${found.problem}`)];
+        const notScalar = "must point to a field of type string, boolean or integer. " +
+          "Enum string fields and strings with formats are allowed.";
+        return [
+          ...each(/^metadata($|[.[])/.test(found.path) ? ["must not point to fields in metadata"] : [], at, jsonPath),
+          ...each(/^(string|boolean|integer)$/.test(found.schema?.type ?? "") ? [] : [notScalar], at, jsonPath),
+          ...seen.size === seen.add(found.path).size ? [duplicate(at, jsonPath)] : [],
+        ];
+      }),
+  );
+  return seen.size > selectableFieldsMax ? [...errors, tooMany(path, seen.size, selectableFieldsMax)] : errors;
+}
