@@ -98,6 +98,7 @@ export function mask(text: string): string {
     )
     .replace(/\b10\.96\.(0\.0\b|[1-9]\d*\.\d+)/g, "CLUSTER-IP")
     .replace(/:3[0-2]\d{3}\//g, ":NODE-PORT/")
+    .replace(/selfType\d+/g, "selfType")
     .replace(/X509SHA256=[0-9a-f]{64}/g, "FINGERPRINT")
     .replace(/(kube-api-access-|generated-)[a-z0-9]{5}/g, "$1RANDOM");
 }

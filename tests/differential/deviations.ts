@@ -1,3 +1,4 @@
+import { definitionDeviations } from "./definitions/deviations.ts";
 import { objectDeviations } from "./objects/deviations.ts";
 import { requestDeviations } from "./requests/deviations.ts";
 import type { KnownDifference } from "./versions.ts";
@@ -18,4 +19,5 @@ export const deviations: readonly KnownDifference[] = [
     reason: "While a namespace waits for its pods, NamespaceContentRemaining says so.",
   },
   ...objectDeviations,
+  ...definitionDeviations,
 ];

@@ -5,6 +5,7 @@ import type { Result, Suite, SuiteOptions } from "./suite.ts";
 export const suites: Readonly<Record<string, () => Promise<Suite>>> = {
   requests: async () => (await import("./requests/mod.ts")).requests,
   objects: async () => (await import("./objects/suite.ts")).objectsSuite,
+  definitions: async () => (await import("./definitions/suite.ts")).definitionsSuite,
   controllers: async () => (await import("./controllers/mod.ts")).compareControllers,
 };
 

@@ -41,6 +41,32 @@ export interface VersionDifference extends KnownDifference {
 
 export const versionDifferences: readonly VersionDifference[] = [
   {
+    cases: /^(custom resources|ratcheting|rule values|schemas|CustomResourceDefinition):/,
+    categories: ["message", "warnings"],
+    detail: /value: "(object|array|string|integer|number|boolean|)"[^]* <there \| here> /,
+    normalize: (text) => text.replace(/(?<=(Invalid|Duplicate) value): ("[^"]*"|-?\d+)(?=: (?!\S* in body)|;|$)/g, ""),
+    reason: "A failed rule's error shows the value, or nothing, instead of the schema's type.",
+    source: "apiextensions-apiserver: pkg/apiserver/schema/cel/validation.go",
+  },
+  {
+    cases: /^(custom resources|ratcheting|schemas|CustomResourceDefinition):/,
+    detail: /Checked value must be of type|^nothing <there \| here> unrecognized format/,
+    normalize: (text) =>
+      text.replace(/(; )?\S+ Invalid value: "": Checked value [^;]*|unrecognized format .*|^nothing$/g, "").replace(
+        /^; /,
+        "",
+      ),
+    reason: "The ranges of numbers are checked, and formats of all types are warned of.",
+    source:
+      "apiextensions-apiserver: pkg/apiserver/validation/formats.go; kube-openapi: pkg/validation/validate/schema.go",
+  },
+  {
+    cases: /^rule .*(\.(sort|reverse|distinct|slice|flatten)\b|lists\.range)/,
+    detail: /undeclared reference|exceeds budget|contributed to/,
+    reason: "New expressions may use cel-go's list extension.",
+    source: "apiserver: pkg/cel/environment/base.go",
+  },
+  {
     cases: /^deletes: /,
     detail: /^500 .* <there \| here> 400 /,
     reason: "DeleteOptions that cannot be decoded are a bad request.",

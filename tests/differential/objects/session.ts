@@ -70,7 +70,7 @@ async function create(server: Server, sample: Sample, { operation, mutation }: C
 }
 
 /** Leaves out a Table's column descriptions, which are upstream's documentation, and ages, which are the clock's. */
-function withoutProse(response: ApiResponse): ApiResponse {
+export function withoutProse(response: ApiResponse): ApiResponse {
   const table = record(response.body);
   if (table.kind !== "Table") return response;
   const columnDefinitions = items(table.columnDefinitions).map((column) => ({ ...record(column), description: "" }));
