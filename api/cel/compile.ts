@@ -2,6 +2,7 @@ import { checkTypes, type Environment, type Issue } from "./check.ts";
 import { constantProblem, literalIssues } from "./check_literals.ts";
 import { estimateCost, type SizeAt } from "./cost.ts";
 import type { ExpressionEngine } from "./expressions.ts";
+import { CelSyntaxError } from "./syntax_error.ts";
 import { dyn, type Type } from "./types.ts";
 import { CelError } from "./values.ts";
 
@@ -36,6 +37,7 @@ export function compile(
       cost: environment.sizeAt === undefined ? 0 : estimateCost(node, checked, environment.sizeAt),
     };
   } catch (error) {
+    if (error instanceof CelSyntaxError) return failed(report([error.issue], text));
     if (error instanceof CelError) return failed(error.message);
     // The parser bounds nesting, but not a chain of thousands of operators.
     if (error instanceof RangeError) return failed("ERROR: <input>:1:1: Syntax error: the expression is too deep");
@@ -51,9 +53,9 @@ function report(issues: readonly Issue[], text: string): string {
   return shown.map(({ at, message }) => {
     const lines = text.slice(0, at).split("\n");
     const before = [...lines.at(-1) ?? ""];
-    const head = `ERROR: <input>:${lines.length}:${before.length + 1}: ${message}`;
+    const head = `ERROR: <input>:${lines.length}:${text === "" ? 0 : before.length + 1}: ${message}`;
     const line = text.split("\n")[lines.length - 1] ?? "";
-    if (line.length > lineShownMax) return head;
+    if (text === "" || line.length > lineShownMax) return head;
     const dots = before.map((char) => char > "\x7f" ? "．" : ".").join("");
     return `${head}\n | ${line.replaceAll("\t", " ")}\n | ${dots}${text.charAt(at) > "\x7f" ? "＾" : "^"}`;
   }).join("\n");

@@ -47,6 +47,8 @@ Deno.test("compile() reports mistakes in cel-go's words, at its positions", () =
   );
   const cases = {
     "(self.i) == 1.0": "1:10: found no matching overload for '_==_' applied to '(int, double)'",
+    "self.i self.s": "1:8: Syntax error: mismatched input 'self' expecting <EOF>",
+    "self.i +": "1:9: Syntax error: mismatched input '<EOF>' expecting {'[',",
     "self.s == null": "1:8: found no matching overload for '_==_' applied to '(string, null)'",
     "true &&\n self.i.size() > 0": "2:13: found no matching overload for 'size' applied to 'int.()'",
     "self.parts.all(p, p.size)": "1:20: expected type 'bool' but found 'int'",

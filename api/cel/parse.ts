@@ -1,5 +1,6 @@
 import { optionalMark, rewriteLiterals } from "./literals.ts";
 import { messageCall, rewriteMessages } from "./messages.ts";
+import { syntaxErrorOf } from "./syntax_error.ts";
 import { CelError } from "./values.ts";
 
 /**
@@ -35,12 +36,12 @@ export async function loadParser(): Promise<Parser> {
   const { Environment } = await import("@marcbachmann/cel-js");
   const environment = new Environment({ enableOptionalTypes: true, limits: bounds });
   return (text) => {
+    const rewritten = rewriteMessages(rewriteLiterals(text));
     let tree: unknown;
     try {
-      tree = environment.parse(rewriteMessages(rewriteLiterals(text))).ast;
+      tree = environment.parse(rewritten).ast;
     } catch (error) {
-      const message = error instanceof Error ? (error.message.split("\n")[0] ?? "") : String(error);
-      throw new CelError(`ERROR: <input>:1:1: Syntax error: ${message}`, { cause: error });
+      throw syntaxErrorOf(error, rewritten);
     }
     return convert(tree);
   };

@@ -155,21 +155,21 @@ function expand(text: string): string[] {
   return choice?.split("|").map((type) => text.replace(choice, type).replaceAll("$", type)) ?? [text];
 }
 
-let parsed: Map<string, Overload[]> | undefined;
+/** A memo: each function's overloads are parsed when it is first called. */
+const parsed = new Map<string, readonly Overload[]>();
+const declared = Map.groupBy(
+  table.flatMap(([names, ...texts]) => names.split(" ").map((name) => ({ name, texts }))),
+  ({ name }) => name,
+);
 
 /** Undefined: there is no such function. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
-  if (parsed === undefined) {
-    parsed = new Map();
-    for (const [names, ...texts] of table) {
-      const overloads = texts.flatMap(expand).map(parseOverload);
-      for (const each of names.split(" ")) parsed.set(each, [...parsed.get(each) ?? [], ...overloads]);
-    }
-  }
+  const rows = parsed.has(name) ? undefined : declared.get(name);
+  if (rows !== undefined) parsed.set(name, rows.flatMap(({ texts }) => texts.flatMap(expand).map(parseOverload)));
   return parsed.get(name);
 }
 
 /** Those that an expression can call by name. */
 export function functionNames(): string[] {
-  return table.flatMap(([names]) => names.split(" ")).filter((name) => /^(_\.)?[a-z][\w.]*$/.test(name));
+  return [...declared.keys()].filter((name) => /^(_\.)?[a-z][\w.]*$/.test(name));
 }

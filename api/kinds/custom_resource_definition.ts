@@ -24,7 +24,9 @@ export const customResourceDefinition = defineKind<CustomResourceDefinition>(cus
     setDefaults(object) {
       const spec = specOf(object);
       spec.conversion ??= { strategy: "None" };
-      const service = spec.conversion.webhook?.clientConfig?.service;
+      const { clientConfig, conversionReviewVersions = [] } = spec.conversion.webhook ?? {};
+      if (clientConfig === undefined && conversionReviewVersions.length === 0) delete spec.conversion.webhook;
+      const service = clientConfig?.service;
       if (service !== undefined) service.port ??= 443;
       const { names } = spec;
       if (names === undefined) return;

@@ -11,7 +11,9 @@ import { normalizeZeros } from "../../api/zero_values.ts";
  */
 export function decodeNestedSchemas(props: JSONSchemaProps): string | undefined {
   const problems: (string | undefined)[] = [];
-  for (const name of ["items", "additionalProperties"] as const) {
+  // Go reads anything else in `items` as nothing.
+  if (props.items !== undefined && typeof props.items !== "object") delete props.items;
+  for (const name of ["items", "additionalItems", "additionalProperties"] as const) {
     const given = props[name];
     if (!isRecord(given)) {
       const isValid = name === "items" || given === undefined || typeof given === "boolean";

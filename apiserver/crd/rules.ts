@@ -89,6 +89,7 @@ class Run {
     for (const compiled of this.#rules.at(schema)) {
       const { rule, problem, isTransition } = compiled;
       if (this.#stopped) return;
+      if (rule.rule.trim() === "") continue;
       if (problem !== undefined && this.#options.strict) {
         this.errors.push(invalid(orNil(path), schema.type, `rule compile error: ${problem}`));
       } else if (!isTransition || old !== null || rule.optionalOldSelf === true) {

@@ -6,6 +6,7 @@ import { loopbackUser } from "../authn/user.ts";
 import type { Modifying } from "../registry/context.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Clock } from "../../platform/mod.ts";
+import { trackChange } from "../registry/managed_fields.ts";
 import { modify } from "../registry/write.ts";
 import { type Condition, withCondition } from "./conditions.ts";
 import { decideNames, namesInUse } from "./names.ts";
@@ -56,7 +57,11 @@ export async function publishStatus(
   if (equalJson(statusOf(definition, all, known), definition.status ?? {})) return;
   await changeDefinition(registry, definition, (current) => {
     const status = statusOf(current, all, known);
-    return equalJson(status, current.status ?? {}) ? null : { ...current, status };
+    if (equalJson(status, current.status ?? {})) return null;
+    const next = { ...current, metadata: { ...current.metadata }, status };
+    const context = { user: loopbackUser, dryRun: false, warnings: [], manager: "kube-apiserver" };
+    trackChange(registry, context, registry.strategy(customResourceDefinitions), "status", next, current);
+    return next;
   });
 }
 

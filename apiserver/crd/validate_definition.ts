@@ -75,7 +75,7 @@ function storedVersionErrors({ spec, status }: Definition): FieldError[] {
     `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until ` +
     `a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
   return [
-    ...spec.versions.filter(({ name, storage }) => storage && !storedNames.delete(name))
+    ...spec.versions.filter(({ name, storage }) => !storedNames.delete(name) && storage)
       .map(({ name }) => invalid(path, stored, `must have the storage version ${name}`)),
     ...eachItem(stored, path, (name, at) => names.has(name) ? [] : [invalid(at, name, missing(name))]),
   ];

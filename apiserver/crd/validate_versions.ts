@@ -8,7 +8,8 @@ import type {
   JSONSchemaProps,
 } from "../../api/gen/types.ts";
 import { byteLength } from "../../api/go_text.ts";
-import { equalJson } from "../../api/json_value.ts";
+import { kindOf } from "../../api/codec/typed.ts";
+import { equalJson, isRecord } from "../../api/json_value.ts";
 import { dns1035Label } from "../../api/names.ts";
 import { each, eachItem, ifSet, repeats, requiredAt, requiredFields } from "../../api/rules/common.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
@@ -41,7 +42,7 @@ export function versionsErrors(
       "schema",
       (version, path, users) => versionSchemaErrors(version, path, users, stored, engine),
     ),
-    ...eachPart(versions, "subresources", (it, path) => scaleErrors(it.subresources?.scale, `${path}.scale`)),
+    ...eachPart(versions, "subresources", (it, path) => subresourceErrors(it, path, stored)),
     ...eachPart(
       versions,
       "additionalPrinterColumns",
@@ -124,6 +125,20 @@ function deprecationProblems({ deprecated, deprecationWarning: text }: Version):
 
 function jsonPathErrors(text: string, path: string): FieldError[] {
   return text.startsWith(".") ? [] : [invalid(path, text, "must be a simple json path starting with .")];
+}
+
+function subresourceErrors({ subresources = {} }: Version, path: string, stored: readonly Version[]): FieldError[] {
+  const { status = {}, scale } = subresources;
+  // The codec takes any JSON here.
+  if (!isRecord(status) && !stored.some((version) => equalJson(version.subresources?.status, status))) {
+    const field =
+      "CustomResourceSubresources.spec.versions.subresources.status of type v1.CustomResourceSubresourceStatus";
+    throw cannotHandle(
+      customResourceDefinitions,
+      `json: cannot unmarshal ${kindOf(status)} into Go struct field ${field}`,
+    );
+  }
+  return scaleErrors(scale, `${path}.scale`);
 }
 
 function scaleErrors(scale: CustomResourceSubresourceScale | undefined, path: string): FieldError[] {

@@ -62,6 +62,7 @@ Deno.test("a definition's rules, defaults, keys, columns and selectable fields a
       definition(list(sized, { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["size"] })),
       /or be a required/,
     ],
+    [definition(sized, { subresources: { status: true } }), /cannot unmarshal bool/],
     [definition(list({ ...text, maxLength: "1" })), /cannot unmarshal string/],
     [definition(object({ a: text }, { additionalProperties: true, oneOf: [{ properties: { b: {} } }] })), /^accepted/],
     [definition(sized, { selectableFields: [{ jsonPath: ".spec.other" }] }), /does not refer to a valid field/],
@@ -88,6 +89,8 @@ Deno.test("custom resources: typed rules, embedded metadata, scale, apply, and a
     server,
     definition(spec, { subresources: { status: {}, scale } }, object({ n: integer }, { default: { n: 1 } })),
   );
+  const { managedFields } = (await server.get(`${definitions}/things.example.com`)).body.metadata;
+  assert.ok(managedFields.some((it: Loose) => it.manager === "kube-apiserver" && it.subresource === "status"));
   const create = (fields: Loose) => server.post(`${things}?dryRun=All`, thing(fields));
   const made = await create({ at: "2001-01-01T00:00:00Z", tags: ["b", "a"], labels: { a: null } });
   assert.deepEqual([made.body.spec.labels, made.body.status], [{}, { n: 1 }]);

@@ -61,6 +61,12 @@ export const versionDifferences: readonly VersionDifference[] = [
       "apiextensions-apiserver: pkg/apiserver/validation/formats.go; kube-openapi: pkg/validation/validate/schema.go",
   },
   {
+    cases: /^CustomResourceDefinition:.* = -1\.5$/,
+    detail: /<there \| here> .*(boundary|MultipleOf) value must be of type integer/,
+    reason: "The bounds of an integer must be integers.",
+    source: "kube-openapi: pkg/validation/validate/schema.go",
+  },
+  {
     cases: /^rule .*(\.(sort|reverse|distinct|slice|flatten)\b|lists\.range)/,
     detail: /undeclared reference|exceeds budget|contributed to/,
     reason: "New expressions may use cel-go's list extension.",
@@ -122,8 +128,8 @@ export const versionDifferences: readonly VersionDifference[] = [
     source: "apimachinery: pkg/api/validate/content/kube.go",
   },
   {
-    cases: /WebhookConfiguration.*service/,
-    detail: /^webhooks\[0\]\.clientConfig\.service\.name(space)?: Required/,
+    cases: /(WebhookConfiguration|CustomResourceDefinition).*service/,
+    detail: /^(webhooks\[0\]\.c|spec\.conversion\.webhookC)lientConfig\.service\.name(space)?: Required/,
     reason: "A webhook's missing Service name and namespace are no longer mixed up.",
     source: "apiserver: pkg/util/webhook/validation.go",
   },

@@ -75,7 +75,7 @@ export function variablesOf(
   const environment = { variables: { ...given, ...authorizerVariables, variables } };
   for (const [index, { name, expression }] of list.entries()) {
     visit?.(expression, environment, index);
-    types.set(name, declarable(compile(expression, environment, engine).type));
+    if (expression.trim() !== "") types.set(name, declarable(compile(expression, environment, engine).type));
   }
   return variables;
 }

@@ -5,7 +5,7 @@ export const definitionDeviations: readonly KnownDifference[] = [
     categories: ["message"],
     detail: /Syntax error/,
     normalize: (text) => text.replace(/ERROR: <input>:[^]*?(?=; (spec|webhooks)\b|$)/g, "SYNTAX"),
-    reason: "A CEL syntax error is described in the words of another parser, without its position.",
+    reason: "Only the first CEL syntax error is reported, and most in the words of another parser.",
   },
   {
     cases: /^rule .*Object\{/,
@@ -30,6 +30,12 @@ export const definitionDeviations: readonly KnownDifference[] = [
     categories: ["message", "managedFields"],
     detail: /not declared in schema|f:other\.\.: /,
     reason: "An apply names the first undeclared field in the order sent, and owns an untyped object by its fields.",
+  },
+  {
+    cases: /^CustomResourceDefinition:.* status\.conditions = \[\]/,
+    categories: ["zeros"],
+    detail: /^status\.conditions: \[\]/,
+    reason: "A CRD's empty list of conditions is written as null.",
   },
   {
     cases: /^ratcheting:/,

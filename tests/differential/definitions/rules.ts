@@ -218,7 +218,7 @@ export function ruleCases(): Case[] {
       // A default is validated by the rules.
       schemaCase("rule values", rule, objectOf({ a: selfSchema([{ rule }], { default: value }) })),
     ]),
-    ...[...new Set(functionNames())].flatMap((name) =>
+    ...functionNames().flatMap((name) =>
       callCases(
         name,
         argumentLists.flatMap(([first, ...rest]) => {
