@@ -143,6 +143,8 @@ inOwnNetwork(import.meta.url, () => {
 
     await t.step("a new kubelet grows what the old one mounted, and releases what lost its pod meanwhile", async () => {
       const uid = await user.field("pod/second", ".metadata.uid");
+      // secrets-store-csi-driver finds an inline volume in the pod's spec by this part of its path.
+      assert.equal((await mounts(`/csi/pods/${uid}/volumes/kubernetes.io~csi/own/mount`)).length, 1);
       // Without its driver the old kubelet can release nothing.
       await driver.close(`${test.home}/worker-1.sock`);
       await test.ok("delete", "pod", "second", "--force");
