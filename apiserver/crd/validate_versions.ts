@@ -25,6 +25,10 @@ export function versionsErrors(
   stored: readonly Version[],
   engine: ExpressionEngine,
 ): FieldError[] {
+  const before = new Map(stored.map((version) => [version.name, version]));
+  // A new version is compared with the first old one, which it is usually a copy of.
+  const storedSchema = ({ name }: Version) => (before.get(name) ?? stored[0])?.schema?.openAPIV3Schema;
+  const isCommon = { schema: isShared(versions, "schema"), fields: isShared(versions, "selectableFields") };
   const listError = (text: string) => invalid("spec.versions", internalForm(versions), text);
   return [
     ...eachItem(versions, "spec.versions", (version, at) => [
@@ -40,7 +44,7 @@ export function versionsErrors(
     ...eachPart(
       versions,
       "schema",
-      (version, path, users) => versionSchemaErrors(version, path, users, stored, engine),
+      (version, path, users) => versionSchemaErrors(version, path, users, storedSchema(version), engine),
     ),
     ...eachPart(versions, "subresources", (it, path) => subresourceErrors(it, path, stored)),
     ...eachPart(
@@ -48,7 +52,7 @@ export function versionsErrors(
       "additionalPrinterColumns",
       (it, path) => eachItem(it.additionalPrinterColumns, path, columnErrors),
     ),
-    ...eachPart(versions, "selectableFields", (it, path) => selectableErrors(it, path, versions)),
+    ...eachPart(versions, "selectableFields", (it, path) => selectableErrors(it, path, isCommon)),
   ];
 }
 
@@ -90,10 +94,10 @@ function eachPart(
 
 /** A schema keeps the faults that it was stored with; an unchanged one is not checked again. */
 function versionSchemaErrors(
-  { name, schema: { openAPIV3Schema: schema } = {} }: Version,
+  { schema: { openAPIV3Schema: schema } = {} }: Version,
   at: string,
   users: readonly Version[],
-  stored: readonly Version[],
+  before: JSONSchemaProps | undefined,
   engine: ExpressionEngine,
 ): FieldError[] {
   if (schema === undefined) return [];
@@ -101,11 +105,10 @@ function versionSchemaErrors(
   const root = users.some(({ subresources }) => subresources?.status !== undefined)
     ? statusRootErrors(schema, path)
     : [];
-  if (stored.some((version) => equalJson(version.schema?.openAPIV3Schema, schema))) return root;
+  if (equalJson(before, schema)) return root;
   const problem = decodeNestedSchemas(schema);
   if (problem !== undefined) throw cannotHandle(customResourceDefinitions, problem);
   const errors = schemaErrors(schema, path, engine);
-  const before = stored.find((version) => version.name === name)?.schema?.openAPIV3Schema;
   const isComparable = errors.length > 0 && before !== undefined && decodeNestedSchemas(before) === undefined;
   const known = new Set(isComparable ? schemaErrors(before, path, engine).map(fieldErrorText) : []);
   return [...root, ...errors.filter((error) => !known.has(fieldErrorText(error)))];
@@ -176,13 +179,17 @@ function columnErrors(column: CustomResourceColumnDefinition, path: string): Fie
 
 const selectableFieldsMax = 8;
 
-function selectableErrors(version: Version, path: string, versions: readonly Version[]): FieldError[] {
+/** @param isCommon whether all versions have the same */
+function selectableErrors(
+  version: Version,
+  path: string,
+  isCommon: { schema: boolean; fields: boolean },
+): FieldError[] {
   const props: JSONSchemaProps | undefined = version.schema?.openAPIV3Schema;
   if (version.selectableFields === undefined) return [];
   // Kubernetes looks for the schema at the level where it keeps the fields: common to all versions, or each one's own.
-  const isCommon = isShared(versions, "selectableFields");
-  if (props === undefined || isCommon !== isShared(versions, "schema")) {
-    const schemaName = isCommon ? "validations.schema is" : "`version.schema.openAPIV3Schema` is not";
+  if (props === undefined || isCommon.fields !== isCommon.schema) {
+    const schemaName = isCommon.fields ? "validations.schema is" : "`version.schema.openAPIV3Schema` is not";
     return [invalid(path, "", `may only be set when ${schemaName} included`)];
   }
   if (decodeNestedSchemas(props) !== undefined) return [];
