@@ -104,8 +104,12 @@ Deno.test("evaluate() holds true what kube-apiserver 1.34 does, of bytes, times,
     "[optional.of(1)].unwrapOpt() == [1]",
     "optional.unwrap([optional.of(1)]) == [1]",
     "b'a' < b'b' && false < true",
+    "[0u, duration('0s'), timestamp('0001-01-01T00:00:00Z')].all(x, !optional.ofNonZeroValue(x).hasValue())",
+    "!quantity('99999999999999G').isInteger()",
   ];
   for (const rule of rules) assert.equal(run(rule), true, rule);
+  assert.throws(() => run("'abc'.lastIndexOf('a', -1)"), /index out of range: -1/);
+  assert.throws(() => run("'abc'.substring(2, 1)"), /invalid substring range. start: 2, end: 1/);
 });
 
 Deno.test("evaluate() tells the ? of an item from that of an index, a condition or a text", () => {

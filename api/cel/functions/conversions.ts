@@ -136,9 +136,15 @@ export const conversions: Functions = {
   "_.or": (args) => instanceAt(args, 0, Optional).value === undefined ? instanceAt(args, 1, Optional) : args[0] ?? null,
 };
 
+/** Go's zero time, the start of the year 1, in nanoseconds from 1970. */
+const zeroTime = -62_135_596_800n * 1_000_000_000n;
+
 function isZero(value: Value | undefined): boolean {
   if (value === undefined || value === null || value === "" || value === 0 || value === 0n || value === false) {
     return true;
   }
+  if (value instanceof Uint) return value.value === 0n;
+  if (value instanceof Duration) return value.nanos === 0n;
+  if (value instanceof Timestamp) return value.nanos === zeroTime;
   return (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
 }

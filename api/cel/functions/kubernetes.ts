@@ -13,6 +13,10 @@ import { compareSemvers } from "./semver.ts";
 
 const nano = 1_000_000_000n;
 
+function isInt64(nanos: bigint): boolean {
+  return nanos % nano === 0n && BigInt.asIntN(64, nanos / nano) === nanos / nano;
+}
+
 function quantity(args: readonly Value[], index = 0): Quantity {
   const value = args[index];
   if (value instanceof QuantityValue) return value.quantity;
@@ -76,10 +80,10 @@ export const kubernetes: Functions = {
   "isQuantity": (args) => tryParseQuantity(textAt(args, 0)) !== undefined,
   sign,
   "_.sign": sign,
-  "_.isInteger": (args) => quantity(args).nanos % nano === 0n,
+  "_.isInteger": (args) => isInt64(quantity(args).nanos),
   "_.asInteger": (args) => {
     const { nanos } = quantity(args);
-    if (nanos % nano !== 0n) throw new CelError("cannot convert value to integer");
+    if (!isInt64(nanos)) throw new CelError("cannot convert value to integer");
     return nanos / nano;
   },
   "_.asApproximateFloat": (args) => Number(quantity(args).nanos) / 1e9,

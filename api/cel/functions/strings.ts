@@ -10,6 +10,7 @@ function points(text: string): string[] {
 }
 
 function indexIn(text: string, part: string, from: number, last: boolean): bigint {
+  if (from < 0 && part !== "") throw new CelError(`index out of range: ${from}`);
   const at = last ? text.lastIndexOf(part, from) : text.indexOf(part, from);
   return at < 0 ? -1n : BigInt(points(text.slice(0, at)).length);
 }
@@ -24,6 +25,7 @@ function substring(args: readonly Value[]): string {
   const all = points(textAt(args, 0));
   const from = intAt(args, 1);
   const to = args.length > 2 ? intAt(args, 2) : all.length;
+  if (args.length > 2 && from > to) throw new CelError(`invalid substring range. start: ${from}, end: ${to}`);
   range(all.length, from, to);
   return all.slice(from, to).join("");
 }

@@ -38,6 +38,12 @@ export const definitionDeviations: readonly KnownDifference[] = [
     reason: "A CRD's empty list of conditions is written as null.",
   },
   {
+    cases: /^CustomResourceDefinition:.*\.items = "x"/,
+    categories: ["causes", "message", "object"],
+    detail: /must (only have a single|have a) schema|^metadata\.generation/,
+    reason: "A schema's `items` that is neither an object nor a list is read as absent.",
+  },
+  {
     cases: /^ratcheting:/,
     categories: ["managedFields"],
     detail: /f:atomic/,
