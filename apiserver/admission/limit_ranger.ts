@@ -5,7 +5,7 @@ import { compareQuantities, formatQuantity, parseQuantity, type Quantity } from 
 import { limitRanges, persistentVolumeClaims, pods, type ResourceInfo } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import type { Objects } from "../registry/context.ts";
-import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { parseCached } from "../watchcache/cached.ts";
 
 type Amounts = ReadonlyMap<string, Quantity>;
@@ -75,7 +75,7 @@ function checkLimits(objects: Objects, info: ResourceInfo, namespace: string, ob
   if (errors.length === 0) return;
   const unique = [...new Set(errors)];
   const why = unique.length === 1 ? unique[0] as string : `[${unique.join(", ")}]`;
-  throw forbidden(info, object.metadata?.name ?? "", why);
+  throw forbidden(info, displayName(object), why);
 }
 
 function podErrors(pod: Pod, item: LimitRangeItem): string[] {

@@ -68,3 +68,8 @@ export interface AdmissionNeeds extends Modifying {
   /** For nodes that are not ready or unreachable; 0: pods get none. */
   readonly podTolerationSeconds: number;
 }
+
+/** What a refusal calls the object. Mutating plug-ins run before a name is generated. */
+export function displayName({ metadata }: KubeObject): string {
+  return metadata?.name || (metadata?.generateName ?? "");
+}

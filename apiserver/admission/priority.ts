@@ -4,7 +4,7 @@ import { pods, priorityClasses } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { dig, record, text } from "../../api/json_value.ts";
 import type { Objects } from "../registry/context.ts";
-import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 interface Priority {
@@ -42,7 +42,7 @@ function keepPriority(pod: KubeObject, old: KubeObject): void {
 /** Turns spec.priorityClassName into spec.priority and spec.preemptionPolicy; without one, the default class counts. */
 async function setPriority(objects: Objects, pod: KubeObject): Promise<void> {
   const spec = record(dig(pod, "spec"));
-  const name = pod.metadata?.name ?? "";
+  const name = displayName(pod);
   const className = text(spec["priorityClassName"]);
   const priority = className === "" ? defaultPriority(objects) : await classNamed(objects, className);
   if (priority === null) throw forbidden(pods, name, `no PriorityClass with name ${className} was found`);

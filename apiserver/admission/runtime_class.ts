@@ -5,7 +5,7 @@ import { pods, runtimeClasses } from "../../api/resources.ts";
 import { forbidden } from "../../api/status.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { Objects } from "../registry/context.ts";
-import type { AdmissionPluginDefinition } from "./plugin.ts";
+import { type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 /**
@@ -32,7 +32,7 @@ async function setRuntimeClass(objects: Objects, object: KubeObject): Promise<vo
   const pod = object as Pod;
   const { spec } = pod;
   if (spec === undefined) return;
-  const refuse = (why: string) => forbidden(pods, pod.metadata?.name ?? "", why);
+  const refuse = (why: string) => forbidden(pods, displayName(pod), why);
   const name = spec.runtimeClassName;
   const runtimeClass = name === undefined
     ? null
@@ -75,7 +75,7 @@ function addScheduling(pod: Pod, runtimeClass: RuntimeClass | null): void {
     if (own !== undefined && own !== value) {
       const why = `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; ` +
         `pod.spec.nodeSelector[${key}] = ${own}`;
-      throw forbidden(pods, pod.metadata?.name ?? "", why);
+      throw forbidden(pods, displayName(pod), why);
     }
     selector[key] = value;
   }

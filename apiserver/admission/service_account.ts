@@ -7,7 +7,7 @@ import { dig, items, type Json, record, text } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import { restrictMirrorAccount } from "./mirror_pods.ts";
-import type { AdmissionNeeds, AdmissionPluginDefinition } from "./plugin.ts";
+import { type AdmissionNeeds, type AdmissionPluginDefinition, displayName } from "./plugin.ts";
 import { findObject } from "../registry/write.ts";
 
 /**
@@ -37,7 +37,7 @@ async function setServiceAccount(needs: Needs, namespace: string, pod: KubeObjec
   const account = await findAccount(needs, namespace, name);
   if (account === null) {
     const why = `error looking up service account ${namespace}/${name}: serviceaccount "${name}" not found`;
-    throw forbidden(pods, pod.metadata?.name || (pod.metadata?.generateName ?? ""), why);
+    throw forbidden(pods, displayName(pod), why);
   }
   const secrets = items(dig(account, "imagePullSecrets"));
   // Copied: the account's own are shared by all that read it.

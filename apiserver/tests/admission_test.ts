@@ -97,6 +97,14 @@ Deno.test("Priority comes from PriorityClass objects: the system's two, the name
   await server.post(classes, { metadata: { name: "usual" }, value: 10, globalDefault: true });
   const high = (await pod(server, { priorityClassName: "high" })).body;
   assert.equal(high.spec.priority, 1000);
+  const nameless = {
+    metadata: { generateName: "web-" },
+    spec: { priorityClassName: "none", containers: high.spec.containers },
+  };
+  assert.match(
+    (await server.post("/api/v1/namespaces/default/pods", nameless)).body.message,
+    /^pods "web-" is forbidden/,
+  );
   const path = `/api/v1/namespaces/default/pods/${high.metadata.name}`;
   assert.equal((await server.patch(path, { spec: { priority: null } })).body.spec.priority, 1000);
   assert.equal(high.spec.preemptionPolicy, "Never");
