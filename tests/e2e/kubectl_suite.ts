@@ -77,6 +77,7 @@ const volatile: readonly (readonly [RegExp, string])[] = [
   [/-[bcdfghjklmnpqrstvwxz2456789]{8,10}(?=[ ,\n"]|$)/gm, "-<hash>"],
   [/\/tmp\/[^ "]*\/(?=[^/ "]*)/g, "<tmp>/"],
   [/(localhost|<ip>):\d{4,5}\b/g, "$1:<port>"],
+  [/X509SHA256=[0-9a-f]{64}/g, "X509SHA256=<fingerprint>"],
   [/ {2,}(?=\S)/g, "  "],
   [/[ \t]+$/gm, ""],
 ];
