@@ -1,0 +1,4 @@
+/** Coordination of asynchronous tasks. Nothing here has an effect of its own, so it also runs in the simulator. */
+export { KeyedMutex, Mutex } from "./mutex.ts";
+export { readUpTo } from "./read_up_to.ts";
+export { mapLimit, Semaphore } from "./semaphore.ts";
