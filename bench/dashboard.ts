@@ -3,7 +3,7 @@ import { nodes as nodeResource, pods as podResource } from "../api/resources.ts"
 import { prng } from "../base/prng.ts";
 import { createBatchingTransport, createRestClient } from "../client/mod.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
-import { residentBytes } from "../cluster/processes.ts";
+import { residentBytes } from "../cluster/host/processes.ts";
 import { chromium, inBrowser, noChromium, serveDashboard } from "../tests/long/browser.ts";
 import { bareNode, smallPod } from "./cluster/objects.ts";
 import { startLiveCluster } from "./live_cluster.ts";

@@ -1,4 +1,4 @@
-import { runVerb } from "../cluster/cli/frame.ts";
+import { runVerb } from "../cli/frame.ts";
 import { benchmarks } from "./verbs/mod.ts";
 
 /** `deno task bench`: experiments on a live cluster of their own. METHOD.md says what each figure means. */

@@ -3,7 +3,7 @@ import type { StorageClass } from "../api/gen/types.ts";
 import { storageClasses } from "../api/resources.ts";
 import { localProvisioner } from "../api/volume_binding.ts";
 import type { KeyPair } from "../platform/mod.ts";
-import { dnsServiceAddress } from "./plan.ts";
+import { dnsServiceAddress } from "./model/plan.ts";
 import type { AddOn, ClusterSpec, WorkerRuntime } from "./spec.ts";
 
 /** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */

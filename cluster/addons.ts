@@ -7,9 +7,9 @@ import type { Program } from "../kubelet/mod.ts";
 import { selfSigned } from "../platform/deno/mod.ts";
 import { addOnList } from "./addon_list.ts";
 import { CliError, exitCode } from "./errors.ts";
-import { authorityDays } from "./limits.ts";
+import { authorityDays } from "./model/limits.ts";
 import { ownProgram } from "./program.ts";
-import type { UpRequest } from "./provision.ts";
+import type { UpRequest } from "./lifecycle/provision.ts";
 import { type AddOn, addOns, type ClusterSpec, type WorkerRuntime } from "./spec.ts";
 
 /** What `up` puts into a cluster beside its components: objects like any others, which are their users' from then on. */

@@ -3,7 +3,7 @@ import type { RestClient, Transport } from "../client/types.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { stretched } from "./deadlines.ts";
 import { dataDirectory, layout } from "./home.ts";
-import { balancerUrl } from "./plan.ts";
+import { balancerUrl } from "./model/plan.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 const responseMs = 10_000;

@@ -1,7 +1,7 @@
 import { CliError, exitCode } from "./errors.ts";
 import { homeDirectory, readTextIfPresent } from "./home.ts";
 import { type HostTrial, tryHost } from "./host/trial.ts";
-import type { UpRequest } from "./provision.ts";
+import type { UpRequest } from "./lifecycle/provision.ts";
 import { type WorkerRuntime, workerRuntimes } from "./spec.ts";
 
 /** What runs containers here, and whether this machine can isolate them. */

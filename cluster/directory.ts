@@ -2,7 +2,7 @@ import { DiskError, type Platform } from "../platform/mod.ts";
 import type { PlacedObject } from "./config/apply_objects.ts";
 import type { NodeSettings } from "./config/types.ts";
 import { defaultWaitMs } from "./deadlines.ts";
-import { removeAsOwnRoot } from "./enclosed/as_own_root.ts";
+import { removeAsOwnRoot } from "./rootless/namespace_root.ts";
 import { CliError, exitCode, systemFailure } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, lockFile, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { isClusterName } from "./spec.ts";

@@ -7,8 +7,8 @@ import {
 } from "../containers/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { hasManyIds } from "./enclosed/ids.ts";
-import { asOwnRoot } from "./enclosed/namespaces.ts";
+import { hasManyIds } from "./rootless/ids.ts";
+import { asOwnRoot } from "./rootless/namespaces.ts";
 import { homeDirectory, imageDirectory } from "./home.ts";
 import { ownProgram } from "./program.ts";
 

@@ -1,5 +1,6 @@
-import { runVerb } from "./cli/frame.ts";
-import { verbs } from "./cli/verbs/mod.ts";
+// The entry point of the CLI, whose code is in cli/. Released scripts and shell completions run this path.
+import { runVerb } from "../cli/frame.ts";
+import { verbs } from "../cli/verbs/mod.ts";
 
 /** `deno task` works beside deno.json: paths are meant from where it was typed. */
 function enterCallersDirectory(): void {

@@ -1,13 +1,13 @@
 import { labelLike } from "../base/values/mod.ts";
 import type { FeatureGate } from "../api/feature_gates.ts";
 import type { ProfileSettings } from "../scheduler/mod.ts";
-import type { ApiServerOptions } from "./api_server_options.ts";
+import type { ApiServerOptions } from "./components/api_server_options.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
 import type { JoinedMachine } from "./machines/spec.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./plan.ts";
-import type { StoreOptions } from "./store_options.ts";
-import type { TimerProfile } from "./timers.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/plan.ts";
+import type { StoreOptions } from "./components/store_options.ts";
+import type { TimerProfile } from "./model/timers.ts";
 
 /** Safety rules that a test-only cluster's store leaves out, to prove that the checkers notice. */
 export const storeBugs = ["skip-fsync", "lease-read-no-check", "ack-before-quorum"] as const;

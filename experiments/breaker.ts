@@ -1,12 +1,12 @@
 import type { Platform } from "../platform/mod.ts";
-import type { ComponentStatus } from "../cluster/control.ts";
+import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { rulesBetween } from "../cluster/faults/names.ts";
-import { askFaults, askStatus } from "../cluster/lifecycle.ts";
-import { planOf, storeMembers } from "../cluster/plan.ts";
+import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
+import { planOf, storeMembers } from "../cluster/model/plan.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { pauseProcess, resumeProcess } from "../cluster/process_state.ts";
-import { signalProcess } from "../cluster/processes.ts";
+import { pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
+import { signalProcess } from "../cluster/host/processes.ts";
 import type { ClusterSpec } from "../cluster/spec.ts";
 import type { FaultRecord } from "./analysis.ts";
 import * as limits from "./limits.ts";

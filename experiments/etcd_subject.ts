@@ -1,6 +1,6 @@
 import type { Platform } from "../platform/mod.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
-import { endProcesses, identify, signalProcess } from "../cluster/processes.ts";
+import { endProcesses, identify, signalProcess } from "../cluster/host/processes.ts";
 import { type EtcdMember, etcdMembers } from "../store/etcd/test_etcd.ts";
 import type { FaultRecord } from "./analysis.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "./etcd_registers.ts";
@@ -8,6 +8,8 @@ import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import type { Subject } from "./subject.ts";
 import { replayWatch } from "./watchers.ts";
+
+export { etcdVersion } from "../store/etcd/test_etcd.ts";
 
 /** Milliseconds. */
 export interface EtcdTimers {

@@ -1,5 +1,5 @@
 import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
-import { planOf } from "../cluster/plan.ts";
+import { planOf } from "../cluster/model/plan.ts";
 import type { ClusterSpec } from "../cluster/spec.ts";
 import * as limits from "./limits.ts";
 

@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Platform } from "../platform/mod.ts";
 import { connectStore, type Store, StoreError, type TxnRequest } from "../store/mod.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { planOf, storeClientAddresses } from "../cluster/plan.ts";
+import { planOf, storeClientAddresses } from "../cluster/model/plan.ts";
 import type { ClusterSpec } from "../cluster/spec.ts";
 import { Breaker } from "./breaker.ts";
 import * as limits from "./limits.ts";

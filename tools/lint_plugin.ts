@@ -6,6 +6,7 @@ import { isCore, isPure, isTest } from "./rooms.ts";
 const denoPlaces: readonly string[] = [
   "platform/deno/",
   "cluster/",
+  "cli/",
   "tools/",
   "bench/",
   "experiments/",
@@ -88,7 +89,7 @@ const noDenoOutside: Deno.lint.Rule = {
     const report = (node: Deno.lint.Node): void =>
       context.report({
         node,
-        message: "Deno. outside platform/deno, cluster, tools, bench and tests",
+        message: "Deno. outside platform/deno, cluster, cli, tools, bench and tests",
         hint: "Ask for the effect through platform/mod.ts",
       });
     return {

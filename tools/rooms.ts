@@ -1,4 +1,4 @@
-/** Which rooms there are, which files are cores, and who may import whom: the table of HOUSE section 2. Paths are repo-relative. */
+/** Which rooms there are, which files are cores, and who may import whom. Paths are repo-relative. */
 
 export interface Edge {
   readonly from: string;
@@ -63,6 +63,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
 const rooms = new Set([
   ...Object.keys(mayImport),
   "cluster",
+  "cli",
   "mod.ts",
   "tests",
   "bench",
@@ -70,8 +71,11 @@ const rooms = new Set([
   "tools",
   "examples",
 ]);
-/** May import anything; imported by no one else, but that the CLI has a verb that runs experiments. */
+/** These may import anything. Only the CLI imports one of them: it runs experiments. */
 const openRooms = new Set(["tests", "bench", "experiments", "tools"]);
+
+/** `cluster/main.ts` is the released path of the program, and only starts the CLI. */
+const cliImporters: readonly string[] = ["cli/", "cluster/main.ts", "bench/", "tools/", "tests/"];
 
 /** Where npm packages may be imported, besides tests. Prefixes of paths. */
 const npmPlaces: readonly string[] = [
@@ -83,6 +87,7 @@ const npmPlaces: readonly string[] = [
   "api/cel/",
   "apiserver/crd/",
   "cluster/",
+  "cli/",
   "containers/images/",
   "containers/build/",
   "addons/",
@@ -98,6 +103,7 @@ const storeCodec = { file: "store/wire.ts", npm: "npm:@msgpack/msgpack" };
 const nodePlaces: readonly string[] = [
   "platform/",
   "cluster/",
+  "cli/",
   "tests/",
   "bench/",
   "experiments/",
@@ -110,11 +116,11 @@ function packageViolation({ from, to }: Edge): string | null {
     if (isTest(from) || npmPlaces.some((place) => from.startsWith(place))) return null;
     if (from === storeCodec.file && to.startsWith(storeCodec.npm)) return null;
     return "npm packages are imported only by platform/deno, api/codec, api/patch, apiserver/authn, the store's wire " +
-      "codec, cluster, addons, tools and tests";
+      "codec, cluster, cli, addons, tools and tests";
   }
   if (to.startsWith("node:")) {
     if (isTest(from) || nodePlaces.some((place) => from.startsWith(place))) return null;
-    return "node: modules are imported only by platform, cluster, tools and tests";
+    return "node: modules are imported only by platform, cluster, cli, tools and tests";
   }
   return "only npm packages and node: modules may come from outside the repository";
 }
@@ -135,8 +141,8 @@ function platformViolation({ from, to }: Edge): string | null {
   const test = isTest(from);
   const owner = roomOf(from);
   if (to.startsWith("platform/deno/") && !from.startsWith("platform/deno/")) {
-    const allowed = test || owner === "cluster" || owner === "mod.ts" || openRooms.has(owner);
-    if (!allowed) return "platform/deno is imported only by cluster, mod.ts, tools and tests";
+    const allowed = test || owner === "cluster" || owner === "cli" || owner === "mod.ts" || openRooms.has(owner);
+    if (!allowed) return "platform/deno is imported only by cluster, cli, mod.ts, tools and tests";
   }
   if (to.startsWith("platform/sim/") && !from.startsWith("platform/sim/")) {
     if (!test && !openRooms.has(owner)) return "platform/sim is imported only by tests";
@@ -150,8 +156,11 @@ export function violation(edge: Edge): string | null {
   if (/^[a-z]+:/.test(to)) return packageViolation(edge);
   const [room, target] = [roomOf(from), roomOf(to)];
   if (!rooms.has(room)) return `${room} is not a room: add it to tools/rooms.ts`;
-  if (openRooms.has(room)) return null;
-  if (target === "experiments" && from.startsWith("cluster/cli/")) return null;
+  if (target === "cli" && !cliImporters.some((prefix) => from.startsWith(prefix))) {
+    return "cli is imported only by cluster/main.ts, bench, tools and tests";
+  }
+  if (openRooms.has(room) || from === "cluster/main.ts" && target === "cli") return null;
+  if (room === "cli" && target === "experiments") return null;
   if (openRooms.has(target)) return `${target} is imported by no one`;
   if (isTest(to) && !isTest(from)) return "what is for tests is imported only by tests";
   if (isCore(from)) return coreViolation(edge);
@@ -160,7 +169,7 @@ export function violation(edge: Edge): string | null {
     return target === "platform" ? platformViolation(edge) : "platform may import base";
   }
   if (room === target) return null;
-  if (room === "cluster" || room === "mod.ts" || room === "examples") return compositionViolation(edge);
+  if (["cluster", "cli", "mod.ts", "examples"].includes(room)) return compositionViolation(edge);
   if (target === "asm" && from.startsWith("scheduler/hot/")) return null;
   if (!(mayImport[room] ?? []).includes(target)) {
     return `${room} may import ${(mayImport[room] ?? []).join(", ") || "nothing"}`;
@@ -173,8 +182,8 @@ export function violation(edge: Edge): string | null {
 
 function compositionViolation({ from, to }: Edge): string | null {
   const room = roomOf(from);
-  if (room !== "cluster" && roomOf(to) === "cluster") {
-    return to === "cluster/mod.ts" ? null : `${room} imports each room's mod.ts`;
+  if (roomOf(to) === "cluster") {
+    return room === "cli" || to === "cluster/mod.ts" ? null : `${room} imports each room's mod.ts`;
   }
   if (to === "mod.ts" && room === "examples") return null;
   // base and api have no single door: they are vocabulary. A room's types.ts is the typed half of its mod.ts.

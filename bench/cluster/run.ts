@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { table } from "../../cluster/cli/output.ts";
+import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { ownProgram } from "../../cluster/program.ts";
 import { upstreamMissing } from "../../tests/long/upstream.ts";

@@ -3,7 +3,7 @@ import { nodes, pathOf, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
 import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
-import { table } from "../../cluster/cli/output.ts";
+import { table } from "../../cli/output.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { percentile } from "../store/compare.ts";

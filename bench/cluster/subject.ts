@@ -1,7 +1,7 @@
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
-import type { ClusterStatus } from "../../cluster/cli/status.ts";
-import { onInterrupt } from "../../cluster/cli/up.ts";
+import type { ClusterStatus } from "../../cli/status.ts";
+import { onInterrupt } from "../../cli/up.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/user_file.ts";

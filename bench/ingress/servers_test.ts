@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findOnPath } from "../../cluster/programs.ts";
+import { findOnPath } from "../../cluster/host/find_program.ts";
 import { startServers } from "./servers.ts";
 
 const ignore = await findOnPath("nginx") === null;

@@ -1,7 +1,7 @@
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { startMember } from "../../store/mod.ts";
 import { profileDirectory, profileOnSignal } from "../../cluster/entry/_profile.ts";
-import { timersOf } from "../../cluster/timers.ts";
+import { timersOf } from "../../cluster/model/timers.ts";
 import { addressesIn } from "./ours.ts";
 
 /** The process of one member: `member.ts INDEX DIRECTORY`. What `cluster up` runs, without reports to a supervisor. */

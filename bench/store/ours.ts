@@ -1,5 +1,5 @@
-import { engineFlags } from "../../cluster/engine_flags.ts";
-import { storeEnvironment } from "../../cluster/store_environment.ts";
+import { engineFlags } from "../../cluster/model/engine_flags.ts";
+import { storeEnvironment } from "../../cluster/components/store_environment.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { type Client, eventually, memberCount, MemberProcess, type Running, type Target } from "./target.ts";

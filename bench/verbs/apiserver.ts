@@ -1,4 +1,4 @@
-import { verb } from "../../cluster/cli/verb.ts";
+import { verb } from "../../cli/verb.ts";
 import { apiSteps } from "../step_names.ts";
 import { controlPlanesFlag, count, emit, log, outputFlags, profileFlag, someOf } from "./emit.ts";
 

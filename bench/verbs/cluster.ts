@@ -1,5 +1,5 @@
-import { path } from "../../cluster/cli/flags.ts";
-import { verb } from "../../cluster/cli/verb.ts";
+import { path } from "../../cli/flags.ts";
+import { verb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/errors.ts";
 import type { Machine } from "../machine.ts";
 import { clusterSteps } from "../step_names.ts";

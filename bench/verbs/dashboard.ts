@@ -1,5 +1,5 @@
-import { table } from "../../cluster/cli/output.ts";
-import { verb } from "../../cluster/cli/verb.ts";
+import { table } from "../../cli/output.ts";
+import { verb } from "../../cli/verb.ts";
 import { count, emit, log, outputFlags } from "./emit.ts";
 
 export const dashboard = verb({

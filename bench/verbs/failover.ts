@@ -1,4 +1,4 @@
-import { verb } from "../../cluster/cli/verb.ts";
+import { verb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags } from "./emit.ts";
 

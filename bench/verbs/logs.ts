@@ -1,5 +1,5 @@
-import { table } from "../../cluster/cli/output.ts";
-import { verb } from "../../cluster/cli/verb.ts";
+import { table } from "../../cli/output.ts";
+import { verb } from "../../cli/verb.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { onOwnMachine } from "../containers/own_machine.ts";
 import { Figures } from "../logs/figures.ts";

@@ -1,4 +1,4 @@
-import type { Verb } from "../../cluster/cli/verb.ts";
+import type { Verb } from "../../cli/verb.ts";
 import { apiserver } from "./apiserver.ts";
 import { cluster, endurance, scale } from "./cluster.ts";
 import { containers } from "./containers.ts";

@@ -1,5 +1,5 @@
-import { names, path } from "../../cluster/cli/flags.ts";
-import { verb } from "../../cluster/cli/verb.ts";
+import { names, path } from "../../cli/flags.ts";
+import { verb } from "../../cli/verb.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags, profileFlag } from "./emit.ts";
 

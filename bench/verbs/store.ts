@@ -1,4 +1,4 @@
-import { verb } from "../../cluster/cli/verb.ts";
+import { verb } from "../../cli/verb.ts";
 import { defaultStoreSteps, storeSteps } from "../step_names.ts";
 import { count, emit, log, outputFlags, someOf } from "./emit.ts";
 

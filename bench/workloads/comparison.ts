@@ -1,5 +1,5 @@
 import { dig, items, text } from "../../api/json_value.ts";
-import { table } from "../../cluster/cli/output.ts";
+import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
 import { type Curve, escapeHtml, page, plot } from "../report.ts";

@@ -3,7 +3,7 @@ import { leases, nodes } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
-import { table } from "../../cluster/cli/output.ts";
+import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/user_file.ts";

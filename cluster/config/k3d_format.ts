@@ -1,5 +1,5 @@
 import { plain, portNumber } from "../../base/values/mod.ts";
-import { maxControlPlanes, maxWorkers } from "../plan.ts";
+import { maxControlPlanes, maxWorkers } from "../model/plan.ts";
 import { countUpTo } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";

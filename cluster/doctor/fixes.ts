@@ -1,5 +1,5 @@
 /** What `doctor --fix` would change so that a user's rootless clusters work, also after a reboot. Nothing here writes. */
-import { freeRange, parseRanges, usualCount } from "../enclosed/ids.ts";
+import { freeRange, parseRanges, usualCount } from "../rootless/ids.ts";
 import type { Account } from "../host/sudo.ts";
 import { namespaceSysctls, sysctlPath } from "../host/user_namespaces.ts";
 import { installCommand, managerPrograms } from "./packages.ts";

@@ -1,8 +1,8 @@
 import { kubernetesVersion } from "../../api/version.ts";
 import type { RuntimeChoice } from "../choose_runtime.ts";
-import { logoutProblem } from "../host_notes.ts";
+import { logoutProblem } from "../lifecycle/host_warnings.ts";
 import { oldestTestedKernel } from "../host/trial.ts";
-import { hasPodNetwork } from "../plan.ts";
+import { hasPodNetwork } from "../model/plan.ts";
 import { type Check, limited, missing, ok } from "./finding.ts";
 import { installCommand } from "./packages.ts";
 

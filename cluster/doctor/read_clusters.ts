@@ -3,10 +3,10 @@ import type { Platform } from "../../platform/mod.ts";
 import { DeadlineError } from "../deadlines.ts";
 import { clusterDirectories } from "../directory.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { askStatus, recordedProcesses } from "../lifecycle.ts";
-import { findFirewallFor } from "../network.ts";
-import { hasPodNetwork } from "../plan.ts";
-import { isAlive } from "../processes.ts";
+import { askStatus, recordedProcesses } from "../lifecycle/lifecycle.ts";
+import { findFirewallFor } from "../network/pod_network.ts";
+import { hasPodNetwork } from "../model/plan.ts";
+import { isAlive } from "../host/processes.ts";
 import { type ClusterSpec, readSpec } from "../spec.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 

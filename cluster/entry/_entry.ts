@@ -1,13 +1,13 @@
 import { buildLabels } from "../../api/version.ts";
 import { collectProcess, createDisturbablePlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
-import { callControl } from "../control.ts";
-import { decodeTable } from "../faults/keeper.ts";
+import { callControl } from "../supervisor/control.ts";
+import { decodeTable } from "../faults/publisher.ts";
 import { applyTable, listenForFaults } from "./_faults.ts";
 import { layout } from "../home.ts";
-import { type ComponentPlan, indexOf, planOf, whoListens } from "../plan.ts";
+import { type ComponentPlan, indexOf, planOf, whoListens } from "../model/plan.ts";
 import { type ClusterSpec, readOwnSpec } from "../spec.ts";
-import { type ClusterTimers, timersOf } from "../timers.ts";
+import { type ClusterTimers, timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 
 /** What every component's process knows when it starts. The working directory is the cluster's data directory. */

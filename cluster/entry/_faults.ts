@@ -1,9 +1,9 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Network, Timer, Timers } from "../../platform/mod.ts";
-import { encodeControl } from "../control.ts";
+import { encodeControl } from "../supervisor/control.ts";
 import { layout } from "../home.ts";
-import { heartbeatMs } from "../watchdog.ts";
+import { heartbeatMs } from "../supervisor/watchdog.ts";
 import { asFaultTable, type FaultTable } from "../faults/table.ts";
 
 /** How long until a component asks again for the supervisor that it has lost. */

@@ -1,6 +1,6 @@
 import type { PodNetwork } from "../../containers/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
-import { findFirewallFor, workerNetworkOf } from "../network.ts";
+import { findFirewallFor, workerNetworkOf } from "../network/pod_network.ts";
 import type { Entry } from "./_entry.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { must } from "../../base/assert.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Component, TlsIdentity } from "../../platform/mod.ts";
-import { serveComponent } from "../component_server.ts";
-import { metricsUrl } from "../plan.ts";
+import { serveComponent } from "../components/component_server.ts";
+import { metricsUrl } from "../model/plan.ts";
 import type { Entry } from "./_entry.ts";
 
 /** A component that is scraped over TLS: who its certificate says it is, and how it asks who may. */

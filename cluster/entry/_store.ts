@@ -1,8 +1,8 @@
 import { http2 } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
-import { externalStorePki } from "../external_store.ts";
-import { storeClientAddresses } from "../plan.ts";
+import { externalStorePki } from "../components/external_store.ts";
+import { storeClientAddresses } from "../model/plan.ts";
 import { type ClusterSpec, type ExternalStore, readOwnSpec } from "../spec.ts";
 import { readPkiFile } from "./_entry.ts";
 
@@ -13,7 +13,7 @@ export async function openStore(spec: ClusterSpec, index: number, platform: Plat
   }
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
-  const { etcdSocket } = await import("../enclosed/etcd_egress.ts");
+  const { etcdSocket } = await import("../rootless/etcd_egress.ts");
   // After `upgrade`, the gateway process may still be an earlier version's, which forwards nothing.
   const isForwarded = spec.enclosed === true && await platform.disk.stat(etcdSocket(0)) !== null;
   const endpoints = spec.store.endpoints.map((each, i) => isForwarded ? `unix:${etcdSocket(i)}` : each);

@@ -1,6 +1,6 @@
 import { createMetrics } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { type ComponentKind, componentsOf, indexOf } from "../plan.ts";
+import { type ComponentKind, componentsOf, indexOf } from "../model/plan.ts";
 import { type Entry, runEntry, showProcess } from "./_entry.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";

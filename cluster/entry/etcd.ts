@@ -12,8 +12,8 @@ import {
   storeClientAddress,
   storeClientAddresses,
   storeName,
-} from "../plan.ts";
-import { storeIdOf } from "../store_data.ts";
+} from "../model/plan.ts";
+import { storeIdOf } from "../components/store_data.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { currentEndpoints } from "./_store.ts";

@@ -1,13 +1,13 @@
 import { createDenoPlatform, postHttps } from "../../platform/deno/mod.ts";
-import { doorsOf, passOn } from "../enclosed/doors.ts";
-import { serveEgress } from "../enclosed/egress.ts";
-import { answerOutlet, isNeverOutside } from "../enclosed/outlet.ts";
-import { answerPulls } from "../enclosed/pulls.ts";
+import { doorsOf, passOn } from "../rootless/port_forward.ts";
+import { serveEgress } from "../rootless/egress.ts";
+import { answerOutlet, isNeverOutside } from "../rootless/tcp_egress.ts";
+import { answerPulls } from "../rootless/pulls.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { openImageStore } from "../images.ts";
-import { clusterCidr } from "../plan.ts";
-import { mappingDoors } from "../port_mappings.ts";
-import { identify } from "../processes.ts";
+import { clusterCidr } from "../model/plan.ts";
+import { mappingDoors } from "../network/port_mappings.ts";
+import { identify } from "../host/processes.ts";
 import { readOwnSpec } from "../spec.ts";
 
 // argv: the data directory. The one process of an enclosed cluster that has the machine's network: it lets kubectl in,
@@ -22,7 +22,7 @@ await answerOutlet(`unix:${layout.outlet}`, (host) => isNeverOutside(host, clust
 await serveEgress(`unix:${layout.egress}`, { postHttps, http: network.http }, network.frames);
 if (spec.store !== undefined) {
   const [{ forwardEtcd }, { readTls }] = await Promise.all([
-    import("../enclosed/etcd_egress.ts"),
+    import("../rootless/etcd_egress.ts"),
     import("./_store.ts"),
   ]);
   await forwardEtcd(spec.store.endpoints, spec.store.tls ? readTls(spec.store) : null, platform);

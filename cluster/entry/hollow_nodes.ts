@@ -1,8 +1,8 @@
 import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createRestClient, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
-import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../plan.ts";
-import { hollowSlowness } from "../timers.ts";
+import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../model/plan.ts";
+import { hollowSlowness } from "../model/timers.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 

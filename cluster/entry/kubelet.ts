@@ -6,10 +6,10 @@ import type { PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
 import { addOnPrograms, hasDns } from "../addons.ts";
-import { criOf } from "../cri.ts";
-import { hasManyIds } from "../enclosed/ids.ts";
+import { criOf } from "../components/cri.ts";
+import { hasManyIds } from "../rootless/ids.ts";
 import { layout } from "../home.ts";
-import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr, proxyMetricsPort } from "../plan.ts";
+import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr, proxyMetricsPort } from "../model/plan.ts";
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
@@ -78,7 +78,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
 async function containersOf({ spec, platform }: Entry, network: PodNetwork): Promise<ContainerParts> {
   const { openImageStore } = await import("../images.ts");
   const [store, archives] = await Promise.all([openImageStore(platform), loadArchives()]);
-  const { pulledOutside } = await import("../enclosed/pulls.ts");
+  const { pulledOutside } = await import("../rootless/pulls.ts");
   const images = spec.enclosed === true ? pulledOutside(store, `unix:${layout.pulls}`, platform.network.frames) : store;
   return {
     cluster: cgroupNameOf(spec),

@@ -2,9 +2,9 @@ import { createRestClient } from "../../client/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { keepMachines, type Ways } from "../machines/keeper.ts";
-import { clusterNetworkOf, createNetworkLauncher } from "../network.ts";
-import { podPrefix } from "../plan.ts";
+import { keepMachines, type Ways } from "../machines/controller.ts";
+import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
+import { podPrefix } from "../model/plan.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 

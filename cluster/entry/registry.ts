@@ -1,7 +1,7 @@
 import { createRegistry, localOnly } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import type { Component, HttpListener } from "../../platform/mod.ts";
-import { passOn } from "../enclosed/doors.ts";
+import { passOn } from "../rootless/port_forward.ts";
 import { layout } from "../home.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";

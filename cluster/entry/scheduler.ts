@@ -4,7 +4,7 @@ import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
 import type { Transport } from "../../client/mod.ts";
 import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
-import { schedulingOf } from "../scheduling.ts";
+import { schedulingOf } from "../components/scheduling.ts";
 import { apiTransport } from "./_api.ts";
 import { outboundClients } from "./_egress.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";

@@ -2,12 +2,12 @@ import { utf8 } from "../../base/bytes.ts";
 import { lossyDisk } from "../../platform/faults/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createWrongRaft, startMember, StoreError, storeLimits } from "../../store/mod.ts";
-import { problemPath, repairHint } from "../member_problems.ts";
-import { firstStoreMembers, storeClientAddress, storeMembers, storeName, storePeerAddress } from "../plan.ts";
+import { problemPath, repairHint } from "../components/member_problems.ts";
+import { firstStoreMembers, storeClientAddress, storeMembers, storeName, storePeerAddress } from "../model/plan.ts";
 import type { ClusterSpec } from "../spec.ts";
-import { installStaged, storeIdOf, watermarkOf } from "../store_data.ts";
-import { removedExitCode } from "../store_environment.ts";
-import { memberOptions } from "../store_options.ts";
+import { installStaged, storeIdOf, watermarkOf } from "../components/store_data.ts";
+import { removedExitCode } from "../components/store_environment.ts";
+import { memberOptions } from "../components/store_options.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { openTracer } from "./_tracing.ts";
@@ -83,7 +83,7 @@ async function refuseIfDamaged({ spec, plan, platform }: Entry, error: unknown):
 /** Where all share this process, it begins again, without the member. */
 async function endRemoved(spec: ClusterSpec, name: string): Promise<void> {
   if (spec.allInOne !== true) Deno.exit(removedExitCode);
-  const { changeStoreMembers, without } = await import("../members.ts");
+  const { changeStoreMembers, without } = await import("../reshape/members.ts");
   await changeStoreMembers(Deno.cwd(), without(name));
   Deno.exit(1);
 }

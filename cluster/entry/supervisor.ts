@@ -1,16 +1,16 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
-import { keepRelay } from "../enclosed/relay.ts";
-import { engineFlags, roomyEngineFlags } from "../engine_flags.ts";
-import { takeInheritance } from "../handover.ts";
+import { keepRelay } from "../rootless/relay.ts";
+import { engineFlags, roomyEngineFlags } from "../model/engine_flags.ts";
+import { takeInheritance } from "../supervisor/handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { planOf } from "../plan.ts";
-import { clusterNetworkOf } from "../network.ts";
-import { identify } from "../processes.ts";
+import { planOf } from "../model/plan.ts";
+import { clusterNetworkOf } from "../network/pod_network.ts";
+import { identify } from "../host/processes.ts";
 import { ownProgram } from "../program.ts";
-import type { renewCertificates } from "../renewal.ts";
+import type { renewCertificates } from "../pki/renewal.ts";
 import { type ClusterSpec, readOwnSpec } from "../spec.ts";
-import { startSupervisor } from "../supervisor.ts";
+import { startSupervisor } from "../supervisor/supervisor.ts";
 
 // argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
 const dataDirectory = Deno.args[0] ?? "";
@@ -29,10 +29,10 @@ const supervisor = startSupervisor({
   plans: () => planOf(readOwnSpec()),
   inherited: await takeInheritance(Deno.cwd()),
   // Here, and not in the CLI: an enclosed cluster's links and mounts are in this process's namespaces.
-  tidy: async () => (await import("../leftovers.ts")).removeFormerWorkers(readOwnSpec(), platform),
+  tidy: async () => (await import("../lifecycle/cleanup.ts")).removeFormerWorkers(readOwnSpec(), platform),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
-    void import("../members.ts")
+    void import("../reshape/members.ts")
       .then(({ changeStoreMembers, without }) => changeStoreMembers(Deno.cwd(), without(name)))
       .then(() => supervisor.reload())
       .catch((error) => platform.log.error("cannot forget a member", { name, error: String(error) }));
@@ -40,7 +40,9 @@ const supervisor = startSupervisor({
   onEnded: ({ kind, name }) => {
     // Loaded when first needed: most supervisors never see a leader die.
     if (kind !== "scheduler" && kind !== "controller-manager") return;
-    void import("../lease_release.ts").then(({ releaseLeaseOf }) => releaseLeaseOf({ kind, name }, spec, platform));
+    void import("../supervisor/lease_release.ts").then(({ releaseLeaseOf }) =>
+      releaseLeaseOf({ kind, name }, spec, platform)
+    );
   },
   command: (plan) => ({
     program: ownProgram.deno,
@@ -61,11 +63,11 @@ const supervisor = startSupervisor({
 
 await supervisor.ready;
 // Loaded here: the first component starts sooner.
-const { keepCertificates } = await import("../renewal.ts");
+const { keepCertificates } = await import("../pki/renewal.ts");
 const certificates = keepCertificates(
   layout.pki,
   async ({ certificates, wasTooLate }) => {
-    const { renewInKubeconfigs } = await import("../kubeconfig_file.ts");
+    const { renewInKubeconfigs } = await import("../kubeconfig/kubeconfig_file.ts");
     await renewInKubeconfigs(Deno.cwd(), certificates)
       .catch((error) => platform.log.error("cannot renew the kubeconfig", { error: String(error) }));
     await supervisor.restart(wasTooLate ? "together" : "inTurn");

@@ -1,6 +1,6 @@
 import type { LinkCondition } from "../../platform/faults/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { ComponentKind, ComponentPlan } from "../plan.ts";
+import type { ComponentKind, ComponentPlan } from "../model/plan.ts";
 import type { FaultTable, LinkFault } from "./table.ts";
 
 /** Kind -> the kinds that it dials. A pair of components has a link when either dials the other. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CliError, exitCode } from "../errors.ts";
-import type { ComponentPlan } from "../plan.ts";
+import type { ComponentPlan } from "../model/plan.ts";
 import { describeLinks, resolveSides, rulesBetween } from "./names.ts";
 
 function plan(name: string, kind: ComponentPlan["kind"]): ComponentPlan {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { decodeTable, encodeTable } from "./keeper.ts";
+import { decodeTable, encodeTable } from "./publisher.ts";
 import { asFaultChange, changed, type FaultChange, isEmpty, type LinkFault, noFaults } from "./table.ts";
 
 function link(from: string, to: string, owner: string, more: Partial<LinkFault> = {}): LinkFault {

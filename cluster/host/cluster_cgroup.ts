@@ -11,7 +11,7 @@
 import type { Platform } from "../../platform/mod.ts";
 import type { Command } from "./command.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
-import { cgroupNameOf } from "../plan.ts";
+import { cgroupNameOf } from "../model/plan.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
 

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { stretched } from "../deadlines.ts";
 import { makeCallersDirectory } from "../host/sudo.ts";
-import { identify, isAlive, parseProcess } from "../processes.ts";
+import { identify, isAlive, parseProcess } from "../host/processes.ts";
 import { cannotChange } from "./files.ts";
 
 const waitMs = 3_000;

@@ -8,7 +8,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { KeyPair } from "../pki.ts";
+import type { KeyPair } from "../pki/authority.ts";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const lookMs = 100;

@@ -4,7 +4,7 @@ import type { CallHttps, Timers } from "../../platform/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { type BootstrapToken, tokenText } from "./token.ts";
-import { clusterInfoPath } from "./welcome.ts";
+import { clusterInfoPath } from "./join_objects.ts";
 
 /**
  * How a machine comes to trust a cluster of which it knows an address, a token and its authority's hash: kubeadm's way.

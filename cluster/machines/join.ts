@@ -8,17 +8,17 @@ import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { withBestProxyMode } from "../proxy_mode.ts";
-import { readUsedCidrs } from "../network.ts";
-import { clusterCidr } from "../plan.ts";
-import type { Claims } from "../provision.ts";
-import { overlap, rangesOf } from "../ranges.ts";
-import { claimGivenSlice, pickPort } from "../slices.ts";
+import { withBestProxyMode } from "../network/proxy_mode.ts";
+import { readUsedCidrs } from "../network/pod_network.ts";
+import { clusterCidr } from "../model/plan.ts";
+import type { Claims } from "../lifecycle/provision.ts";
+import { overlap, rangesOf } from "../network/ranges.ts";
+import { claimGivenSlice, pickPort } from "../network/slices.ts";
 import { type ClusterSpec, writeSpec } from "../spec.ts";
 import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName } from "./node.ts";
 import { tokenText } from "./token.ts";
-import { joinConfig, type SharedSpec } from "./welcome.ts";
+import { joinConfig, type SharedSpec } from "./join_objects.ts";
 
 export interface JoinRequest extends JoinTarget {
   /** Of the cluster, on this machine. */

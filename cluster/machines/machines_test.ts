@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { detachedJws } from "../../controllers/mod.ts";
 import type { HttpsCall, Timers } from "../../platform/mod.ts";
-import { createAuthority } from "../pki.ts";
+import { createAuthority } from "../pki/authority.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { discoverAuthority } from "./discovery.ts";
 import { highestNumber, lookAround, maySpeakFor } from "./neighbours.ts";

@@ -2,8 +2,8 @@ import { X509Certificate } from "node:crypto";
 import type { RestClient } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { writeTextAtomic } from "../home.ts";
-import * as limits from "../limits.ts";
-import type { Renewed } from "../renewal.ts";
+import * as limits from "../model/limits.ts";
+import type { Renewed } from "../pki/renewal.ts";
 import type { JoinedMachine } from "./spec.ts";
 
 /**

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { engineFlags } from "../engine_flags.ts";
+import { engineFlags } from "../model/engine_flags.ts";
 import { startedAs } from "./started_as.ts";
 
 /** `sauropod` of the npm package: runs the CLI on the Deno that npm installed with it. The one program here that Node runs. */

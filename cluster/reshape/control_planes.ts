@@ -1,8 +1,8 @@
 import { CliError, exitCode } from "../errors.ts";
-import { askReplace, requireRunning } from "../lifecycle.ts";
-import { addMember, listMembers, removeMember } from "../members.ts";
-import { firstStoreMembers, indexOf, storeMembers, storeName } from "../plan.ts";
-import { checkCounts } from "../provision.ts";
+import { askReplace, requireRunning } from "../lifecycle/lifecycle.ts";
+import { addMember, listMembers, removeMember } from "./members.ts";
+import { firstStoreMembers, indexOf, storeMembers, storeName } from "../model/plan.ts";
+import { checkCounts } from "../lifecycle/provision.ts";
 import { requireSpec } from "../spec.ts";
 import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
 

@@ -2,10 +2,10 @@ import type { Node } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
-import { maxWorkers, podCidr, workerName, workerNumbers } from "../plan.ts";
-import { checkCounts } from "../provision.ts";
+import { maxWorkers, podCidr, workerName, workerNumbers } from "../model/plan.ts";
+import { checkCounts } from "../lifecycle/provision.ts";
 import type { ClusterSpec } from "../spec.ts";
-import { isReady } from "../wait_ready.ts";
+import { isReady } from "../lifecycle/wait_ready.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { requireReshapable, type Reshaping, takeShape, waitFor } from "./reshaping.ts";
 

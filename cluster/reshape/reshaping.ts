@@ -3,9 +3,9 @@ import type { Platform } from "../../platform/mod.ts";
 import { adminClient } from "../api_access.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory, layout, withLock } from "../home.ts";
-import { completeIdentities } from "../identities.ts";
-import { applySpec, componentsReady, markStale, requireRunning, toolPlatform } from "../lifecycle.ts";
-import { planOf } from "../plan.ts";
+import { completeIdentities } from "../pki/identities.ts";
+import { applySpec, componentsReady, markStale, requireRunning, toolPlatform } from "../lifecycle/lifecycle.ts";
+import { planOf } from "../model/plan.ts";
 import { changeSpec, type ClusterSpec, requireSpec } from "../spec.ts";
 
 /** A change to a running cluster, in the making. Each can be broken off at any point, and is finished by asking for it again. */

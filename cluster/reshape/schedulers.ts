@@ -1,6 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
-import { askReplace } from "../lifecycle.ts";
-import { planOf } from "../plan.ts";
+import { askReplace } from "../lifecycle/lifecycle.ts";
+import { planOf } from "../model/plan.ts";
 import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
 
 /** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */

@@ -1,9 +1,9 @@
 import type { DaemonSet, Deployment } from "../../api/gen/types.ts";
 import { daemonSets, deployments } from "../../api/resources.ts";
-import type { ComponentStatus } from "../control.ts";
-import { fetchDependencies } from "../dependencies.ts";
+import type { ComponentStatus } from "../supervisor/control.ts";
+import { fetchDependencies } from "../lifecycle/dependencies.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { bequeath } from "../handover.ts";
+import { bequeath } from "../supervisor/handover.ts";
 import { dataDirectory, layout, requireWritable } from "../home.ts";
 import {
   askFaults,
@@ -13,13 +13,13 @@ import {
   launchSupervisor,
   recordedProcesses,
   requireRunning,
-} from "../lifecycle.ts";
-import { caughtUp } from "../members.ts";
-import { indexOf } from "../plan.ts";
-import { endProcesses, identify, killAlone } from "../processes.ts";
+} from "../lifecycle/lifecycle.ts";
+import { caughtUp } from "./members.ts";
+import { indexOf } from "../model/plan.ts";
+import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
-import { findOnPath } from "../programs.ts";
-import { vouchingFor } from "../vouch.ts";
+import { findOnPath } from "../host/find_program.ts";
+import { vouchingFor } from "../lifecycle/node_leases.ts";
 import type { Reshaping } from "./reshaping.ts";
 
 const endMs = 5_000;

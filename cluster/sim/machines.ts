@@ -6,7 +6,7 @@ import type { Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import type { SimAuthority } from "../../platform/sim/mod.ts";
 import { startScheduler } from "../../scheduler/mod.ts";
 import { connectStore, type Member, startMember } from "../../store/mod.ts";
-import type { ClusterTimers } from "../timers.ts";
+import type { ClusterTimers } from "../model/timers.ts";
 
 /** What runs on a machine of its own. A worker is a kubelet with hollow containers: records, no processes. */
 export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker";

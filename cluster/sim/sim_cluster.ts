@@ -8,7 +8,7 @@ import {
   type WorldOptions,
 } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { type TimerProfile, timersOf } from "../timers.ts";
+import { type TimerProfile, timersOf } from "../model/timers.ts";
 import { driveClient } from "./drive_client.ts";
 import { Driver } from "./driver.ts";
 import { type Duration, milliseconds } from "./duration.ts";

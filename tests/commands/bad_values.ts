@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dashed, ValueError } from "../../base/values/mod.ts";
-import type { Argument, Flag } from "../../cluster/cli/verb.ts";
-import { leafVerbs } from "../../cluster/cli/verbs/testing.ts";
+import type { Argument, Flag } from "../../cli/verb.ts";
+import { leafVerbs } from "../../cli/verbs/testing.ts";
 import { path, readValue } from "../../cluster/value_types.ts";
 import type { TestHome } from "../e2e/harness.ts";
 import { inputs, stateOf } from "./fixture.ts";

@@ -6,7 +6,7 @@ import {
   type NpmTool,
   olderHelmTool,
   olderKubectlTool,
-} from "../../cluster/cli/npm_tools.ts";
+} from "../../cli/npm_tools.ts";
 import { TestHome } from "./harness.ts";
 
 /** helm 3 merges on the client, helm 4 applies on the server; each with the kubectl of its time. */

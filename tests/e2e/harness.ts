@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { fetchedTool, kubectlTool } from "../../cluster/cli/npm_tools.ts";
-import type { ClusterStatus } from "../../cluster/cli/status.ts";
-import { engineFlags } from "../../cluster/engine_flags.ts";
+import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
+import type { ClusterStatus } from "../../cli/status.ts";
+import { engineFlags } from "../../cluster/model/engine_flags.ts";
 
 /** Runs the CLI and real kubectl as a user would: as programs, judged by exit code and output. */
 

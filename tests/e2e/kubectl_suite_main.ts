@@ -1,4 +1,4 @@
-import { fetchedTool, kubectlTool, olderKubectlTool } from "../../cluster/cli/npm_tools.ts";
+import { fetchedTool, kubectlTool, olderKubectlTool } from "../../cli/npm_tools.ts";
 import { TestHome } from "./harness.ts";
 import { runSuite } from "./kubectl_suite_run.ts";
 

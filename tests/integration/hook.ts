@@ -1,7 +1,7 @@
 import { encodeBase64 } from "../../api/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Loose } from "../../apiserver/testing.ts";
-import { type CertificateAuthority, createAuthority } from "../../cluster/pki.ts";
+import { type CertificateAuthority, createAuthority } from "../../cluster/pki/authority.ts";
 
 /** A webhook on a loopback port, over real TLS; `answer` decides, `asked` remembers. */
 export class Hook implements AsyncDisposable {

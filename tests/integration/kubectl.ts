@@ -1,5 +1,5 @@
 import { admin, start, type StartOptions, type TestServer } from "../../apiserver/testing.ts";
-import { fetchedTool, kubectlTool } from "../../cluster/cli/npm_tools.ts";
+import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import { type Ran, run } from "../e2e/harness.ts";
 
 async function kubectlPath(): Promise<string | null> {

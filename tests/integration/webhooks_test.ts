@@ -3,7 +3,7 @@ import { encodeBase64 } from "../../api/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { type Loose, start, type TestServer, until } from "../../apiserver/testing.ts";
 import { postHttps } from "../../platform/deno/mod.ts";
-import { createAuthority } from "../../cluster/pki.ts";
+import { createAuthority } from "../../cluster/pki/authority.ts";
 import { Hook } from "./hook.ts";
 
 const group = "/apis/admissionregistration.k8s.io/v1";

@@ -4,8 +4,8 @@ import { loggingObjects, logsPath, logStore } from "../../addons/logging/mod.ts"
 import { metricsObjects, metricsServer } from "../../addons/metrics/mod.ts";
 import { pods } from "../../api/resources.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import { createAuthority } from "../../cluster/pki.ts";
-import { timersOf } from "../../cluster/timers.ts";
+import { createAuthority } from "../../cluster/pki/authority.ts";
+import { timersOf } from "../../cluster/model/timers.ts";
 import { startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, http2, selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";

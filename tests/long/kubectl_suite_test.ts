@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fetchedTool, kubectlTool, olderKubectlTool } from "../../cluster/cli/npm_tools.ts";
+import { fetchedTool, kubectlTool, olderKubectlTool } from "../../cli/npm_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { normalise, parseSession, rewritten } from "../e2e/kubectl_suite.ts";
 import { runSuite } from "../e2e/kubectl_suite_run.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findOnPath } from "../../cluster/programs.ts";
+import { findOnPath } from "../../cluster/host/find_program.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
 import { loggingSteps, runLogClients } from "./observing/logging.ts";

@@ -1,5 +1,5 @@
 import { askBy } from "../../addons/logging/testing.ts";
-import { findOnPath } from "../../cluster/programs.ts";
+import { findOnPath } from "../../cluster/host/find_program.ts";
 import { freePorts } from "../../store/etcd/test_etcd.ts";
 import { run, succeeded } from "../e2e/harness.ts";
 import { Background } from "./background.ts";

@@ -1,7 +1,7 @@
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import { createAuthority, createSigningKey } from "../../cluster/pki.ts";
+import { createAuthority, createSigningKey } from "../../cluster/pki/authority.ts";
 import { etcdMissing, freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
 
 /** Kubernetes's own control plane on loopback, without kubelets: what our programs are tried against and compared with. */

@@ -1,5 +1,5 @@
 /** The guest's /opt: this working tree as it is now, Deno with its cache, kubectl and an image. The guest downloads nothing. */
-import { findOnPath } from "../../cluster/programs.ts";
+import { findOnPath } from "../../cluster/host/find_program.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { user } from "./base_image.ts";
 import { exists, run } from "./commands.ts";
@@ -30,11 +30,11 @@ cd /opt/sauropod
 export SAUROPOD_HOME=/opt/scratch/home
 unset DENO_DIR
 /opt/bin/deno eval '
-  import { fetchDependencies } from "./cluster/dependencies.ts";
+  import { fetchDependencies } from "./cluster/lifecycle/dependencies.ts";
   import { ownProgram } from "./cluster/program.ts";
   await fetchDependencies(ownProgram);'
 /opt/bin/deno cache --quiet --no-check cluster/main.ts tests/isolation/main.ts ${kernelTests.join(" ")} \\
-  $(find cluster/cli cluster/entry -name '*.ts' ! -name '*_test.ts')
+  $(find cli cluster/entry -name '*.ts' ! -name '*_test.ts')
 /opt/bin/sauropod image build /opt/scratch/image -t ${image.name}
 /opt/bin/sauropod image save ${image.archive} ${image.name}
 chmod 644 ${image.archive}

@@ -3,9 +3,9 @@
  * with declarations for those who import it. npm runs it (`prepare`) before it packs a checkout or installs a repository.
  */
 import { addOnList } from "../../cluster/addon_list.ts";
-import { manualPage } from "../../cluster/cli/man.ts";
-import { manualWords } from "../../cluster/cli/man_words.ts";
-import { verbs } from "../../cluster/cli/verbs/mod.ts";
+import { manualPage } from "../../cli/man.ts";
+import { manualWords } from "../../cli/man_words.ts";
+import { verbs } from "../../cli/verbs/mod.ts";
 import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
 import { buildFile } from "../../cluster/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";

@@ -13,7 +13,7 @@ import { ApiError, createTransport, type RestClient, type Transport } from "../.
 import { Driver } from "../../../cluster/sim/driver.ts";
 import { Fleet } from "../../../cluster/sim/fleet.ts";
 import { apiServerUrl, clientOf, type SimPlan } from "../../../cluster/sim/machines.ts";
-import { timersOf } from "../../../cluster/timers.ts";
+import { timersOf } from "../../../cluster/model/timers.ts";
 import type { Platform, TlsStreams } from "../../../platform/mod.ts";
 import { createSimAuthority, createWorld, type World } from "../../../platform/sim/mod.ts";
 import { badNamespace, type BadObject, drawObjects } from "./objects.ts";

@@ -1,0 +1,134 @@
+import { managedByLabel, type Manifest } from "../addons/common/mod.ts";
+import { dig, items, whole } from "../api/json_value.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { isNotFound } from "../client/mod.ts";
+import type { RestClient } from "../client/types.ts";
+import { addOnList } from "../cluster/addon_list.ts";
+import { applyAddOns, canRun, objectsOf, requireRunnable } from "../cluster/addons.ts";
+import { adminClient } from "../cluster/api_access.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { dataDirectory } from "../cluster/home.ts";
+import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { type AddOn, addOns, changeSpec, type ClusterSpec } from "../cluster/spec.ts";
+import { note, ok, print, progress, table } from "./output.ts";
+
+const pollMs = 250;
+
+/** The administrator's client. @throws {CliError} where there is no API to ask as such */
+export async function runningApi(spec: ClusterSpec): Promise<RestClient> {
+  if (spec.storeOnly === true) throw new CliError(exitCode.usage, `Cluster "${spec.name}" is a store without an API`);
+  if (spec.joined !== undefined) {
+    throw new CliError(exitCode.usage, `This machine has only joined cluster "${spec.name}"`, {
+      hint: "run this on the machine that made it",
+    });
+  }
+  const platform = toolPlatform();
+  if (await askStatus(spec.name, platform) !== null) return adminClient(spec, platform);
+  throw new CliError(exitCode.notReady, `Cluster "${spec.name}" is not running`, {
+    hint: `deno task cluster start --name ${spec.name}`,
+  });
+}
+
+export async function listAddOns(spec: ClusterSpec, output: "text" | "json"): Promise<void> {
+  const client = await runningApi(spec);
+  const rows = await Promise.all(addOns.map(async (name) => {
+    const enabled = spec.addOns?.includes(name) ?? false;
+    const idle = canRun(name, spec) ? "disabled" : "cannot run here";
+    const state = enabled ? await firstLack(await objectsOf(name, spec, client), client) ?? "ready" : idle;
+    return { name, enabled, state, summary: addOnList[name].summary };
+  }));
+  if (output === "json") return print(JSON.stringify(rows, null, 2));
+  print(table(["ADD-ON", "STATE", "FOR"], rows.map(({ name, state, summary }) => [name, state, summary])));
+}
+
+export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number): Promise<void> {
+  requireRunnable(name, spec, "The add-on");
+  const client = await runningApi(spec);
+  const objects = await objectsOf(name, spec, client);
+  for (const wanted of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
+    const found = await find(wanted, client);
+    if (found === null || isOurs(found, wanted)) continue;
+    throw new CliError(exitCode.failed, `Cannot enable ${name}: kube-system has a ${nameOf(wanted)} of somebody else`, {
+      hint: "remove that first, or keep it in the add-on's place",
+    });
+  }
+  await record(spec, name, true);
+  await applyAddOns({ ...spec, addOns: [name] }, client);
+  progress(`waiting for ${name}`);
+  const { clock, timers } = toolPlatform();
+  const deadline = clock.monotonic() + waitMs;
+  for (const object of objects) {
+    for (let lack; (lack = await firstLack([object], client)) !== null; await timers.sleep(pollMs)) {
+      // What a `disable` just deleted may have taken until now to go, as a claim does.
+      if (await find(object, client) === null) await applyAddOns({ ...spec, addOns: [name] }, client);
+      if (clock.monotonic() < deadline) continue;
+      throw new CliError(exitCode.notReady, `${name} is enabled but not ready: ${lack}`, {
+        hint: "its pods: deno task cluster kubectl -- -n kube-system get pods",
+      });
+    }
+  }
+  ok(`${name} is enabled`);
+}
+
+export async function disableAddOn(spec: ClusterSpec, name: AddOn): Promise<void> {
+  // What bears its names then is somebody else's, such as a CoreDNS.
+  if (!spec.addOns?.includes(name)) return ok(`${name} is not enabled`);
+  const client = await runningApi(spec);
+  for (const wanted of (await objectsOf(name, spec, client)).toReversed()) {
+    const [info, { metadata }] = wanted;
+    // A definition would take its users' objects along.
+    const found = info.kind === "CustomResourceDefinition" ? null : await find(wanted, client);
+    if (found === null || !isOurs(found, wanted)) continue;
+    await client.delete(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound);
+  }
+  await record(spec, name, false);
+  ok(`${name} is disabled`);
+}
+
+async function record(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise<void> {
+  if ((spec.addOns?.includes(name) ?? false) === enabled) return;
+  await changeSpec(dataDirectory(spec.name), (now) => {
+    return { ...now, addOns: addOns.filter((each) => each === name ? enabled : now.addOns?.includes(each)) };
+  });
+  const { afterChange } = addOnList[name];
+  if (afterChange !== undefined) note(afterChange);
+}
+
+function isOurs(found: KubeObject, [, wanted]: Manifest): boolean {
+  return found.metadata?.labels?.[managedByLabel] === wanted.metadata?.labels?.[managedByLabel];
+}
+
+function nameOf([{ kind }, { metadata }]: Manifest): string {
+  return `${kind} ${metadata?.name}`;
+}
+
+function find([info, { metadata }]: Manifest, client: RestClient): Promise<KubeObject | null> {
+  return client.get(info, metadata?.name ?? "", metadata?.namespace).catch(nullIfNotFound);
+}
+
+function nullIfNotFound(error: unknown): null {
+  if (isNotFound(error)) return null;
+  throw error;
+}
+
+/** What keeps an add-on from working, in words; null: nothing. */
+async function firstLack(objects: readonly Manifest[], client: RestClient): Promise<string | null> {
+  for (const wanted of objects) {
+    const lack = lackOf(await find(wanted, client));
+    if (lack !== null) return `${nameOf(wanted)} ${lack}`;
+  }
+  return null;
+}
+
+function lackOf(object: KubeObject | null): string | null {
+  if (object === null) return "is missing";
+  if (object.metadata?.deletionTimestamp !== undefined) return "is being deleted";
+  const status = dig(object, "status");
+  if (object.kind === "Deployment") return whole(dig(status, "readyReplicas")) > 0 ? null : "has no pod that is ready";
+  if (object.kind === "DaemonSet") return whole(dig(status, "numberReady")) > 0 ? null : "has no pod that is ready";
+  if (object.kind === "APIService") {
+    return items(dig(status, "conditions")).some((each) => dig(each, "status") === "True") ? null : "is not available";
+  }
+  const waits = dig(object, "spec", "type") === "LoadBalancer" && !items(dig(status, "loadBalancer", "ingress")).length;
+  return waits ? "has no address" : null;
+}

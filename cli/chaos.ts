@@ -1,0 +1,72 @@
+import type { ComponentStatus } from "../cluster/supervisor/control.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { dataDirectory } from "../cluster/home.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { isStopped, pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
+import { signalProcess } from "../cluster/host/processes.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { ok } from "./output.ts";
+import { componentStatuses } from "./status.ts";
+
+/**
+ * The one component that `target` names: its name (`store-1`), or a kind (`store`) narrowed by `leader`, or a kind of
+ * which there is one. Exported for its test.
+ */
+export function selectComponent(
+  components: readonly ComponentStatus[],
+  target: string,
+  leader: boolean,
+): ComponentStatus {
+  const named = components.filter((each) => each.name === target || each.kind === target);
+  if (named.length === 0) {
+    const kinds = [...new Set(components.map((each) => each.kind))].join(", ");
+    throw new CliError(exitCode.notReady, `No component "${target}"`, {
+      hint: `kinds: ${kinds}; names: cluster status`,
+    });
+  }
+  const candidates = leader ? named.filter((each) => each.role === "leader") : named;
+  if (candidates.length === 0) {
+    throw new CliError(exitCode.notReady, `No ${target} leads now`, { hint: "try again in a moment" });
+  }
+  const running = candidates.filter((each) => each.pid !== null);
+  const first = running[0];
+  if (first === undefined) throw new CliError(exitCode.notReady, `${target} is not running`);
+  return first;
+}
+
+/** SIGKILLs one component; the supervisor restarts it. */
+export async function chaosKill(
+  spec: ClusterSpec,
+  options: { target: string; leader: boolean },
+): Promise<void> {
+  const component = selectComponent(await componentStatuses(spec, toolPlatform()), options.target, options.leader);
+  if (component.pid === null || !signalProcess(component.pid, "SIGKILL")) {
+    throw new CliError(exitCode.notReady, `${component.name} is not running`);
+  }
+  const role = component.role === "" ? "" : ` (${component.role})`;
+  ok(`killed ${component.name}${role}, pid ${component.pid}`);
+}
+
+/** SIGSTOPs one component: its connections stay open and say nothing. The supervisor leaves it alone. */
+export async function chaosPause(
+  spec: ClusterSpec,
+  options: { target: string; leader: boolean },
+): Promise<void> {
+  const component = selectComponent(await componentStatuses(spec, toolPlatform()), options.target, options.leader);
+  const { name, pid } = component;
+  if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
+    throw new CliError(exitCode.notReady, `${component.name} is not running`);
+  }
+  ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} lets it go on`);
+}
+
+/** SIGCONTs one component, or all of them. @param target null: every component of the cluster */
+export async function chaosResume(spec: ClusterSpec, target: string | null): Promise<void> {
+  const all = await componentStatuses(spec, toolPlatform());
+  const chosen = target === null ? all : [selectComponent(all, target, false)];
+  for (const { name, pid } of chosen) {
+    if (pid === null || (target === null && !isStopped(pid))) continue;
+    resumeProcess({ directory: dataDirectory(spec.name), name, pid });
+    ok(`resumed ${name}, pid ${pid}`);
+  }
+}

@@ -1,0 +1,17 @@
+import { clusterNames } from "../cluster/spec.ts";
+import type { Sources } from "./verb.ts";
+
+/**
+ * The cluster that a verb which destroys nothing is about. Without `--name` it is `default` if that exists, else the only
+ * cluster, else kubectl's current context. Verbs that destroy something never guess.
+ */
+export async function chosenCluster(name: string, sources: Sources): Promise<string> {
+  if (sources.has("name")) return name;
+  const names = await clusterNames();
+  if (names.length === 0 || names.includes(name)) return name;
+  if (names.length === 1) return names[0] ?? name;
+  // Loaded when needed: it brings the YAML library.
+  const { contextName, currentContext } = await import("../cluster/kubeconfig/kubeconfig_file.ts");
+  const current = await currentContext();
+  return names.find((each) => contextName(each) === current) ?? name;
+}

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { ScratchHome } from "../cluster/testing.ts";
+import { chosenCluster } from "./chosen_cluster.ts";
+import { leafVerbs } from "./verbs/testing.ts";
+
+function homeWith(names: readonly string[], current = ""): ScratchHome {
+  const counts = { controlPlanes: 1, workers: 1, hollowNodes: 0, slice: 64, port: 1 };
+  const specs = names.map((name) => [
+    `${name}/cluster.json`,
+    JSON.stringify({ version: 1, name, clusterId: "c", runtime: "hollow", timers: "fast", ...counts }),
+  ]);
+  return new ScratchHome({ ...Object.fromEntries(specs), kubeconfig: `current-context: "${current}"\n` });
+}
+
+Deno.test("chosenCluster() takes what was named, else default, the only cluster, or kubectl's current one", async () => {
+  const cases: readonly [string[], string, string][] = [
+    [[], "", "default"],
+    [["apps"], "", "apps"],
+    [["apps", "default"], "sauropod-apps", "default"],
+    [["apps", "web"], "sauropod-web", "web"],
+    [["apps", "web"], "production", "default"],
+  ];
+  for (const [names, current, expected] of cases) {
+    using _home = homeWith(names, current);
+    assert.equal(await chosenCluster("default", new Map()), expected);
+    assert.equal(await chosenCluster("default", new Map([["name", "flag"]])), "default");
+  }
+});
+
+Deno.test("verbs that destroy something do not guess the cluster", async () => {
+  using _home = homeWith(["apps"], "sauropod-apps");
+  const destroying = leafVerbs().filter(({ words, verb }) =>
+    "name" in verb.flags && /remove|delete|disable|replace|drain|scale|leave|recover/.test(words.join(" "))
+  );
+  assert.ok(destroying.length >= 9);
+  for (const { verb } of destroying) {
+    await assert.rejects(verb.run({ name: "default" }, new Map()), /No cluster named "default"/, verb.name);
+  }
+});

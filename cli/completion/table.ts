@@ -1,0 +1,63 @@
+import { dashed } from "../../base/values/mod.ts";
+import type { Argument, Flag, Verb, VerbGroup } from "../verb.ts";
+
+/** What may follow the words `at` of a command line: the definitions of the verbs, as a shell needs them. */
+export interface Place {
+  /** Each with a slash before it: "" for the beginning, "/member/add". */
+  readonly at: string;
+  /** Verbs that may come next. */
+  readonly verbs: readonly Word[];
+  readonly flags: readonly FlagWord[];
+  /** What positional arguments may be. */
+  readonly argument: Values;
+}
+
+export interface Word {
+  readonly word: string;
+  readonly help: string;
+}
+
+export interface FlagWord extends Word {
+  readonly short: string | undefined;
+  /** Null: it takes none. */
+  readonly value: Values | null;
+}
+
+/** `files` and `clusters` are looked for when they are asked for. */
+export type Values = readonly string[] | "files" | "clusters" | "anything";
+
+export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly Place[] {
+  const top: Place = { at: "", verbs: verbs.map(wordOf), flags: [], argument: "anything" };
+  return [top, ...verbs.flatMap((each) => "verbs" in each ? placesOf(each) : [placeOf("", each)])];
+}
+
+function wordOf({ name, summary }: Verb | VerbGroup): Word {
+  return { word: name, help: summary };
+}
+
+function placesOf({ name, verbs }: VerbGroup): Place[] {
+  const at = `/${name}`;
+  return [{ at, verbs: verbs.map(wordOf), flags: [], argument: "anything" }, ...verbs.map((verb) => placeOf(at, verb))];
+}
+
+function placeOf(at: string, { name, flags, takes }: Verb): Place {
+  const [argument] = Object.entries(takes);
+  return {
+    at: `${at}/${name}`,
+    verbs: [],
+    flags: Object.entries(flags).map(([flag, definition]) => ({
+      word: `--${dashed(flag)}`,
+      help: definition.help,
+      short: definition.short,
+      value: definition.value === undefined ? null : valuesOf(flag, definition),
+    })),
+    argument: argument === undefined ? [] : valuesOf(...argument),
+  };
+}
+
+function valuesOf(name: string, definition: Flag | Argument): Values {
+  if (definition.choices !== undefined) return definition.choices;
+  if (name === "name") return "clusters";
+  const isFile = name === "file" || ("value" in definition && definition.value?.startsWith("<file") === true);
+  return isFile ? "files" : "anything";
+}

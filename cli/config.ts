@@ -1,0 +1,90 @@
+import { readConfiguration } from "../cluster/config/read.ts";
+import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
+import { schemaOf } from "../cluster/config/schema.ts";
+import type { Configuration, Fields, Furnishing } from "../cluster/config/types.ts";
+import { noFurnishing } from "../cluster/config/types.ts";
+import { type ConfigurationRecord, shownValues, viewOf } from "../cluster/config/view.ts";
+import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
+import { type ClusterSpec, requireSpec } from "../cluster/spec.ts";
+import { readBounded, readUserBytes } from "../cluster/user_file.ts";
+import { note, print } from "./output.ts";
+import type { Sources } from "./verb.ts";
+
+/** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */
+
+/** What the flags, the environment and the file come to together. */
+export async function configured(
+  fields: Fields,
+  given: Readonly<Record<string, unknown>>,
+  sources: Sources,
+  file: string | undefined,
+): Promise<ConfigurationRecord> {
+  const configuration = file === undefined ? null : await readFile(file, fields);
+  for (const line of configuration?.notes ?? []) note(`${shown(file)}, ${line}`);
+  const resolved = resolve(fields, given, sources, configuration && { file: shown(file), configuration });
+  const { nodes, ports, images, manifests } = configuration ?? noFurnishing;
+  return { ...resolved, furnishing: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
+}
+
+function shown(file: string | undefined): string {
+  return file === undefined || file === "-" ? "standard input" : file;
+}
+
+function countsOf({ values }: Resolved): { workers: number; hollowNodes: number } {
+  return { workers: Number(values.workers ?? 0), hollowNodes: Number(values.hollowNodes ?? 0) };
+}
+
+async function readFile(file: string, fields: Fields): Promise<Configuration> {
+  const bytes = await (file === "-" ? readBounded(Deno.stdin.readable, shown(file)) : readUserBytes(file));
+  return readConfiguration(bytes, shown(file), fields);
+}
+
+/** Keeps what a new cluster was made of, for {@linkcode view}. */
+export async function keepRecord(name: string, record: ConfigurationRecord): Promise<void> {
+  await writeTextAtomic(`${dataDirectory(name)}/${layout.configuration}`, JSON.stringify(record, null, 2) + "\n");
+}
+
+/** `cluster config schema` */
+export function printSchema(fields: Fields): void {
+  print(JSON.stringify(schemaOf(fields), null, 2));
+}
+
+/** `cluster config view`: of a file, what `up` would take; else of a cluster, what is in force. */
+export async function view(
+  fields: Fields,
+  source: { readonly record: ConfigurationRecord } | { readonly name: string },
+  output: "text" | "json",
+): Promise<void> {
+  const spec = "name" in source ? await requireSpec(source.name) : null;
+  const record = "record" in source ? source.record : await readRecord(source.name);
+  const values = shownValues(fields, record, spec === null ? {} : factsOf(spec));
+  const { nodes } = record.furnishing;
+  const furnishing: Furnishing = { ...record.furnishing, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
+  print(output === "json" ? JSON.stringify({ ...values, ...beside(furnishing) }, null, 2) : viewOf(values, furnishing));
+}
+
+function beside(furnishing: Furnishing): Partial<Furnishing> {
+  return Object.fromEntries(Object.entries(furnishing).filter(([, list]) => list.length > 0));
+}
+
+/** Clusters that a program or a snapshot made have none. */
+async function readRecord(name: string): Promise<ConfigurationRecord> {
+  const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.configuration}`);
+  return text === null ? { values: {}, origins: {}, furnishing: noFurnishing } : JSON.parse(text);
+}
+
+/** What can differ from what was asked for: it was left open, or something has changed it since. */
+function factsOf(spec: ClusterSpec): Record<string, unknown> {
+  const { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registryPort, addOns } = spec;
+  return {
+    name,
+    controlPlanes,
+    workers,
+    hollowNodes,
+    runtime,
+    timers,
+    port,
+    registry: registryPort,
+    addons: addOns ?? ["none"],
+  };
+}

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { readConfiguration } from "../cluster/config/read.ts";
+import { schemaOf } from "../cluster/config/schema.ts";
+import { defaultsOf, runVerb } from "./frame.ts";
+import { configurable, up } from "./verbs/up.ts";
+import { verb } from "./verb.ts";
+
+const examples = new URL("../examples/", import.meta.url);
+
+Deno.test("every flag of up is a field, and examples/cluster.schema.json has them all", async () => {
+  const { file: _, ...flags } = up.flags;
+  assert.deepEqual(Object.keys(flags), Object.keys(configurable));
+  const written: unknown = JSON.parse(await Deno.readTextFile(new URL("cluster.schema.json", examples)));
+  const now: unknown = JSON.parse(JSON.stringify(schemaOf(configurable)));
+  assert.deepEqual(written, now, "write it anew: deno task cluster config schema > examples/cluster.schema.json");
+});
+
+Deno.test("examples/cluster.yaml is read without a word", async () => {
+  const { values, nodes, notes } = readConfiguration(
+    await Deno.readFile(new URL("cluster.yaml", examples)),
+    "examples/cluster.yaml",
+    configurable,
+  );
+  assert.deepEqual([values.get("name")?.value, nodes.length, notes], ["demo", 13, []]);
+});
+
+Deno.test("a flag that is not given is said by its variable, and a wrong one is named", async () => {
+  const variable = "SAUROPOD_TEST_COATS";
+  const seen: unknown[] = [];
+  const flags = { coats: { value: "<n>", help: "how many", variable, parse: configurable.workers.parse, default: 2 } };
+  const paint = verb({
+    name: "paint",
+    summary: "for this test",
+    flags,
+    run: async ({ coats }, sources) => void seen.push([coats, sources.get("coats")]),
+  });
+  try {
+    Deno.env.set(variable, " 5 ");
+    assert.equal(await runVerb([paint], ["paint"]), 0);
+    assert.equal(await runVerb([paint], ["paint", "—coats\u00a07"]), 0);
+    assert.deepEqual(defaultsOf(flags).given, { coats: 5 });
+    Deno.env.set(variable, "0x5");
+    assert.throws(() => defaultsOf(flags), /Invalid SAUROPOD_TEST_COATS "0x5": Not a whole number: write 5\./);
+  } finally {
+    Deno.env.delete(variable);
+  }
+  assert.equal(await runVerb([paint], ["paint"]), 0);
+  assert.deepEqual(seen, [[5, "environment"], [7, "flag"], [2, undefined]]);
+});

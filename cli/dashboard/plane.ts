@@ -1,0 +1,148 @@
+import type { Fault, Plane, PlaneComponent, PlaneView } from "../../addons/dashboard/mod.ts";
+import type { Lease } from "../../api/gen/types.ts";
+import { leases } from "../../api/resources.ts";
+import { badRequest } from "../../api/status.ts";
+import type { RestClient } from "../../client/types.ts";
+import { Breaker } from "../../experiments/breaker.ts";
+import { isStoreScenario, type Scenario, scenarios } from "../../experiments/scenarios.ts";
+import type { HttpClient, Platform } from "../../platform/mod.ts";
+import { adminClient, adminTls } from "../../cluster/api_access.ts";
+import type { ComponentStatus } from "../../cluster/supervisor/control.ts";
+import { describeFaults } from "../../cluster/faults/names.ts";
+import type { FaultTable } from "../../cluster/faults/table.ts";
+import { electionLeases } from "../../cluster/supervisor/lease_release.ts";
+import { askFaults } from "../../cluster/lifecycle/lifecycle.ts";
+import { signalProcess } from "../../cluster/host/processes.ts";
+import { type ClusterSpec, requireSpec } from "../../cluster/spec.ts";
+import { isStopped } from "../../cluster/host/process_state.ts";
+import { chaosHeal } from "../chaos_faults.ts";
+import { note } from "../output.ts";
+import type { RunningTrial } from "./trial.ts";
+
+/** How often the API is asked for leaders and watches while somebody looks. */
+const askMs = 2_000;
+
+/** A cluster of this machine, through its supervisor: that answers also while the API does not. */
+export class LocalPlane implements Plane, AsyncDisposable {
+  readonly #spec: ClusterSpec;
+  readonly #platform: Platform;
+  readonly #client: RestClient;
+  readonly #http: HttpClient;
+  /** One for each fault, since members come and go. */
+  readonly #breakers: Breaker[] = [];
+  readonly #watches = new Map<string, number>();
+  /** By kind of component. */
+  readonly #holders = new Map<string, string | undefined>();
+  #askAt = 0;
+  #trial: RunningTrial | null = null;
+
+  constructor(spec: ClusterSpec, platform: Platform) {
+    this.#spec = spec;
+    this.#platform = platform;
+    this.#client = adminClient(spec, platform);
+    this.#http = platform.network.http.client({ tls: adminTls(spec), direct: true });
+  }
+
+  async view(): Promise<PlaneView> {
+    const all = await new Breaker(this.#spec, this.#platform).components();
+    const { table } = await askFaults(this.#spec.name, null, this.#platform);
+    void this.#askApi(all);
+    // Each member reports once a second. What any of them knows to be committed, its leader does.
+    const committed = Math.max(0, ...all.map((each) => raftOf(each)?.commit ?? 0));
+    const components = all.map((each): PlaneComponent => {
+      const { name, kind, role, restarts } = each;
+      const raft = raftOf(each);
+      const state = stateOf(each, all, table);
+      const leads = state === "ready" && (kind === "store" ? role === "leader" : this.#holders.get(kind) === name);
+      return {
+        name,
+        kind,
+        state,
+        restarts,
+        leads,
+        raft: raft !== null && leads ? { ...raft, commit: committed } : raft,
+        watches: this.#watches.get(name) ?? null,
+      };
+    });
+    const trial = this.#trial?.view() ?? null;
+    return { components, faults: describeFaults(table), scenarios: scenariosOf(all), trial };
+  }
+
+  async inject({ action, target }: Fault, user: string): Promise<void> {
+    const spec = await requireSpec(this.#spec.name);
+    const breaker = new Breaker(spec, this.#platform);
+    const all = await breaker.components();
+    if (action === "heal") {
+      for (const { pid } of all) if (pid !== null) signalProcess(pid, "SIGCONT");
+      await chaosHeal(spec);
+      this.#breakers.length = 0;
+    } else if (action === "trial") {
+      const scenario = scenariosOf(all).find((each) => each === target);
+      if (scenario === undefined) throw badRequest(`This cluster has no scenario "${target}"`);
+      const { startTrial } = await import("./trial.ts");
+      if (this.#trial?.view().outcome === null) throw badRequest("A failover test is under way");
+      this.#trial = startTrial(spec, scenario, this.#platform);
+    } else {
+      const component = all.find(({ name }) => name === target);
+      if (!component?.pid) throw badRequest(`No component "${target}" is running`);
+      if (action !== "isolate") breaker[action]({ ...component, pid: component.pid });
+      else if (component.kind === "store") await breaker.isolate([target], { oneWay: false });
+      else throw badRequest("Only members of the store can be isolated");
+      if (action !== "kill") this.#breakers.push(breaker);
+    }
+    note(`${JSON.stringify(user)}: ${action} ${action === "heal" ? "all" : target}`);
+  }
+
+  /** Heals what was broken from the page. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const breaker of this.#breakers) await breaker.healAll();
+    await this.#trial?.stop();
+    this.#http.close();
+  }
+
+  async #askApi(all: readonly ComponentStatus[]): Promise<void> {
+    const { clock } = this.#platform;
+    if (clock.monotonic() < this.#askAt) return;
+    this.#askAt = Infinity;
+    // The addresses of an enclosed cluster mean nothing on this machine, or something else.
+    const servers = this.#spec.enclosed === true ? [] : all.filter(({ kind }) => kind === "apiserver");
+    await Promise.allSettled([
+      ...Object.entries(electionLeases).map(async ([kind, name]) => {
+        this.#holders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
+      }),
+      ...servers.map(async ({ name, address }) => {
+        const response = await this.#http.fetch(`${address}/metrics`, { signal: AbortSignal.timeout(askMs) });
+        const count = /^apiserver_longrunning_requests (\d+)/m.exec(await response.text())?.[1];
+        if (count !== undefined) this.#watches.set(name, Number(count));
+      }),
+    ]);
+    this.#askAt = clock.monotonic() + askMs;
+  }
+}
+
+function raftOf({ detail }: ComponentStatus): PlaneComponent["raft"] {
+  const [, term, commit] = /term (\d+), commit (\d+)/.exec(detail) ?? [];
+  return term === undefined ? null : { term: Number(term), commit: Number(commit) };
+}
+
+function stateOf(
+  { name, kind, pid, ready }: ComponentStatus,
+  all: readonly ComponentStatus[],
+  { links }: FaultTable,
+): PlaneComponent["state"] {
+  if (pid === null) return "down";
+  if (Deno.build.os === "linux" && isStopped(pid)) return "paused";
+  const peers = all.filter((each) => each.kind === kind && each.name !== name);
+  const isCut = (peer: ComponentStatus) => links.some(({ from, to, cut }) => cut && from === name && to === peer.name);
+  if (peers.length > 0 && peers.every(isCut)) return "isolated";
+  return ready ? "ready" : "starting";
+}
+
+function scenariosOf(all: readonly ComponentStatus[]): Scenario[] {
+  if (!all.some(({ kind }) => kind === "apiserver")) return [];
+  const members = all.filter(({ kind }) => kind === "store").length;
+  // Only a cluster that was made for it can lose power.
+  return scenarios.filter((each) =>
+    each !== "power-loss" && (!isStoreScenario(each) || members >= (each === "leader-kill" ? 1 : 3))
+  );
+}

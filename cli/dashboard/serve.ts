@@ -1,0 +1,76 @@
+import { type DashboardOptions, startDashboard, Upstream } from "../../addons/dashboard/mod.ts";
+import { forgetStart } from "../../platform/deno/mod.ts";
+import { NetworkError, type Platform } from "../../platform/mod.ts";
+import { buildPage } from "../../cluster/dashboard_page.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { dataDirectory, layout } from "../../cluster/home.ts";
+import { kubeconfigPaths } from "../../cluster/kubeconfig/files.ts";
+import { requireRunning, toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import { type ClusterSpec, requireSpec } from "../../cluster/spec.ts";
+import { startBrowser } from "../open.ts";
+import { note, print } from "../output.ts";
+import { openContext } from "./context.ts";
+import { LocalPlane } from "./plane.ts";
+
+export interface DashboardRequest {
+  readonly name: string;
+  readonly kubeconfig: string | undefined;
+  readonly context: string | undefined;
+  readonly port: number | undefined;
+  readonly url: boolean;
+}
+
+/** Browsers keep language and theme by port. */
+const usualPort = 8801;
+
+/** `cluster dashboard` */
+export async function serveDashboard({ name, kubeconfig, context, port, url }: DashboardRequest): Promise<void> {
+  const platform = toolPlatform();
+  const spec = kubeconfig === undefined && context === undefined ? await runningCluster(name, platform) : null;
+  const path = spec === null ? kubeconfig : `${dataDirectory(spec.name)}/${layout.kubeconfig}`;
+  const { cluster, owner } = await openContext(path === undefined ? kubeconfigPaths() : [path], context, platform);
+  const user = await new Upstream(cluster.server, owner.credentials, platform.timers).user().catch((error: Error) => {
+    throw new CliError(exitCode.notReady, `Cannot sign in to ${cluster.name}: ${error.message}`);
+  });
+  await using plane = spec === null ? null : new LocalPlane(spec, platform);
+  const options = { cluster, owner, plane, files: await buildPage() };
+  const dashboard = await listen(options, port === undefined ? [usualPort, 0] : [port], platform);
+  const ended = new Promise<void>((resolve) => {
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) Deno.addSignalListener(signal, resolve);
+  });
+  print(await dashboard.link("always"));
+  note(`${cluster.name} as ${user}, until Ctrl-C`);
+  // Other users of this machine can read a browser's command line.
+  if (!url) startBrowser(await dashboard.link("once"));
+  forgetStart(platform.timers);
+  await ended;
+  await dashboard.stop();
+}
+
+async function runningCluster(name: string, platform: Platform): Promise<ClusterSpec> {
+  const spec = await requireSpec(name);
+  if (spec.joined !== undefined) {
+    throw new CliError(exitCode.usage, `Cluster "${name}" lives on ${spec.joined.server}`, {
+      hint: "run this there, or give its kubeconfig with --kubeconfig",
+    });
+  }
+  await requireRunning(name, platform);
+  return spec;
+}
+
+/** At the first of the ports that can be had. */
+async function listen(options: Omit<DashboardOptions, "address">, ports: readonly number[], platform: Platform) {
+  let reason = "";
+  for (const port of ports) {
+    const dashboard = startDashboard({ ...options, address: `tcp:127.0.0.1:${port}` }, platform);
+    try {
+      await dashboard.ready;
+      return dashboard;
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
+      await dashboard.stop();
+      reason = error.message;
+    }
+  }
+  throw new CliError(exitCode.usage, reason, { hint: "give another --port, or none" });
+}

@@ -1,0 +1,99 @@
+import type { Trial, TrialMark, Verdict } from "../../addons/dashboard/mod.ts";
+import { analyse } from "../../experiments/analysis.ts";
+import { apiSubject } from "../../experiments/api_subject.ts";
+import { runExperiment } from "../../experiments/experiment.ts";
+import { reportText } from "../../experiments/report_text.ts";
+import type { Scenario } from "../../experiments/scenarios.ts";
+import { isAckedWrite } from "../../experiments/strikes.ts";
+import type { Subject } from "../../experiments/subject.ts";
+import type { Platform } from "../../platform/mod.ts";
+import type { ClusterSpec } from "../../cluster/spec.ts";
+
+export interface RunningTrial {
+  view(): Trial;
+  /** Resolves when all is healed. */
+  stop(): Promise<void>;
+}
+
+/** Requests a second. */
+const rate = 100;
+/** The supervisor holds a killed process for ready until it has heard of its end. */
+const noticeMs = 300;
+
+/** `cluster chaos run SCENARIO --repeat 1`, told while it runs. */
+export function startTrial(spec: ClusterSpec, scenario: Scenario, platform: Platform): RunningTrial {
+  const { clock, random } = platform;
+  const began = clock.monotonic();
+  const requests: Trial["requests"][number][] = [];
+  const marks = new Map<TrialMark["what"], TrialMark>();
+  const mark = (what: TrialMark["what"], at: number, who = "") => marks.set(what, { what, atMs: at - began, who });
+  const stopped = new AbortController();
+  let faultAt = Infinity;
+  let elapsedMs = 0;
+  let outcome: Trial["outcome"] = null;
+
+  const subject = apiSubject(spec, platform);
+  const observed: Subject = {
+    ...subject,
+    inject(...args) {
+      // To the millisecond it is known when the fault is over.
+      mark("fault", faultAt = clock.monotonic());
+      return subject.inject(...args);
+    },
+    async awaitRecovery() {
+      if (marks.has("fault")) await platform.timers.sleep(Math.max(0, faultAt + noticeMs - clock.monotonic()));
+      await subject.awaitRecovery();
+      if (marks.has("fault")) mark("recovered", clock.monotonic());
+    },
+  };
+
+  async function run(): Promise<Verdict> {
+    const recording = await runExperiment(observed, {
+      scenario,
+      rate,
+      repeat: 1,
+      seed: random.int(2 ** 31),
+      signal: stopped.signal,
+      onRecord(record) {
+        const now = clock.monotonic();
+        elapsedMs = now - began;
+        requests.push([Math.round(record.dueAt - began), Math.round((now - record.dueAt) * 10) / 10, !record.error]);
+        if (!marks.has("write") && isAckedWrite(record) && record.operation.calledAt >= faultAt) mark("write", now);
+      },
+      onRun(_, { at, target, newLeader }) {
+        mark("fault", faultAt = at, target);
+        if (newLeader !== null) mark("leader", newLeader.at, newLeader.name);
+      },
+    }, platform);
+    const report = analyse(recording);
+    const { runs: [timeline], watches } = report;
+    if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
+    if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
+    // The winner's own log knows sooner than the supervisor does.
+    const won = timeline?.notes.find(({ what }) => what.startsWith("leads"));
+    if (won !== undefined) mark("leader", faultAt + won.atMs, won.member);
+    return {
+      conclusion: report.conclusion,
+      gapMs: report.gapMs.max,
+      acknowledged: report.acknowledgedWrites,
+      lost: report.lostAcknowledgedWrites,
+      watchErrors: watches.gaps + watches.duplicates + watches.disorders,
+      report: reportText(report),
+    };
+  }
+
+  const ended = run().catch((error: Error) => ({ error: error.message })).then((result) => void (outcome = result));
+  return {
+    view: () => ({
+      scenario,
+      elapsedMs,
+      requests,
+      marks: [...marks.values()].sort((a, b) => a.atMs - b.atMs),
+      outcome,
+    }),
+    stop() {
+      stopped.abort();
+      return ended;
+    },
+  };
+}

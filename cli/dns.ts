@@ -1,0 +1,39 @@
+import { lookUp, type LookupResult } from "../addons/dns/mod.ts";
+import { NetworkError } from "../platform/mod.ts";
+import { hasDns } from "../cluster/addons.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { dnsServiceAddress } from "../cluster/model/plan.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { note, print } from "./output.ts";
+import { printable } from "./printable.ts";
+
+/** `cluster dns NAME`: prints what a pod of `namespace` would be answered. */
+export async function askDns(
+  spec: ClusterSpec,
+  { domain, namespace, type }: { domain: string; namespace: string; type: string | undefined },
+): Promise<void> {
+  if (!hasDns(spec)) {
+    throw new CliError(exitCode.usage, `Cluster "${spec.name}" has no DNS`, {
+      hint: "clusters made by up --runtime container have one; elsewhere pods find Services by their variables",
+    });
+  }
+  const server = { host: dnsServiceAddress(spec), port: 53 };
+  const searches = [`${namespace}.svc.cluster.local`, "svc.cluster.local", "cluster.local"];
+  const result = await lookUp({ name: domain, type, searches, server }, toolPlatform()).catch((error) => {
+    if (error instanceof TypeError) throw new CliError(exitCode.usage, error.message);
+    if (!(error instanceof NetworkError)) throw error;
+    throw new CliError(exitCode.notReady, `The cluster's DNS does not answer at ${server.host}`, {
+      hint: "its pods: deno task cluster kubectl -- -n kube-system get pods -l k8s-app=kube-dns",
+      cause: error,
+    });
+  });
+  if (result.outcome === "found") return result.answers.forEach((line) => print(printable(line)));
+  for (const name of result.tried) note(`asked for ${name}`);
+  throw new CliError(exitCode.notReady, sentence(domain, result));
+}
+
+function sentence(domain: string, { outcome }: LookupResult): string {
+  if (outcome === "noData") return `${domain} is there, but has no records of this type`;
+  return outcome === "nameError" ? `No name ${domain}` : `The DNS server could not find out about ${domain}`;
+}

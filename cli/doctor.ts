@@ -1,0 +1,41 @@
+import { clusterChecks } from "../cluster/doctor/cluster_checks.ts";
+import { judgeAll, type NamedFinding } from "../cluster/doctor/finding.ts";
+import { machineChecks } from "../cluster/doctor/machine_checks.ts";
+import { readClusters } from "../cluster/doctor/read_clusters.ts";
+import { readMachine } from "../cluster/doctor/read_machine.ts";
+import { type ExitCode, exitCode } from "../cluster/errors.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import type { UpRequest } from "../cluster/lifecycle/provision.ts";
+import { print, progress, table } from "./output.ts";
+
+/** `cluster doctor`: what this machine lacks, and the command that brings it. */
+export async function doctor(runtime: UpRequest["runtime"], output: "text" | "json"): Promise<ExitCode> {
+  const platform = toolPlatform();
+  const [machine, clusters] = await Promise.all([readMachine(runtime, platform), readClusters(platform)]);
+  const found: (NamedFinding & { readonly cluster?: string })[] = [
+    ...judgeAll(machineChecks, machine),
+    ...clusters.flatMap((each) => judgeAll(clusterChecks, each).map((named) => ({ ...named, cluster: each.name }))),
+  ];
+  const missing = found.filter(({ finding }) => finding.state === "missing").length;
+  if (output === "json") {
+    const findings = found.map(({ check, cluster, finding }) => {
+      return { check, ...(cluster === undefined ? {} : { cluster }), ...finding };
+    });
+    print(JSON.stringify({ runtime: machine.choice.runtime, findings }, null, 2));
+  } else {
+    print(findingsTable(found));
+    if (missing > 0) progress(`${missing} of these must be seen to`);
+  }
+  return missing > 0 ? exitCode.notReady : exitCode.ok;
+}
+
+/** The way out stands below what it is for: it is a command to copy. */
+export function findingsTable(found: readonly (NamedFinding & { readonly cluster?: string })[]): string {
+  return table(
+    ["STATE", "OF", "FOUND"],
+    found.flatMap(({ check, cluster, finding }) => [
+      [finding.state, cluster === undefined ? check : `${cluster}: ${check}`, finding.says],
+      ...(finding.state === "ok" ? [] : [["", "", `  ${finding.way}`]]),
+    ]),
+  );
+}

@@ -1,0 +1,84 @@
+import { removeCluster, stopCluster } from "../cluster/lifecycle/bring_up.ts";
+import { DeadlineError } from "../cluster/deadlines.ts";
+import { clusterDirectories, directoryState } from "../cluster/directory.ts";
+import { homeDirectory } from "../cluster/home.ts";
+import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { balancerUrl } from "../cluster/model/plan.ts";
+import { checkName, clusterNames, type ClusterSpec, readSpec } from "../cluster/spec.ts";
+import { bad, note, ok, print, progress, table } from "./output.ts";
+
+/** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */
+export async function down(name: string | null): Promise<void> {
+  const platform = toolPlatform();
+  const failures: unknown[] = [];
+  for (const each of name === null ? await clusterDirectories() : [checkName(name)]) {
+    if (await directoryState(each) === "absent") {
+      progress(`No cluster named "${each}": nothing to remove`);
+      const others = await clusterNames();
+      if (others.length > 0) note(`choose one with --name: ${others.join(", ")}`);
+      continue;
+    }
+    try {
+      for (const problem of await removeCluster(each, platform)) note(problem);
+      ok(`removed ${each}`);
+    } catch (error) {
+      if (name === null) bad(`${each} was not removed`);
+      failures.push(error);
+    }
+  }
+  if (failures.length > 0) throw failures[0];
+}
+
+/** Between SIGTERM and SIGKILL for what runs in pods: it has data that outlives the stop. */
+const containerGraceMs = 3_000;
+
+/** Ends the processes, keeps the data: `start` resumes. */
+export async function stop(spec: ClusterSpec): Promise<void> {
+  await stopCluster(spec.name, containerGraceMs, toolPlatform());
+  ok(`stopped ${spec.name}; deno task cluster start --name ${spec.name} resumes it`);
+}
+
+/** What `list -o json` prints; scripts rely on this shape. */
+interface ListedCluster {
+  readonly name: string;
+  readonly state: "Ready" | "NotReady" | "Stopped";
+  /** On this machine: 0 where it has joined the cluster of another. */
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly runtime: string;
+  readonly apiServer: string;
+  readonly directory: string;
+}
+
+export async function list(output: "text" | "json"): Promise<void> {
+  const platform = toolPlatform();
+  const rows: ListedCluster[] = [];
+  for (const name of await clusterNames()) {
+    const spec = await readSpec(name);
+    if (spec === null) continue;
+    const state = await askStatus(name, platform).then((status): ListedCluster["state"] => {
+      return status === null ? "Stopped" : status.components.every((each) => each.ready) ? "Ready" : "NotReady";
+    }, (error): "NotReady" => {
+      if (!(error instanceof DeadlineError)) throw error;
+      note(error.message);
+      return "NotReady";
+    });
+    rows.push({
+      name,
+      state,
+      controlPlanes: spec.joined === undefined ? spec.controlPlanes : 0,
+      workers: spec.workers + spec.hollowNodes,
+      runtime: spec.runtime,
+      apiServer: spec.joined === undefined ? balancerUrl(spec) : `https://${spec.joined.server}`,
+      directory: `${homeDirectory()}/${name}`,
+    });
+  }
+  if (output === "json") return print(JSON.stringify(rows, null, 2));
+  if (rows.length === 0) return progress("No clusters. deno task cluster up makes one");
+  print(table(
+    ["NAME", "STATE", "CONTROL-PLANES", "NODES", "RUNTIME", "API"],
+    rows.map((row) => {
+      return [row.name, row.state, String(row.controlPlanes), String(row.workers), row.runtime, row.apiServer];
+    }),
+  ));
+}

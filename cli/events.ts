@@ -1,0 +1,116 @@
+import type { CoreV1Event } from "../api/gen/types.ts";
+import { events as eventResource } from "../api/resources.ts";
+import { createInformer } from "../client/mod.ts";
+import type { Platform } from "../platform/mod.ts";
+import { adminClient } from "../cluster/api_access.ts";
+import { type Happening, readLogLine } from "./events/happening.ts";
+import { readEvent } from "./events/kubernetes_event.ts";
+import { drawTimeLine } from "./events/picture.ts";
+import { dataDirectory, layout } from "../cluster/home.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { planOf } from "../cluster/model/plan.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { linesAfter } from "./logs.ts";
+import { note, print, table } from "./output.ts";
+import { printable } from "./printable.ts";
+
+export interface EventsOptions {
+  readonly sinceMs: number;
+  readonly timeline: boolean;
+  readonly watch: boolean;
+  readonly output: "text" | "json";
+}
+
+const apiTimeoutMs = 2_000;
+const lookMs = 250;
+/** Of a picture where nobody says how wide the terminal is. */
+const usualColumns = 100;
+
+/** `cluster events`: the logs of all components and the API's Events, in the order in which it all happened. */
+export async function events(spec: ClusterSpec, options: EventsOptions): Promise<void> {
+  const platform = toolPlatform();
+  const logs = followLogs(spec);
+  const api = followApi(spec, platform);
+  const answers = await Promise.race([api.synced.then(() => true), platform.timers.sleep(apiTimeoutMs)]);
+  if (answers !== true) {
+    note("The API does not answer: Kubernetes's Events are not among these");
+  }
+  const after = platform.clock.now() - options.sinceMs;
+  const next = async () => [...await logs.next(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
+  show(await next(), options);
+  while (options.watch) {
+    await platform.timers.sleep(lookMs);
+    const happened = await next();
+    if (options.output === "json") show(happened, options);
+    else for (const each of happened) print(rowOf(each).join("   "));
+  }
+  api.stop();
+}
+
+function show(happened: readonly Happening[], { output, timeline, watch }: EventsOptions): void {
+  if (output === "json") {
+    // What has no end is a line each.
+    if (watch) return happened.forEach((each) => print(JSON.stringify(asJson(each))));
+    return print(JSON.stringify(happened.map(asJson), null, 2));
+  }
+  if (happened.length === 0) return watch ? undefined : note("Nothing happened");
+  if (timeline) return drawTimeLine(happened, columnsOfTerminal(happened)).forEach((line) => print(printable(line)));
+  print(table(["TIME", "KIND", "OF", "WHAT"], happened.map(rowOf)));
+}
+
+function asJson({ at, ...rest }: Happening) {
+  return { time: new Date(at).toISOString(), ...rest };
+}
+
+function rowOf({ at, kind, source, says }: Happening): string[] {
+  return [new Date(at).toISOString(), kind, source, says].map(printable);
+}
+
+function columnsOfTerminal(happened: readonly Happening[]): number {
+  const names = Math.max(...happened.map(({ source }) => source.length)) + 2;
+  const columns = Deno.stdout.isTerminal() ? Deno.consoleSize().columns : usualColumns;
+  return Math.max(20, columns - names);
+}
+
+/** What was written since the last call of `next`. */
+function followLogs(spec: ClusterSpec): { next(): Promise<Happening[]> } {
+  const offsets = new Map<string, number>();
+  return {
+    async next() {
+      const found: Happening[] = [];
+      for (const name of ["supervisor", ...planOf(spec).map((plan) => plan.name)]) {
+        const path = `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
+        const { lines, offset } = await linesAfter(path, offsets.get(name) ?? 0);
+        offsets.set(name, offset);
+        found.push(...lines.flatMap((line) => readLogLine(line) ?? []));
+      }
+      return found;
+    },
+  };
+}
+
+/** The same of the API's Events. */
+function followApi(spec: ClusterSpec, platform: Platform) {
+  let found: Happening[] = [];
+  const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
+  const add = (event: Readonly<CoreV1Event>) => {
+    const happening = readEvent(event);
+    if (happening !== null) found.push(happening);
+  };
+  informer.subscribe({ added: add, updated: (_, event) => add(event) });
+  // A machine that has joined may not read them.
+  if (spec.joined === undefined) informer.start();
+  return {
+    synced: spec.joined === undefined ? informer.synced : Promise.resolve(),
+    stop: () => informer.stop(),
+    next(): Happening[] {
+      const taken = found;
+      found = [];
+      return taken;
+    },
+  };
+}
+
+function byTime(a: Happening, b: Happening): number {
+  return a.at - b.at;
+}

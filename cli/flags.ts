@@ -1,0 +1,90 @@
+import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
+import { defaultWaitMs } from "../cluster/deadlines.ts";
+import type { StoreRequest } from "../cluster/components/store_options.ts";
+import { duration, path } from "../cluster/value_types.ts";
+import type { Flag, Flags } from "./verb.ts";
+
+/** What several verbs take: values in the words that people write, and flags of one meaning. */
+
+export const nameFlag = {
+  value: "<name>",
+  help: "which cluster",
+  parse: unwrapped,
+  variable: "SAUROPOD_NAME",
+  default: "default",
+} as const satisfies Flag;
+export const fileFlag = {
+  value: "<file>",
+  short: "-f",
+  help: "a configuration, ours or kind's, k3d's, kwokctl's (docs/configuration.md); - for standard input",
+  parse: path,
+} as const satisfies Flag;
+export const outputFlag = {
+  value: "<format>",
+  short: "-o",
+  help: "text or json",
+  choices: ["text", "json"],
+  default: "text",
+} as const satisfies Flag;
+export const waitFlag = {
+  value: "<duration>",
+  help: "give up when not all is Ready by then",
+  parse: duration,
+  default: defaultWaitMs,
+  defaultWords: "60s",
+} as const satisfies Flag;
+/** `--wait` of verbs that wait for no readiness. */
+export const stretchFlag = {
+  ...waitFlag,
+  help: "for a slow machine: more than 60s lengthens every time-out in proportion",
+} as const satisfies Flag;
+export const forceFlag = {
+  help: "also end pods that no controller makes again, or that a disruption budget holds",
+} as const satisfies Flag;
+
+/** etcd's flags for the store of a cluster that is made. */
+export const storeFlags = {
+  autoCompactionMode: { value: "<mode>", help: "of the store: periodic (the default, as in etcd) or revision" },
+  autoCompactionRetention: {
+    value: "<n>",
+    help:
+      "history it keeps: hours or a duration such as 30m; in mode revision, revisions; 0 for all of it (default: 100000 revisions)",
+  },
+  quotaBackendBytes: {
+    value: "<n>",
+    help: "it takes no puts above so many bytes; 0 for 2 GiB, negative for no quota",
+  },
+  corruptCheckTime: {
+    value: "<duration>",
+    help: "between two comparisons of the members' data, such as 1m; 0 for none (default: 10s)",
+  },
+} as const satisfies Flags;
+
+/** Lets each flag be said by a variable too: `SAUROPOD_CONTROL_PLANES`. */
+export function withVariables<const F extends Flags>(flags: F): F {
+  const variable = (name: string) => `SAUROPOD_${dashed(name).replaceAll("-", "_").toUpperCase()}`;
+  return mapped(flags, (flag, name) => ({ variable: variable(name), ...flag }));
+}
+
+/** The types of the flags stay: only what no type speaks of is added. */
+function mapped<F extends Flags>(flags: F, change: (flag: Flag, name: string) => Flag): F {
+  return Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, change(flag, name)])) as F;
+}
+
+/** What {@linkcode storeFlags} were given. */
+export function storeRequest(given: StoreRequest): StoreRequest {
+  const { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime } = given;
+  return { autoCompactionMode, autoCompactionRetention, quotaBackendBytes, corruptCheckTime };
+}
+
+export { duration, image, names, objectName, path, port, share, wholeNumber } from "../cluster/value_types.ts";
+
+export function atMost(limit: number): (text: string) => number {
+  return (text) => numberBetween(text, 1, limit);
+}
+
+/** The fields that have a value: what a request leaves out is absent, not undefined. */
+export function said<T extends object>(fields: T): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
+  const kept = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(kept) as { [Name in keyof T]?: Exclude<T[Name], undefined> };
+}

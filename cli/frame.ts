@@ -1,0 +1,157 @@
+import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { dashed, parted, ValueError, withPlainDashes } from "../base/values/mod.ts";
+import { DiskError } from "../platform/mod.ts";
+import { stretchDeadlines } from "../cluster/deadlines.ts";
+import { CliError, exitCode, isSystemError, systemFailure } from "../cluster/errors.ts";
+import { readValue } from "../cluster/value_types.ts";
+import { bad, note, print, progress } from "./output.ts";
+import { said } from "./flags.ts";
+import type { Argument, ExitStatus, Flag, Flags, Sources, Verb, VerbGroup } from "./verb.ts";
+import { ownWord } from "./own_name.ts";
+
+const cluster = {
+  name: ownWord,
+  summary: "A highly available Kubernetes-compatible cluster on this machine.",
+};
+
+/** Parses the command line by the definitions of `verbs`, runs the one it names, and says what went wrong. @return the exit code */
+export async function runVerb(
+  verbs: readonly (Verb | VerbGroup)[],
+  args: readonly string[],
+  program: { readonly name: string; readonly summary: string } = cluster,
+): Promise<number> {
+  let status: ExitStatus = undefined;
+  const root = new Command(program.name)
+    .description(program.summary)
+    .showHelpAfterError(`(${program.name} VERB --help shows the flags)`)
+    .configureOutput({ writeOut: (text) => print(text.trimEnd()), writeErr: (text) => progress(text.trimEnd()) })
+    .enablePositionalOptions()
+    .exitOverride();
+  const add = (parent: Command, each: Verb | VerbGroup, elsewhere: VerbGroup["elsewhere"]) => {
+    const command = parent.command(each.name).description(each.summary);
+    if ("verbs" in each) { for (const verb of each.verbs) add(command, verb, each.elsewhere); }
+    else declare(command, each, async (...given) => status = await elsewhere?.(args) ?? await each.run(...given));
+  };
+  for (const each of verbs) add(root, each, undefined);
+  try {
+    await root.parseAsync(asTyped(args, verbs), { from: "user" });
+    return status ?? exitCode.ok;
+  } catch (error) {
+    return explain(error);
+  }
+}
+
+function declare(command: Command, verb: Verb, run: Verb["run"]): void {
+  for (const [name, flag] of Object.entries(verb.flags)) command.addOption(optionOf(name, flag));
+  for (const [name, argument] of Object.entries(verb.takes)) command.addArgument(positionalOf(name, argument));
+  if (verb.passesThrough) command.passThroughOptions();
+  command.addHelpText("after", closingWords(verb));
+  command.action(async () => {
+    const given: Record<string, unknown> = command.opts();
+    for (const [i, name] of Object.keys(verb.takes).entries()) given[name] = command.processedArgs[i];
+    const flagged = Object.keys(verb.flags).filter((name) => command.getOptionValueSource(name) === "cli");
+    const sources = new Map([
+      ...flagged.map((name) => [name, "flag"] as const),
+      ...readVariables(verb.flags, flagged, given),
+    ]);
+    if (typeof given.wait === "number") stretchDeadlines(given.wait);
+    await run(given, sources);
+  });
+}
+
+/** What an action is handed when no flag is given. @throws CliError for a variable that is no good */
+export function defaultsOf(flags: Flags): { readonly given: Record<string, unknown>; readonly sources: Sources } {
+  const given = Object.fromEntries(
+    Object.entries(flags).map(([name, flag]) => [name, flag.value === undefined ? false : flag.default]),
+  );
+  return { given, sources: readVariables(flags, [], given) };
+}
+
+/** Puts what the environment says into the place of flags that were not given. @throws CliError in the variable's name */
+function readVariables(
+  flags: Flags,
+  flagged: readonly string[],
+  given: Record<string, unknown>,
+): Sources {
+  const read = new Map<string, "environment">();
+  for (const [name, flag] of Object.entries(flags)) {
+    const text = flag.variable === undefined ? "" : Deno.env.get(flag.variable) ?? "";
+    if (text === "" || flagged.includes(name)) continue;
+    try {
+      given[name] = readValue(flag, text);
+    } catch (cause) {
+      if (!(cause instanceof ValueError)) throw cause;
+      throw new CliError(exitCode.usage, `Invalid ${flag.variable} "${text}": ${cause.message}`, { cause });
+    }
+    read.set(name, "environment");
+  }
+  return read;
+}
+
+/** Undoes what chats do to commands that are copied from them. What follows `--`, or goes to another program, stays. */
+function asTyped(args: readonly string[], verbs: readonly (Verb | VerbGroup)[]): string[] {
+  if (verbs.some((each) => each.name === args[0] && "passesThrough" in each && each.passesThrough)) return [...args];
+  const end = args.indexOf("--");
+  const own = end < 0 ? args : args.slice(0, end);
+  return [...own.flatMap(parted).map(withPlainDashes), ...args.slice(own.length)];
+}
+
+/** commander's sentence names the flag before the reason. */
+function told(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    throw new InvalidArgumentError(error.message);
+  }
+}
+
+function optionOf(name: string, flag: Flag): Option {
+  const long = `--${dashed(name)}${flag.value === undefined ? "" : ` ${flag.value}`}`;
+  const help = flag.max === undefined ? flag.help : `${flag.help}; at most ${flag.max}`;
+  const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, help);
+  if (flag.value === undefined) return option.default(false);
+  if (flag.choices !== undefined) option.choices(flag.choices);
+  option.argParser((text: string, before: unknown) => told(() => readValue(flag, text, before)));
+  if (flag.default !== undefined || flag.defaultWords !== undefined) option.default(flag.default, flag.defaultWords);
+  return option.makeOptionMandatory(flag.required === true);
+}
+
+function positionalOf(name: string, { help, choices, parse, optional, many }: Argument): Positional {
+  const words = `${dashed(name)}${many === true ? "..." : ""}`;
+  const positional = new Positional(optional === true ? `[${words}]` : `<${words}>`, help);
+  if (choices !== undefined) positional.choices(choices);
+  if (choices === undefined && parse === undefined) return positional;
+  const read = (text: string) => readValue({ value: name, ...said({ choices, parse }) }, text);
+  // Of several each is read by itself, after those before it.
+  return positional.argParser((text: string, before: unknown) =>
+    told(() => many === true ? [...Array.isArray(before) ? before : [], read(text)] : read(text))
+  );
+}
+
+function closingWords({ examples, notes }: Verb): string {
+  const title = examples.length === 0 ? [] : ["", examples.length === 1 ? "Example:" : "Examples:"];
+  return [...title, ...examples.map((line) => `  ${line}`), ...(notes === undefined ? [] : [notes])].join("\n");
+}
+
+function explain(error: unknown): number {
+  // commander has printed its own sentence; help ends with 0.
+  if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
+  if (error instanceof CliError) {
+    bad(error.message);
+    if (error.hint !== undefined) note(error.hint);
+    return error.code;
+  }
+  if (error instanceof DiskError && !isSystemError(error)) {
+    bad(error.message);
+    return exitCode.failed;
+  }
+  if (isSystemError(error)) {
+    const { reason, path, way } = systemFailure(error);
+    bad(path === "" ? reason : `${reason}: ${path}`);
+    note(way);
+    return exitCode.failed;
+  }
+  bad(error instanceof Error ? error.stack ?? error.message : String(error));
+  return exitCode.failed;
+}

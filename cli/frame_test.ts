@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { isSystemError, systemFailure } from "../cluster/errors.ts";
+import { atMost } from "./flags.ts";
+import { dashed } from "../base/values/mod.ts";
+import { runVerb } from "./frame.ts";
+import { type Verb, verb, type VerbGroup } from "./verb.ts";
+import { verbs } from "./verbs/mod.ts";
+
+Deno.test("runVerb() hands a listed verb a value for each flag and argument, and ends with its exit code", async () => {
+  const seen: unknown[] = [];
+  const sample = verb({
+    name: "paint",
+    summary: "for this test",
+    takes: { wall: { help: "which" }, tools: { help: "with what", optional: true, many: true } },
+    flags: {
+      coats: { value: "<n>", help: "how many", parse: atMost(9), default: 2 },
+      inkColour: { value: "<colour>", help: "which", choices: ["red", "blue"] },
+      dry: { help: "only look" },
+    },
+    async run({ wall, tools, coats, inkColour, dry }) {
+      seen.push([wall, tools, coats, inkColour, dry]);
+      return coats;
+    },
+  });
+  const grouped: VerbGroup = { name: "house", summary: "verbs of a group", verbs: [sample] };
+  assert.equal(await runVerb([sample], ["paint", "north"]), 2);
+  assert.equal(await runVerb([grouped], ["house", "paint", "--ink-colour=red", "--coats", "3", "east", "a", "b"]), 3);
+  assert.deepEqual(seen, [["north", [], 2, undefined, false], ["east", ["a", "b"], 3, "red", false]]);
+});
+
+Deno.test("every verb says what it does, and no two flags of one share a name", () => {
+  const all = (each: Verb | VerbGroup): readonly Verb[] => "verbs" in each ? each.verbs : [each];
+  for (const { name, summary, flags, takes } of verbs.flatMap(all)) {
+    assert.match(summary, /^\S.*[^.]$/, name);
+    const given = [...Object.keys(flags), ...Object.keys(takes)];
+    assert.equal(new Set(given.map(dashed)).size, given.length, name);
+    const letters = Object.values(flags).flatMap(({ short }) => short ?? []);
+    assert.equal(new Set(letters).size, letters.length, name);
+  }
+});
+
+Deno.test("systemFailure() says what the operating system refused, where, and what helps", async () => {
+  const refused = await Deno.writeTextFile("/proc/nowhere/file", "").catch((error: unknown) => error);
+  assert.ok(isSystemError(refused) && !isSystemError(new TypeError("a mistake")));
+  const { reason, path } = systemFailure(refused);
+  assert.deepEqual([reason, path], ["No such file or directory", "/proc/nowhere/file"]);
+  const full = systemFailure(new Error("No space left on device (os error 28): writefile '/a/b'"));
+  assert.deepEqual(full, { reason: "No space left on device", path: "/a/b", way: "make room on the disk" });
+});

@@ -1,0 +1,124 @@
+import { utf8 } from "../base/bytes.ts";
+import { BuildError, buildImage, type BuildReport, createLauncher } from "../containers/mod.ts";
+import { loadArchives } from "../platform/deno/mod.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { imageDirectory } from "../cluster/home.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { readBounded, readUserBytes, readUserFileIfPresent, userText } from "../cluster/user_file.ts";
+import { withImages } from "./image.ts";
+import { note, ok, print, programOutput, progress } from "./output.ts";
+
+export interface BuildFlags {
+  readonly tag: readonly string[] | undefined;
+  readonly file: string | undefined;
+  readonly buildArg: readonly string[] | undefined;
+  readonly target: string | undefined;
+  readonly secret?: readonly string[] | undefined;
+  readonly platform?: string | undefined;
+  readonly noCache: boolean;
+}
+
+/** `cluster image build`. */
+export async function build(directory: string, flags: BuildFlags): Promise<void> {
+  const root = await Deno.realPath(directory).catch((cause) => {
+    throw new CliError(exitCode.usage, `There is no directory ${directory}`, { cause });
+  });
+  const secrets = new Map(await Promise.all((flags.secret ?? []).map(secretOf)));
+  const file = flags.file === "-" ? "standard input" : flags.file ?? `${root}/Dockerfile`;
+  const dockerfile = flags.file === "-"
+    ? userText(await readBounded(Deno.stdin.readable, file), file)
+    : await readUserFileIfPresent(file);
+  if (dockerfile === null) {
+    throw new CliError(exitCode.usage, `There is no ${file}`, { hint: "say where it is: --file PATH" });
+  }
+  const ignore = await readUserFileIfPresent(`${file}.dockerignore`) ??
+    await readUserFileIfPresent(`${root}/.dockerignore`);
+  const interrupt = new AbortController();
+  const stop = () => interrupt.abort(new CliError(exitCode.interrupted, "Interrupted"));
+  const signals = ["SIGINT", "SIGTERM"] as const;
+  for (const signal of signals) Deno.addSignalListener(signal, stop);
+  const platform = toolPlatform();
+  const processor = Deno.build.arch;
+  const own = `${imageDirectory()}/build`;
+  try {
+    await withImages(async (images) => {
+      await platform.disk.mkdir(own);
+      const canRun = Deno.build.os === "linux" && Deno.uid() === 0;
+      const launcher = createLauncher(platform, { directory: `${own}/launcher`, processor });
+      const image = await buildImage({
+        ...platform,
+        archives: await loadArchives(),
+        images,
+        platform: { os: "linux", architecture: processor === "aarch64" ? "arm64" : "amd64" },
+        directory: own,
+        machine: canRun ? { timers: platform.timers, launcher, processor } : null,
+        report: reportOf(),
+      }, {
+        directory: root,
+        dockerfile,
+        ignore: ignore ?? "",
+        names: flags.tag ?? [],
+        args: new Map((flags.buildArg ?? []).flatMap(argumentOf)),
+        target: flags.target ?? "",
+        noCache: flags.noCache,
+        secrets,
+        platform: flags.platform ?? "",
+        signal: interrupt.signal,
+      });
+      ok(`Built ${flags.tag?.join(", ") ?? "an image without a name"}`);
+      print(image.id);
+    });
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    throw new CliError(exitCode.failed, error.line === 0 ? error.message : `${file}, ${error.message}`, {
+      cause: error,
+    });
+  } finally {
+    for (const signal of signals) Deno.removeSignalListener(signal, stop);
+  }
+}
+
+/** As docker: without a value it is that of the environment, and where that has none the Dockerfile's default stays. */
+function argumentOf(text: string): [string, string][] {
+  const at = text.indexOf("=");
+  if (at >= 0) return [[text.slice(0, at), text.slice(at + 1)]];
+  return isSet(text) ? [[text, Deno.env.get(text) ?? ""]] : [];
+}
+
+/** As docker: with an id alone, it is the variable of that name, or else the file. */
+async function secretOf(text: string): Promise<[string, Uint8Array]> {
+  const { id = "", type, source, src = source, env, ...unknown } = Object.fromEntries(
+    text.split(",").map((option) => [option.split("=", 1)[0] ?? "", option.slice(option.indexOf("=") + 1)]),
+  );
+  if (id === "" || Object.keys(unknown).length > 0 || ![undefined, "file", "env"].includes(type)) {
+    throw new CliError(exitCode.usage, `Invalid --secret ${text}`, {
+      hint: "write id=NAME,src=FILE or id=NAME,env=VARIABLE",
+    });
+  }
+  const variable = env ??
+    (type === "env" ? src ?? id : type === undefined && src === undefined && isSet(id) ? id : null);
+  if (variable === null) return [id, await readUserBytes(src ?? id)];
+  if (isSet(variable)) return [id, utf8(Deno.env.get(variable) ?? "")];
+  throw new CliError(exitCode.usage, `Invalid --secret ${text}: the variable ${variable} is not set`);
+}
+
+function isSet(variable: string): boolean {
+  return Object.hasOwn(Deno.env.toObject(), variable);
+}
+
+function reportOf(): BuildReport {
+  let startedAtMs = 0;
+  return {
+    step({ number, total, text }) {
+      startedAtMs = performance.now();
+      const [first = "", ...more] = text.split("\n");
+      progress(`[${number}/${total}] ${first}${more.length > 0 ? " ..." : ""}`);
+    },
+    done(how) {
+      const seconds = (performance.now() - startedAtMs) / 1000;
+      if (how === "made") note(`${seconds.toFixed(1)} s`);
+    },
+    output: programOutput(),
+    note,
+  };
+}

@@ -1,0 +1,110 @@
+import { logsPath } from "../addons/logging/mod.ts";
+import { dig, items, type Json, record, text, whole } from "../api/json_value.ts";
+import { utf8 } from "../base/bytes.ts";
+import type { Transport } from "../client/mod.ts";
+import { adminTransport } from "../cluster/api_access.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { runningApi } from "./addons.ts";
+import { note, print } from "./output.ts";
+import { printable } from "./printable.ts";
+
+export interface LogSearch {
+  readonly query: string;
+  readonly since: number | undefined;
+  readonly tail: number;
+  readonly follow: boolean;
+  readonly output: "text" | "json";
+}
+
+/** Even the longest lines then fit into an answer. */
+const pageSize = 400;
+/** Lines that are looked through at once, so that catching up does not sort all of them for every page. */
+const followWindow = 4_000;
+const pollMs = 250;
+
+/** `cluster logs --query`: the newest stored lines that match, oldest first. */
+export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise<void> {
+  await runningApi(spec);
+  const platform = toolPlatform();
+  const transport = adminTransport(spec, platform);
+  const filter = [
+    { query_string: { query: options.query.trim() || "*", default_operator: "and" } },
+    { range: { "@timestamp": { gte: options.since === undefined ? null : platform.clock.now() - options.since } } },
+  ];
+  const matching = (arrivals: Json, rest: Json) =>
+    search(transport, { query: { bool: { filter: [...filter, { range: { _seq_no: arrivals } }] } }, ...rest });
+  const show = (hit: unknown) => print(lineOf(record(dig(hit, "_source")), options.output));
+
+  let { last } = await matching({}, { size: 0 });
+  const newest: unknown[] = [];
+  while (newest.length < options.tail) {
+    const size = Math.min(pageSize, options.tail - newest.length);
+    const sort = [{ "@timestamp": "desc" }, { _seq_no: "desc" }];
+    const { hits } = await matching({ lte: last }, { size, sort, search_after: dig(newest.at(-1), "sort") });
+    newest.push(...hits);
+    if (hits.length < size) break;
+  }
+  newest.reverse().forEach(show);
+  if (newest.length === 0 && !options.follow) note("No lines match");
+
+  // By arrival, not by time: a collector that was away brings old lines.
+  for (let isAway = false; options.follow;) {
+    try {
+      const until = last + followWindow;
+      const found = await matching({ gt: last, lte: until }, { size: pageSize, sort: "_seq_no" });
+      found.hits.forEach(show);
+      last = found.hits.length < pageSize
+        ? Math.min(until, found.last)
+        : whole(items(dig(found.hits.at(-1), "sort"))[0]);
+      isAway = false;
+      if (last < found.last) continue;
+    } catch (error) {
+      if (!(error instanceof StoreAway)) throw error;
+      if (!isAway) note("The log store does not answer: waiting for it");
+      isAway = true;
+    }
+    await platform.timers.sleep(pollMs);
+  }
+}
+
+class StoreAway extends CliError {
+  constructor(why: string) {
+    super(exitCode.notReady, `The log store does not answer: ${why}`, { hint: "deno task cluster addons list" });
+  }
+}
+
+/** @return also the arrival of the store's last line */
+async function search(transport: Transport, request: Json): Promise<{ hits: readonly unknown[]; last: number }> {
+  const body = utf8(JSON.stringify({ ...request, track_total_hits: false }));
+  const init = { method: "POST", headers: { "content-type": "application/json" }, body };
+  const [status, said] = await transport(`${logsPath}/_search`, init)
+    .then(async (response) => [response.status, await response.text()] as const)
+    .catch((error) => [503, String(error)] as const);
+  if (status === 404) {
+    throw new CliError(exitCode.notReady, "This cluster keeps no logs of pods", {
+      hint: "deno task cluster addons enable logging",
+    });
+  }
+  if (status !== 200 && status !== 400) throw new StoreAway(said.trim().slice(0, 200));
+  const answer: unknown = JSON.parse(said);
+  if (status === 400) {
+    throw new CliError(exitCode.usage, text(dig(answer, "error", "reason")), {
+      hint: `for example: --query 'ns:web AND level:error AND "timed out"'`,
+    });
+  }
+  if (dig(answer, "timed_out") === true) {
+    note("The search took too long, so lines may be missing: narrow it with --since");
+  }
+  return { hits: items(dig(answer, "hits", "hits")), last: whole(dig(answer, "max_seq_no")) };
+}
+
+function lineOf(source: Json, output: LogSearch["output"]): string {
+  if (output === "json") return printable(JSON.stringify(source));
+  const { "@timestamp": time, kubernetes, tag, ...rest } = source;
+  const names = ["namespace_name", "pod_name", "container_name"].map((key) => text(dig(kubernetes, key)));
+  const message = [rest.message, rest.log].find((each) => typeof each === "string") ?? JSON.stringify(rest);
+  const when = text(time).replace(/(\.\d{3})\d+/, "$1");
+  return printable(`${when || "-"} ${names.filter(Boolean).join("/") || text(tag) || "-"} ${message}`);
+}

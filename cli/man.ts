@@ -1,0 +1,92 @@
+import { dashed } from "../base/values/mod.ts";
+import type { Argument, Flag, Verb, VerbGroup } from "./verb.ts";
+
+/** What the page says beside the verbs. */
+export interface ManualWords {
+  readonly name: string;
+  readonly summary: string;
+  readonly version: string;
+  /** Paragraphs. */
+  readonly description: readonly string[];
+  readonly files: readonly (readonly [path: string, what: string])[];
+  readonly environment: readonly (readonly [variable: string, what: string])[];
+  readonly exitCodes: readonly (readonly [code: string, what: string])[];
+}
+
+/** The manual page of the CLI in man(7)'s macros, made of the definitions that parsing and help are made of. */
+export function manualPage(verbs: readonly (Verb | VerbGroup)[], words: ManualWords): string {
+  const { name, summary, version, description, files, environment, exitCodes } = words;
+  const listed = (items: ManualWords["files"]) =>
+    items.flatMap(([term, what]) => [".TP", `.B ${escaped(term)}`, line(what)]);
+  return [
+    `.TH ${name.toUpperCase()} 1 "" "${name} ${version}" "User Commands"`,
+    ".SH NAME",
+    `${name} \\- ${escaped(summary)}`,
+    ".SH SYNOPSIS",
+    `.B ${name}`,
+    ".I verb",
+    "[flags]",
+    ".SH DESCRIPTION",
+    description.map(line).join("\n.PP\n"),
+    ".SH VERBS",
+    ...verbs.flatMap((each) =>
+      "verbs" in each ? each.verbs.flatMap((verb) => about(verb, `${each.name} `)) : about(each)
+    ),
+    ".SH EXIT STATUS",
+    ...listed(exitCodes),
+    ".SH ENVIRONMENT",
+    ...listed(environment),
+    ".SH FILES",
+    ...listed(files),
+    "",
+  ].join("\n");
+}
+
+function about({ name, summary, takes, flags, examples, notes }: Verb, group = ""): string[] {
+  const positional = Object.entries(takes).map(([argument, definition]) => ` ${shown(argument, definition)}`);
+  return [
+    `.SS ${escaped(group + name)}${positional.map(escaped).join("")}`,
+    line(`${summary[0]?.toUpperCase()}${summary.slice(1)}.`),
+    ...Object.entries(takes).flatMap(([argument, { help, choices }]) => [
+      ".TP",
+      `.I ${escaped(dashed(argument))}`,
+      line(help + offered(choices)),
+    ]),
+    ...Object.entries(flags).flatMap((
+      [flag, definition],
+    ) => [".TP", flagWords(flag, definition), line(helpOf(definition))]),
+    ...notes === undefined ? [] : [".PP", line(notes.trim())],
+    ...examples.length === 0 ? [] : [".PP", ".nf", ".RS 4", ...examples.map(line), ".RE", ".fi"],
+  ];
+}
+
+function shown(name: string, { optional, many }: Argument): string {
+  const word = `${dashed(name)}${many === true ? "..." : ""}`;
+  return optional === true ? `[${word}]` : `<${word}>`;
+}
+
+function flagWords(name: string, { short, value }: Flag): string {
+  const names = [...short === undefined ? [] : [short], `--${dashed(name)}`].map((each) => `\\fB${escaped(each)}\\fR`);
+  return `${names.join(", ")}${value === undefined ? "" : ` ${escaped(value)}`}`;
+}
+
+function helpOf({ help, choices, variable, default: usual, defaultWords, required }: Flag): string {
+  const words = defaultWords ?? usual;
+  return `${help}${offered(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
+    words === undefined ? "" : ` (default: ${words})`
+  }${required === true ? " (required)" : ""}`;
+}
+
+function offered(choices: readonly string[] | undefined): string {
+  return choices === undefined ? "" : ` (${choices.join(", ")})`;
+}
+
+/** A backslash begins an escape, and a plain dash may become a hyphen that no shell knows. */
+function escaped(text: string): string {
+  return text.replaceAll("\\", "\\e").replaceAll("-", "\\-");
+}
+
+/** Text of its own line or lines: one that begins with a dot or a quote would be a request. */
+function line(text: string): string {
+  return escaped(text).split("\n").map((each) => /^[.']/.test(each) ? `\\&${each}` : each).join("\n");
+}

@@ -1,0 +1,127 @@
+import type { EndpointSlice, Node, Service, ServicePort } from "../api/gen/types.ts";
+import { endpointSlices, nodes, services } from "../api/resources.ts";
+import type { RestClient } from "../client/types.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { dataDirectory, layout } from "../cluster/home.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { findOnPath } from "../cluster/host/find_program.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { runningApi } from "./addons.ts";
+import { fetchedTool, kubectlTool } from "./npm_tools.ts";
+import { note, print } from "./output.ts";
+
+export interface OpenRequest {
+  readonly service: string;
+  readonly namespace: string;
+  readonly port: string | undefined;
+  readonly url: boolean | undefined;
+}
+
+const dialMs = 2_000;
+
+/** `cluster open SERVICE` */
+export async function openService(spec: ClusterSpec, request: OpenRequest): Promise<number> {
+  const { service: name, namespace } = request;
+  const client = await runningApi(spec);
+  const { items } = await client.list<Service>(services, { namespace });
+  const service = items.find(({ metadata }) => metadata?.name === name);
+  if (service === undefined) {
+    const others = items.slice(0, 10).map(({ metadata }) => metadata?.name).join(", ") || "none";
+    throw new CliError(exitCode.notReady, `No Service "${name}" in namespace ${namespace}`, {
+      hint: `it has: ${others}; -n names another namespace`,
+    });
+  }
+  const port = choosePort(service, request.port);
+  await requirePod(request, client);
+  const isTls = port.port === 443 || [port.name, port.appProtocol].some((word) => word?.startsWith("https"));
+  function show(place: string): void {
+    const { href } = new URL(`${isTls ? "https" : "http"}://${place}`);
+    print(href);
+    if (request.url !== true) startBrowser(href);
+  }
+  // The addresses of an enclosed cluster mean nothing on this machine, or something else.
+  const place = spec.enclosed === true ? null : await answeringPlace(service, port);
+  if (place === null) return await forward(spec, ["-n", namespace, `service/${name}`, `:${port.port}`], show);
+  show(place);
+  return 0;
+}
+
+function choosePort({ metadata, spec }: Service, wanted: string | undefined): ServicePort {
+  const ports = (spec?.ports ?? []).filter(({ protocol = "TCP" }) => protocol === "TCP");
+  const found = wanted === undefined
+    ? ports.find(({ name }) => name?.startsWith("http")) ?? ports[0]
+    : ports.find(({ name, port }) => name === wanted || String(port) === wanted);
+  if (found !== undefined) return found;
+  throw new CliError(exitCode.usage, `Service "${metadata?.name}" has no TCP port ${wanted ?? "at all"}`, {
+    hint: `it has: ${ports.map(({ name, port }) => name ? `${port} (${name})` : port).join(", ") || "none"}`,
+  });
+}
+
+async function requirePod({ service, namespace }: OpenRequest, client: RestClient): Promise<void> {
+  const labelSelector = `kubernetes.io/service-name=${service}`;
+  const { items } = await client.list<EndpointSlice>(endpointSlices, { namespace, labelSelector });
+  const ready = items.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) =>
+    conditions?.ready !== false
+  );
+  const hint = `deno task cluster kubectl -- -n ${namespace} get pods -o wide`;
+  if (ready.length === 0) {
+    throw new CliError(exitCode.notReady, `Service "${service}" has no pod that is ready`, { hint });
+  }
+  for (const name of new Set(ready.flatMap(({ nodeName }) => nodeName ?? []))) {
+    const { status } = await client.get<Node>(nodes, name);
+    if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("hollow:")) continue;
+    throw new CliError(exitCode.notReady, `Service "${service}" has simulated pods, which answer nothing`, { hint });
+  }
+}
+
+/** `host:port`; null where the Service has no address, or the proxies may not listen at its port. */
+async function answeringPlace({ spec, status }: Service, { port }: ServicePort): Promise<string | null> {
+  const { streams } = toolPlatform().network;
+  for (const host of [status?.loadBalancer?.ingress?.[0]?.ip, spec?.clusterIP]) {
+    if (!host || host === "None") continue;
+    const signal = AbortSignal.timeout(dialMs);
+    const connection = await streams.dial(`tcp:${host}:${port}`, { signal }).catch(() => null);
+    connection?.close();
+    if (connection !== null) return `${host}:${port}`;
+  }
+  return null;
+}
+
+/** @return kubectl's exit code, 0 when the user ended it */
+async function forward(spec: ClusterSpec, args: string[], show: (place: string) => void): Promise<number> {
+  const child = new Deno.Command(await findOnPath("kubectl") ?? await fetchedTool(kubectlTool), {
+    args: ["port-forward", "--address", "127.0.0.1", ...args],
+    env: { KUBECONFIG: `${dataDirectory(spec.name)}/${layout.kubeconfig}` },
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  let isEnded = false;
+  function end(): void {
+    if (!isEnded) child.kill();
+    isEnded = true;
+  }
+  const signals = ["SIGINT", "SIGTERM"] as const;
+  for (const signal of signals) Deno.addSignalListener(signal, end);
+  for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
+    const place = /Forwarding from (\S+) /.exec(text)?.[1];
+    if (place === undefined) continue;
+    show(place);
+    note("forwarded to one of its pods until Ctrl-C");
+  }
+  for (const signal of signals) Deno.removeSignalListener(signal, end);
+  const { code } = await child.status;
+  return isEnded ? 0 : code;
+}
+
+export function startBrowser(url: string): void {
+  const usual = Deno.build.os === "darwin" ? ["open"] : ["wslview", "xdg-open"];
+  for (const program of [...Deno.env.get("BROWSER")?.split(":") ?? [], ...usual]) {
+    try {
+      const quiet = { stdin: "null", stdout: "null", stderr: "null" } as const;
+      return new Deno.Command(program, { args: [url], detached: true, ...quiet }).spawn().unref();
+    } catch {
+      // Not on this machine.
+    }
+  }
+  note("found no browser: set BROWSER, or open the address yourself");
+}

@@ -1,0 +1,80 @@
+import type { Node } from "../api/gen/types.ts";
+import { dig, record } from "../api/json_value.ts";
+import { tryParseQuantity } from "../api/quantity.ts";
+import { isExpired } from "../client/mod.ts";
+import { loadUserModules } from "../platform/deno/mod.ts";
+import { replay, type Replayed } from "../scheduler/replay/mod.ts";
+import { adminClient } from "../cluster/api_access.ts";
+import { readManifests } from "../cluster/config/bootstrap.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { schedulingOf } from "../cluster/components/scheduling.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { note, print, table } from "./output.ts";
+import { readProfiles } from "./scheduler_config.ts";
+
+interface ReplayFlags {
+  readonly from: number;
+  readonly schedulerConfig: string | undefined;
+  readonly withNodes: string | undefined;
+  readonly withoutNodes: readonly string[] | undefined;
+  readonly seed: number | undefined;
+  readonly output: "text" | "json";
+}
+
+/** `cluster replay` */
+export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise<void> {
+  const platform = toolPlatform();
+  await requireRunning(spec.name, platform);
+  const own = schedulingOf(spec);
+  const request = {
+    from: Math.max(given.from, 1),
+    gangs: own.gangs,
+    seed: given.seed ?? own.seed,
+    profiles: given.schedulerConfig === undefined ? own.profiles : await readProfiles(given.schedulerConfig),
+    withNodes: given.withNodes === undefined ? [] : await readNodes(given.withNodes),
+    withoutNodes: given.withoutNodes ?? [],
+  };
+  if (request.profiles.some(({ extenders }) => extenders?.length)) note("a replay asks no extenders");
+  const deps = {
+    modules: await loadUserModules(),
+    clock: platform.clock,
+    onFailure: (message: string) => note(message),
+  };
+  const replayed = await replay(request, adminClient(spec, platform), deps).catch((cause) => {
+    if (cause instanceof RangeError) throw new CliError(exitCode.usage, `Cannot replay: ${cause.message}`, { cause });
+    if (!isExpired(cause)) throw cause;
+    throw new CliError(exitCode.usage, `The store no longer has revision ${request.from}`, {
+      hint: "--from takes the resourceVersion of any object that was written shortly before the pods",
+    });
+  });
+  print(given.output === "json" ? JSON.stringify(replayed, null, 2) : textOf(replayed));
+}
+
+async function readNodes(path: string): Promise<Node[]> {
+  return (await readManifests([{ path }])).map(({ object, file }) => {
+    const room = dig(object, "status", "allocatable") ?? dig(object, "status", "capacity");
+    const amounts = Object.entries(record(room)).map(([name, amount]) => [name, String(amount)] as const);
+    const isReadable = amounts.length > 0 && amounts.every(([, amount]) => tryParseQuantity(amount) !== undefined);
+    if (object.kind !== "Node" || !object.metadata?.name || !isReadable) {
+      throw new CliError(
+        exitCode.usage,
+        `Cannot use ${file}: each object is a Node with a name and quantities in status.allocatable`,
+      );
+    }
+    return { ...object, status: { allocatable: { pods: "110", ...Object.fromEntries(amounts) } } };
+  });
+}
+
+function textOf({ from, to, pods }: Replayed): string {
+  const moved = pods.filter(({ was, would }) => was !== would);
+  const sumOf = (nodes: readonly (string | null)[]) => {
+    const placed = nodes.filter((node) => node !== null);
+    return `${placed.length} on ${new Set(placed).size} nodes, ${nodes.length - placed.length} Pending`;
+  };
+  const head = `Revisions ${from} to ${to}: ${moved.length} of ${pods.length} pods would go elsewhere.`;
+  if (moved.length === 0) return head;
+  const rows = moved.map(({ pod, was, would, reason }) => [pod, was ?? "Pending", would ?? `Pending: ${reason}`]);
+  const sums = `As it was: ${sumOf(pods.map(({ was }) => was))}. Replayed: ${sumOf(pods.map(({ would }) => would))}.`;
+  return [head, table(["POD", "WAS", "WOULD BE"], rows), sums].join("\n\n");
+}

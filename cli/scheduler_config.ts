@@ -1,0 +1,36 @@
+import { dirname, resolve } from "node:path";
+import { loadUserModules } from "../platform/deno/mod.ts";
+import { Guest, type ProfileSettings } from "../scheduler/mod.ts";
+import { refusalOf } from "../cluster/config/read.ts";
+import { Reading } from "../cluster/config/reading.ts";
+import { readSchedulerFormat } from "../cluster/config/scheduler_format.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { readUserFile } from "../cluster/user_file.ts";
+import { note } from "./output.ts";
+
+/** The profiles of a KubeSchedulerConfiguration; what has no meaning here is told. @throws CliError with every problem */
+export async function readProfiles(file: string): Promise<ProfileSettings[]> {
+  const reading = new Reading();
+  const profiles = readSchedulerFormat(await readUserFile(file), reading).map((each) =>
+    withModulesIn(dirname(file), each)
+  );
+  for (const plugin of reading.problems.length > 0 ? [] : profiles.flatMap(({ userPlugins = [] }) => userPlugins)) {
+    const failure = await new Guest(plugin, {
+      modules: await loadUserModules(),
+      clock: toolPlatform().clock,
+      onFailure: note,
+    }).load();
+    if (failure !== null) reading.problems.push(failure);
+  }
+  if (reading.problems.length > 0) throw refusalOf(file, reading, "docs/scheduling.md");
+  for (const line of reading.notes) note(`${file}, ${line}`);
+  if (profiles.every(({ schedulerName }) => schedulerName !== "default-scheduler")) {
+    note(`${file} has no profile default-scheduler: pods that name no scheduler stay Pending`);
+  }
+  return profiles;
+}
+
+function withModulesIn(directory: string, profile: ProfileSettings): ProfileSettings {
+  const userPlugins = profile.userPlugins?.map((each) => ({ ...each, module: resolve(directory, each.module) }));
+  return userPlugins === undefined ? profile : { ...profile, userPlugins };
+}

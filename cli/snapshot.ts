@@ -1,0 +1,142 @@
+import {
+  type BackupSummary,
+  readBackup,
+  readState,
+  type RestoredState,
+  saveBackup,
+  seedMember,
+  StoreError,
+} from "../store/mod.ts";
+import { DiskError, type Platform } from "../platform/mod.ts";
+import { lockLifecycle } from "../cluster/directory.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { dataDirectory } from "../cluster/home.ts";
+import { askStatus, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { hasPodNetwork, serviceCidr, storeMembers, storeName } from "../cluster/model/plan.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { memberDirectory, reseedStore } from "../cluster/components/store_data.ts";
+import { note, print, progress } from "./output.ts";
+import { withStore } from "./own_store.ts";
+import { up, type UpOptions } from "./up.ts";
+
+/** `cluster snapshot`: the whole content of the store as one file, and clusters that begin with it. */
+
+type Output = "text" | "json";
+
+/** Whose cluster IPs a snapshot has, as it is written into the file. */
+function addressNote(spec: ClusterSpec): string {
+  return hasPodNetwork(spec) ? `services ${serviceCidr(spec)}` : `slice ${spec.slice}`;
+}
+
+export async function snapshotSave(spec: ClusterSpec, file: string, output: Output): Promise<void> {
+  const platform = toolPlatform();
+  requireOwnStore(spec);
+  if (await askStatus(spec.name, platform) === null) {
+    throw new CliError(exitCode.notReady, `Cluster "${spec.name}" does not run`, {
+      hint: `deno task cluster start --name ${spec.name}`,
+    });
+  }
+  const path = absolute(file);
+  const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
+  const summary = await told(() => withStore(spec, platform, (store) => saveBackup(store, target, platform)));
+  if (output === "json") print(json(path, summary));
+  else print(`Saved ${summary.pairs} keys of revision ${summary.revision} to ${path} (${summary.fileBytes} bytes)`);
+}
+
+export async function snapshotStatus(file: string, output: Output): Promise<void> {
+  const path = absolute(file);
+  const summary = await told(() => readBackup(toolPlatform().disk, path));
+  if (output === "json") return print(json(path, summary));
+  print([
+    `file       ${path}, ${summary.fileBytes} bytes, whole`,
+    `saved      ${new Date(summary.savedAtMs).toISOString()}`,
+    `cluster    ${summary.clusterId}`,
+    `revision   ${summary.revision}`,
+    `keys       ${summary.pairs}`,
+    `leases     ${summary.leases}`,
+  ].join("\n"));
+}
+
+/** Makes a new cluster of any size and starts it. */
+export async function snapshotRestore(file: string, options: UpOptions): Promise<void> {
+  const platform = toolPlatform();
+  const path = absolute(file);
+  // Read before anything is made: a file that is no good must leave nothing behind.
+  const restored = await told(() => readState(platform.disk, path));
+  await up({ ...options, seed: (spec) => seed(spec, restored, platform) });
+  announce(restored);
+}
+
+/** Puts the snapshot in place of what a stopped cluster's stores hold. */
+export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<void> {
+  const platform = toolPlatform();
+  requireOwnStore(spec);
+  const path = absolute(file);
+  using _lock = await lockLifecycle(spec.name);
+  if (await askStatus(spec.name, platform) !== null) {
+    throw new CliError(exitCode.failed, `Cannot replace the data of cluster "${spec.name}": it runs`, {
+      hint: `deno task cluster stop --name ${spec.name}`,
+    });
+  }
+  const restored = await told(() => readState(platform.disk, path));
+  await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
+  const former = await told(() => reseedStore(platform.disk, dataDirectory(spec.name), restored));
+  for (const directory of former) await platform.disk.remove(directory, { recursive: true });
+  noteForeignAddresses(spec, restored);
+  announce(restored);
+  progress(`Next: deno task cluster start --name ${spec.name}`);
+}
+
+async function seed(spec: ClusterSpec, restored: RestoredState, platform: Platform): Promise<void> {
+  const { clusterId } = spec;
+  const memberIds = storeMembers(spec).map(storeName);
+  await told(() =>
+    Promise.all(memberIds.map((id) => {
+      const member = { clusterId, id, memberIds, dataDirectory: memberDirectory(dataDirectory(spec.name), id) };
+      return seedMember(member, restored, platform.disk);
+    }))
+  );
+  noteForeignAddresses(spec, restored);
+}
+
+function noteForeignAddresses(spec: ClusterSpec, restored: RestoredState): void {
+  if (restored.summary.note !== addressNote(spec)) {
+    const own = serviceCidr(spec);
+    note(`Services keep their cluster IPs, which are not of this cluster's addresses (${own}): make them again`);
+  }
+}
+
+function requireOwnStore(spec: ClusterSpec): void {
+  if (spec.store === undefined) return;
+  throw new CliError(
+    exitCode.failed,
+    `The store of cluster "${spec.name}" is an etcd, which has snapshots of its own`,
+    {
+      hint: "etcdctl snapshot save FILE",
+    },
+  );
+}
+
+function announce({ summary, revision }: RestoredState): void {
+  progress(`Restored ${summary.pairs} keys of revision ${summary.revision}; revisions go on from ${revision}`);
+}
+
+function absolute(file: string): string {
+  return file.startsWith("/") ? file : `${Deno.cwd()}/${file}`;
+}
+
+function json(file: string, summary: BackupSummary): string {
+  const { clusterId, revision, savedAtMs, pairs, leases, fileBytes } = summary;
+  const savedAt = new Date(savedAtMs).toISOString();
+  return JSON.stringify({ file, clusterId, revision, savedAt, keys: pairs, leases, fileBytes }, null, 2);
+}
+
+/** What a user can act on is a sentence, not a stack. */
+async function told<T>(work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof StoreError || error instanceof DiskError)) throw error;
+    throw new CliError(exitCode.failed, error.message, { cause: error });
+  }
+}

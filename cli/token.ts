@@ -1,0 +1,90 @@
+import type { Secret } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { secrets } from "../api/resources.ts";
+import { decodeBase64 } from "../api/base64.ts";
+import { fromUtf8 } from "../base/bytes.ts";
+import { isAlreadyExists, isNotFound } from "../client/mod.ts";
+import { adminClient } from "../cluster/api_access.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { dataDirectory, layout } from "../cluster/home.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { authorityHash } from "../cluster/machines/authority_hash.ts";
+import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
+import { sharedSpec, welcomeObjects } from "../cluster/machines/join_objects.ts";
+import { hasOtherMachines } from "../cluster/model/plan.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { note, ok, print, table } from "./output.ts";
+
+/** `cluster token`: who may join from another machine. */
+
+export async function tokenCreate(
+  spec: ClusterSpec,
+  { ttlMs, description, output }: { ttlMs: number; description: string; output: "text" | "json" },
+): Promise<void> {
+  const address = requireReachable(spec);
+  const platform = toolPlatform();
+  const client = adminClient(spec, platform);
+  const ca = await Deno.readTextFile(`${dataDirectory(spec.name)}/${layout.pki}/ca.crt`);
+  const server = `${address}:${spec.port}`;
+  for (const [info, object] of welcomeObjects(kubeconfigOf(server, ca), sharedSpec(spec))) {
+    await client.create(info, object).catch((error) => {
+      if (!isAlreadyExists(error)) throw error;
+    });
+  }
+  const token = newToken((count) => platform.random.bytes(count));
+  const endsAt = ttlMs === 0 ? null : platform.clock.now() + ttlMs;
+  await client.create(secrets, tokenSecret(token, { endsAt, description }));
+  const hash = await authorityHash(ca);
+  const command = `deno task cluster join ${server} --token ${tokenText(token)} --discovery-token-ca-cert-hash ${hash}`;
+  if (output === "json") {
+    const expires = endsAt === null ? null : new Date(endsAt).toISOString();
+    return print(JSON.stringify({ token: tokenText(token), server, caCertHash: hash, expires, command }, null, 2));
+  }
+  note(`On the other machine, as root${endsAt === null ? "" : `, until ${new Date(endsAt).toISOString()}`}:`);
+  print(command);
+}
+
+function requireReachable(spec: ClusterSpec): string {
+  if (spec.listen !== undefined && hasOtherMachines(spec)) return spec.listen;
+  const problem = spec.listen === undefined ? "does not listen for other machines" : "has no network for their pods";
+  throw new CliError(exitCode.usage, `Cluster "${spec.name}" ${problem}`, {
+    hint: "make one that does, as root: deno task cluster up --runtime container --listen ADDRESS",
+  });
+}
+
+/** As kubeadm writes it: a cluster without a name, and no user. */
+function kubeconfigOf(server: string, ca: string): string {
+  const cluster = { "certificate-authority-data": btoa(ca), server: `https://${server}` };
+  const config = { apiVersion: "v1", clusters: [{ cluster, name: "" }], kind: "Config", users: null };
+  return `${JSON.stringify(config)}\n`;
+}
+
+export async function tokenList(spec: ClusterSpec, output: "text" | "json"): Promise<void> {
+  const fieldSelector = "type=bootstrap.kubernetes.io/token";
+  const { items } = await adminClient(spec, toolPlatform())
+    .list<Secret & KubeObject>(secrets, { namespace: tokenNamespace, fieldSelector });
+  const tokens = items.map(({ data }) => {
+    const of = (key: string) => fromUtf8(decodeBase64(data?.[key] ?? "") ?? new Uint8Array(0));
+    const token = `${of("token-id")}.${of("token-secret")}`;
+    return { token, expires: of("expiration") || null, description: of("description") };
+  });
+  if (output === "json") return print(JSON.stringify(tokens, null, 2));
+  if (tokens.length === 0) return note("No tokens. deno task cluster token create makes one");
+  print(table(
+    ["TOKEN", "EXPIRES", "DESCRIPTION"],
+    tokens.map(({ token, expires, description }) => [token, expires ?? "never", description]),
+  ));
+}
+
+/** @param text the whole token, or the part before the dot */
+export async function tokenDelete(spec: ClusterSpec, text: string): Promise<void> {
+  const id = parseToken(text)?.id ?? text;
+  if (!/^[a-z0-9]{6}$/.test(id)) {
+    throw new CliError(exitCode.usage, `Invalid token "${text}": it is like abcdef.0123456789abcdef, or abcdef alone`);
+  }
+  await adminClient(spec, toolPlatform()).delete(secrets, secretName(id), tokenNamespace).catch((cause) => {
+    if (!isNotFound(cause)) throw cause;
+    throw new CliError(exitCode.notReady, `No token ${id}`, { hint: "deno task cluster token list shows them" });
+  });
+  ok(`deleted token ${id}; machines that have joined by it stay`);
+}

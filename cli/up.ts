@@ -1,0 +1,139 @@
+import {
+  type BringUpOptions,
+  createCluster,
+  type CreateOptions,
+  type Progress,
+  resumeCluster,
+} from "../cluster/lifecycle/bring_up.ts";
+import { readManifests } from "../cluster/config/bootstrap.ts";
+import { type Furnishing, type ImageSource, noFurnishing } from "../cluster/config/types.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { balancerUrl, hasOtherMachines, hasPodNetwork } from "../cluster/model/plan.ts";
+import type { UpRequest } from "../cluster/lifecycle/provision.ts";
+import { checkName, type ClusterSpec, readSpec } from "../cluster/spec.ts";
+import { bad, note, ok, print, progress } from "./output.ts";
+import { statusJson, statusTable } from "./status.ts";
+
+export interface UpOptions extends UpRequest {
+  readonly waitMs: number;
+  readonly output: "text" | "json";
+  /** Keep what was made when it fails, to look at. */
+  readonly retain: boolean;
+  readonly seed?: (spec: ClusterSpec) => Promise<void>;
+  /** What a configuration says beside flags. */
+  readonly furnishing?: Furnishing;
+}
+
+/** `cluster up`: one line a component, then the table of what runs. */
+export async function up(options: UpOptions): Promise<void> {
+  const startedAt = performance.now();
+  const platform = toolPlatform();
+  const { nodes, ports, images, manifests } = options.furnishing ?? noFurnishing;
+  // What is wrong with files is told before anything is made.
+  const objects = await readManifests(manifests);
+  if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
+  const interrupt = undoOnInterrupt(options.retain, "Interrupted: taking the cluster away again");
+  const spec = await createCluster(
+    { ...options, ports },
+    {
+      ...options,
+      bootstrap: { nodes, objects },
+      mergeKubeconfig: true,
+      onProgress: show,
+      onClaimed: interrupt.onClaimed,
+    },
+    platform,
+  ).finally(interrupt.disarm);
+  await report(spec, options.output, performance.now() - startedAt);
+}
+
+async function fetchImages(images: readonly ImageSource[]): Promise<void> {
+  if (images.length === 0) return;
+  const [{ againAsOwnRoot }, { sourceOf, withImages }] = await Promise.all([
+    import("../cluster/rootless/namespace_root.ts"),
+    import("./image.ts"),
+  ]);
+  for (const image of images) {
+    const [verb, name] = "path" in image ? ["load", image.path] : ["pull", image.name];
+    const code = await againAsOwnRoot(["image", verb, name]);
+    if (code !== null && code !== exitCode.ok) throw new CliError(exitCode.failed, `There is no image ${name}`);
+    if (code !== null) continue;
+    await withImages(async (store) => {
+      if ("path" in image) await store.load(await sourceOf(name));
+      else if (await store.find(name) === null) await store.pull(name);
+    });
+    ok(`image ${name}`);
+  }
+}
+
+/** `cluster start`. */
+export async function start(
+  name: string,
+  options: Pick<BringUpOptions, "waitMs"> & { output: "text" | "json" },
+): Promise<void> {
+  const startedAt = performance.now();
+  const spec = await resumeCluster(checkName(name), { ...options, onProgress: show }, toolPlatform());
+  await report(spec, options.output, performance.now() - startedAt);
+}
+
+/** A line of progress. */
+export function show(event: Progress): void {
+  if (event.kind === "ready") {
+    ok(`${event.name.padEnd(22)} ${event.detail.padEnd(34)} ${Math.round(event.elapsedMs)} ms`);
+  } else if (event.kind === "notReady") bad(`${event.name} ${event.detail}`);
+  else note(event.line);
+}
+
+async function report(spec: ClusterSpec, output: "text" | "json", tookMs: number): Promise<void> {
+  if (output === "json") print(JSON.stringify(await statusJson(spec, toolPlatform()), null, 2));
+  else await reportText(spec, tookMs);
+  // Last, where it is read.
+  for (const line of fallbackNotice(spec)) progress(line);
+}
+
+async function reportText(spec: ClusterSpec, tookMs: number): Promise<void> {
+  const platform = toolPlatform();
+  const { text, memory } = await statusTable(spec, platform);
+  print(text);
+  if (spec.joined !== undefined) return progress(`Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}`);
+  progress(
+    `Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}. kubectl context: sauropod-${spec.name} (${
+      balancerUrl(spec)
+    })`,
+  );
+  if (spec.workers > 0 && hasPodNetwork(spec)) progress(`Runtime ${spec.runtime}: pods run any image`);
+  if (hasOtherMachines(spec)) progress("deno task cluster token create lets other machines join");
+  progress("Next: kubectl get nodes -o wide   or, without kubectl: deno task cluster kubectl -- get nodes -o wide");
+}
+
+/** On Ctrl-C removes what this command has made, never a cluster that was there before or that another command makes. */
+export function undoOnInterrupt(
+  retain: boolean,
+  message: string,
+): Required<Pick<CreateOptions, "onClaimed">> & { disarm(): void } {
+  let undo: (() => Promise<void>) | undefined;
+  const disarm = onInterrupt(async () => {
+    if (undo === undefined || retain) return;
+    progress(message);
+    await undo();
+  });
+  return { onClaimed: (given) => undo = given, disarm };
+}
+
+/** Runs `body` on Ctrl-C, then exits with 130. Call the result to disarm. */
+export function onInterrupt(body: () => Promise<void>): () => void {
+  let running = false;
+  const handler = () => {
+    if (running) return;
+    running = true;
+    body().catch((error) => progress(String(error))).finally(() => Deno.exit(exitCode.interrupted));
+  };
+  Deno.addSignalListener("SIGINT", handler);
+  Deno.addSignalListener("SIGTERM", handler);
+  return () => {
+    Deno.removeSignalListener("SIGINT", handler);
+    Deno.removeSignalListener("SIGTERM", handler);
+  };
+}

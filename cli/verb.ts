@@ -1,0 +1,139 @@
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { type ClusterSpec, requireSpec } from "../cluster/spec.ts";
+import { chosenCluster } from "./chosen_cluster.ts";
+import { nameFlag } from "./flags.ts";
+
+/**
+ * What a verb of the CLI is: data, from which parsing, help and completion follow (`frame.ts`), and an action. The file of
+ * a verb imports nothing heavy; what its action needs is imported when it runs, so that no verb waits for another's code.
+ */
+export interface Verb {
+  readonly name: string;
+  /** Half a sentence: what it does. */
+  readonly summary: string;
+  readonly flags: Flags;
+  /** Positional arguments, in order. */
+  readonly takes: Arguments;
+  /** Whole command lines. */
+  readonly examples: readonly string[];
+  /** What help ends with. */
+  readonly notes: string | undefined;
+  /** What follows the first argument belongs to another program. */
+  readonly passesThrough: boolean;
+  run(given: Readonly<Record<string, unknown>>, sources: Sources): Promise<ExitStatus>;
+}
+
+/** Of the flags that have no default value now: who said so. */
+export type Sources = ReadonlyMap<string, "flag" | "environment">;
+
+/** Verbs under a name of their own: `cluster member add`. */
+export interface VerbGroup {
+  readonly name: string;
+  readonly summary: string;
+  readonly verbs: readonly Verb[];
+  /** Runs the whole command line where its verbs may do their work. @return its exit code; null: that is here */
+  readonly elsewhere?: (args: readonly string[]) => Promise<number | null>;
+}
+
+/** `controlPlanes: { value: "<n>", ... }` is `--control-planes <n>`. */
+export interface Flag {
+  readonly help: string;
+  /** What its value is called; absent: a switch. */
+  readonly value?: string;
+  /** One letter with its dash. */
+  readonly short?: string;
+  readonly choices?: readonly string[];
+  /** @throws {ValueError} for what it cannot take, with the right form */
+  readonly parse?: (text: string) => unknown;
+  /** The upper limit of a count. Help and the JSON schema state it, and it is checked wherever the value is read. */
+  readonly max?: number;
+  /** Of the environment, which counts where the flag is not given. */
+  readonly variable?: string;
+  readonly default?: string | number;
+  /** What help says in the place of the default. */
+  readonly defaultWords?: string;
+  readonly required?: true;
+}
+export type Flags = Readonly<Record<string, Flag>>;
+
+export interface Argument {
+  readonly help: string;
+  readonly choices?: readonly string[];
+  readonly parse?: (text: string) => unknown;
+  readonly optional?: true;
+  /** The last one may take all that is left. */
+  readonly many?: true;
+}
+export type Arguments = Readonly<Record<string, Argument>>;
+
+/** An exit code of `errors.ts`, or another program's; nothing: all went well. */
+export type ExitStatus = number | void;
+
+type Parsed<D> = D extends { parse: (text: string) => infer T } ? T
+  : D extends { choices: readonly (infer Choice)[] } ? Choice
+  : string;
+type FlagValue<F> = F extends { value: string }
+  ? Parsed<F> | (F extends { default: string | number } | { required: true } ? never : undefined)
+  : boolean;
+type ArgumentValue<A> = A extends { many: true } ? readonly string[]
+  : Parsed<A> | (A extends { optional: true } ? undefined : never);
+
+/** What the action is handed: a value for each flag and argument. */
+export type Given<F, A> =
+  & { readonly [Name in keyof F]: FlagValue<F[Name]> }
+  & { readonly [Name in keyof A]: ArgumentValue<A[Name]> };
+
+interface Definition<F, A> {
+  readonly name: string;
+  readonly summary: string;
+  readonly flags?: F;
+  readonly takes?: A;
+  readonly examples?: readonly string[];
+  readonly notes?: string;
+  readonly passesThrough?: true;
+}
+
+// deno-lint-ignore ban-types -- no flags: no values
+type None = {};
+
+export function verb<const F extends Flags = None, const A extends Arguments = None>(
+  definition: Definition<F, A> & { run(given: Given<F, A>, sources: Sources): Promise<ExitStatus> },
+): Verb {
+  return {
+    name: definition.name,
+    summary: definition.summary,
+    flags: definition.flags ?? {},
+    takes: definition.takes ?? {},
+    examples: definition.examples ?? [],
+    notes: definition.notes,
+    passesThrough: definition.passesThrough ?? false,
+    // The frame has made each value from the flag or argument of its name.
+    run: (given, sources) => definition.run(given as Given<F, A>, sources),
+  };
+}
+
+/** A verb about one cluster that exists: `--name` says which, and the action is handed it. */
+export function clusterVerb<const F extends Flags = None, const A extends Arguments = None>(
+  definition: Definition<F, A> & {
+    /** Also where this machine has only joined the cluster of another. */
+    readonly onWorkers?: true;
+    /** It may delete something, so without `--name` it means `default` and no other cluster. */
+    readonly destroys?: true;
+    run(cluster: ClusterSpec, given: Given<F, A>): Promise<ExitStatus>;
+  },
+): Verb {
+  const { run, flags, onWorkers, destroys, ...rest } = definition;
+  return {
+    ...verb<None, A>({ ...rest, run: async () => {} }),
+    flags: { name: nameFlag, ...flags },
+    async run(given, sources) {
+      const name = String(given.name);
+      const cluster = await requireSpec(destroys === true ? name : await chosenCluster(name, sources));
+      if (cluster.joined !== undefined && onWorkers !== true) {
+        const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
+        throw new CliError(exitCode.usage, what, { hint: `there, ${definition.name} works` });
+      }
+      return await run(cluster, given as Given<F, A>);
+    },
+  };
+}

@@ -1,0 +1,28 @@
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { dataDirectory, layout } from "../../cluster/home.ts";
+import type { ClusterSpec } from "../../cluster/spec.ts";
+import { print } from "../output.ts";
+import { clusterVerb } from "../verb.ts";
+
+export const kubeconfig = clusterVerb({
+  name: "kubeconfig",
+  summary: "print the kubeconfig, or merge it again",
+  flags: {
+    path: { help: "print the path of the cluster's own kubeconfig file" },
+    outside: { help: "for other machines: with the address that up --listen was given" },
+    merge: { help: "write the context into $KUBECONFIG or ~/.kube/config again" },
+  },
+  async run(cluster, { path, merge, outside }) {
+    const { kubeconfigText, writeKubeconfig } = await import("../../cluster/kubeconfig/kubeconfig_file.ts");
+    if (merge) await writeKubeconfig(cluster, { merge: true });
+    else if (path) print(`${dataDirectory(cluster.name)}/${layout.kubeconfig}`);
+    else print((await kubeconfigText(cluster, outside ? outsideUrl(cluster) : undefined)).trimEnd());
+  },
+});
+
+function outsideUrl({ name, listen, port }: ClusterSpec): string {
+  if (listen !== undefined) return `https://${listen}:${port}`;
+  throw new CliError(exitCode.usage, `Cluster "${name}" does not listen for other machines`, {
+    hint: "make one that does: deno task cluster up --listen ADDRESS",
+  });
+}

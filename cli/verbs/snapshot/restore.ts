@@ -1,0 +1,54 @@
+import { dashed } from "../../../base/values/mod.ts";
+import { CliError, exitCode } from "../../../cluster/errors.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../../cluster/model/plan.ts";
+import { requireSpec } from "../../../cluster/spec.ts";
+import { nameFlag, outputFlag, path, port, storeFlags, storeRequest, waitFlag, wholeNumber } from "../../flags.ts";
+import { verb } from "../../verb.ts";
+
+const withReplace = ["name", "replace", "wait", "output"];
+
+export const snapshotRestore = verb({
+  name: "restore",
+  summary: "make a cluster that begins with a snapshot's objects",
+  takes: { file: { help: "the snapshot", parse: path } },
+  flags: {
+    name: nameFlag,
+    controlPlanes: {
+      value: "<n>",
+      help: "as of up; any odd number",
+      parse: wholeNumber,
+      max: maxControlPlanes,
+      default: 3,
+    },
+    workers: { value: "<n>", help: "as of up", parse: wholeNumber, max: maxWorkers, default: 3 },
+    runtime: {
+      value: "<runtime>",
+      help: "as of up",
+      choices: ["auto", "process", "hollow", "container"],
+      default: "auto",
+    },
+    hollowNodes: { value: "<n>", help: "as of up", parse: wholeNumber, max: maxHollowNodes, default: 0 },
+    timers: { value: "<profile>", help: "as of up", choices: ["fast", "upstream"], default: "fast" },
+    port: { value: "<port>", help: "as of up", parse: port },
+    replace: { help: "put it in place of what a stopped cluster's stores hold; then start it" },
+    wait: waitFlag,
+    output: outputFlag,
+    ...storeFlags,
+  },
+  examples: [
+    "deno task cluster stop && deno task cluster snapshot restore --replace monday.snap && deno task cluster start",
+  ],
+  notes: "Revisions go on far above the old ones, which count as compacted: every watch is told 410 and lists again.",
+  async run({ file, replace, wait, ...shape }, sources) {
+    const unused = [...sources].find(([name, source]) => source === "flag" && !withReplace.includes(name))?.[0];
+    if (replace && unused !== undefined) {
+      const message = `--${
+        dashed(unused)
+      } describes a new cluster, and does not go with --replace: nothing was changed`;
+      throw new CliError(exitCode.usage, message);
+    }
+    const cli = await import("../../snapshot.ts");
+    if (replace) return await cli.snapshotReplace(await requireSpec(shape.name), file);
+    await cli.snapshotRestore(file, { ...shape, storeOptions: storeRequest(shape), waitMs: wait, retain: false });
+  },
+});

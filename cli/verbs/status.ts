@@ -1,0 +1,26 @@
+import { exitCode } from "../../cluster/errors.ts";
+import { outputFlag, stretchFlag } from "../flags.ts";
+import { print } from "../output.ts";
+import { clusterVerb } from "../verb.ts";
+
+export const status = clusterVerb({
+  name: "status",
+  summary: "show what runs",
+  onWorkers: true,
+  flags: { output: outputFlag, watch: { short: "-w", help: "redraw until Ctrl-C" }, wait: stretchFlag },
+  async run(cluster, { output, watch }) {
+    const [{ etcdctlHint, statusJson, statusTable }, { toolPlatform }] = await Promise.all([
+      import("../status.ts"),
+      import("../../cluster/lifecycle/lifecycle.ts"),
+    ]);
+    const platform = toolPlatform();
+    if (watch) await (await import("../watch_status.ts")).watchStatus(cluster, platform);
+    const state = await statusJson(cluster, platform);
+    if (output === "json") print(JSON.stringify(state, null, 2));
+    else {
+      const { text } = await statusTable(cluster, platform);
+      print(cluster.joined === undefined ? `${text}\n\n${etcdctlHint(cluster)}` : text);
+    }
+    return state.components.every((each) => each.ready || each.kind === "etcd") ? exitCode.ok : exitCode.notReady;
+  },
+});

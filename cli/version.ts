@@ -1,0 +1,21 @@
+import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { clusterNames } from "../cluster/spec.ts";
+import { ownVersions, type Versions } from "../cluster/supervisor/versions.ts";
+import { print, table } from "./output.ts";
+
+/** `cluster version`: of this program, and of the clusters that run, which an older one may have started. */
+export async function version(output: "text" | "json"): Promise<void> {
+  const platform = toolPlatform();
+  const clusters: ({ readonly name: string } & Partial<Versions>)[] = [];
+  for (const name of await clusterNames()) {
+    const status = await askStatus(name, platform);
+    if (status !== null) clusters.push({ name, ...status.versions });
+  }
+  if (output === "json") return print(JSON.stringify({ client: ownVersions, clusters }, null, 2));
+  const row = (name: string, { sauropod, kubernetes, deno }: Partial<Versions>) =>
+    [name, sauropod, kubernetes, deno].map((each) => each ?? "older");
+  print(table(["", "SAUROPOD", "KUBERNETES", "DENO"], [
+    row("this program", ownVersions),
+    ...clusters.map((each) => row(`cluster ${each.name}`, each)),
+  ]));
+}

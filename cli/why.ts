@@ -1,0 +1,94 @@
+import type { Pod } from "../api/gen/types.ts";
+import { isPodTerminal } from "../api/pods.ts";
+import { pods } from "../api/resources.ts";
+import { isNotFound } from "../client/mod.ts";
+import type { Why } from "../scheduler/mod.ts";
+import { adminClient } from "../cluster/api_access.ts";
+import { CliError, exitCode } from "../cluster/errors.ts";
+import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askWhy } from "../cluster/components/scheduling.ts";
+import type { ClusterSpec } from "../cluster/spec.ts";
+import { print, table } from "./output.ts";
+import { printable } from "./printable.ts";
+
+/** Nodes in a table or a line; `-o json` has all. */
+const shownMax = 5;
+
+/** `cluster why` */
+export async function why(
+  spec: ClusterSpec,
+  { pod: name, namespace, output }: {
+    readonly pod: string;
+    readonly namespace: string;
+    readonly output: "text" | "json";
+  },
+): Promise<void> {
+  const platform = toolPlatform();
+  await requireRunning(spec.name, platform);
+  const pod = await adminClient(spec, platform).get<Pod>(pods, name, namespace).catch((error) => {
+    throw isNotFound(error) ? new CliError(exitCode.usage, `There is no pod ${name} in namespace ${namespace}`) : error;
+  });
+  const answer = await askWhy(spec, `${namespace}/${name}`);
+  if (answer === null) {
+    const reason = isPodTerminal(pod)
+      ? "it has ended"
+      : `it asks for the scheduler ${printable(pod.spec?.schedulerName ?? "")}`;
+    throw new CliError(exitCode.failed, `No scheduler of this cluster knows of ${name}: ${reason}`);
+  }
+  print(
+    output === "json"
+      ? JSON.stringify(answer, null, 2)
+      : [...paragraphs(pod, answer), ...aboutUserPlugins(answer)].join("\n\n"),
+  );
+}
+
+function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, refusing, weights }: Why): string[] {
+  const total = refusing.reduce((sum, { nodes }) => sum + nodes.length, fitting.length);
+  const now = `${fitting.length} of ${total} nodes would take it now.`;
+  const said: string[] = [];
+  if (decision !== null && decision.node === spec?.nodeName) {
+    const lot = decision.ties > 1 ? `, by lot among ${decision.ties} with the same score` : "";
+    said.push(
+      `${metadata?.name} went to ${decision.node}${lot}; ${decision.feasible} of ${decision.evaluated} nodes fitted.`,
+    );
+    said.push(scoreTable(decision.nodes.filter((each) => "total" in each), weights));
+  } else {
+    const nominated = status?.nominatedNodeName;
+    const waits = gate ?? (nominated ? `waiting for the room that is being made on ${nominated}` : "Pending");
+    said.push(
+      `${metadata?.name} is ${
+        spec?.nodeName ? `on ${spec.nodeName}, by no decision on record` : printable(waits)
+      }. ${now}`,
+    );
+    if (fitting.length > 0) said.push(scoreTable(fitting, weights));
+  }
+  if (refusing.length === 0) return said;
+  const rows = refusing.flatMap(({ nodes, objections }) => {
+    const names = nodes.slice(0, shownMax).join(", ") +
+      (nodes.length > shownMax ? ` and ${nodes.length - shownMax} more` : "");
+    return objections.map(({ plugin, reasons }, i) => [i === 0 ? names : "", plugin, reasons.join(", ")]);
+  });
+  return [
+    ...said,
+    "All that stands in its way now, the nearest miss first:",
+    table(["NODES", "PLUGIN", "REASON"], rows),
+  ];
+}
+
+function aboutUserPlugins({ userPlugins = [] }: Why): string[] {
+  return userPlugins.flatMap(({ name, failure, microsecondsPerNode: cost }) =>
+    failure ?? (cost === null ? [] : `${name} takes ${cost.toFixed(1)} microseconds a node.`)
+  );
+}
+
+function scoreTable(nodes: Why["fitting"], weights: Why["weights"]): string {
+  const best = nodes.slice(0, shownMax);
+  const rows = Object.keys(best[0]?.scores ?? {}).map((
+    plugin,
+  ) => [plugin, `${weights[plugin]}`, ...best.map(({ scores }) => `${scores[plugin]}`)]);
+  return table(["PLUGIN", "WEIGHT", ...best.map(({ node }) => node)], [...rows, [
+    "total",
+    "",
+    ...best.map(({ total }) => `${total}`),
+  ]]);
+}

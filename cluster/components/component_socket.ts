@@ -1,0 +1,34 @@
+import { utf8 } from "../../base/bytes.ts";
+import { dataDirectory, layout } from "../home.ts";
+
+/** sockaddr_un.sun_path less the final NUL. */
+const unixPathBytesMax = 107;
+/** A paused process takes the connection, and says nothing. */
+const answerMs = 10_000;
+
+/**
+ * Hands `use` the path of one of a cluster's sockets. Where the home directory is too long for that, this process moves into
+ * the data directory for the time of the call.
+ */
+export async function atSocket<T>(cluster: string, socket: string, use: (path: string) => Promise<T>): Promise<T> {
+  const path = `${dataDirectory(cluster)}/${socket}`;
+  if (utf8(path).length <= unixPathBytesMax) return await use(path);
+  const before = Deno.cwd();
+  Deno.chdir(dataDirectory(cluster));
+  try {
+    return await use(socket);
+  } finally {
+    Deno.chdir(before);
+  }
+}
+
+/** One GET of what a component tells the cluster's owner alone. Null: it does not run, or has no such thing. */
+export function askComponent(cluster: string, component: string, target: string): Promise<string | null> {
+  return atSocket(cluster, `${layout.run}/${component}.sock`, async (path) => {
+    using client = Deno.createHttpClient({ proxy: { transport: "unix", path } });
+    const options = { client, signal: AbortSignal.timeout(answerMs) };
+    const response = await fetch(`http://localhost${target}`, options);
+    const text = await response.text();
+    return response.ok ? text : null;
+  }).catch(() => null);
+}

@@ -1,0 +1,24 @@
+import type { Why } from "../../scheduler/mod.ts";
+import { askComponent } from "./component_socket.ts";
+import { componentsOf } from "../model/plan.ts";
+import type { ClusterSpec } from "../spec.ts";
+
+/** What all schedulers of a cluster, and a replay, have to agree on. Pods' uids bring the chance, so one seed does for all. */
+export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSpec) {
+  return {
+    profiles: schedulerProfiles ?? [{ schedulerName: "default-scheduler" }],
+    gangs: featureGates.includes("GangScheduling"),
+    seed: 1,
+  };
+}
+
+/** Null: none of the schedulers knows the pod. @param pod `namespace/name` */
+export async function askWhy(spec: ClusterSpec, pod: string): Promise<Why | null> {
+  const answers: Why[] = [];
+  for (const { name } of componentsOf(spec).filter(({ kind }) => kind === "scheduler")) {
+    const text = await askComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
+    if (text !== null) answers.push(JSON.parse(text));
+  }
+  // All know the cluster; the one that led then knows the decision.
+  return answers.sort((a, b) => (b.decision?.at ?? 0) - (a.decision?.at ?? 0))[0] ?? null;
+}

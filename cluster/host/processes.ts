@@ -1,0 +1,124 @@
+import { procStatField } from "../../base/proc_stat.ts";
+import { readTextIfPresent } from "../home.ts";
+
+/** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
+
+/** A process, named so that a later holder of the same pid is not mistaken for it. */
+export interface ProcessId {
+  readonly pid: number;
+  /** Clock ticks since boot (field 22 of /proc/PID/stat); "" where there is no /proc. */
+  readonly startTime: string;
+}
+
+/** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
+export function spawnDetached(
+  { program, args }: { readonly program: string; readonly args: readonly string[] },
+  log: string,
+  options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
+): Deno.ChildProcess {
+  // The shell only opens the log (O_APPEND) and becomes the program: crash traces survive whoever started it.
+  return new Deno.Command("sh", {
+    args: ["-c", 'log=$1; shift; exec "$@" >>"$log" 2>&1', "sh", log, program, ...args],
+    ...options,
+    stdin: "null",
+    stdout: "null",
+    stderr: "null",
+    detached: true,
+  }).spawn();
+}
+
+/** The process with this pid, or null when there is none (or only a zombie). */
+export function identify(pid: number): ProcessId | null {
+  try {
+    const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
+    if (["Z", "X"].includes(procStatField(stat, 3))) return null;
+    return { pid, startTime: procStatField(stat, 22) };
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound && hasProc()) return null;
+  }
+  return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
+}
+
+function hasProc(): boolean {
+  try {
+    Deno.statSync("/proc/self/stat");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** What {@linkcode identify} gave, as JSON. */
+export function parseProcess(text: string | null): ProcessId | null {
+  if (text === null) return null;
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value !== "object" || value === null) return null;
+    const { pid, startTime } = value as Record<string, unknown>;
+    return typeof pid === "number" && typeof startTime === "string" ? { pid, startTime } : null;
+  } catch {
+    return null;
+  }
+}
+
+/** The process that a file names, if it still runs. */
+export async function runningProcess(path: string): Promise<ProcessId | null> {
+  const process = parseProcess(await readTextIfPresent(path));
+  return process !== null && isAlive(process) ? process : null;
+}
+
+/** SIGKILL to it alone: what it has started runs on. */
+export async function killAlone(process: ProcessId, withinMs: number): Promise<void> {
+  if (isAlive(process)) signalProcess(process.pid, "SIGKILL");
+  await allGone([process], withinMs);
+}
+
+export function isAlive(process: ProcessId): boolean {
+  const now = identify(process.pid);
+  return now !== null && (process.startTime === "" || now.startTime === process.startTime);
+}
+
+/** False when there is no such process. A negative pid names a process group. Signal 0 only asks. */
+export function signalProcess(pid: number, signal: Deno.Signal | 0): boolean {
+  try {
+    // Deno's types know names only; its runtime takes 0 as kill(2) does.
+    Deno.kill(pid, signal as Deno.Signal);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** SIGTERM to all (each is a process group's leader), SIGKILL to those still there after `graceMs`. */
+export async function endProcesses(processes: readonly ProcessId[], graceMs: number): Promise<void> {
+  const signalAll = (signal: Deno.Signal) => {
+    for (const process of processes) {
+      if (isAlive(process) && !signalProcess(-process.pid, signal)) signalProcess(process.pid, signal);
+    }
+  };
+  signalAll("SIGTERM");
+  signalAll("SIGCONT"); // A paused process cannot handle the first.
+  if (await allGone(processes, graceMs)) return;
+  signalAll("SIGKILL");
+  await allGone(processes, graceMs);
+}
+
+async function allGone(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
+  const deadline = performance.now() + withinMs;
+  for (;;) {
+    if (!processes.some(isAlive)) return true;
+    if (performance.now() > deadline) return false;
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+}
+
+/** Memory that belongs to this process: its proportional share of what it maps (PSS), in bytes; 0 where unknown. */
+export function residentBytes(pid: number): number {
+  try {
+    const rollup = Deno.readTextFileSync(`/proc/${pid}/smaps_rollup`);
+    const match = /^Pss:\s+(\d+) kB/m.exec(rollup);
+    return match === null ? 0 : Number(match[1]) * 1024;
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,240 @@
+import type { Platform } from "../../platform/mod.ts";
+import { applyAddOns } from "../addons.ts";
+import { adminClient } from "../api_access.ts";
+import { furnish } from "../config/bootstrap.ts";
+import { stretchDeadlines } from "../deadlines.ts";
+import { fetchDependencies } from "./dependencies.ts";
+import {
+  type Bootstrap,
+  claimDirectory,
+  directoryState,
+  foreignDirectory,
+  type LifecycleLock,
+  lockLifecycle,
+  readCreation,
+  requireUnusedName,
+  writeCreation,
+} from "../directory.ts";
+import { CliError, exitCode } from "../errors.ts";
+import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
+import {
+  applySpec,
+  askStatus,
+  launchGate,
+  launchSupervisor,
+  removeData,
+  removeRoutes,
+  stopProcesses,
+} from "./lifecycle.ts";
+import { dataDirectory, ensureHome, layout } from "../home.ts";
+import { requireContainers, shortcomingsOf } from "./host_warnings.ts";
+import { balancerUrl, planOf } from "../model/plan.ts";
+import { lostMappings } from "../network/port_mappings.ts";
+import { keepProgram } from "../program.ts";
+import { type Claims, provision, type UpRequest } from "./provision.ts";
+import { renewCertificates } from "../pki/renewal.ts";
+import type { JoinRequest } from "../machines/join.ts";
+import { reserveSlice } from "../network/slices.ts";
+import { checkName, type ClusterSpec, readSpec, requireSpec } from "../spec.ts";
+import { withFreePort } from "../network/taken_addresses.ts";
+import { vouchingFor } from "./node_leases.ts";
+import { type BringUpOptions, waitReady } from "./wait_ready.ts";
+
+export type { BringUpOptions, Progress } from "./wait_ready.ts";
+
+export interface CreateOptions extends BringUpOptions {
+  readonly retain: boolean;
+  /** Called once the cluster's directory is this call's own. `undo` removes what the call has made, and nothing else. */
+  readonly onClaimed?: (undo: () => Promise<void>) => void;
+  /** Puts data into the new cluster's directory before anything runs. */
+  readonly seed?: (spec: ClusterSpec) => Promise<void>;
+  readonly bootstrap?: Bootstrap;
+}
+
+/** `stop` and `down` wait this long for another command, and then go ahead: a command that hangs must not block them. */
+const takeOverMs = 10_000;
+
+/**
+ * Makes and starts a cluster; resolves when every node is Ready. What fails half-way is taken away again, unless
+ * `retain` asks to keep it. `mergeKubeconfig`: also make it the user's current context.
+ */
+export async function createCluster(
+  request: UpRequest,
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
+  platform: Platform,
+): Promise<ClusterSpec> {
+  if (options.mergeKubeconfig) await requireMergeable(checkName(request.name), null);
+  return await create(request.name, (claims) => provision(request, claims), options, platform);
+}
+
+/** Makes this machine a worker of a cluster that lives on another; resolves when its Node is Ready. */
+export async function joinCluster(
+  request: JoinRequest,
+  options: CreateOptions,
+  platform: Platform,
+): Promise<ClusterSpec> {
+  // Loaded when needed, as all that only machines of several have use for.
+  const { provisionJoined } = await import("../machines/join.ts");
+  const prepare = (claims: Claims) => provisionJoined(request, claims, platform);
+  return await create(request.name, prepare, { ...options, mergeKubeconfig: false }, platform);
+}
+
+async function create(
+  name: string,
+  prepare: (claims: Claims) => Promise<ClusterSpec>,
+  options: CreateOptions & { readonly mergeKubeconfig: boolean },
+  platform: Platform,
+): Promise<ClusterSpec> {
+  const startedAt = performance.now();
+  stretchDeadlines(options.waitMs);
+  checkName(name);
+  using held = new DisposableStack();
+  let lock: LifecycleLock | undefined;
+  let undoing: Promise<void> | undefined;
+  const undo = () =>
+    undoing ??= (async () => {
+      if (await lock?.isCurrent()) await removeLocked(name, platform);
+    })();
+  async function directory(): Promise<string> {
+    await requireUnusedName(name);
+    await ensureHome();
+    const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+    lock = held.use(await claimDirectory(name, tidy, platform));
+    options.onClaimed?.(undo);
+    return dataDirectory(name);
+  }
+  const { nodes = [], objects = [] } = options.bootstrap ?? {};
+  let spec: ClusterSpec;
+  try {
+    spec = await prepare({ directory, hold: (reservation) => held.use(reservation) });
+    await options.seed?.(spec);
+    await writeCreation(name, { step: "start", nodes, objects });
+    await prepareProgram(name, options, platform);
+    await launchSupervisor(spec, platform);
+    await waitReady(spec, startedAt, options, platform);
+    await tellShortcomings(spec, options, platform);
+    await publish(spec, { isNew: true, merge: options.mergeKubeconfig }, platform);
+  } catch (error) {
+    // What cannot be taken away now must not hide why; `down` tries again.
+    if (!options.retain) await undo().catch(() => {});
+    throw error;
+  }
+  await finishCreation(spec, { nodes, objects }, platform);
+  return spec;
+}
+
+/** Instant, except at the first start of a version: then it says what takes the time. */
+async function prepareProgram(name: string, { onProgress }: BringUpOptions, { timers }: Platform): Promise<void> {
+  const line = "Preparing the components: this version has not run here before";
+  const timer = timers.schedule(1_000, () => onProgress({ kind: "log", line }));
+  try {
+    await fetchDependencies(await keepProgram(name));
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** Installs the add-ons of a new cluster, and writes its kubeconfig. A machine that has joined has neither. */
+async function publish(
+  spec: ClusterSpec,
+  { isNew, merge }: { readonly isNew: boolean; readonly merge: boolean },
+  platform: Platform,
+): Promise<void> {
+  if (spec.joined !== undefined) return;
+  if (isNew) await applyAddOns(spec, adminClient(spec, platform));
+  await writeKubeconfig(spec, { merge });
+}
+
+/** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
+async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform: Platform): Promise<void> {
+  try {
+    await furnish(spec, bootstrap, platform);
+  } catch (error) {
+    if (error instanceof CliError) await writeCreation(spec.name, null);
+    throw error;
+  }
+  await writeCreation(spec.name, null);
+}
+
+/**
+ * Starts a stopped (or killed) cluster again: same objects, same addresses. A running one is only waited for. Either way
+ * it finishes what an interrupted command has left undone.
+ */
+export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  const startedAt = performance.now();
+  stretchDeadlines(options.waitMs);
+  await requireSpec(name);
+  using held = new DisposableStack();
+  held.use(await lockLifecycle(name));
+  let spec = await requireSpec(name);
+  const creation = await readCreation(name);
+  if (creation?.step === "prepare") {
+    throw new CliError(exitCode.notReady, `The creation of cluster "${name}" was interrupted before it could run`, {
+      hint: "repeat the command that was to create it",
+    });
+  }
+  if (await askStatus(name, platform) === null) {
+    await requireContainers(spec);
+    await stopProcesses(name, platform);
+    held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
+    // It may have been stopped for years: its authority is at hand, its port perhaps another's.
+    await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
+    const { port } = spec;
+    spec = await withFreePort(spec);
+    if (spec.port !== port) {
+      const line = `Another program listens at 127.0.0.1:${port}: the API is at ${balancerUrl(spec)} now`;
+      options.onProgress({ kind: "log", line });
+    }
+    for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
+    if (spec.joined === undefined) await requireMergeable(name, spec);
+    await prepareProgram(name, options, platform);
+    await launchSupervisor(spec, platform);
+  } else {
+    if (spec.enclosed === true) await launchGate(name, platform);
+    await applySpec(name, options.waitMs, platform);
+  }
+  const nodes = planOf(spec).flatMap(({ kind, node }) => kind === "kubelet" ? node ?? [] : []);
+  await vouchingFor(
+    nodes,
+    { ...platform, client: adminClient(spec, platform) },
+    () => waitReady(spec, startedAt, options, platform),
+  );
+  await tellShortcomings(spec, options, platform);
+  await publish(spec, { isNew: creation !== null, merge: true }, platform);
+  if (creation !== null) await finishCreation(spec, creation, platform);
+  return spec;
+}
+
+/** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */
+export async function stopCluster(name: string, containerGraceMs: number, platform: Platform): Promise<void> {
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  await stopProcesses(name, platform, containerGraceMs);
+}
+
+/**
+ * Ends the processes, removes the kubeconfig's entry and the data, also of a half-made cluster. Idempotent.
+ * @returns sentences about what is left in kubeconfigs that cannot be changed, or in a cluster on another machine
+ * @throws CliError for a directory that is not a cluster's
+ */
+export async function removeCluster(name: string, platform: Platform): Promise<readonly string[]> {
+  if (await directoryState(checkName(name)) === "foreign") throw foreignDirectory(name);
+  using _lock = await lockLifecycle(name, takeOverMs).catch(() => null);
+  return await removeLocked(name, platform);
+}
+
+async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
+  const spec = await readSpec(name).catch(() => null);
+  const farewell = spec?.joined === undefined
+    ? null
+    : await (await import("../machines/join.ts")).sayFarewell(spec, platform);
+  await stopProcesses(name, platform);
+  const problems = await removeKubeconfig(name);
+  await removeData(name, platform);
+  return farewell === null ? problems : [farewell, ...problems];
+}
+
+/** Says what containers lack on this machine. */
+async function tellShortcomings(spec: ClusterSpec, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {
+  const supervisorPid = (await askStatus(spec.name, platform))?.supervisorPid ?? 0;
+  for (const line of await shortcomingsOf(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
+}

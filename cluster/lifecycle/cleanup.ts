@@ -1,0 +1,115 @@
+import { procStatField } from "../../base/proc_stat.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { criOf } from "../components/cri.ts";
+import { relayOf } from "../rootless/relay.ts";
+import { dataDirectory, layout } from "../home.ts";
+import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
+import { workerNetworkOf } from "../network/pod_network.ts";
+import { cgroupNameOf, workerName, workerNumbers } from "../model/plan.ts";
+import { endProcesses, identify, type ProcessId, signalProcess } from "../host/processes.ts";
+import type { ClusterSpec } from "../spec.ts";
+
+const endGraceMs = 6_000;
+
+/**
+ * Ends the containers of a cluster whose kubelets have ended: they outlive those on purpose, and must not outlive the
+ * cluster. Whatever waits for a container, holds a sandbox or is a container of the process runtime carries the cluster's
+ * data directory in its environment; a container of an image has an environment of its own, and is the child of one that
+ * does. Idempotent.
+ * @param options.graceMs how long programs may take after they were asked to end; 0: nobody asks them
+ */
+export async function sweepContainers(
+  name: string,
+  { graceMs, isPlain }: { readonly graceMs: number; readonly isPlain: boolean } = { graceMs: 0, isPlain: false },
+): Promise<void> {
+  const marker = `SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`;
+  const parents = new Map<number, number>();
+  const marked = new Set<number>();
+  for (const pid of runningPids()) {
+    try {
+      parents.set(pid, parentOf(pid));
+      if (Deno.readTextFileSync(`/proc/${pid}/environ`).includes(marker)) marked.add(pid);
+    } catch {
+      continue; // Gone, or another user's: of a container that has stepped down from root, say, whose parent is ours.
+    }
+  }
+  const found: ProcessId[] = [];
+  for (const [pid, parent] of parents) {
+    if (!marked.has(pid) && !marked.has(parent)) continue;
+    const process = identify(pid);
+    if (process !== null) found.push(process);
+  }
+  // Who waits for an isolated container goes on: it writes down how that ended.
+  const programs = found.filter(({ pid }) => isPlain || !marked.has(pid));
+  if (graceMs > 0) await endProcesses(programs, graceMs);
+  for (const { pid } of found) signalProcess(pid, "SIGKILL");
+  await endProcesses(found, endGraceMs);
+}
+
+/** Limits and mounts that containers had on the machine. Idempotent. */
+export async function removeTraces(spec: ClusterSpec, platform: Platform): Promise<void> {
+  if (spec.runtime === "cri") {
+    const { removeCriPods } = await import("../../kubelet/runtime/mod.ts");
+    await removeCriPods(criOf(spec), platform).catch((error) => {
+      // It may have ended before the cluster, and its pods with it.
+      platform.log.warn("pods may be left in the container runtime", { error: String(error) });
+    });
+  }
+  await removeLimitsAndMounts(spec, { directory: dataDirectory(spec.name) }, platform);
+}
+
+/** What workers that the cluster no longer has have left: limits, mounts, a bridge, files, an identity. Idempotent. */
+export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
+  const own = dataDirectory(spec.name);
+  for (const file of await platform.disk.list(`${own}/${layout.pki}`)) {
+    const number = Number(/^worker-(\d+)\.crt$/.exec(file)?.[1] ?? 0);
+    if (number === 0 || spec.joined !== undefined || workerNumbers(spec).includes(number)) continue;
+    const node = workerName(number);
+    const directory = `${own}/data/kubelet-${node}`;
+    await removeLimitsAndMounts(spec, { node, directory }, platform);
+    const network = await workerNetworkOf(spec, number - 1, `${directory}/network`, platform);
+    // The way out of all other pods may lead over its bridge.
+    if (network?.nodeAddress !== relayOf(spec)?.address) await network?.tearDown();
+    const identity = `${own}/${layout.pki}/${node}`;
+    for (const path of [directory, `${own}/data/proxy-${node}`, `${identity}.key`, `${identity}.crt`]) {
+      await platform.disk.remove(path, { recursive: true });
+    }
+  }
+}
+
+/** @param of the whole cluster, or one node */
+async function removeLimitsAndMounts(
+  spec: ClusterSpec,
+  of: { readonly directory: string; readonly node?: string },
+  platform: Platform,
+): Promise<void> {
+  // Storage drivers mount in any runtime, and removing the directory would go into their volumes.
+  const mounts = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
+  if (spec.runtime !== "container" && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
+  // Loaded when needed: most clusters have no such containers.
+  const { createLauncher, openCgroups, podCgroup } = await import("../../containers/mod.ts");
+  const directory = `${dataDirectory(spec.name)}/run/sweep`;
+  const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
+  // One node's cgroups are removed by the supervisor, which finds them from its own.
+  if (spec.runtime === "container" && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
+    const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
+    await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
+  }
+  // The kernel names mounts by paths without links.
+  const real = await Deno.realPath(of.directory).catch(() => of.directory);
+  await launcher.unmount(...await launcher.below(real));
+}
+
+/** Every process but this one; none where there is no /proc. */
+function runningPids(): number[] {
+  try {
+    return [...Deno.readDirSync("/proc")].map((entry) => Number(entry.name))
+      .filter((pid) => Number.isSafeInteger(pid) && pid !== Deno.pid);
+  } catch {
+    return [];
+  }
+}
+
+function parentOf(pid: number): number {
+  return Number(procStatField(Deno.readTextFileSync(`/proc/${pid}/stat`), 4));
+}

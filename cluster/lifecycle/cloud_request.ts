@@ -1,0 +1,36 @@
+import { CliError, exitCode } from "../errors.ts";
+import { maxWorkers as mostWorkers } from "../model/plan.ts";
+import type { CloudSpec } from "../spec.ts";
+
+/** What `up` was told of a cloud. */
+export interface CloudRequest {
+  readonly cloud?: string | undefined;
+  readonly minWorkers?: number | undefined;
+  /** Asks for an autoscaler, and so for a cloud. */
+  readonly maxWorkers?: number | undefined;
+}
+
+/** Undefined: the cluster is in no cloud. @throws CliError */
+export function readCloudRequest(
+  request: CloudRequest & { readonly workers: number; readonly allInOne?: boolean },
+): CloudSpec | undefined {
+  const { cloud: name = "sauropod", minWorkers: min = 1, maxWorkers: max, workers } = request;
+  if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
+    refuse(
+      `Invalid --cloud "${name}": use up to 40 lower-case letters, digits and inner dashes, beginning with a letter`,
+    );
+  }
+  if (max === undefined) {
+    if (request.minWorkers !== undefined) refuse("--min-workers goes with --max-workers");
+    return request.cloud === undefined ? undefined : { name };
+  }
+  if (!(max >= 1 && max <= mostWorkers)) refuse(`Invalid --max-workers ${max}: must be from 1 to ${mostWorkers}`);
+  if (!(min >= 0 && min <= max)) refuse(`Invalid --min-workers ${min}: must be from 0 to --max-workers, ${max}`);
+  if (workers < min || workers > max) refuse(`Invalid --workers ${workers}: the autoscaler keeps ${min} to ${max}`);
+  if (request.allInOne === true) refuse("--max-workers does not go with --all-in-one, which restarts for every worker");
+  return { name, workers: { min, max } };
+}
+
+function refuse(message: string): never {
+  throw new CliError(exitCode.usage, message);
+}

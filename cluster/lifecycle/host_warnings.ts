@@ -1,0 +1,55 @@
+/** What `up` and `start` tell about the machine. */
+import type { Platform } from "../../platform/mod.ts";
+import { chooseRuntime } from "../choose_runtime.ts";
+import { findIdsProblem } from "../rootless/ids.ts";
+import { findWayOutProblem } from "../rootless/user_networking.ts";
+import { CliError, exitCode } from "../errors.ts";
+import { readRoutedCidrs } from "../network/pod_network.ts";
+import { hiddenRanges } from "../network/ranges.ts";
+import type { ClusterSpec } from "../spec.ts";
+import { readClusterCgroup } from "../host/cluster_cgroup.ts";
+import { controllersOf, judgeDelegated, tryCgroup } from "../host/limits.ts";
+import { endsAtLogout } from "../host/systemd.ts";
+
+export const logoutProblem = {
+  says: "A cluster ends when you log out (start resumes it)",
+  way: "deno task cluster doctor --fix, or loginctl enable-linger, keeps it running",
+} as const;
+
+/** What the containers of a running cluster lack, each a sentence with its cure. */
+export async function shortcomingsOf(
+  spec: ClusterSpec,
+  supervisorPid: number,
+  platform: Platform,
+): Promise<string[]> {
+  const { name, runtime, enclosed } = spec;
+  if (runtime !== "container") return [];
+  const cgroup = await readClusterCgroup(name);
+  const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
+  const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
+  if (enclosed !== true) return common;
+  const hasScope = cgroup?.includes("/user@") === true;
+  const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;
+  return [...common, await findIdsProblem(supervisorPid), await findWayOutProblem(name, supervisorPid), logout]
+    .filter((line) => line !== null);
+}
+
+/** A reboot may have undone what let the cluster run. @throws CliError with the cause and the cure */
+export async function requireContainers({ name, runtime }: ClusterSpec): Promise<void> {
+  if (runtime !== "container") return;
+  const { obstacles } = await chooseRuntime(runtime);
+  if (obstacles.length === 0) return;
+  throw new CliError(exitCode.failed, `Cluster "${name}" cannot start, because containers cannot run here now`, {
+    hint: obstacles.join(". "),
+  });
+}
+
+/** The last lines of `up` and `start` for a cluster that runs no images. */
+export function fallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
+  if (runtime !== "process" || workers === 0) return [];
+  if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
+  return [
+    "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",
+    `${containerObstacle}. Then make the cluster again: down, and up.`,
+  ];
+}

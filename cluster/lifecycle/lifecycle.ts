@@ -1,0 +1,348 @@
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import type { ClusterNetwork } from "../../containers/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { EntryFiles } from "../bundle.ts";
+import { atSocket } from "../components/component_socket.ts";
+import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
+import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
+import { markRemoved, removeDirectory } from "../directory.ts";
+import { engineFlags } from "../model/engine_flags.ts";
+import { CliError, exitCode } from "../errors.ts";
+import type { ToldResult } from "../faults/publisher.ts";
+import type { FaultChange } from "../faults/table.ts";
+import { dataDirectory, layout, readTextIfPresent, requireWritable, writeTextAtomic } from "../home.ts";
+import { findOwnIds } from "../rootless/ids.ts";
+import { kept } from "../rootless/respawn.ts";
+import { asOwnRoot, besideProcess, type Command, inOwnNetwork } from "../rootless/namespaces.ts";
+import { openWayOut } from "../rootless/user_networking.ts";
+import { placeHelper, supervisorPlacement } from "../host/cluster_cgroup.ts";
+import { removeTraces, sweepContainers } from "./cleanup.ts";
+import { clusterNetworkOf, disconnectPods } from "../network/pod_network.ts";
+import { releaseSlice } from "../network/slices.ts";
+import { planOf } from "../model/plan.ts";
+import {
+  endProcesses,
+  identify,
+  isAlive,
+  parseProcess,
+  type ProcessId,
+  runningProcess,
+  spawnDetached,
+} from "../host/processes.ts";
+import { keepProgram, removeProgram } from "../program.ts";
+import { type ClusterSpec, readSpec } from "../spec.ts";
+
+/** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
+
+const stopGraceMs = 6_000;
+const readyPollMs = 50;
+/** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
+const supervisorStartMs = 60_000;
+const responseMs = 10_000;
+/** For requests that end processes, each of which may use up its grace period. */
+const slowResponseMs = 60_000;
+/** For each clean-up step that depends on another program or on the kernel. */
+const cleanUpMs = 30_000;
+
+/** The platform of a short-lived program: it logs nothing below errors. */
+export function toolPlatform(): Platform {
+  return createDenoPlatform({ component: "cluster", logLevel: "error" });
+}
+
+/** Asks the cluster's supervisor. Null: none runs. @throws DeadlineError when it runs and does not respond */
+async function ask(name: string, request: ControlRequest, platform: Platform): Promise<ControlResponse | null> {
+  const ms = stretched(request.op === "status" || request.op === "faults" ? responseMs : slowResponseMs);
+  const expiry = new AbortController();
+  const timer = platform.timers.schedule(ms, () => {
+    const hint = `--wait gives more time; deno task cluster stop --name ${name} ends it, and start resumes the cluster`;
+    expiry.abort(new DeadlineError(`the supervisor of cluster "${name}", which does not answer`, ms, hint));
+  });
+  try {
+    const call = (path: string) => callControl(platform.network, `unix:${path}`, request, expiry.signal);
+    return await atSocket(name, layout.control, call);
+  } finally {
+    timer.cancel();
+  }
+}
+
+/** How every component stands; null when no supervisor runs. @throws DeadlineError when it runs and does not respond */
+export async function askStatus(
+  name: string,
+  platform: Platform,
+): Promise<(ControlResponse & { op: "status" }) | null> {
+  const answer = await ask(name, { op: "status" }, platform);
+  return answer?.op === "status" ? answer : null;
+}
+
+/**
+ * Changes what is broken on purpose (null: only asks); resolves when the components know of it.
+ * @throws CliError when no supervisor answers
+ */
+export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<ToldResult> {
+  const answer = await ask(name, { op: "faults", change }, platform);
+  if (answer?.op === "faults") return answer;
+  throw refusal(name, answer);
+}
+
+/** How every component stands. @throws CliError when no supervisor answers */
+export async function requireRunning(name: string, platform: Platform): Promise<ControlResponse & { op: "status" }> {
+  const status = await askStatus(name, platform);
+  if (status === null) throw refusal(name, null);
+  return status;
+}
+
+/** @param deadline by `performance.now()` @throws CliError when they are not ready by then */
+export async function componentsReady(
+  name: string,
+  wanted: readonly string[],
+  deadline: number,
+  platform: Platform,
+): Promise<void> {
+  for (;;) {
+    const { components } = await requireRunning(name, platform);
+    const missing = wanted.filter((wanted) => !components.some((each) => each.name === wanted && each.ready));
+    if (missing.length === 0) return;
+    if (performance.now() > deadline) {
+      throw new CliError(exitCode.notReady, `Not ready in time: ${missing.join(", ")}`, {
+        hint: `see deno task cluster logs ${missing[0]} --name ${name}; more time: --wait 120s`,
+      });
+    }
+    await platform.timers.sleep(readyPollMs);
+  }
+}
+
+/** The supervisor brings what runs to what the spec says now. @throws CliError when none answers */
+export async function askReload(name: string, platform: Platform): Promise<void> {
+  const answer = await ask(name, { op: "reload" }, platform);
+  if (answer?.op !== "done") throw refusal(name, answer);
+}
+
+/** A component gets a new process; resolves when that is ready. @throws CliError */
+export async function askReplace(name: string, component: string, waitMs: number, platform: Platform): Promise<void> {
+  const answer = await ask(name, { op: "replace", name: component }, platform);
+  if (answer?.op !== "done") throw refusal(name, answer);
+  await componentsReady(name, [component], performance.now() + waitMs, platform);
+}
+
+/** Notes which components a change of the spec is about to make stale, so that {@linkcode applySpec} can be repeated. */
+export async function markStale(name: string, components: readonly string[]): Promise<void> {
+  await writeTextAtomic(`${dataDirectory(name)}/${layout.staleComponents}`, JSON.stringify(components) + "\n");
+}
+
+/** Brings the running processes to the spec, if {@linkcode markStale} has announced a change. @throws CliError */
+export async function applySpec(name: string, waitMs: number, platform: Platform): Promise<void> {
+  const path = `${dataDirectory(name)}/${layout.staleComponents}`;
+  const text = await readTextIfPresent(path);
+  if (text === null) return;
+  const stale: string[] = JSON.parse(text);
+  for (const component of stale) await askReplace(name, component, waitMs, platform);
+  await askReload(name, platform);
+  await platform.disk.remove(path);
+}
+
+function refusal(name: string, answer: ControlResponse | null): CliError {
+  if (answer?.op === "refused") return new CliError(exitCode.notReady, answer.reason);
+  return new CliError(exitCode.notReady, `Cluster "${name}" does not run`, {
+    hint: `deno task cluster start --name ${name}`,
+  });
+}
+
+/**
+ * Starts the detached supervisor, in namespaces of its own where that is the cluster's way, and waits until it answers.
+ * @param beside a process of the cluster that runs already, and has those namespaces
+ */
+export async function launchSupervisor(
+  spec: ClusterSpec,
+  platform: Platform,
+  beside?: ProcessId,
+): Promise<void> {
+  const { name, enclosed } = spec;
+  const directory = dataDirectory(name);
+  await requireWritable(directory);
+  await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
+  await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
+  if (enclosed === true) await launchGate(name, platform);
+  const ids = enclosed === true ? (await findOwnIds()).ids : null;
+  const enclose = (command: Command) =>
+    beside === undefined ? inOwnNetwork(command, ids) : besideProcess(command, beside.pid);
+  const place = await supervisorPlacement(spec, beside !== undefined);
+  await launch({
+    name,
+    what: "supervisor",
+    wrap: (command) => place(enclosed === true ? enclose(command) : command),
+    isThere: async () => await askStatus(name, platform) !== null,
+  }, platform);
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  if (enclosed !== true || supervisor === null) return;
+  // It finds the namespaces by a supervisor's pid.
+  await endRecorded(name, [layout.wayOutPid]);
+  await openWayOut(name, supervisor.pid);
+}
+
+/** Ends the processes that these files of the cluster name. */
+export async function endRecorded(name: string, files: readonly string[]): Promise<void> {
+  const found = await Promise.all(files.map((file) => runningProcess(`${dataDirectory(name)}/${file}`)));
+  await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
+}
+
+/** Starts the process by which an enclosed cluster is reached, where it does not run; it comes back whenever it ends. */
+export async function launchGate(name: string, platform: Platform): Promise<void> {
+  const directory = dataDirectory(name);
+  const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
+  if (await isRunning(layout.gateKeeperPid) || await isRunning(layout.gatePid)) return;
+  const { ids } = await findOwnIds();
+  const keeper = await launch({
+    name,
+    what: "gate",
+    wrap: (command) => placeHelper(name, "gate", kept(asOwnRoot(command, ids))),
+    isThere: () => isRunning(layout.gatePid),
+  }, platform);
+  await writeTextAtomic(`${directory}/${layout.gateKeeperPid}`, JSON.stringify(keeper) + "\n");
+}
+
+interface Launch {
+  readonly name: string;
+  /** Its file in `entry/`, and its log. */
+  readonly what: "supervisor" | "gate";
+  readonly wrap: (command: Command) => Command | Promise<Command>;
+  readonly isThere: () => Promise<boolean>;
+}
+
+/** Starts a process that outlives this one. @return what was started: the process itself, or who keeps it running */
+async function launch({ name, what, wrap, isThere }: Launch, platform: Platform): Promise<ProcessId | null> {
+  const directory = dataDirectory(name);
+  const own = await keepProgram(name);
+  const log = `${directory}/${layout.logs}/${what}.log`;
+  using entries = new EntryFiles(own);
+  const command = await wrap({
+    program: own.deno,
+    args: [
+      "run",
+      "--allow-all",
+      "--no-prompt",
+      "--no-check",
+      "--quiet",
+      engineFlags,
+      `--config=${own.file("deno.json")}`,
+      entries.of(what),
+      directory,
+    ],
+  });
+  const child = spawnDetached(command, log);
+  child.unref();
+  const deadline = performance.now() + stretched(supervisorStartMs);
+  while (!await isThere()) {
+    if (performance.now() > deadline || identify(child.pid) === null) {
+      throw new CliError(exitCode.failed, `The ${what} did not start`, { hint: `see ${log}` });
+    }
+    await platform.timers.sleep(10);
+  }
+  return identify(child.pid);
+}
+
+/**
+ * Ends every process of the cluster, also those that a killed supervisor left behind. Idempotent.
+ * @param containerGraceMs how long programs in containers may take to end in good order
+ */
+export async function stopProcesses(name: string, platform: Platform, containerGraceMs = 0): Promise<void> {
+  const directory = dataDirectory(name);
+  if (!await Deno.stat(directory).then((info) => info.isDirectory, () => false)) return;
+  // The status tells sooner than the shutdown whether the supervisor responds at all.
+  const answered = await askStatus(name, platform)
+    .then((status) => status && ask(name, { op: "shutdown" }, platform))
+    .catch(() => null);
+  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
+  if (supervisor !== null) {
+    // After an answer it ends by itself; SIGKILL only for one that hangs or that never heard the request.
+    if (answered !== null) await waitGone(supervisor, platform);
+    await endProcesses([supervisor], stretched(stopGraceMs));
+  }
+  await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
+  await endRecorded(name, [layout.gateKeeperPid, layout.gatePid, layout.wayOutPid]);
+  const spec = await readSpec(name).catch(() => null);
+  if (spec !== null) {
+    await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
+      platform.log.error("CNI plug-ins may have left something of pods", { error: String(error) });
+    });
+  }
+  await sweepContainers(name, { graceMs: containerGraceMs, isPlain: spec?.runtime === "process" });
+  if (spec !== null) await cleanUp("cgroups and mounts", removeTraces(spec, platform), platform);
+  await cleanUp("the pod network", (await networkOf(name, platform))?.tearDown(), platform);
+  const { state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid } = layout;
+  for (const entry of [state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid]) {
+    await Deno.remove(`${directory}/${entry}`).catch(() => {});
+  }
+  await removeSockets(`${directory}/${layout.run}`);
+  await removeProgram(name);
+}
+
+/** A step that hangs is reported, and does not keep `stop` and `down` from finishing. */
+async function cleanUp(what: string, step: Promise<void> | undefined, { log }: Platform): Promise<void> {
+  await withDeadline(`the removal of ${what}`, cleanUpMs, Promise.resolve(step)).catch((error) => {
+    if (!(error instanceof DeadlineError)) throw error;
+    log.error(error.message);
+  });
+}
+
+async function waitGone(process: ProcessId, platform: Platform): Promise<void> {
+  const deadline = performance.now() + stretched(stopGraceMs);
+  while (isAlive(process) && performance.now() < deadline) await platform.timers.sleep(10);
+}
+
+/** What a supervisor has started, whether it lives or not. */
+export async function recordedProcesses(directory: string): Promise<ProcessId[]> {
+  const text = await readTextIfPresent(`${directory}/${layout.state}`);
+  if (text === null) return [];
+  try {
+    const value: unknown = JSON.parse(text);
+    const list = (value as { components?: unknown }).components;
+    return Array.isArray(list) ? list.flatMap((each) => parseProcess(JSON.stringify(each)) ?? []) : [];
+  } catch {
+    return [];
+  }
+}
+
+async function removeSockets(directory: string): Promise<void> {
+  try {
+    for await (const entry of Deno.readDir(directory)) {
+      if (entry.name.endsWith(".sock")) await Deno.remove(`${directory}/${entry.name}`).catch(() => {});
+    }
+  } catch (error) {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  }
+}
+
+/** Null where all is on the loopback or went with the cluster's namespaces, and for a cluster that was not made to its end. */
+async function networkOf(name: string, platform: Platform): Promise<ClusterNetwork | null> {
+  const spec = await readSpec(name).catch(() => null);
+  return spec === null || spec.enclosed === true
+    ? null
+    : await clusterNetworkOf(spec, `${dataDirectory(name)}/${layout.network}`, platform);
+}
+
+/** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
+export async function removeRoutes(name: string, platform: Platform): Promise<void> {
+  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeFence(), platform);
+}
+
+/** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */
+export async function removeData(name: string, platform: Platform): Promise<void> {
+  await removeRoutes(name, platform);
+  await markRemoved(name);
+  await releaseSlice(name);
+  await removeDirectory(name, platform);
+}
+
+/** The last lines of the logs of components that keep dying, for an error message. */
+export async function failureDetails(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<string[]> {
+  const lines: string[] = [];
+  const known = new Set(planOf(spec).map((plan) => plan.name));
+  for (const component of components) {
+    if (component.ready || !known.has(component.name)) continue;
+    const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${component.name}.log`) ?? "";
+    lines.push(`--- ${component.name} (${component.state}, ${component.restarts} restarts)`);
+    lines.push(...text.trimEnd().split("\n").slice(-20));
+    if (lines.length > 60) break;
+  }
+  return lines;
+}

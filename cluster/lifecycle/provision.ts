@@ -1,0 +1,319 @@
+import { chooseAddOns } from "../addons.ts";
+import type { ApiServerRequest, ReadOptions } from "../components/api_server_options.ts";
+import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
+import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
+import { CliError, exitCode } from "../errors.ts";
+import { type ExternalStoreRequest, readExternalStore } from "../components/external_store.ts";
+import { layout } from "../home.ts";
+import { withBestProxyMode } from "../network/proxy_mode.ts";
+import { readUsedCidrs } from "../network/pod_network.ts";
+import { writeIdentities } from "../pki/identities.ts";
+import { apiServerHost, hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/plan.ts";
+import { requireMappable } from "../network/port_mappings.ts";
+import { checkRanges, planRanges, type RangeRequest } from "../network/ranges.ts";
+import { allSlices, claimSlice, pickPort } from "../network/slices.ts";
+import {
+  type AddOn,
+  checkName,
+  type ClusterSpec,
+  type PortMapping,
+  type ProxyMode,
+  type StoreBug,
+  type WorkerRuntime,
+  writeSpec,
+} from "../spec.ts";
+import { readStoreRequest, type StoreRequest } from "../components/store_options.ts";
+import { isFree, requireLoopback } from "../network/taken_addresses.ts";
+import type { TimerProfile } from "../model/timers.ts";
+
+/** What `up` was asked for, checked for range by {@linkcode provision}. */
+export interface UpRequest extends CloudRequest, RangeRequest {
+  readonly name: string;
+  readonly controlPlanes: number;
+  readonly workers: number;
+  readonly runtime: "auto" | WorkerRuntime;
+  /** Of the cri runtime: its socket, when it is not where they usually are. */
+  readonly criSocket?: string | undefined;
+  /** Pods' networks are made by CNI plug-ins, as the first file here says. */
+  readonly cniConfDir?: string | undefined;
+  /** Where those are, when it is not where they usually are. */
+  readonly cniBinDir?: string | undefined;
+  readonly hollowNodes: number;
+  readonly timers: TimerProfile;
+  readonly port: number | undefined;
+  /** An address of this machine at which the API answers other machines, too. */
+  readonly listen?: string | undefined;
+  /** The port of a registry for images; absent: none. */
+  readonly registry?: number | undefined;
+  /** A real etcd in the place of our own members. */
+  readonly store?: ExternalStoreRequest;
+  /** For benchmarks: the caller posts Node objects that no kubelet stands behind, and nobody judges them. */
+  readonly bareNodes?: boolean;
+  readonly allocateNodeCidrs?: boolean;
+  /** All components in one process. */
+  readonly allInOne?: boolean;
+  readonly isolateNodes?: boolean;
+  /** Absent: those that clusters of its runtime usually have. */
+  readonly addOns?: readonly AddOn[] | undefined;
+  /** Beside those. */
+  readonly moreAddOns?: readonly AddOn[] | undefined;
+  /** Absent: the best that works here. */
+  readonly proxyMode?: ProxyMode | undefined;
+  readonly apiServer?: ApiServerRequest;
+  readonly featureGates?: ClusterSpec["featureGates"];
+  readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
+  /** Of a million requests so many begin a trace. */
+  readonly traceSampling?: number | undefined;
+  readonly evictionHard?: string | undefined;
+  /** Test-only: what is wrong with the store. */
+  readonly bug?: StoreBug | undefined;
+  readonly losesPageCache?: boolean;
+  /** Only the store's members: for experiments on the store alone. */
+  readonly storeOnly?: boolean;
+  readonly leaseCheckpoints?: boolean;
+  readonly storeOptions?: StoreRequest;
+  readonly ports?: readonly PortMapping[];
+}
+
+function between(what: string, value: number, low: number, high: number): void {
+  if (!Number.isSafeInteger(value) || value < low || value > high) {
+    throw new CliError(exitCode.usage, `Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
+  }
+}
+
+/** @param prefix `--` where they were said by flags @throws CliError for counts that no cluster can have */
+export function checkCounts(
+  { controlPlanes, workers, hollowNodes }: Pick<ClusterSpec, "controlPlanes" | "workers" | "hollowNodes">,
+  prefix = "",
+): void {
+  between(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
+  if (controlPlanes % 2 === 0) {
+    throw new CliError(
+      exitCode.usage,
+      `Invalid ${prefix}control-planes ${controlPlanes}: an even number of members survives no more failures than one less`,
+      { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
+    );
+  }
+  between(`${prefix}workers`, workers, 0, maxWorkers);
+  between(`${prefix}hollow-nodes`, hollowNodes, 0, maxHollowNodes);
+}
+
+function checkRequest(request: UpRequest): void {
+  checkName(request.name);
+  checkCounts(request, "--");
+  if (request.workers + request.hollowNodes === 0 && request.bareNodes !== true && request.storeOnly !== true) {
+    throw new CliError(exitCode.usage, "A cluster needs a node: --workers and --hollow-nodes are both 0");
+  }
+  if (request.port !== undefined) between("--port", request.port, 1, 65_535);
+  if (request.listen !== undefined) checkListen(request.listen, request.port);
+  if (request.registry !== undefined) between("--registry", request.registry, 1, 65_535);
+  requireMappable(request);
+  checkRanges(request);
+  if (request.traceSampling !== undefined) between("--trace-sampling", request.traceSampling, 0, 1_000_000);
+}
+
+function checkListen(address: string, port: number | undefined): void {
+  const others = Deno.networkInterfaces()
+    // Bridges of pods are nobody else's.
+    .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))
+    .map((each) => each.address);
+  if (others.includes(address)) {
+    if (port === undefined || isFree(address, port)) return;
+    throw new CliError(exitCode.failed, `Cannot listen on ${address}:${port}: it is in use`);
+  }
+  throw new CliError(exitCode.usage, `Invalid --listen ${address}: other machines cannot reach this one there`, {
+    hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
+  });
+}
+
+async function checkThresholds(text: string | undefined): Promise<void> {
+  if (text === undefined) return;
+  const { parseThresholds } = await import("../../kubelet/mod.ts");
+  try {
+    parseThresholds(text);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new CliError(exitCode.usage, `--eviction-hard: ${error.message}`);
+  }
+}
+
+/** What checks them is the whole apiserver: it is loaded only when something was said. */
+async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOptions> {
+  if (Object.values(request).every((each) => each === undefined || each === false)) {
+    return { options: {}, files: new Map() };
+  }
+  return await (await import("../components/api_server_options.ts")).readApiServerRequest(request);
+}
+
+async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
+  const wanted = wantedRuntime(asked);
+  if (wanted === "process" || wanted === "hollow") {
+    return { runtime: wanted, isFallback: false, obstacles: [], enclosed: false, hasNftables: false };
+  }
+  const choice = await chooseRuntime(asked);
+  const { runtime, obstacles, enclosed } = choice;
+  if (runtime === "cri" && enclosed) {
+    throw new CliError(exitCode.failed, "Only root may make networks for the pods of another container runtime", {
+      hint: "use sudo, or --runtime container, which any user may",
+    });
+  }
+  if (hasPodNetwork({ runtime }) && obstacles.length > 0) {
+    throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`, {
+      hint: "--runtime process runs the built-in images as plain processes, with any user",
+    });
+  }
+  return { ...choice, enclosed: enclosed && runtime === "container" };
+}
+
+/** Where containerd and CRI-O listen, as Kubernetes looks for them. */
+const criSockets = ["/run/containerd/containerd.sock", "/run/crio/crio.sock", "/run/cri-dockerd.sock"];
+
+/** @throws CliError when none is there */
+export async function findCriAddress(wanted: string | undefined): Promise<string> {
+  const isSocket = (path: string) => Deno.stat(path).then((info) => info.isSocket === true, () => false);
+  const candidates = wanted === undefined ? criSockets : [wanted.replace(/^unix:(\/\/)?/, "")];
+  for (const path of candidates) if (await isSocket(path)) return `unix:${path}`;
+  throw new CliError(exitCode.failed, `No container runtime listens at ${candidates.join(" or ")}`, {
+    hint: "start containerd or CRI-O, say where with --cri-socket, or use --runtime container, which needs neither",
+  });
+}
+
+/** Where distributions and Kubernetes's own packages put CNI plug-ins. */
+const cniDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
+
+/** @throws CliError naming the file, and what is wrong with it */
+async function findCni(
+  { cniConfDir, cniBinDir }: Pick<UpRequest, "cniConfDir" | "cniBinDir">,
+  { runtime, enclosed }: Pick<RuntimeChoice, "runtime" | "enclosed">,
+): Promise<ClusterSpec["cni"]> {
+  if (cniConfDir === undefined) {
+    if (cniBinDir === undefined) return undefined;
+    throw new CliError(exitCode.usage, "--cni-bin-dir goes with --cni-conf-dir");
+  }
+  if (runtime !== "container") {
+    throw new CliError(
+      exitCode.usage,
+      `--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`,
+    );
+  }
+  if (enclosed) throw new CliError(exitCode.usage, "CNI plug-ins change the machine's network, which only root may");
+  const { CniError, readNetworkConfig } = await import("../../containers/mod.ts");
+  const { createDisk } = await import("../../platform/deno/mod.ts");
+  const absolute = (path: string) => Deno.realPath(path).catch(() => path);
+  const cni = {
+    configDirectory: await absolute(cniConfDir),
+    pluginDirectories: cniBinDir === undefined ? cniDirectories : [await absolute(cniBinDir)],
+  };
+  await readNetworkConfig(cni, createDisk()).catch((error) => {
+    if (!(error instanceof CniError)) throw error;
+    throw new CliError(exitCode.usage, error.message, { hint: "plug-ins: apt install containernetworking-plugins" });
+  });
+  return cni;
+}
+
+/** What a new cluster takes of the machine. Called once, when all checks have passed. */
+export interface Claims {
+  /** Takes the cluster's directory. @throws CliError when the name is taken */
+  directory(): Promise<string>;
+  /** Keeps a reservation until the cluster's processes listen, or have failed to. */
+  hold(reservation: Disposable): void;
+}
+
+/** Checks the request, and only then fills the data directory of a new cluster: addresses, certificates, spec. */
+export async function provision(request: UpRequest, claims: Claims): Promise<ClusterSpec> {
+  checkRequest(request);
+  const cloud = readCloudRequest(request);
+  if (Deno.build.os === "windows") {
+    throw new CliError(
+      exitCode.failed,
+      "A cluster's processes need unix sockets and signals, which Deno lacks on Windows",
+      {
+        hint: "run it in WSL 2; Cluster.sim() needs neither",
+      },
+    );
+  }
+  const choice = await checkRuntime(request.runtime);
+  const { runtime, enclosed } = choice;
+  const criAddress = runtime === "cri" ? await findCriAddress(request.criSocket) : undefined;
+  const cni = await findCni(request, { runtime, enclosed });
+  const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
+  const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
+  if (request.proxyMode === "nft" && (runtime !== "container" || cni !== undefined)) {
+    throw new CliError(
+      exitCode.usage,
+      "--proxy-mode nft needs the cluster's own network of pods: --runtime container, without CNI",
+    );
+  }
+  if (request.isolateNodes === true && (runtime !== "container" || cni !== undefined)) {
+    const message = "--isolate-nodes needs the cluster's own network of pods: --runtime container, without CNI";
+    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
+  const external = request.store === undefined ? null : await readExternalStore(request.store);
+  const storeOptions = readStoreRequest(request.storeOptions ?? {});
+  if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
+    throw new CliError(exitCode.usage, "With --store the store is an etcd, which is told its flags itself");
+  }
+  const apiServer = await readApiServerOptions(request.apiServer ?? {});
+  await checkThresholds(request.evictionHard);
+  const port = pickPort(request.port);
+  const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
+  if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
+    const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;
+    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+  }
+  const ranges = hasPodNetwork({ runtime })
+    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless: enclosed })
+    : null;
+  const directory = await claims.directory();
+  const claim = await claimSlice(request.name, ranges?.otherUse);
+  claims.hold(claim);
+  const spec: ClusterSpec = {
+    version: 1,
+    name: request.name,
+    clusterId: crypto.randomUUID(),
+    controlPlanes: request.controlPlanes,
+    workers: request.workers,
+    runtime,
+    ...(choice.isFallback ? { containerObstacle: choice.obstacles.join(". ") } : {}),
+    ...(enclosed ? { enclosed } : {}),
+    ...(criAddress === undefined ? {} : { criAddress }),
+    ...(cni === undefined ? {} : { cni }),
+    hollowNodes: request.hollowNodes,
+    ...(addOns.length === 0 ? {} : { addOns }),
+    ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
+    ...(request.schedulerProfiles === undefined ? {} : { schedulerProfiles: request.schedulerProfiles }),
+    ...(request.featureGates === undefined ? {} : { featureGates: request.featureGates }),
+    timers: request.timers,
+    ...(cloud === undefined ? {} : { cloud }),
+    ...(request.allocateNodeCidrs === true ? { allocateNodeCidrs: true } : {}),
+    ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
+    ...(request.isolateNodes === true ? { isolateNodes: true } : {}),
+    ...(request.allInOne === true ? { allInOne: true } : {}),
+    ...(Object.keys(apiServer.options).length === 0 ? {} : { apiServer: apiServer.options }),
+    ...(external === null ? {} : { store: external.store }),
+    ...(request.bug === undefined ? {} : { bug: request.bug }),
+    ...(request.losesPageCache === true || request.bug === "skip-fsync" ? { losesPageCache: true } : {}),
+    ...(request.storeOnly === true ? { storeOnly: true } : {}),
+    ...(Object.keys(storeOptions).length === 0 ? {} : { storeOptions }),
+    ...(request.leaseCheckpoints === true ? { leaseCheckpoints: true } : {}),
+    ...(request.traceSampling === undefined ? {} : { traceSamplingPerMillion: request.traceSampling }),
+    ...(request.evictionHard === undefined ? {} : { evictionHard: request.evictionHard }),
+    ...(registryPort === undefined ? {} : { registryPort }),
+    ...(request.listen === undefined ? {} : { listen: request.listen }),
+    ...(request.ports === undefined || request.ports.length === 0 ? {} : { ports: request.ports }),
+    slice: claim.slice,
+    ...ranges?.rangesFor(claim.slice),
+    port,
+  };
+  requireLoopback(apiServerHost(spec, 0));
+  await writeIdentities(spec);
+  for (const [file, text] of external?.files ?? []) {
+    await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });
+  }
+  if (apiServer.files.size > 0) await Deno.mkdir(`${directory}/${layout.config}`, { mode: 0o700 });
+  for (const [file, text] of apiServer.files) {
+    await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
+  }
+  await writeSpec(directory, spec);
+  return await withBestProxyMode(spec, choice.hasNftables);
+}

@@ -1,0 +1,86 @@
+import type { KubeObject } from "../../api/meta.ts";
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  configMaps,
+  type ResourceInfo,
+  roleBindings,
+  roles,
+} from "../../api/resources.ts";
+import { rangesOf } from "../network/ranges.ts";
+import type { ClusterSpec } from "../spec.ts";
+import { joinerGroup } from "./token.ts";
+
+/**
+ * What a cluster must hold so that machines with a token can join: kubeadm's objects by kubeadm's names, and one that says
+ * what this cluster is made like. @see kubernetes cmd/kubeadm/app/phases/bootstraptoken
+ */
+
+/** Read by whoever knows no authority yet. */
+export const clusterInfo = { namespace: "kube-public", name: "cluster-info" } as const;
+export const clusterInfoPath = `/api/v1/namespaces/${clusterInfo.namespace}/configmaps/${clusterInfo.name}`;
+/** Read with a token. */
+export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as const;
+const nodesGroup = "system:nodes";
+
+/** What a joining machine is told; the rest of its spec is its own. */
+export type SharedSpec =
+  & Pick<ClusterSpec, "clusterId" | "controlPlanes" | "timers" | "slice" | "podCidr" | "serviceCidr">
+  & {
+    readonly addOns: NonNullable<ClusterSpec["addOns"]>;
+  };
+
+export function sharedSpec(spec: ClusterSpec): SharedSpec {
+  const { clusterId, controlPlanes, timers, slice, addOns = [] } = spec;
+  return { clusterId, controlPlanes, timers, slice, addOns, ...rangesOf(spec) };
+}
+
+/** @param kubeconfig of the cluster's address and authority, without a user */
+export function welcomeObjects(kubeconfig: string, shared: SharedSpec): (readonly [ResourceInfo, KubeObject])[] {
+  const reader = (name: string, { namespace, name: configMap }: { namespace: string; name: string }) => ({
+    metadata: { name, namespace },
+    rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [configMap], verbs: ["get"] }],
+  });
+  const discovery = "kubeadm:bootstrap-signer-clusterinfo";
+  const config = "sauropod:join";
+  const getNodes = "kubeadm:get-nodes";
+  const signing = "system:certificates.k8s.io:certificatesigningrequests";
+  return [
+    [configMaps, { metadata: { ...clusterInfo }, data: { kubeconfig } }],
+    [configMaps, { metadata: { ...joinConfig }, data: { cluster: JSON.stringify(shared) } }],
+    [roles, reader(discovery, clusterInfo)],
+    [roleBindings, binding(discovery, "Role", discovery, ["User", "system:anonymous"], clusterInfo.namespace)],
+    [roles, reader(config, joinConfig)],
+    [roleBindings, binding(config, "Role", config, ["Group", joinerGroup], joinConfig.namespace)],
+    [clusterRoles, {
+      metadata: { name: getNodes },
+      rules: [{ apiGroups: [""], resources: ["nodes"], verbs: ["get"] }],
+    }],
+    [clusterRoleBindings, binding(getNodes, "ClusterRole", getNodes, ["Group", joinerGroup])],
+    ...([
+      ["kubeadm:kubelet-bootstrap", "system:node-bootstrapper", joinerGroup],
+      ["kubeadm:node-autoapprove-bootstrap", `${signing}:nodeclient`, joinerGroup],
+      ["kubeadm:node-autoapprove-certificate-rotation", `${signing}:selfnodeclient`, nodesGroup],
+      // Proxies of other machines have no identity but their node's.
+      ["sauropod:node-proxier", "system:node-proxier", nodesGroup],
+      ["sauropod:node-policies", "system:sauropod:proxy", nodesGroup],
+    ] as const).map(([name, role, group]) =>
+      [clusterRoleBindings, binding(name, "ClusterRole", role, ["Group", group])] as const
+    ),
+  ];
+}
+
+function binding(
+  name: string,
+  kind: "Role" | "ClusterRole",
+  role: string,
+  [subjectKind, subject]: readonly ["User" | "Group", string],
+  namespace?: string,
+): KubeObject & Record<string, unknown> {
+  const apiGroup = "rbac.authorization.k8s.io";
+  return {
+    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+    roleRef: { apiGroup, kind, name: role },
+    subjects: [{ kind: subjectKind, apiGroup, name: subject }],
+  };
+}

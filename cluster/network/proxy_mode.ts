@@ -1,0 +1,25 @@
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { dataDirectory, layout } from "../home.ts";
+import { findFirewallFor, hasForeignNetwork } from "./pod_network.ts";
+import { type ClusterSpec, writeSpec } from "../spec.ts";
+
+/**
+ * Gives a new cluster whose proxy mode nobody chose the kernel's, where that works. A spec without a mode keeps meaning
+ * `userspace`, as it did for every earlier cluster.
+ * @param spec already written, so that `down` removes what the firewall's trial makes
+ */
+export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean): Promise<ClusterSpec> {
+  if (spec.proxyMode !== undefined || spec.runtime !== "container" || hasForeignNetwork(spec)) return spec;
+  if (!hasNftables || (spec.enclosed !== true && !await forwardsPackets(spec))) return spec;
+  const changed = { ...spec, proxyMode: "nft" } as const;
+  await writeSpec(dataDirectory(spec.name), changed);
+  return changed;
+}
+
+/** Docker's and ufw's rules drop forwarded packets: Services then work through the proxies alone. */
+async function forwardsPackets(spec: ClusterSpec): Promise<boolean> {
+  const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
+  const owner = dataDirectory(spec.name);
+  const places = { directory: `${await Deno.realPath(owner)}/${layout.run}/firewall`, owner };
+  return await findFirewallFor(spec, places, platform).then((found) => found === null, () => false);
+}

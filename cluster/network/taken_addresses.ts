@@ -1,0 +1,62 @@
+import { CliError, exitCode } from "../errors.ts";
+import { dataDirectory } from "../home.ts";
+import { planOf } from "../model/plan.ts";
+import { changeSpec, type ClusterSpec } from "../spec.ts";
+
+const portMax = 65_535;
+
+/**
+ * What a stopped cluster is to be started with where another program has taken the API's port meanwhile: the next free one.
+ * Whoever uses the cluster finds it by its kubeconfig.
+ * @throws CliError for an address that cannot be given up
+ */
+export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
+  for (const { name, address } of planOf(spec)) {
+    const [, hostname, port] = /^https?:\/\/([\d.]+):(\d+)$/.exec(address) ?? [];
+    if (hostname === undefined || port === undefined || Number(port) === spec.port || isFree(hostname, Number(port))) {
+      continue;
+    }
+    throw new CliError(exitCode.failed, `Cannot start ${name}: another program listens at ${hostname}:${port}`, {
+      hint: `ss -ltnp 'sport = :${port}' shows which; Kubernetes's own programs do on all addresses`,
+    });
+  }
+  if (spec.listen !== undefined && !isFree(spec.listen, spec.port)) {
+    // Machines that have joined know no other.
+    throw new CliError(exitCode.failed, `Another program listens at ${spec.listen}:${spec.port}, the API's address`, {
+      hint: `ss -ltnp 'sport = :${spec.port}' shows which; end it first`,
+    });
+  }
+  if (isFree("127.0.0.1", spec.port)) return spec;
+  let port = spec.port + 1;
+  while (port <= portMax && !isFree("127.0.0.1", port)) port++;
+  if (port > portMax) throw new CliError(exitCode.failed, `Every port of 127.0.0.1 from ${spec.port} on is in use`);
+  return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
+}
+
+/** @throws CliError on systems whose loopback has one address, such as macOS: every component has one of its own */
+export function requireLoopback(hostname: string): void {
+  try {
+    Deno.listen({ hostname, port: 0 }).close();
+  } catch (cause) {
+    throw new CliError(
+      exitCode.failed,
+      `This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`,
+      {
+        hint: Deno.build.os === "linux"
+          ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
+          : "use a virtual machine with Linux; Cluster.sim() needs no address",
+        cause,
+      },
+    );
+  }
+}
+
+/** Whether one could listen there. An address that this machine does not have yet is nobody's. */
+export function isFree(hostname: string, port: number): boolean {
+  try {
+    Deno.listen({ hostname, port }).close();
+    return true;
+  } catch (error) {
+    return !(error instanceof Deno.errors.AddrInUse);
+  }
+}
