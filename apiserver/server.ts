@@ -10,7 +10,7 @@ import { ApiServices } from "./aggregation/api_services.ts";
 import { publishAuthentication } from "./aggregation/authentication_config.ts";
 import { proxyToRemote } from "./aggregation/proxy.ts";
 import type { RemoteVersion } from "./aggregation/remote.ts";
-import { audit, auditStrangers } from "./audit/filter.ts";
+import { audit, auditUnauthenticated } from "./audit/filter.ts";
 import { handleIssuerDiscovery, isIssuerDiscovery } from "./authn/issuer_discovery.ts";
 import { defaultProxyNames } from "./authn/request_headers.ts";
 import { anonymous } from "./authn/user.ts";
@@ -215,7 +215,9 @@ function reviewer({ authenticateToken, tokens, log }: Parts): TokenReviewer {
 function filters(parts: Parts, deps: ServerDeps) {
   const auditing = parts.config.audit && { ...parts.config.audit, clock: deps.clock };
   // Without a policy there is not even a filter.
-  const [strangers, audited] = auditing === undefined ? [[], []] : [[auditStrangers(auditing)], [audit(auditing)]];
+  const [strangers, audited] = auditing === undefined
+    ? [[], []]
+    : [[auditUnauthenticated(auditing)], [audit(auditing)]];
   const tracing = deps.tracer === undefined
     ? []
     : [trace({ tracer: deps.tracer, random: deps.random, perMillion: parts.config.traceSamplingPerMillion ?? 0 })];

@@ -17,7 +17,7 @@ export function isSimulated({ config: { simulatedCidr } }: ServiceLookup, addres
   return simulatedCidr !== undefined && ip !== undefined && isIn(ip, simulatedCidr);
 }
 
-export interface Place {
+export interface ServiceEndpoint {
   readonly hostname: string;
   readonly port: number;
 }
@@ -29,13 +29,13 @@ export interface Place {
 export function serviceAddress(
   lookup: ServiceLookup,
   wanted: { readonly name: string; readonly namespace: string; readonly port?: number },
-): Place | null {
+): ServiceEndpoint | null {
   const cached = lookup.strategy(services).cache.get(wanted.namespace, wanted.name);
   if (cached === undefined) return null;
   const service = parseCached<Service>(cached);
   const port = service.spec?.ports?.find((each) => each.port === (wanted.port ?? 443));
   if (port === undefined) return null;
-  const places: Place[] = [];
+  const places: ServiceEndpoint[] = [];
   for (const slice of lookup.strategy(endpointSlices).cache.list(wanted.namespace)) {
     if (slice.labels["kubernetes.io/service-name"] !== wanted.name) continue;
     const { endpoints, ports } = parseCached<EndpointSlice>(slice);

@@ -6,7 +6,7 @@ import type { PostHttps, Timers } from "../platform/mod.ts";
 import { serviceAddress, type ServiceLookup } from "./service_address.ts";
 
 /** Where a webhook is: what admission's and conversion's client configurations have in common. */
-export interface WebhookPlace {
+export interface WebhookTarget {
   readonly url?: string;
   readonly service?: {
     readonly name: string;
@@ -36,7 +36,7 @@ export class UnreachableError extends Error {
  */
 export async function askWebhook(
   caller: WebhookCaller,
-  place: WebhookPlace,
+  place: WebhookTarget,
   body: string,
   seconds: number,
 ): Promise<unknown> {

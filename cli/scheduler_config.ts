@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { loadUserModules } from "../platform/deno/mod.ts";
-import { Guest, type ProfileSettings } from "../scheduler/mod.ts";
+import { LoadedPlugin, type ProfileSettings } from "../scheduler/mod.ts";
 import { refusalOf } from "../cluster/config/read.ts";
 import { Reading } from "../cluster/config/reading.ts";
 import { readSchedulerFormat } from "../cluster/config/scheduler_format.ts";
@@ -15,7 +15,7 @@ export async function readProfiles(file: string): Promise<ProfileSettings[]> {
     withModulesIn(dirname(file), each)
   );
   for (const plugin of reading.problems.length > 0 ? [] : profiles.flatMap(({ userPlugins = [] }) => userPlugins)) {
-    const failure = await new Guest(plugin, {
+    const failure = await new LoadedPlugin(plugin, {
       modules: await loadUserModules(),
       clock: toolPlatform().clock,
       onFailure: note,

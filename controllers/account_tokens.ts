@@ -46,7 +46,7 @@ export function accountTokenController(
         deleted: ({ metadata }) => secrets.byIndex(index.namespace, metadata?.namespace ?? "").forEach(wake),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const present = secrets.get(key);
       if (present !== undefined) deleted.delete(key);
       const secret = present ?? deleted.get(key) ?? {};
@@ -56,14 +56,14 @@ export function accountTokenController(
       // Live: an account and its Secret usually come in one manifest.
       const account = await lookUp<ServiceAccount>(client, resources.serviceAccounts, name, namespace);
       if (present === undefined) {
-        await turn.carryOut(forgetSecret(secret, account));
+        await context.execute(forgetSecret(secret, account));
         return void deleted.delete(key);
       }
       if (!belongsTo(secret, account)) {
-        return await turn.carryOut(decide([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
+        return await context.execute(decide([{ kind: "delete", info: resources.secrets, objects: [secret] }]));
       }
       const token = secret.data?.["token"] ? {} : { token: await issue(secret, name) };
-      await turn.carryOut(fillSecret(secret, account, { "ca.crt": clusterCaPem, namespace, ...token }));
+      await context.execute(fillSecret(secret, account, { "ca.crt": clusterCaPem, namespace, ...token }));
     },
   };
 }

@@ -9,7 +9,7 @@ import { equalJson } from "../api/json_value.ts";
 import { matchesSelector, parseSelector, type Selector } from "../api/labels.ts";
 import { horizontalPodAutoscalers, pathOf, type ResourceInfo } from "../api/resources.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { announcer, decide } from "./core/action.ts";
+import { decide, eventsFor } from "./core/action.ts";
 import {
   afterRescale,
   type AutoscalerView,
@@ -24,7 +24,7 @@ import { index, type Informers } from "./informers.ts";
 import { groupOf, isOf, problemOf, readJson } from "./look_up.ts";
 import { type MetricScope, readMetric } from "./metrics_client.ts";
 import { selected } from "./owned.ts";
-import type { Controller, Turn } from "./runner.ts";
+import type { Controller, ReconcileContext } from "./runner.ts";
 
 interface Target {
   readonly info: ResourceInfo;
@@ -102,7 +102,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     key: string,
     spec: V2HorizontalPodAutoscalerSpec,
     namespace: string,
-    turn: Turn,
+    context: ReconcileContext,
   ): Promise<Findings> {
     const target = await targetOf(spec.scaleTargetRef, namespace);
     if ("problem" in target) {
@@ -114,10 +114,10 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     const measured = await measure(key, spec.metrics ?? [], { namespace, selector, resourceOf });
     let round = planRound(
       { spec, namespace, replicas, presentReplicas, measured, history: histories.get(key) },
-      turn.now,
+      context.now,
     );
-    if (round.rescale !== undefined && !turn.signal.aborted) {
-      round = afterRescale(round, await rescale(target, round.rescale.to), turn.now);
+    if (round.rescale !== undefined && !context.signal.aborted) {
+      round = afterRescale(round, await rescale(target, round.rescale.to), context.now);
     }
     histories.set(key, round.history);
     return round;
@@ -144,20 +144,20 @@ export function autoscalerController(informers: Informers, client: RestClient, p
         deleted: (object) => forget(keyOf(object)),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const autoscaler = autoscalers.get(key);
       if (autoscaler?.spec === undefined) return forget(key);
-      const findings = await runRound(key, autoscaler.spec, autoscaler.metadata?.namespace ?? "", turn);
+      const findings = await runRound(key, autoscaler.spec, autoscaler.metadata?.namespace ?? "", context);
       try {
-        await turn.carryOut(decide(reportRound(autoscaler, findings, turn.now), periodMs));
+        await context.execute(decide(reportRound(autoscaler, findings, context.now), periodMs));
       } catch (error) {
         // No quick retry, for the same reason: the next round writes the status.
-        const event = announcer(horizontalPodAutoscalers, autoscaler)(
+        const event = eventsFor(horizontalPodAutoscalers, autoscaler)(
           "Warning",
           "FailedUpdateStatus",
           problemOf(error),
         );
-        await turn.carryOut(decide([{ kind: "announce", event }]));
+        await context.execute(decide([{ kind: "announce", event }]));
       }
     },
   };

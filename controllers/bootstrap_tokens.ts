@@ -23,9 +23,9 @@ export function tokenCleaner({ secrets }: Informers): Controller {
       const look = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));
       secrets.subscribe({ added: look, updated: (_, secret) => look(secret) });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const secret = secrets.get(key);
-      if (secret !== undefined) await turn.carryOut(reconcileToken(secret, turn.now));
+      if (secret !== undefined) await context.execute(reconcileToken(secret, context.now));
     },
   };
 }
@@ -46,15 +46,15 @@ export function bootstrapSigner({ configMaps, secrets }: Informers): Controller 
         `${info.metadata?.namespace}/${info.metadata?.name}` === clusterInfoKey && enqueue(clusterInfoKey);
       configMaps.subscribe({ added: ofInfo, updated: (_, info) => ofInfo(info) });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const info = configMaps.get(key);
       const kubeconfig = info?.data?.["kubeconfig"];
       if (info === undefined || kubeconfig === undefined) return;
       const signatures = new Map<string, string>();
-      for (const [id, secret] of signingTokens(secrets.list(), turn.now)) {
+      for (const [id, secret] of signingTokens(secrets.list(), context.now)) {
         signatures.set(id, await detachedJws(kubeconfig, id, secret));
       }
-      await turn.carryOut(reconcileClusterInfo(info, signatures));
+      await context.execute(reconcileClusterInfo(info, signatures));
     },
   };
 }

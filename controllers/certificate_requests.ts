@@ -17,7 +17,7 @@ import {
 } from "./core/certificate_request.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import type { Controller, Turn } from "./runner.ts";
+import type { Controller, ReconcileContext } from "./runner.ts";
 
 export interface Signing {
   readonly certificates: Certificates;
@@ -56,12 +56,12 @@ export function certificateRequestController(
     return patch(request, "status", { certificate: encodeBase64(utf8(certificate)) });
   }
 
-  async function step(request: Request, turn: Turn): Promise<Action | null> {
+  async function step(request: Request, context: ReconcileContext): Promise<Action | null> {
     switch (phaseOf(request)) {
       case "pending":
         return await approve(request);
       case "approved":
-        return await signed(request, turn.now);
+        return await signed(request, context.now);
       default:
         return null;
     }
@@ -78,18 +78,18 @@ export function certificateRequestController(
         updated: (_, request) => enqueue(keyOf(request)),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const request = requests.get(key);
       if (request === undefined) return;
-      const action = await step(request, turn);
-      if (action !== null) return await turn.carryOut({ actions: [action] });
+      const action = await step(request, context);
+      if (action !== null) return await context.execute({ actions: [action] });
       const { certificate = "" } = request.status ?? {};
       const notAfter = certificate === "" ? null : await certificates.notAfter(text(certificate));
-      const { over, wakeAfterMs = 0 } = lifetime(request, notAfter, turn.now);
-      await turn.carryOut(
+      const { over, requeueAfterMs = 0 } = lifetime(request, notAfter, context.now);
+      await context.execute(
         over
           ? { actions: [{ kind: "delete", info: certificateSigningRequests, objects: [request] }] }
-          : { actions: [], wakeAfterMs: Math.min(wakeAfterMs, limits.requestLookMs) },
+          : { actions: [], requeueAfterMs: Math.min(requeueAfterMs, limits.requestLookMs) },
       );
     },
   };

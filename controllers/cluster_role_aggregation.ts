@@ -16,9 +16,9 @@ export function clusterRoleAggregationController({ clusterRoles }: Informers): C
       const all = () => aggregated().forEach((key) => enqueue(key));
       clusterRoles.subscribe({ added: all, updated: all, deleted: all });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const role = clusterRoles.get(key);
-      if (role !== undefined) await turn.carryOut(reconcileAggregation(role, clusterRoles.list()));
+      if (role !== undefined) await context.execute(reconcileAggregation(role, clusterRoles.list()));
     },
   };
 }

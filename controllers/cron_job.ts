@@ -24,15 +24,15 @@ export function cronJobController({ cronJobs, jobs }: Informers, clock: Clock): 
       });
       jobs.subscribe({ added: enqueueFor, updated: (_, job) => enqueueFor(job), deleted: enqueueFor });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const cronJob = cronJobs.get(key);
       if (cronJob === undefined) return;
       const { uid = "", namespace = "" } = cronJob.metadata ?? {};
-      await turn.carryOut(reconcileCronJob({
+      await context.execute(reconcileCronJob({
         cronJob,
         jobs: jobs.byIndex(index.controller, uid),
         isTaken: (name) => jobs.get(`${namespace}/${name}`) !== undefined,
-      }, turn.now));
+      }, context.now));
     },
   };
 }

@@ -8,7 +8,7 @@ import { placementOf, type Verdict, verdictOn } from "./core/daemon_pods.ts";
 import { reconcileDaemonSet } from "./core/daemon_set.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { claimable, followOwned, ownerWaker } from "./owned.ts";
+import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 /** Nodes on which the pods of one generation of a DaemonSet failed. A new generation is tried at once. */
@@ -40,15 +40,15 @@ export function daemonSetController(informers: Informers): Controller {
         updated: (_, object) => enqueue(keyOf(object)),
         deleted: (object) => failures.delete(keyOf(object)),
       });
-      const wakeOwner = ownerWaker(info.kind, daemonSets, enqueue);
+      const wakeOwner = ownerEnqueuer(info.kind, daemonSets, enqueue);
       followOwned(pods, wakeOwner);
       followOwned(informers.controllerRevisions, wakeOwner);
       followNodes(informers, enqueue);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const daemonSet = daemonSets.get(key);
       if (daemonSet === undefined) return;
-      const failed = failuresOf(key, daemonSet, turn.now);
+      const failed = failuresOf(key, daemonSet, context.now);
       const decision = reconcileDaemonSet({
         daemonSet,
         nodes: nodes.list(),
@@ -56,9 +56,9 @@ export function daemonSetController(informers: Informers): Controller {
         ...revisionsViewOf(informers, daemonSet),
         failed,
         burst: limits.burstDaemons,
-      }, turn.now);
-      for (const node of decision.failedOn) failed.set(node, failedAgain(failed.get(node), turn.now));
-      await turn.carryOut(decision);
+      }, context.now);
+      for (const node of decision.failedOn) failed.set(node, failedAgain(failed.get(node), context.now));
+      await context.execute(decision);
     },
   };
 }

@@ -6,7 +6,7 @@ import { replicaSetName } from "./core/deployment_sets.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { followOwned, ownerWaker } from "./owned.ts";
+import { followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 export function deploymentController(informers: Informers): Controller {
@@ -19,7 +19,7 @@ export function deploymentController(informers: Informers): Controller {
     objects: deployments,
     keys: () => deployments.list().map(keyOf),
     subscribe(enqueue) {
-      const wakeOwner = ownerWaker("Deployment", deployments, enqueue);
+      const wakeOwner = ownerEnqueuer("Deployment", deployments, enqueue);
       deployments.subscribe({
         added: (object) => enqueue(keyOf(object)),
         updated: (_, object) => enqueue(keyOf(object)),
@@ -37,7 +37,7 @@ export function deploymentController(informers: Informers): Controller {
         },
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const deployment = deployments.get(key);
       if (deployment === undefined) return;
       const { uid = "", namespace = "" } = deployment.metadata ?? {};
@@ -54,9 +54,9 @@ export function deploymentController(informers: Informers): Controller {
           return replicaSets.get(`${namespace}/${replicaSetName(deployment)}`);
         },
         createFailure: createFailures.get(key) ?? null,
-      }, turn.now);
+      }, context.now);
       try {
-        await turn.carryOut(decision);
+        await context.execute(decision);
         createFailures.delete(key);
       } catch (error) {
         if (error instanceof ActionError && error.action.kind === "create") createFailures.set(key, error.message);

@@ -58,7 +58,7 @@ export function disruptionController(informers: Informers, client: RestClient): 
       replicationControllers.subscribe({ updated: rescaled });
       statefulSets.subscribe({ updated: rescaled });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const budget = podDisruptionBudgets.get(key);
       if (budget === undefined) return;
       const namespace = budget.metadata?.namespace ?? "";
@@ -66,7 +66,7 @@ export function disruptionController(informers: Informers, client: RestClient): 
       const scales = needsScales(budget)
         ? await scalesOf(selected, namespace, informers, client)
         : new Map<string, Scale>();
-      await turn.carryOut(reconcileBudget({ budget, pods: selected, scales }, turn.now));
+      await context.execute(reconcileBudget({ budget, pods: selected, scales }, context.now));
     },
   };
 }
@@ -81,9 +81,9 @@ export function staleDisruptionController({ pods }: Informers): Controller {
       const wake = (pod: Readonly<Pod>) => pendingDisruption(pod) && enqueue(keyOf(pod));
       pods.subscribe({ added: wake, updated: (_, pod) => wake(pod) });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const pod = pods.get(key);
-      if (pod !== undefined) await turn.carryOut(expireDisruption(pod, turn.now));
+      if (pod !== undefined) await context.execute(expireDisruption(pod, context.now));
     },
   };
 }

@@ -62,7 +62,7 @@ export function endpointSliceController(informers: Informers): Controller {
         deleted: enqueueService,
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const service = services.get(key);
       if (service === undefined) return void triggers.delete(key);
       const zones = new Map<string, string>();
@@ -75,7 +75,7 @@ export function endpointSliceController(informers: Informers): Controller {
         if (zone !== undefined) zones.set(name, zone);
       }
       const next = nextTriggers(triggers.get(key), service, selected);
-      await turn.carryOut(reconcileEndpointSlices({
+      await context.execute(reconcileEndpointSlices({
         service,
         pods: selected,
         nodes: wantsTopologyHints(service) ? nodes.list() : [],

@@ -25,11 +25,11 @@ export function endpointSliceMirroringController(informers: Informers): Controll
       };
       endpointSlices.subscribe({ updated: (_, object) => ofSlice(object), deleted: ofSlice });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const slices = endpointSlices.byIndex(index.service, key)
         .filter(({ metadata }) => metadata?.labels?.[managedByLabel] === mirroredBy);
       const service = services.get(key);
-      await turn.carryOut(reconcileMirroring({ endpoints: endpoints.get(key), service, slices }));
+      await context.execute(reconcileMirroring({ endpoints: endpoints.get(key), service, slices }));
     },
   };
 }

@@ -52,20 +52,20 @@ export function endpointsController(informers: Informers): Controller {
         deleted: (object) => enqueue(keyOf(object)),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const service = services.get(key);
       const current = endpoints.get(key);
       if (service === undefined) {
         triggers.delete(key);
         const isLeft = left.has(key) && left.get(key) === current?.metadata?.uid;
-        await turn.carryOut(reconcileEndpoints({ service, pods: [], current, isLeft }));
+        await context.execute(reconcileEndpoints({ service, pods: [], current, isLeft }));
         return void left.delete(key);
       }
       left.delete(key);
       const found = pods.byIndex(index.namespace, service.metadata?.namespace ?? "")
         .filter((pod) => selects(service, pod));
       const next = nextTriggers(triggers.get(key), service, found);
-      await turn.carryOut(reconcileEndpoints({ service, pods: found, current, triggerTime: next.time }));
+      await context.execute(reconcileEndpoints({ service, pods: found, current, triggerTime: next.time }));
       triggers.set(key, next);
     },
   };

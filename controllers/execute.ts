@@ -10,7 +10,7 @@ import {
   referenceTo,
   type RestClient,
 } from "../client/mod.ts";
-import type { Action, Adopter, Announcement } from "./core/action.ts";
+import type { Action, Adopter, PendingEvent } from "./core/action.ts";
 import type { Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
 import type { OwnWrites } from "./own_writes.ts";
@@ -51,7 +51,7 @@ export async function execute(
       written = await run(key, action, writes, deps, signal);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      if (!isRefusal(error)) doubtWrite(key, action, writes, deps);
+      if (!isRefusal(error)) markOutcomeUnknown(key, action, writes, deps);
       throw new ActionError(action, error);
     }
   }
@@ -125,9 +125,9 @@ async function run(
   }
 }
 
-export function doubtWrite(key: string, action: Action, writes: OwnWrites, deps: ExecuteDeps): void {
+export function markOutcomeUnknown(key: string, action: Action, writes: OwnWrites, deps: ExecuteDeps): void {
   const informer = informerOf(action, deps);
-  if (informer !== undefined) writes.doubt(key, informer);
+  if (informer !== undefined) writes.markUnknown(key, informer);
 }
 
 function informerOf(action: Action, deps: ExecuteDeps): Watched["informer"] | undefined {
@@ -179,7 +179,7 @@ async function confirmAlive(client: RestClient, { info, object }: Adopter): Prom
 }
 
 async function announced(
-  action: { readonly done?: Announcement; readonly failed?: Announcement },
+  action: { readonly done?: PendingEvent; readonly failed?: PendingEvent },
   deps: ExecuteDeps,
   object: Readonly<KubeObject>,
   work: () => Promise<Readonly<KubeObject>>,
@@ -201,7 +201,7 @@ async function announced(
   }
 }
 
-function announce(deps: ExecuteDeps, event: Announcement, values: { name?: string; error?: string }): void {
+function announce(deps: ExecuteDeps, event: PendingEvent, values: { name?: string; error?: string }): void {
   const message = event.message.replace(/\{(name|error)\}/g, (_, field: "name" | "error") => values[field] ?? "");
   const own = event.source === undefined ? undefined : deps.recorderOf?.(event.source);
   (own ?? deps.recorder).event(referenceTo(event.info, event.about), event.type, event.reason, message);

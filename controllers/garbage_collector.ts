@@ -3,7 +3,7 @@ import type { KubeObject, OwnerReference } from "../api/meta.ts";
 import { apiVersionOf, customResourceDefinitions, preferred, type ResourceInfo } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
-import { announcer } from "./core/action.ts";
+import { eventsFor } from "./core/action.ts";
 import {
   type Dependent,
   foregroundFinalizer,
@@ -14,7 +14,7 @@ import {
 import { index, type Informers, type Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { type GroupKind, groupOf, isOf } from "./look_up.ts";
-import type { Controller, Turn } from "./runner.ts";
+import type { Controller, ReconcileContext } from "./runner.ts";
 
 /**
  * The graph of owners and dependents is the informers themselves: their `owner` index gives the dependents of a uid. Keys
@@ -72,7 +72,11 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
       {};
   }
 
-  async function stateOf(dependent: Dependent, reference: Readonly<OwnerReference>, turn: Turn): Promise<OwnerState> {
+  async function stateOf(
+    dependent: Dependent,
+    reference: Readonly<OwnerReference>,
+    context: ReconcileContext,
+  ): Promise<OwnerState> {
     // An incomplete reference proves no absence.
     if (!reference.apiVersion || !reference.name || !reference.uid) return "unresolvable";
     const watched = watchedOf(reference);
@@ -80,13 +84,13 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     const { info, informer } = watched;
     const namespace = dependent.object.metadata?.namespace;
     if (info.namespaced && namespace === undefined) {
-      const event = announcer(dependent.info, dependent.object)(
+      const event = eventsFor(dependent.info, dependent.object)(
         "Warning",
         "OwnerRefInvalidNamespace",
         `ownerRef [${apiVersionOf(info)}/${info.kind}, namespace: , name: ${reference.name}, uid: ${reference.uid}] ` +
           `does not exist in namespace ""`,
       );
-      await turn.carryOut({ actions: [{ kind: "announce", event }] });
+      await context.execute({ actions: [{ kind: "announce", event }] });
       return "unresolvable";
     }
     const inNamespace = info.namespaced ? namespace : undefined;
@@ -187,30 +191,33 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
         });
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const space = key.indexOf(" ");
       const watched = informers.all.find(({ info }) => info.type === key.slice(0, space));
       const object = watched?.informer.get(key.slice(space + 1));
       if (watched === undefined || object === undefined || !concerns(object)) return;
-      if (holdsDependents(object) && (mayHide(turn.now) || await lagsBehind(object, turn.now))) {
-        await turn.carryOut({ actions: [], wakeAfterMs: limits.ownWritePollMs });
+      if (holdsDependents(object) && (mayHide(context.now) || await lagsBehind(object, context.now))) {
+        await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         return;
       }
       const { info } = watched;
       const references = object.metadata?.ownerReferences ?? [];
       const owners = await Promise.all(
-        references.map(async (reference) => ({ reference, state: await stateOf({ info, object }, reference, turn) })),
+        references.map(async (reference) => ({
+          reference,
+          state: await stateOf({ info, object }, reference, context),
+        })),
       );
       for (const { reference, state } of owners) {
         // Taken for one without dependents, it would go at once, and its waiting owner before them.
-        if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), turn.now)) {
-          return await turn.carryOut({ actions: [], wakeAfterMs: limits.ownWritePollMs });
+        if (state === "waiting" && await lagsBehind(cachedOwner(object, reference), context.now)) {
+          return await context.execute({ actions: [], requeueAfterMs: limits.ownWritePollMs });
         }
       }
       // Every new pod comes here, and looking for dependents asks every informer.
       if (!holdsDependents(object) && owners.every(({ state }) => state === "solid")) return;
       const dependents = dependentsOf(object.metadata?.uid ?? "");
-      await turn.carryOut(reconcileGarbage({ info, object, owners, dependents }));
+      await context.execute(reconcileGarbage({ info, object, owners, dependents }));
     },
   };
 }

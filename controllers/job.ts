@@ -10,7 +10,7 @@ import { release } from "./core/job_pods.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { claimable, followOwned, ownerWaker } from "./owned.ts";
+import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** Keys of pods that no Job will count; a Job's key is `namespace/name`, and no namespace begins so. */
@@ -49,17 +49,17 @@ export function jobController(informers: Informers): Controller {
           }
         },
       });
-      const wakeOwner = ownerWaker(info.kind, jobs, enqueue);
+      const wakeOwner = ownerEnqueuer(info.kind, jobs, enqueue);
       followOwned(pods, (pod) => {
         // The Job may be on its way here: a pod that seems a stray is looked at again before it is let go.
         if (isStrayNow(pod)) enqueue(strayPrefix + keyOf(pod), limits.strayPodMs);
         wakeOwner(pod);
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       if (key.startsWith(strayPrefix)) {
         const pod = pods.get(key.slice(strayPrefix.length));
-        if (pod !== undefined && isStrayNow(pod)) await turn.carryOut(decide([release(pod)]));
+        if (pod !== undefined && isStrayNow(pod)) await context.execute(decide([release(pod)]));
         return;
       }
       const job = jobs.get(key);
@@ -70,10 +70,10 @@ export function jobController(informers: Informers): Controller {
         backoff: backoffs.get(key) ?? noFailures,
         burst: limits.burstReplicas,
         uncountedMax: limits.uncountedPods,
-      }, turn.now);
+      }, context.now);
       let isStored = true;
       try {
-        await turn.carryOut(decision);
+        await context.execute(decision);
       } catch (error) {
         // What was not written down is decided again: then the same pods would count as new failures twice.
         const kind = error instanceof ActionError ? error.action.kind : "updateStatus";

@@ -44,11 +44,11 @@ export function legacyTokenCleaner(
     objects: secrets,
     keys: () => secrets.list().filter(concerns).map(keyOf),
     subscribe: (enqueue) => onAnyChange(secrets, (secret) => concerns(secret) && enqueue(keyOf(secret))),
-    async sync(key, turn) {
+    async sync(key, context) {
       const secret = secrets.get(key);
       if (secret === undefined || !concerns(secret)) return;
-      if (plan(secret, turn.now).length > 0) await catchUp(client, [pods, serviceAccounts]);
-      await turn.carryOut(decide(plan(secret, turn.now), limits.requestLookMs));
+      if (plan(secret, context.now).length > 0) await catchUp(client, [pods, serviceAccounts]);
+      await context.execute(decide(plan(secret, context.now), limits.requestLookMs));
     },
   };
 }

@@ -30,7 +30,7 @@ export const endpointAddresses = 1_000;
 /** Revisions remembered in a ReplicaSet's history annotation, characters (upstream's bound). */
 export const maxRevisionHistoryChars = 2_000;
 /** Between two nodes whose pods a zone gives up: so much of the time after which a silent node is lost (10 s of 50). */
-export const condemnationShare = 0.2;
+export const evictionIntervalShare = 0.2;
 /** How long an apiserver may gather changes for the cloud's controllers. */
 export const cloudGatherMs = 100;
 /** How often the cloud is asked whether a node that is not ready still has its machine. */
@@ -52,7 +52,7 @@ export const driverRetryMaxMs = 30_000;
 export const snapshotPollMs = 5_000;
 export const capacityPollMs = 60_000;
 /** Of what tar says when it fails, for an event. */
-export const tarComplaintChars = 500;
+export const tarErrorChars = 500;
 /** Finished pods kept in the cluster before the oldest are removed (--terminated-pod-gc-threshold). */
 export const terminatedPodThreshold = 12_500;
 /** How long what is held for its dependents waits for kinds that cannot be listed (upstream's initial sync timeout). */

@@ -37,11 +37,11 @@ export function loadBalancerController({ services }: Informers, cidr: string): C
         deleted: (old) => changed(old, {}),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const service = services.get(key);
       if (service === undefined) return;
       const isAskedFor = (address: string) => askers(address).length > 0;
-      await turn.carryOut(reconcileLoadBalancer({ service, range, holders, isAskedFor }));
+      await context.execute(reconcileLoadBalancer({ service, range, holders, isAskedFor }));
     },
   };
 }

@@ -114,7 +114,7 @@ async function tar(processes: Processes, PATH: string, args: readonly string[]):
   await child.stdout.cancel();
   let complaints = "";
   for await (const chunk of child.stderr) {
-    complaints = (complaints + fromUtf8(chunk)).slice(0, limits.tarComplaintChars);
+    complaints = (complaints + fromUtf8(chunk)).slice(0, limits.tarErrorChars);
   }
   const { code } = await child.exited;
   // GNU tar ends with 1, and says nothing here, when a file changed while it was read.

@@ -101,7 +101,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
         });
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const namespace = namespaces.get(key);
       if (namespace === undefined || !isTerminating(namespace)) return;
       if (!(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
@@ -117,16 +117,16 @@ export function namespaceController(informers: Informers, client: RestClient): C
         );
         await Promise.all(others.map((info) => empty(info, key, left)));
       }
-      if (turn.signal.aborted) return;
-      const decision = reconcileNamespace({ namespace, ...left, silent }, turn.now);
+      if (context.signal.aborted) return;
+      const decision = reconcileNamespace({ namespace, ...left, silent }, context.now);
       if (decision.finalize) {
         await finalize(client, namespace);
         return;
       }
       // A round lists every kind: one that is held for hours must not be looked at twice a second.
-      const ageMs = turn.now - (parseTime(namespace.metadata?.deletionTimestamp ?? "") ?? turn.now);
-      const wakeAfterMs = Math.min(Math.max(ageMs / 2, limits.namespaceRetryMs), limits.namespaceRetryMaxMs);
-      await turn.carryOut({ ...decision, wakeAfterMs });
+      const ageMs = context.now - (parseTime(namespace.metadata?.deletionTimestamp ?? "") ?? context.now);
+      const requeueAfterMs = Math.min(Math.max(ageMs / 2, limits.namespaceRetryMs), limits.namespaceRetryMaxMs);
+      await context.execute({ ...decision, requeueAfterMs });
     },
   };
 }

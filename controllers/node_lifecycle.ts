@@ -4,15 +4,15 @@ import type { Clock, Metrics } from "../platform/mod.ts";
 import { keyOf } from "../client/mod.ts";
 import { type Action, decide, sooner } from "./core/action.ts";
 import {
-  condemns,
+  addsNoExecuteTaint,
+  cancelledEvictions,
   isNodeReady as isReady,
   membershipEvent,
   type NodeTimers,
   reconcileNode,
-  reprieves,
   taintText,
 } from "./core/node_lifecycle.ts";
-import { condemnationIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
+import { evictionIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { nodeMetrics } from "./node_metrics.ts";
@@ -130,9 +130,9 @@ export function nodeLifecycleController(
   function isHeld(node: Readonly<Node>, now: number): boolean {
     const zone = zoneOf(node);
     const last = condemnedAt.get(zone);
-    const interval = condemnationIntervalMs(
+    const interval = evictionIntervalMs(
       zones(now).get(zone) ?? { ready: 0, lost: 0 },
-      timers.graceMs * limits.condemnationShare,
+      timers.graceMs * limits.evictionIntervalShare,
     );
     return interval === Infinity || (last !== undefined && now - last < interval);
   }
@@ -151,7 +151,10 @@ export function nodeLifecycleController(
         updated(old, node) {
           notice(keyOf(node));
           const lifted = evictingTaints(node).length === 0 ? evictingTaints(old) : [];
-          tell(node, lifted.length === 0 ? [] : reprieves(pods.byIndex(index.node, keyOf(node)), lifted, timers));
+          tell(
+            node,
+            lifted.length === 0 ? [] : cancelledEvictions(pods.byIndex(index.node, keyOf(node)), lifted, timers),
+          );
         },
         deleted(node) {
           memories.delete(keyOf(node));
@@ -163,10 +166,10 @@ export function nodeLifecycleController(
       };
       leases.subscribe({ added: noticeLease, updated: (_, lease) => noticeLease(lease) });
     },
-    async sync(key, turn) {
-      if (key === rollCall) return await turn.carryOut(decide([], callRoll()));
+    async sync(key, context) {
+      if (key === rollCall) return await context.execute(decide([], callRoll()));
       const events = news.get(key);
-      if (events !== undefined && news.delete(key)) await turn.carryOut(decide(events));
+      if (events !== undefined && news.delete(key)) await context.execute(decide(events));
       const node = nodes.get(key);
       if (node === undefined) return;
       notice(key);
@@ -190,12 +193,12 @@ export function nodeLifecycleController(
           condemnationHeld: !isReady(node) && isHeld(node, now),
         },
         timers,
-        turn.now,
+        context.now,
       );
-      const isCondemned = decision.actions.some((action) => condemns(node, action));
+      const isCondemned = decision.actions.some((action) => addsNoExecuteTaint(node, action));
       if (isCondemned) condemnedAt.set(zoneOf(node), now);
-      await turn.carryOut(
-        decide(decision.actions, troubled ? sooner(decision.wakeAfterMs, timers.periodMs) : undefined),
+      await context.execute(
+        decide(decision.actions, troubled ? sooner(decision.requeueAfterMs, timers.periodMs) : undefined),
       );
       if (isCondemned) shown.condemned(node);
       shown.updated((clock.monotonic() - now) / 1000);

@@ -23,9 +23,9 @@ export function nodeMetadataController({ nodes }: Informers): Controller {
         deleted: () => counted(-1),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const node = nodes.get(key);
-      if (node !== undefined) await turn.carryOut(reconcileNodeMetadata(node, ttlSeconds));
+      if (node !== undefined) await context.execute(reconcileNodeMetadata(node, ttlSeconds));
     },
   };
 }

@@ -35,9 +35,9 @@ export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotati
         deleted: wake,
       });
     },
-    async sync(_key, turn) {
+    async sync(_key, context) {
       const actions = allocateRanges(pool, nodes.list(), nodes.list().filter(waits));
-      await inBatches(actions, limits.maxBatch, turn.signal, (action) => turn.carryOut(decide([action])));
+      await inBatches(actions, limits.maxBatch, context.signal, (action) => context.execute(decide([action])));
     },
   };
 }

@@ -21,12 +21,12 @@ export class OwnWrites {
   #sweepAt = 0;
 
   /** A write got no clear answer: it may have happened, at a version that nobody knows. */
-  doubt(key: string, informer: Informer<KubeObject>): void {
+  markUnknown(key: string, informer: Informer<KubeObject>): void {
     this.#doubts.set(key, new Set(this.#doubts.get(key)).add(informer));
   }
 
   /** Has the informers of such writes brought up to date. The doubt stays when `catchUp` rejects. */
-  async dispel(key: string, catchUp: (informers: Informer<KubeObject>[]) => Promise<void>): Promise<void> {
+  async resync(key: string, catchUp: (informers: Informer<KubeObject>[]) => Promise<void>): Promise<void> {
     const informers = this.#doubts.get(key);
     if (informers === undefined) return;
     await catchUp([...informers]);
@@ -46,7 +46,7 @@ export class OwnWrites {
   isSeen(key: string, now: number): boolean {
     const unseen = (this.#waits.get(key) ?? []).filter((wait) => !isSeen(wait));
     const left = unseen.filter((wait) => wait.deadline > now);
-    for (const wait of unseen) if (wait.deadline <= now) this.doubt(key, wait.informer);
+    for (const wait of unseen) if (wait.deadline <= now) this.markUnknown(key, wait.informer);
     if (left.length === 0) this.#waits.delete(key);
     else this.#waits.set(key, left);
     return left.length === 0;

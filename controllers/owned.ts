@@ -31,7 +31,7 @@ export function followOwned<T extends KubeObject>(children: Informer<T>, changed
  * Wakes the owner of a child; an orphan may be anybody's: few exist, so all of its namespace look at it.
  * @param kind of the owners
  */
-export function ownerWaker<O extends KubeObject>(
+export function ownerEnqueuer<O extends KubeObject>(
   kind: string,
   owners: Informer<O>,
   enqueue: Enqueue,

@@ -72,11 +72,11 @@ function bundlePublisher(
         (secret) => keyOf(secret) === keyOf({ metadata: authoritySecret }) && enqueue(identitySigner),
       );
     },
-    async sync(signer, turn) {
-      const publish = (pem: string) => turn.carryOut(decide(publishBundle(signer, pem, bundles.list())));
+    async sync(signer, context) {
+      const publish = (pem: string) => context.execute(decide(publishBundle(signer, pem, bundles.list())));
       if (signer === servingSigner) await publish(clusterCaPem);
       if (signer === identitySigner && certificates !== undefined && informers.podCertificateRequests !== undefined) {
-        await publish((await authorityOf(client, certificates, turn.now)).cert);
+        await publish((await authorityOf(client, certificates, context.now)).cert);
       }
     },
   };
@@ -118,17 +118,17 @@ function podSigner(
     objects: requests,
     keys: () => requests.list().map(keyOf),
     subscribe: (enqueue) => onAnyChange(requests, (request) => enqueue(keyOf(request))),
-    async sync(key, turn) {
+    async sync(key, context) {
       const object = requests.get(key);
       if (object === undefined) return;
-      const leftMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) + limits.podRequestMs - turn.now;
-      if (leftMs <= 0) return await turn.carryOut(decide([{ kind: "delete", info, objects: [object] }]));
-      await turn.carryOut(decide([], leftMs));
+      const leftMs = (parseTime(object.metadata?.creationTimestamp ?? "") ?? 0) + limits.podRequestMs - context.now;
+      if (leftMs <= 0) return await context.execute(decide([{ kind: "delete", info, objects: [object] }]));
+      await context.execute(decide([], leftMs));
       if (
         certificates === undefined || object.spec.signerName !== identitySigner || object.status?.conditions?.length
       ) return;
-      const status = await answer(object, certificates, turn.now);
-      await turn.carryOut(decide([{ kind: "patch", info, object, subresource: "status", patch: { status } }]));
+      const status = await answer(object, certificates, context.now);
+      await context.execute(decide([{ kind: "patch", info, object, subresource: "status", patch: { status } }]));
     },
   };
 }

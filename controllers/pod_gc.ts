@@ -63,14 +63,14 @@ export function podGarbageCollector(
       nodes.subscribe({ deleted: wake, updated: (_, node) => isOutOfService(node) && wake() });
       onAnyChange(pods, (pod) => concerns(pod) && wake());
     },
-    async sync(_key, turn) {
+    async sync(_key, context) {
       const decision = collectPods({
         nodes: nodes.list(),
         pods: pods.list().filter(concerns),
         absentNodes: await absentNodes(),
         threshold: limits.terminatedPodThreshold,
-      }, turn.now);
-      await turn.carryOut(missedAt.size === 0 ? decision : { ...decision, wakeAfterMs: timers.periodMs });
+      }, context.now);
+      await context.execute(missedAt.size === 0 ? decision : { ...decision, requeueAfterMs: timers.periodMs });
     },
   };
 }

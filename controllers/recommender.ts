@@ -91,7 +91,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
         });
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const [watched, checkpoints] = [verticalAutoscalers, usageCheckpoints].map(ours);
       const autoscaler: Readonly<VerticalAutoscaler> | undefined = watched?.informer.get(key);
       if (watched === undefined || autoscaler === undefined || autoscaler.metadata?.deletionTimestamp) return;
@@ -99,17 +99,17 @@ export function recommenderController(informers: Informers, client: RestClient, 
       if (checkpoints?.informer.hasSynced !== true) throw new Error("Cannot recommend yet: no checkpoints are listed");
       const { uid = "", namespace } = autoscaler.metadata ?? {};
       const saved = checkpoints.informer.byIndex(index.owner, uid).filter((it) => it.metadata?.namespace === namespace);
-      const history = histories.get(uid) ?? restoreHistory(saved, turn.now);
+      const history = histories.get(uid) ?? restoreHistory(saved, context.now);
       histories.set(uid, history);
       const measured = await measure(autoscaler);
-      learn(history, measured, turn.now);
-      const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, turn.now) };
+      learn(history, measured, context.now);
+      const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, context.now) };
       // The history first: a recommendation that was shown outlives this process.
       const actions: Action[] = saveHistory(autoscaler, history, checkpoints.info, saved);
       if (!equalJson(object.status, autoscaler.status)) {
         actions.push({ kind: "updateStatus", info: watched.info, object });
       }
-      await turn.carryOut(decide(actions, history.size === 0 ? periodMs : limits.recommenderPeriods * periodMs));
+      await context.execute(decide(actions, history.size === 0 ? periodMs : limits.recommenderPeriods * periodMs));
     },
   };
 }

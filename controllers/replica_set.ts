@@ -9,7 +9,7 @@ import { asReplicaSet } from "./core/replication_controller.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { followOwned, ownerWaker } from "./owned.ts";
+import { followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 export function replicaSetController(informers: Informers): Controller {
@@ -59,9 +59,9 @@ function replicasController<T extends KubeObject>(
         updated: (_, object) => enqueue(nameOf(object)),
         deleted: (object) => failures.delete(nameOf(object)),
       });
-      followOwned(pods, ownerWaker(info.kind, owners, enqueue));
+      followOwned(pods, ownerEnqueuer(info.kind, owners, enqueue));
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const object = owners.get(key);
       if (object === undefined) return;
       const replicaSet = read(object);
@@ -77,9 +77,9 @@ function replicasController<T extends KubeObject>(
         failure: failures.get(key) ?? null,
         burst: limits.burstReplicas,
       };
-      const decision = statusWrittenTo(object, reconcileReplicaSet(view, turn.now));
+      const decision = statusWrittenTo(object, reconcileReplicaSet(view, context.now));
       try {
-        await turn.carryOut(decision);
+        await context.execute(decision);
       } catch (error) {
         if (error instanceof ActionError) {
           const { kind } = error.action;

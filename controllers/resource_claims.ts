@@ -26,11 +26,11 @@ export function podClaimsController({ pods, resourceClaims, resourceClaimTemplat
         for (const { name } of podsNamedBy(claim)) enqueue(`${claim.metadata?.namespace}/${name}`);
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const pod = pods.get(key);
       if (pod === undefined) return;
       const { namespace, uid = "" } = pod.metadata ?? {};
-      await turn.carryOut(reconcilePodClaims({
+      await context.execute(reconcilePodClaims({
         pod,
         owned: resourceClaims.byIndex(index.owner, uid).filter(({ metadata }) => metadata?.namespace === namespace),
         claimNamed: (name) => resourceClaims.get(`${namespace}/${name}`),
@@ -58,7 +58,7 @@ export function resourceClaimController(
         ({ spec }) => resourceClaims.byIndex(index.pool, `${spec.driver}/${spec.pool?.name}`).forEach(wake),
       );
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = resourceClaims.get(key);
       if (claim === undefined) return;
       const namespace = claim.metadata?.namespace;
@@ -69,15 +69,15 @@ export function resourceClaimController(
         if (pod?.metadata?.uid !== uid) {
           pod = await lookUp<Pod>(client, podsInfo, name, namespace);
           // The informer may never show it, nor its end.
-          if (pod?.metadata?.uid === uid) await turn.carryOut(decide([], limits.strayPodMs));
+          if (pod?.metadata?.uid === uid) await context.execute(decide([], limits.strayPodMs));
         }
         if (pod?.metadata?.uid !== uid || isDone(pod)) ended.add(uid);
         else users.set(uid, pod);
       }
-      await turn.carryOut(
-        evictForTaints(claim, [...users.values()], (pool) => resourceSlices.byIndex(index.pool, pool), turn.now),
+      await context.execute(
+        evictForTaints(claim, [...users.values()], (pool) => resourceSlices.byIndex(index.pool, pool), context.now),
       );
-      await turn.carryOut(decide(releaseClaim(claim, ended)));
+      await context.execute(decide(releaseClaim(claim, ended)));
     },
   };
 }

@@ -55,7 +55,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         });
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const quota = resourceQuotas.get(key);
       if (quota === undefined) return;
       const namespace = quota.metadata?.namespace ?? "";
@@ -67,7 +67,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         const counted = await Promise.all(
           kinds.map(async (info) => ({ info, objects: await objectsOf(info, namespace) })),
         );
-        return reconcileQuota(quota, counted, turn.now);
+        return reconcileQuota(quota, counted, context.now);
       };
       let decision = await recount();
       if (decision.actions.length > 0) {
@@ -75,7 +75,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
         await catchUp(client, kinds.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }
-      await turn.carryOut(decision);
+      await context.execute(decision);
     },
   };
 }

@@ -13,7 +13,7 @@ import {
   type WorkQueue,
 } from "../client/mod.ts";
 import type { Decision } from "./core/action.ts";
-import { ActionError, doubtWrite, execute } from "./execute.ts";
+import { ActionError, execute, markOutcomeUnknown } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp } from "./look_up.ts";
@@ -23,13 +23,13 @@ import { OwnWrites } from "./own_writes.ts";
 export type Enqueue = (key: string, afterMs?: number) => void;
 
 /** What a controller may use while it works on one key. */
-export interface Turn {
+export interface ReconcileContext {
   /** Aborts when leadership is lost: nothing more may be written. */
   readonly signal: AbortSignal;
   /** Milliseconds since the epoch, for timestamps. */
   readonly now: number;
   /** Carries the decision out and plans its wake-up. Rejects with `ActionError`; the key is then tried again, later. */
-  carryOut(decision: Decision): Promise<void>;
+  execute(decision: Decision): Promise<void>;
 }
 
 /** One control loop. Its `sync` builds a view from the informers, asks its core, and carries the decision out. */
@@ -46,7 +46,7 @@ export interface Controller {
   keys(): Iterable<string>;
   /** Called once, before the informers start. */
   subscribe(enqueue: Enqueue): void;
-  sync(key: string, turn: Turn): Promise<void>;
+  sync(key: string, context: ReconcileContext): Promise<void>;
 }
 
 export interface ControllerDeps {
@@ -104,7 +104,7 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           return;
         }
         const executeDeps = { ...deps, watched: deps.informers.all };
-        await writes.dispel(writer, (informers) => {
+        await writes.resync(writer, (informers) => {
           // That of a kind which is no longer defined has stopped.
           const running = informers.filter((each) => executeDeps.watched.some(({ informer }) => informer === each));
           return catchUp(deps.client, running);
@@ -113,14 +113,14 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
         await controller.sync(key, {
           signal: leadership,
           now: deps.clock.now(),
-          async carryOut(decision) {
-            const { wakeAfterMs } = decision;
-            if (wakeAfterMs !== undefined) own.addAfter(key, wakeDelay(wakeAfterMs));
+          async execute(decision) {
+            const { requeueAfterMs } = decision;
+            if (requeueAfterMs !== undefined) own.addAfter(key, wakeDelay(requeueAfterMs));
             try {
               await execute(writer, decision.actions, writes, executeDeps, leadership);
             } catch (error) {
               // A conflict, too, means that the informer lacks something, which the next key must not be decided without.
-              if (serial && error instanceof ActionError) doubtWrite(writer, error.action, writes, executeDeps);
+              if (serial && error instanceof ActionError) markOutcomeUnknown(writer, error.action, writes, executeDeps);
               throw error;
             }
           },
@@ -139,6 +139,6 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
  * Whole milliseconds: a smaller remainder would not move a virtual clock. A deadline that has passed (or is NaN) was
  * known to the decision that names it, so reconciling again at once would only repeat that decision.
  */
-function wakeDelay(wakeAfterMs: number): number {
-  return wakeAfterMs > 0 ? Math.min(Math.ceil(wakeAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;
+function wakeDelay(requeueAfterMs: number): number {
+  return requeueAfterMs > 0 ? Math.min(Math.ceil(requeueAfterMs), limits.requestLookMs) : limits.overdueRecheckMs;
 }

@@ -21,10 +21,10 @@ export function serviceAccountController(informers: Informers, clusterCaPem: str
         object.metadata?.name === rootCaName && enqueueNamespace(object);
       configMaps.subscribe({ updated: (_, object) => ofRootCa(object), deleted: ofRootCa });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const namespace = namespaces.get(key);
       if (namespace === undefined) return;
-      await turn.carryOut(reconcileServiceAccount({
+      await context.execute(reconcileServiceAccount({
         namespace,
         defaultAccount: serviceAccounts.get(`${key}/default`),
         rootCa: configMaps.get(`${key}/${rootCaName}`),

@@ -24,12 +24,12 @@ export function serviceCidrController({ serviceCidrs, services }: Informers, cli
       onAnyChange(serviceCidrs, wakeDeleted);
       onAnyChange(services, wakeDeleted);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const serviceCidr = serviceCidrs.get(key);
       if (serviceCidr === undefined) return;
       if (serviceCidr.metadata?.deletionTimestamp !== undefined) await catchUp(client, [services]);
       const addresses = services.list().flatMap(addressesOf);
-      await turn.carryOut(reconcileServiceCidr({ serviceCidr, all: serviceCidrs.list(), addresses }, turn.now));
+      await context.execute(reconcileServiceCidr({ serviceCidr, all: serviceCidrs.list(), addresses }, context.now));
     },
   };
 }
@@ -43,12 +43,12 @@ export function addressRepair({ ipAddresses, services }: Informers, client: Rest
       onAnyChange(ipAddresses, (each) => enqueue(keyOf(each), limits.addressRepairMs));
       onAnyChange(services, (each) => addressesOf(each).forEach((address) => enqueue(address, limits.addressRepairMs)));
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const repairs = () => repairAddress(key, ipAddresses.get(key), services.byIndex(index.clusterAddress, key));
       if (repairs().length === 0) return;
       // More likely than damage is that one informer is ahead of the other.
       await catchUp(client, [ipAddresses, services]);
-      await turn.carryOut(decide(repairs()));
+      await context.execute(decide(repairs()));
     },
   };
 }

@@ -6,7 +6,7 @@ import { isClaimOf } from "./core/stateful_claims.ts";
 import { reconcileStatefulSet } from "./core/stateful_set.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { claimable, followOwned, ownerWaker } from "./owned.ts";
+import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 export function statefulSetController(informers: Informers): Controller {
@@ -20,22 +20,22 @@ export function statefulSetController(informers: Informers): Controller {
         added: (object) => enqueue(keyOf(object)),
         updated: (_, object) => enqueue(keyOf(object)),
       });
-      const wakeOwner = ownerWaker(info.kind, statefulSets, enqueue);
+      const wakeOwner = ownerEnqueuer(info.kind, statefulSets, enqueue);
       followOwned(pods, wakeOwner);
       followOwned(informers.controllerRevisions, wakeOwner);
       followClaims(informers, enqueue);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const statefulSet = statefulSets.get(key);
       if (statefulSet === undefined) return;
       const { namespace = "" } = statefulSet.metadata ?? {};
-      await turn.carryOut(reconcileStatefulSet({
+      await context.execute(reconcileStatefulSet({
         statefulSet,
         pods: claimable(pods, statefulSet),
         ...revisionsViewOf(informers, statefulSet),
         claimNamed: (name) => persistentVolumeClaims.get(`${namespace}/${name}`),
         burst: limits.burstReplicas,
-      }, turn.now));
+      }, context.now));
     },
   };
 }

@@ -8,7 +8,7 @@ import { inBatches } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp } from "./look_up.ts";
-import type { Controller, Turn } from "./runner.ts";
+import type { Controller, ReconcileContext } from "./runner.ts";
 
 /** Refusals that another try would meet again. */
 const finalCodes = [400, 403, 405, 413, 422];
@@ -43,7 +43,7 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
     return refusal;
   }
 
-  async function advance(migration: Readonly<Migration>, { now, signal }: Turn): Promise<Decision> {
+  async function advance(migration: Readonly<Migration>, { now, signal }: ReconcileContext): Promise<Decision> {
     const { uid, creationTimestamp = "" } = migration.metadata ?? {};
     const { group = "", resource } = migration.spec?.resource ?? {};
     await catchUp(client, [informers.customResourceDefinitions]);
@@ -84,10 +84,10 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
         updated: (_, object) => enqueue(keyOf(object)),
         deleted: ({ metadata }) => passes.delete(metadata?.uid),
       }),
-    async sync(key, turn) {
+    async sync(key, context) {
       const migration = migrations.get(key);
       if (migration === undefined || isIn(migration, "Succeeded", "Failed")) passes.delete(migration?.metadata?.uid);
-      else await turn.carryOut(await advance(migration, turn));
+      else await context.execute(await advance(migration, context));
     },
   };
 }

@@ -15,9 +15,9 @@ export function ttlAfterFinishedController({ jobs }: Informers): Controller {
         deleted: () => {},
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const job = jobs.get(key);
-      if (job !== undefined) await turn.carryOut(expireJob(job, turn.now));
+      if (job !== undefined) await context.execute(expireJob(job, context.now));
     },
   };
 }

@@ -57,7 +57,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
         added: (pod) => !pod.spec?.nodeName && claimKeysOf(pod).forEach((key) => enqueue(key, limits.consumerWaitMs)),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = claims.get(key);
       if (claim === undefined) return;
       const className = classOf(claim);
@@ -76,7 +76,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
           .map((pod) => pod.metadata?.name ?? ""),
         canProvision: drivers.serves(storageClasses.get(className ?? "")?.provisioner),
       });
-      await turn.carryOut(decision);
+      await context.execute(decision);
     },
   };
 }
@@ -109,12 +109,12 @@ export function volumeController(
         deleted: () => {},
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const volume = volumes.get(key);
       if (volume === undefined) return;
       const { claimRef } = volume.spec ?? {};
       const claim = claimRef?.uid === undefined ? null : await look(claimRef);
-      await turn.carryOut(reconcileVolume(volume, claim));
+      await context.execute(reconcileVolume(volume, claim));
     },
   };
 }
@@ -145,11 +145,11 @@ export function claimProtection({ persistentVolumeClaims: claims, pods }: Inform
       });
       pods.subscribe({ added: () => {}, updated: () => {}, deleted: wakeFor });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = claims.get(key);
       if (claim === undefined) return;
       const isDeleted = claim.metadata?.deletionTimestamp !== undefined;
-      await turn.carryOut(protectClaim(claim, isDeleted && await isUsed(key, claim.metadata?.namespace ?? "")));
+      await context.execute(protectClaim(claim, isDeleted && await isUsed(key, claim.metadata?.namespace ?? "")));
     },
   };
 }
@@ -167,9 +167,9 @@ export function volumeProtection({ persistentVolumes: volumes }: Informers): Con
         deleted: () => {},
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const volume = volumes.get(key);
-      if (volume !== undefined) await turn.carryOut(protectVolume(volume));
+      if (volume !== undefined) await context.execute(protectVolume(volume));
     },
   };
 }
@@ -191,11 +191,11 @@ export function attributesClassProtection(informers: Informers, client: RestClie
       onAnyChange(claims, wakeFor);
       onAnyChange(volumes, wakeFor);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const object = classes.get(key);
       if (object === undefined) return;
       const isDeleted = object.metadata?.deletionTimestamp !== undefined;
-      await turn.carryOut(protectAttributesClass(object, isDeleted && await isUsed(key)));
+      await context.execute(protectAttributesClass(object, isDeleted && await isUsed(key)));
     },
   };
 }
@@ -222,11 +222,11 @@ export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods
           pods.byIndex(index.claim, keyOf(claim)).filter(isConcerned).map(keyOf).forEach((key) => enqueue(key)),
       });
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const pod = pods.get(key);
       if (pod === undefined) return;
       const namespace = pod.metadata?.namespace;
-      await turn.carryOut(reconcileEphemeralVolumes(pod, (name) => claims.get(`${namespace}/${name}`)));
+      await context.execute(reconcileEphemeralVolumes(pod, (name) => claims.get(`${namespace}/${name}`)));
     },
   };
 }

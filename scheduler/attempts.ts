@@ -1,21 +1,21 @@
 import { must } from "../base/assert.ts";
 import { isConflict, isNotFound, isUnexpected, stackOf } from "../client/mod.ts";
 import { Binder } from "./binding/binder.ts";
-import { giveUp } from "./binding/devices.ts";
+import { unreserveClaim } from "./binding/devices.ts";
 import type { Decision } from "./core/cycle.ts";
 import { DecisionLog } from "./core/decision.ts";
 import { placeGang, shortOfQuorum } from "./core/gang.ts";
 import type { PodInfo } from "./core/node_info.ts";
 import { place, type Placement } from "./core/placement.ts";
-import type { Remedy } from "./core/plugin.ts";
+import type { PostFilterResult } from "./core/plugin.ts";
 import type { QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
-import { consult } from "./extension/consult.ts";
+import { callExtenders } from "./extension/call_extenders.ts";
 import type { Extenders } from "./extension/extenders.ts";
-import { messageOf } from "./extension/guest.ts";
-import type { Lane } from "./lane.ts";
+import { messageOf } from "./extension/loaded_plugin.ts";
+import type { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
-import { endVictims } from "./preempt.ts";
+import { evictVictims } from "./preempt.ts";
 import { createReporter, type Reporter } from "./report.ts";
 import type { Sources } from "./sources.ts";
 import type { SchedulerConfig, SchedulerDeps } from "./types.ts";
@@ -24,7 +24,7 @@ export interface AttemptsDeps extends SchedulerDeps {
   readonly queue: SchedulingQueue;
   readonly view: ClusterView;
   readonly groups: Sources["groups"];
-  readonly laneOf: (pod: PodInfo["pod"]) => Lane;
+  readonly frameworkOf: (pod: PodInfo["pod"]) => Framework;
   readonly stop: AbortSignal;
   /** A bind or a preemption has ended: there may be more to do. */
   readonly onSettled: () => void;
@@ -32,7 +32,7 @@ export interface AttemptsDeps extends SchedulerDeps {
 
 /** One pod, or one gang, from being taken out of the queue. */
 interface Turn {
-  readonly lane: Lane;
+  readonly framework: Framework;
   readonly leadership: AbortSignal;
   readonly startedAt: number;
 }
@@ -52,7 +52,7 @@ export class Attempts {
   constructor(config: SchedulerConfig, deps: AttemptsDeps) {
     this.#config = config;
     this.#deps = deps;
-    this.#reporter = createReporter({ ...deps, recorderOf: ({ pod }) => deps.laneOf(pod).recorder });
+    this.#reporter = createReporter({ ...deps, recorderOf: ({ pod }) => deps.frameworkOf(pod).recorder });
     this.#binder = new Binder({ ...deps, settle: this.#reporter.withdraw, onRoom: deps.onSettled });
   }
 
@@ -68,25 +68,25 @@ export class Attempts {
   }
 
   make({ info }: QueuedPod, leadership: AbortSignal): void {
-    const { view: { snapshot }, queue, laneOf } = this.#deps;
-    const turn = { lane: laneOf(info.pod), leadership, startedAt: this.#now() };
+    const { view: { snapshot }, queue, frameworkOf } = this.#deps;
+    const turn = { framework: frameworkOf(info.pod), leadership, startedAt: this.#now() };
     const fellows = shortOfQuorum(snapshot, info) === 0 ? [] : [...snapshot.groups.members(info.group ?? "")];
     const pods = [info, ...fellows.flatMap((uid) => queue.take(uid, turn.startedAt)?.info ?? [])];
-    const { extenders } = turn.lane;
+    const { extenders } = turn.framework;
     try {
       if (extenders === null || !pods.some((pod) => extenders.haveAdviceOn(pod))) return this.#place(pods, turn);
     } catch (error) {
       return this.#failed(pods, error);
     }
     this.#isConsulting = true;
-    this.#goOnBeside(pods, this.#consult(pods, extenders, turn).finally(() => this.#isConsulting = false));
+    this.#goOnBeside(pods, this.#callExtenders(pods, extenders, turn).finally(() => this.#isConsulting = false));
   }
 
-  async #consult(pods: readonly PodInfo[], extenders: Extenders, turn: Turn): Promise<void> {
+  async #callExtenders(pods: readonly PodInfo[], extenders: Extenders, turn: Turn): Promise<void> {
     const { view: { snapshot }, queue, stop } = this.#deps;
     const { version } = snapshot;
     const advised: PodInfo[] = [];
-    for (const pod of pods) advised.push(await consult(pod, snapshot, turn.lane.evaluator, extenders));
+    for (const pod of pods) advised.push(await callExtenders(pod, snapshot, turn.framework.evaluator, extenders));
     if (turn.leadership.aborted || stop.aborted) return pods.forEach(({ uid }) => queue.putBack(uid));
     const mayHaveMissed = snapshot.version !== version;
     this.#place(advised.filter(({ uid }) => queue.get(uid)?.place === "inFlight"), turn);
@@ -98,11 +98,11 @@ export class Attempts {
     const { view: { snapshot }, groups } = this.#deps;
     const [first] = pods;
     if (first === undefined) return;
-    const one = (pod: PodInfo) => place(snapshot, pod, turn.lane.evaluator, this.#config.seed);
+    const one = (pod: PodInfo) => place(snapshot, pod, turn.framework.evaluator, this.#config.seed);
     const needed = shortOfQuorum(snapshot, first);
     const placements = needed === 0 ? pods.map(one) : placeGang(snapshot, pods, needed, one);
     const decidedAt = this.#now();
-    turn.lane.metrics.algorithm((decidedAt - turn.startedAt) / 1000);
+    turn.framework.metrics.algorithm((decidedAt - turn.startedAt) / 1000);
     for (const placement of placements) this.#carryOut(placement, turn, decidedAt);
     const group = groups?.get(first.group ?? "");
     if (group === undefined) return;
@@ -112,7 +112,7 @@ export class Attempts {
   #carryOut(placement: Placement, turn: Turn, decidedAt: number): void {
     const { view, queue, client, log } = this.#deps;
     const { pod, decision } = placement;
-    const { metrics } = turn.lane;
+    const { metrics } = turn.framework;
     const queued = must(queue.get(pod.uid), "who is tried is in the queue");
     this.#record(queued, decision, view.snapshot.version);
     if (decision.ok) {
@@ -123,9 +123,12 @@ export class Attempts {
     if (remedy?.kind === "again") return queue.putBack(pod.uid);
     if (remedy !== undefined) metrics.preemption(remedy.kind === "preempt" ? remedy.victims.length : 0);
     if (remedy?.kind === "none") view.release(pod.uid, decidedAt);
-    if (remedy?.kind === "preempt") this.#goOnBeside([pod], this.#preempt(pod, remedy, plugins, turn.lane));
+    if (remedy?.kind === "preempt") this.#goOnBeside([pod], this.#preempt(pod, remedy, plugins, turn.framework));
     else if (remedy?.kind === "deallocate") {
-      this.#goOnBeside([pod], giveUp(remedy.claim, pod.uid, client).then(() => queue.failed(pod.uid, this.#now())));
+      this.#goOnBeside(
+        [pod],
+        unreserveClaim(remedy.claim, pod.uid, client).then(() => queue.failed(pod.uid, this.#now())),
+      );
     } else queue.unschedulable(pod.uid, plugins, decidedAt);
     metrics.attempt("unschedulable", (this.#now() - turn.startedAt) / 1000);
     log.debug("Unable to schedule a pod", { pod: pod.key, message });
@@ -135,14 +138,14 @@ export class Attempts {
   /** The pod stays out of the queue meanwhile, so that the end of other pods' victims does not wake it (KEP-4832). */
   async #preempt(
     pod: PodInfo,
-    remedy: Remedy & { kind: "preempt" },
+    remedy: PostFilterResult & { kind: "preempt" },
     plugins: readonly string[],
-    { recorder }: Lane,
+    { recorder }: Framework,
   ): Promise<void> {
     const { view, queue } = this.#deps;
     const victims = remedy.victims.map(({ uid }) => uid);
     view.nominate({ pod, node: remedy.node, victims }, this.#now());
-    await endVictims(pod, remedy, { ...this.#deps, recorder });
+    await evictVictims(pod, remedy, { ...this.#deps, recorder });
     queue.unschedulable(pod.uid, plugins, this.#now());
     if (victims.length > 0 && victims.every((uid) => view.snapshot.pod(uid) === undefined)) queue.activate(pod.uid);
   }
@@ -190,7 +193,7 @@ export class Attempts {
   /** Binds beside the loop; the assumption stands meanwhile. */
   #bind(queued: QueuedPod, { pod, release }: Placement, node: string, turn: Turn & { decidedAt: number }): void {
     const { view, queue, stop, log } = this.#deps;
-    const { lane: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
+    const { framework: { metrics, binders }, leadership, startedAt, decidedAt } = turn;
     // The entry may change or go while the bind runs.
     const { attempts, firstTriedAt, timestamp } = queued;
     const stands = () => !leadership.aborted && queue.get(pod.uid) !== undefined;

@@ -5,8 +5,8 @@ import { Expressions } from "../api/cel/expressions.ts";
 import { CelError, fromJson, type Key, QuantityValue, typeName, type Value } from "../api/cel/values.ts";
 import type { DeviceAttribute } from "../api/gen/types.ts";
 import { parseQuantity } from "../api/quantity.ts";
-import type { Offer } from "./core/devices/inventory.ts";
-import type { Selects } from "./core/devices/wishes.ts";
+import type { AvailableDevice } from "./core/devices/inventory.ts";
+import type { Selects } from "./core/devices/requests.ts";
 import * as limits from "./limits.ts";
 
 /** Upstream's CELSelectorExpressionMaxCost. */
@@ -39,7 +39,7 @@ export async function loadSelectors(): Promise<Selects> {
   const attribute = ({ version, ...other }: DeviceAttribute) =>
     version === undefined ? fromJson(Object.values(other)[0]) : semver({ version });
 
-  function ask(run: ReturnType<typeof programOf>, { device, slice: { driver } }: Offer): boolean | string {
+  function ask(run: ReturnType<typeof programOf>, { device, slice: { driver } }: AvailableDevice): boolean | string {
     try {
       const answer = run({
         device: new Map<Key, Value>([
@@ -58,7 +58,10 @@ export async function loadSelectors(): Promise<Selects> {
     }
   }
 
-  const known = new Map<string, { run: ReturnType<typeof programOf>; answers: WeakMap<Offer, boolean | string> }>();
+  const known = new Map<
+    string,
+    { run: ReturnType<typeof programOf>; answers: WeakMap<AvailableDevice, boolean | string> }
+  >();
   return (expression, offer) => {
     let selector = known.get(expression);
     if (selector === undefined) {

@@ -24,21 +24,21 @@ import * as resources from "../api/resources.ts";
 import { classOf } from "../api/volume_binding.ts";
 import { type InformerHandlers, type InformerOptions, keyOf } from "../client/mod.ts";
 import { type Claim, Inventory } from "./core/devices/inventory.ts";
-import type { Selects } from "./core/devices/wishes.ts";
-import type { Shelf } from "./core/shelf.ts";
+import type { Selects } from "./core/devices/requests.ts";
+import type { Lister } from "./core/lister.ts";
 import type { PodInfo } from "./core/node_info.ts";
-import type { Surroundings } from "./core/surroundings.ts";
+import type { Listers } from "./core/listers.ts";
 import * as limits from "./limits.ts";
 import { selectorOnly, slimNode, slimPod } from "./slim.ts";
 
-export interface Source<T extends KubeObject> extends Shelf<T> {
+export interface Source<T extends KubeObject> extends Lister<T> {
   subscribe(handlers: InformerHandlers<T>): void;
 }
 
 /** Makes the source of one kind: an informer, or a piece of history that is played. */
 export type Open = <T extends KubeObject>(info: resources.ResourceInfo, options?: InformerOptions<T>) => Source<T>;
 
-export interface Wants {
+export interface LookupOptions {
   /** Pods and nodes with all that they say: nobody knows what users' plugins and extenders read. */
   readonly whole?: boolean;
   readonly podGroups?: boolean;
@@ -55,12 +55,12 @@ export interface Lookups {
   readonly groups: Source<V1alpha2PodGroup> | null;
   /** Some time after the first ResourceClaim. */
   readonly selectorsLoaded: Promise<void>;
-  readonly around: Surroundings;
+  readonly listers: Listers;
 }
 
 const gatherMs = limits.standbyGatherMs;
 
-export function openLookups(inform: Open, { whole, podGroups }: Wants): Lookups {
+export function openLookups(inform: Open, { whole, podGroups }: LookupOptions): Lookups {
   const nodes = inform<Node>(resources.nodes, { ...!whole && { transform: slimNode }, gatherMs });
   const pods = inform<Pod>(resources.pods, {
     ...!whole && { transform: slimPod },
@@ -106,7 +106,7 @@ export function openLookups(inform: Open, { whole, podGroups }: Wants): Lookups 
     devices,
     groups,
     selectorsLoaded: devices.loaded,
-    around: {
+    listers: {
       namespaceLabels: (name) => namespaces.get(name)?.metadata?.labels,
       peersOf: (pod) => [...ofServices(pod), ...ofController(pod)],
       budgets: (namespace) => budgets.byIndex("namespace", namespace),

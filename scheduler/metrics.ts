@@ -1,6 +1,6 @@
 import type { Metrics } from "../platform/mod.ts";
 import { exponentialBuckets } from "../platform/metrics.ts";
-import type { IncomingCounts, QueuePlace } from "./core/queue.ts";
+import type { IncomingCounts, QueueName } from "./core/queue.ts";
 
 /** Outcome of one attempt, as upstream labels it. */
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
@@ -19,7 +19,7 @@ export interface SchedulerMetrics {
 
 /** What is read off the scheduler when somebody asks. */
 export interface SchedulerState {
-  readonly pending: Readonly<Record<QueuePlace, number>>;
+  readonly pending: Readonly<Record<QueueName, number>>;
   readonly incoming: IncomingCounts;
   readonly cache: { readonly nodes: number; readonly pods: number; readonly assumed: number };
 }

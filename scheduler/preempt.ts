@@ -3,12 +3,12 @@ import { formatTime } from "../api/time.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
-import { preemptionReason, type Remedy } from "./core/plugin.ts";
+import { type PostFilterResult, preemptionReason } from "./core/plugin.ts";
 
 /** Tells victims why, and deletes them with their own grace. Rejects when one may still be there. */
-export async function endVictims(
+export async function evictVictims(
   preemptor: PodInfo,
-  { node, victims }: Remedy & { kind: "preempt" },
+  { node, victims }: PostFilterResult & { kind: "preempt" },
   { client, recorder, clock }: { readonly client: RestClient; readonly recorder: EventRecorder; readonly clock: Clock },
 ): Promise<void> {
   const condition = {

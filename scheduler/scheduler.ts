@@ -8,10 +8,10 @@ import type { DecisionRecord } from "./core/decision.ts";
 import { explain } from "./core/explanation.ts";
 import { type QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import { ClusterView } from "./core/view.ts";
-import { Lane } from "./lane.ts";
+import { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { type SchedulerState, showState } from "./metrics.ts";
-import { seesAll } from "./plugins/settings.ts";
+import { needsWholeObjects } from "./plugins/settings.ts";
 import { createSources, type Sources } from "./sources.ts";
 import type { Scheduler, SchedulerConfig, SchedulerDeps, Why } from "./types.ts";
 
@@ -27,7 +27,7 @@ class Shell implements Scheduler {
   readonly ready: Promise<void>;
   readonly #config: SchedulerConfig;
   readonly #deps: SchedulerDeps;
-  readonly #lanes: readonly Lane[];
+  readonly #frameworks: readonly Framework[];
   readonly #sources: Sources;
   readonly #queue: SchedulingQueue;
   readonly #view: ClusterView;
@@ -47,27 +47,27 @@ class Shell implements Scheduler {
     this.#deps = deps;
     const profiles = config.profiles ?? [{ schedulerName: config.schedulerName }];
     const sources = this.#sources = createSources(deps, {
-      whole: profiles.some(seesAll),
+      whole: profiles.some(needsWholeObjects),
       podGroups: config.gangs === true,
     });
-    this.#lanes = profiles.map((settings) =>
-      new Lane(settings, config.plugins, { ...deps, sources, onPluginChange: () => this.#pluginChanged() })
+    this.#frameworks = profiles.map((settings) =>
+      new Framework(settings, config.plugins, { ...deps, sources, onPluginChange: () => this.#pluginChanged() })
     );
     const queue = this.#queue = new SchedulingQueue(limits, {
-      gate: (pod) => this.#laneOf(pod).profile.gate(pod, this.#view.snapshot),
-      rank: (info) => this.#laneOf(info.pod).profile.rank(info),
-      helps: (rejectedBy, info, event) => this.#laneOf(info.pod).profile.helps(rejectedBy, info, event),
+      gate: (pod) => this.#frameworkOf(pod).profile.gate(pod, this.#view.snapshot),
+      rank: (info) => this.#frameworkOf(info.pod).profile.rank(info),
+      helps: (rejectedBy, info, event) => this.#frameworkOf(info.pod).profile.helps(rejectedBy, info, event),
     }, this.#now());
     const isOurs = (wanted: string) => profiles.some(({ schedulerName }) => schedulerName === wanted);
     const view = this.#view = new ClusterView(queue, isOurs, {
       unreadable: (kind, name, message) => deps.log.error(`Cannot read a ${kind}`, { name, message }),
-    }, sources.around);
+    }, sources.listers);
     this.#attempts = new Attempts(config, {
       ...deps,
       queue,
       view,
       groups: sources.groups,
-      laneOf: (pod) => this.#laneOf(pod),
+      frameworkOf: (pod) => this.#frameworkOf(pod),
       stop: this.#stop.signal,
       onSettled: () => this.#kick(),
     });
@@ -79,7 +79,7 @@ class Shell implements Scheduler {
   async #learn(): Promise<void> {
     for (const informer of this.#sources.all) informer.start();
     // Users' plugins gate and sort, so no pod is queued before they are there. Informers tell late subscribers all.
-    await Promise.all(this.#lanes.map(({ loaded }) => loaded));
+    await Promise.all(this.#frameworks.map(({ loaded }) => loaded));
     followChanges(this.#sources, { view: this.#view, queue: this.#queue }, (change) => {
       change(this.#now());
       this.#kick();
@@ -90,9 +90,9 @@ class Shell implements Scheduler {
   }
 
   /** The first one, for a pod that another scheduler has placed. */
-  #laneOf({ spec }: Readonly<Pod>): Lane {
-    return this.#lanes.find(({ profile }) => profile.name === spec?.schedulerName) ??
-      must(this.#lanes[0], "there is a profile");
+  #frameworkOf({ spec }: Readonly<Pod>): Framework {
+    return this.#frameworks.find(({ profile }) => profile.name === spec?.schedulerName) ??
+      must(this.#frameworks[0], "there is a profile");
   }
 
   #pluginChanged(): void {
@@ -115,12 +115,12 @@ class Shell implements Scheduler {
     const queued = this.#queue.get(uid);
     const info = snapshot.pod(uid) ?? queued?.info;
     if (info === undefined) return null;
-    const { profile, guests } = this.#laneOf(info.pod);
+    const { profile, loadedPlugins } = this.#frameworkOf(info.pod);
     return {
       ...explain(profile, snapshot, info),
       gate: queued?.gate ?? null,
       decision: this.decisions(uid)[0] ?? null,
-      userPlugins: guests.map(({ state }) => state),
+      userPlugins: loadedPlugins.map(({ state }) => state),
     };
   }
 
@@ -136,7 +136,7 @@ class Shell implements Scheduler {
     this.#markStopped();
     this.#wake?.cancel();
     await this.#attempts.finish();
-    for (const lane of this.#lanes) lane.stop();
+    for (const framework of this.#frameworks) framework.stop();
     await this.#election.stop();
     for (const informer of this.#sources.all) informer.stop();
   }

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../api/meta.ts";
 import { createInformer, type Informer, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
-import { type Lookups, openLookups, type Wants } from "./lookups.ts";
+import { type LookupOptions, type Lookups, openLookups } from "./lookups.ts";
 
 /** The cluster as it is now, by informers. */
 export interface Sources extends Lookups {
@@ -15,7 +15,7 @@ export interface Sources extends Lookups {
 /** Not started yet. */
 export function createSources(
   deps: { readonly client: RestClient } & Pick<Platform, "clock" | "timers" | "random" | "log">,
-  wants: Wants = {},
+  wants: LookupOptions = {},
 ): Sources {
   const all: Informer<KubeObject>[] = [];
   const busy: Informer<KubeObject>[] = [];

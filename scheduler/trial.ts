@@ -2,7 +2,7 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import type { Component } from "../platform/mod.ts";
-import { Judge } from "./core/judge.ts";
+import { FilterRunner } from "./core/filter_runner.ts";
 import { podInfo } from "./core/node_info.ts";
 import { Profile } from "./core/profile.ts";
 import { Snapshot } from "./core/snapshot.ts";
@@ -17,7 +17,7 @@ export interface Trial {
   /** Moves the pod there; null: off its node. */
   place(pod: Readonly<Pod>, node: string | null): void;
   /** Why a pod that is not placed does not fit a node; empty where it does. Good until the next change. */
-  judge(pod: Readonly<Pod>): (node: string) => readonly string[];
+  filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
 export interface Trials extends Component {
@@ -34,7 +34,7 @@ export function startTrials(deps: Parameters<typeof createSources>[0]): Trials {
     stop: () => Promise.resolve(needed.forEach((informer) => informer.stop())),
     begin(settings) {
       const profiles = settings?.map(profileOf) ?? [new Profile(plugins)];
-      const snapshot = new Snapshot(sources.around);
+      const snapshot = new Snapshot(sources.listers);
       return {
         setNode: (node) => snapshot.setNode(node),
         removeNode: (name) => snapshot.removeNode(name),
@@ -42,17 +42,17 @@ export function startTrials(deps: Parameters<typeof createSources>[0]): Trials {
           if (node === null) snapshot.removePod(pod.metadata?.uid ?? "");
           else snapshot.setPod(podInfo(pod), node);
         },
-        judge(pod) {
+        filterRunner(pod) {
           const profile = must(
             profiles.find(({ name }) => name === pod.spec?.schedulerName) ?? profiles[0],
             "there is a profile",
           );
           const unbound = podInfo({ ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } });
-          const judge = new Judge(profile, snapshot, profile.complete(unbound, snapshot));
+          const filterRunner = new FilterRunner(profile, snapshot, profile.complete(unbound, snapshot));
           return (name) => {
             const node = must(snapshot.node(name), `${name} is a node of the trial`);
-            const code = judge.code(node);
-            return code === 0 ? [] : judge.texts(code, node);
+            const code = filterRunner.code(node);
+            return code === 0 ? [] : filterRunner.texts(code, node);
           };
         },
       };

@@ -4,7 +4,7 @@ import type { DecisionRecord } from "./core/decision.ts";
 import type { Explanation } from "./core/explanation.ts";
 import type { Plugin } from "./core/plugin.ts";
 import type { QueuedPod } from "./core/queue.ts";
-import type { GuestState } from "./extension/guest.ts";
+import type { LoadedPluginState } from "./extension/loaded_plugin.ts";
 import type { ProfileSettings } from "./plugins/settings.ts";
 
 export interface SchedulerConfig {
@@ -70,5 +70,5 @@ export interface Why extends Explanation {
   readonly gate: string | null;
   /** The last one, if this candidate made it and still has it. */
   readonly decision: DecisionRecord | null;
-  readonly userPlugins: readonly GuestState[];
+  readonly userPlugins: readonly LoadedPluginState[];
 }

@@ -12,7 +12,7 @@ export interface LinkDeps {
 }
 
 /** What a member says of who leads. */
-export interface LeaderNews {
+export interface LeaderHint {
   readonly memberId: string;
   /** "": it knows of none. */
   readonly leaderId: string;
@@ -47,7 +47,7 @@ export class Link {
   #connection: FrameConnection | null = null;
   #abort: AbortController | null = null;
   #reader = new MessageReader();
-  #news: LeaderNews | null = null;
+  #news: LeaderHint | null = null;
   #nextId = 1;
   #sweepAtMs = 0;
   #heardMs = 0;
@@ -70,7 +70,7 @@ export class Link {
   }
 
   /** Null while not connected. */
-  get news(): LeaderNews | null {
+  get news(): LeaderHint | null {
     return this.#news;
   }
 

@@ -13,7 +13,7 @@ import { Overflow, type OverflowFiles } from "../base/overflow.ts";
 import { Slabs } from "../base/slabs.ts";
 import { type Replica, type ReplicaTesting, startReplica } from "./replica/mod.ts";
 import { ClientServer } from "./serve.ts";
-import { SpaceWarden } from "./space_warden.ts";
+import { NoSpaceMonitor } from "./no_space_monitor.ts";
 import type { Store, StoreStatus } from "./types.ts";
 import type { WatermarkConfig } from "./wal/watermark.ts";
 import { decodeCommand, encodeCommand, WireError } from "./wire.ts";
@@ -132,7 +132,7 @@ export async function startMember(
     log: platform.log,
     intervalMs: config.hashCheckIntervalMs ?? storeLimits.hashCheckIntervalMs,
   });
-  const warden = new SpaceWarden({
+  const warden = new NoSpaceMonitor({
     id: config.id,
     leaderId: () => replica.status().leaderId,
     raised: () => machine.mvcc.alarms.list().some(({ memberId, kind }) => memberId === config.id && kind === "NoSpace"),

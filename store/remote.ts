@@ -1,7 +1,7 @@
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Address, Clock, Log, Network, Random, Timer, Timers, TlsIdentity } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
-import { type LeaderNews, Link, LostError, type Reply } from "./link.ts";
+import { type LeaderHint, Link, LostError, type Reply } from "./link.ts";
 import { checkTxn } from "./mvcc/check.ts";
 import { errorOf } from "./front.ts";
 import { type Method, methods, questionFields, type Route, txnCommandOf } from "./protocol.ts";
@@ -69,7 +69,7 @@ class RemoteStore implements Store {
   readonly #currentEndpoints: (() => readonly Address[]) | undefined;
   /** Woken when a link or the leader changes. */
   readonly #waiting = new Set<() => void>();
-  #leader: LeaderNews | null = null;
+  #leader: LeaderHint | null = null;
   /** Runs while the leader is a member that no link leads to. */
   #searching: Timer | null = null;
   readonly #graces = new Set<Timer>();

@@ -18,7 +18,7 @@ export interface RemoteCaller extends ServiceLookup {
 }
 
 /** There is nowhere to send a request to, or nothing to send it with. */
-export class NoPlaceError extends Error {
+export class NoEndpointError extends Error {
   override readonly name = "NoPlaceError";
 }
 
@@ -44,7 +44,7 @@ export interface RemoteCall extends RemoteUpgrade {
  */
 export async function callRemote(registry: RemoteCaller, spec: RemoteSpec, call: RemoteCall): Promise<Response> {
   const { callHttps } = registry;
-  if (callHttps === undefined) throw new NoPlaceError("this server reaches no other");
+  if (callHttps === undefined) throw new NoEndpointError("this server reaches no other");
   const target = targetOf(registry, spec, call);
   return await callHttps({ ...target, body: call.body, insecure: call.unverified === true || target.insecure });
 }
@@ -56,16 +56,16 @@ export async function upgradeRemote(
   call: RemoteUpgrade,
 ): Promise<UpgradeAnswer> {
   const { upgradeHttps } = registry;
-  if (upgradeHttps === undefined) throw new NoPlaceError("this server upgrades no connection to another");
+  if (upgradeHttps === undefined) throw new NoEndpointError("this server upgrades no connection to another");
   return await upgradeHttps(targetOf(registry, spec, call));
 }
 
 function targetOf(registry: RemoteCaller, spec: RemoteSpec, call: RemoteUpgrade) {
   const { frontProxy } = registry.config;
-  if (frontProxy === undefined) throw new NoPlaceError("this server has no front proxy");
+  if (frontProxy === undefined) throw new NoEndpointError("this server has no front proxy");
   const { name = "", namespace = "", port = 443 } = spec.service;
   const via = serviceAddress(registry, { name, namespace, port });
-  if (via === null) throw new NoPlaceError(`no endpoints available for service ${JSON.stringify(name)}`);
+  if (via === null) throw new NoEndpointError(`no endpoints available for service ${JSON.stringify(name)}`);
   const ca = spec.caBundle === undefined ? undefined : decodeBase64(spec.caBundle);
   return {
     url: `https://${name}.${namespace}.svc:${port}${call.path}`,

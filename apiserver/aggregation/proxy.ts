@@ -9,7 +9,7 @@ import type { LongRunning } from "../long_running.ts";
 import type { RemoteCaller } from "./call.ts";
 import type { Log } from "../../platform/mod.ts";
 import { respondText } from "../respond.ts";
-import { callRemote, type HeaderLines, identityLines, NoPlaceError } from "./call.ts";
+import { callRemote, type HeaderLines, identityLines, NoEndpointError } from "./call.ts";
 import { apiServiceName } from "./local.ts";
 import { isAvailable, type RemoteSpec, remoteSpec, type RemoteVersion } from "./remote.ts";
 import { passUpgradeToRemote } from "./upgrade.ts";
@@ -45,7 +45,7 @@ export async function proxyToRemote(registry: Needs, exchange: Exchange, remote:
     return "switched" in answer ? answer.switched : passedOn(refused(answer.refusal), () => {});
   } catch (error) {
     if (error instanceof ApiError) throw error;
-    if (error instanceof NoPlaceError) {
+    if (error instanceof NoEndpointError) {
       registry.log.warn("Cannot resolve an extension apiserver", {
         service: apiServiceName(remote),
         error: error.message,

@@ -103,7 +103,7 @@ function followed(response: Response, onEnd: () => void): Response {
 }
 
 /** Writes of requests that nobody proven sent: outside authentication. */
-export function auditStrangers({ policy, log, clock }: AuditDeps): Filter {
+export function auditUnauthenticated({ policy, log, clock }: AuditDeps): Filter {
   return async (exchange, next) => {
     try {
       return await next(exchange);

@@ -11,7 +11,7 @@ const extraPrefix = "x-remote-extra-";
 export const defaultProxyNames: readonly string[] = ["front-proxy-client"];
 
 /** Whether a request says in headers who asks. */
-export function saysWho(headers: Headers): boolean {
+export function hasIdentityHeaders(headers: Headers): boolean {
   return hasNameWith(headers, prefix);
 }
 

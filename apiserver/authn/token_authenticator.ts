@@ -1,7 +1,7 @@
 import type { User } from "./user.ts";
 
 /** Whom a bearer token stands for, and for which of the audiences that were asked for. */
-export interface Proof {
+export interface Authenticated {
   readonly user: User;
   readonly audiences: readonly string[];
 }
@@ -15,7 +15,7 @@ export class TokenError extends Error {
  * Null: the token is none of this kind, or proves nothing. @param audiences the token must be for one of them; kinds of
  * tokens that name none are for whoever asks @throws TokenError, or whatever kept it from finding out
  */
-export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<Proof | null>;
+export type TokenAuthenticator = (token: string, audiences: readonly string[]) => Promise<Authenticated | null>;
 
 /** The first that knows the token. One that fails is passed over when a later one knows it, else its failure is thrown. */
 export function firstOf(authenticators: readonly TokenAuthenticator[]): TokenAuthenticator {

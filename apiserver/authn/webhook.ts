@@ -4,7 +4,7 @@ import type { Clock, PostHttps, Timers } from "../../platform/mod.ts";
 import { dig, isRecord, items, text, texts } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import { askJson } from "./answer.ts";
-import { type Proof, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
+import { type Authenticated, type TokenAuthenticator, TokenError } from "./token_authenticator.ts";
 import { authenticatedGroup } from "./user.ts";
 
 export interface TokenWebhook {
@@ -34,7 +34,7 @@ export function webhookTokens(
   webhook: TokenWebhook,
   { clock, timers, post }: { readonly clock: Clock; readonly timers: Timers; readonly post: PostHttps },
 ): TokenAuthenticator {
-  const known = new Map<string, { readonly at: number; readonly proof: Proof | null }>();
+  const known = new Map<string, { readonly at: number; readonly proof: Authenticated | null }>();
   return async (token, audiences) => {
     const key = JSON.stringify([token, ...audiences]);
     const now = clock.monotonic();
@@ -53,7 +53,7 @@ async function ask(
   token: string,
   audiences: readonly string[],
   { post, timers }: { readonly post: PostHttps; readonly timers: Timers },
-): Promise<Proof | null> {
+): Promise<Authenticated | null> {
   const { url, ca } = webhook;
   const review = {
     kind: "TokenReview",

@@ -1,6 +1,6 @@
 import { unauthorized } from "../../api/status.ts";
 import type { Anonymous } from "../authn/configuration.ts";
-import { refuseHeaders, saysWho, userInHeaders } from "../authn/request_headers.ts";
+import { hasIdentityHeaders, refuseHeaders, userInHeaders } from "../authn/request_headers.ts";
 import { anonymous, type User, userOfCertificate } from "../authn/user.ts";
 import { webSocketToken } from "../authn/websocket_token.ts";
 import { isPublicPath } from "../authz/decide.ts";
@@ -19,7 +19,7 @@ export function authenticate(review: TokenReviewer, proxyNames: readonly string[
     const proxied = userInHeaders(exchange, proxyNames);
     const user = proxied ?? await identify(exchange, review, open);
     if (user === null) throw unauthorized();
-    if (proxied === null && saysWho(exchange.request.headers)) throw refuseHeaders();
+    if (proxied === null && hasIdentityHeaders(exchange.request.headers)) throw refuseHeaders();
     exchange.user = user;
     return await next(exchange);
   };

@@ -28,11 +28,11 @@ export interface UpdateTarget {
   /** True: the wanted object brings its managedFields, an apply's. */
   readonly applied?: boolean;
   /** For a sub-resource with a kind of its own, through which a part of the object is seen and changed. */
-  readonly face?: Face;
+  readonly face?: SubresourceView;
 }
 
 /** What admission is shown in the object's place. */
-export interface Face {
+export interface SubresourceView {
   readonly subresource: string;
   readonly kind: GroupVersionKind;
   /** The resource's, but that it reads objects of this kind. */

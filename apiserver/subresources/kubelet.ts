@@ -7,7 +7,7 @@ import type { Objects } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 
 /** A container and where the kubelet that runs it answers. */
-export interface ContainerPlace {
+export interface ContainerLocation {
   readonly pod: KubeObject;
   readonly container: string;
   /** Null: the pod is bound to no node yet. */
@@ -40,7 +40,7 @@ export async function findContainer(
   namespace: string,
   name: string,
   asked: string,
-): Promise<ContainerPlace> {
+): Promise<ContainerLocation> {
   const strategy = registry.strategy(pods);
   const { object: pod } = await readCurrent(registry, keyOf(strategy, namespace, name));
   if (pod === null) throw notFound(pods, name);

@@ -22,7 +22,7 @@ import { checkName, checkStored, mismatchText, unmet } from "../registry/precond
 import { respondObject } from "../registry/output.ts";
 import { readPatch } from "../registry/patch.ts";
 import type { Strategy } from "../registry/strategy.ts";
-import { change, type Face, type UpdateTarget } from "../registry/update.ts";
+import { change, type SubresourceView, type UpdateTarget } from "../registry/update.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { agree, output, writeContext } from "../resource_handler.ts";
@@ -64,7 +64,7 @@ export async function handleScale(
     name: request.name,
     subresource: "",
     ownedThrough: "scale",
-    face: faceOf(strategy),
+    face: scaleViewOf(strategy),
   };
   const contentType = exchange.request.headers.get("content-type") ?? "";
   if (request.verb === "patch" && isApply(contentType)) {
@@ -75,7 +75,7 @@ export async function handleScale(
   return respond(parseBytes(await change(registry, context, target, (old) => scaled(old, wanted(old), target))));
 }
 
-function faceOf(strategy: Strategy): Face {
+function scaleViewOf(strategy: Strategy): SubresourceView {
   return {
     subresource: "scale",
     kind: { group: "autoscaling", version: "v1", kind: "Scale" },
@@ -107,7 +107,7 @@ function applied(
   const { strategy } = target;
   const { force, fieldValidation } = writeOptions(exchange);
   const { warnings, body } = exchange;
-  const scale = readConfig(faceOf(strategy).reader, scales, { body, force, fieldValidation, warnings });
+  const scale = readConfig(scaleViewOf(strategy).reader, scales, { body, force, fieldValidation, warnings });
   const { name, namespace, uid, resourceVersion } = scale.metadata ?? {};
   const metadata = { name, namespace, uid, resourceVersion };
   const config: Json = { apiVersion: apiVersionOf(strategy.info), kind: strategy.info.kind, metadata };
@@ -126,7 +126,7 @@ function readWanted(
   target: UpdateTarget,
 ): (current: KubeObject) => KubeObject {
   const { strategy, name, namespace } = target;
-  const { codec } = faceOf(strategy).reader;
+  const { codec } = scaleViewOf(strategy).reader;
   const { body, warnings, request } = exchange;
   const contentType = request.headers.get("content-type") ?? "";
   const { fieldValidation } = writeOptions(exchange);

@@ -21,7 +21,7 @@ export interface ClusterTimers {
 
 const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
   // Election well above the 19 ms that garbage collection and the 26 ms that a snapshot's fsync may take a member away;
-  // where members are away for longer, they learn to wait longer (store/raft/patience.ts). A killed leader is noticed by
+  // where members are away for longer, they learn to wait longer (store/raft/election_timer.ts). A killed leader is noticed by
   // the end of its connections, not by this timeout.
   fast: {
     store: { tickMs: 25, heartbeatTicks: 1, electionTicks: 6 },

@@ -9,7 +9,7 @@ import { onAnyChange } from "../owned.ts";
 import type { Controller, ControllerDeps } from "../runner.ts";
 import { type Fit, type Template, templateOf } from "./core/layout.ts";
 import { planRound, type Round, type ScalingTimers } from "./core/round.ts";
-import { type Growth, needsRoom, type PoolView } from "./core/scale_up.ts";
+import { type Growth, needsScaleUp, type PoolView } from "./core/scale_up.ts";
 import { rememberedTemplate, writeStatus } from "./core/status.ts";
 import type { CloudInformers } from "./informers.ts";
 import type { Pool } from "./provider.ts";
@@ -46,7 +46,7 @@ export function clusterAutoscaler(
     template = model === undefined ? template ?? rememberedTemplate(status.list()[0]) : templateOf(model);
     if (template !== undefined) return { min: pool.min, max: pool.max, instances, vacancies, template };
     // Only a first machine can show what they are like.
-    if (instances.length === 0 && (pool.min > 0 || pods.list().some(needsRoom))) {
+    if (instances.length === 0 && (pool.min > 0 || pods.list().some(needsScaleUp))) {
       await pool.create(vacancies.slice(0, 1).map(({ name }) => name));
     }
     return undefined;
@@ -109,7 +109,7 @@ export function clusterAutoscaler(
     subscribe(enqueue) {
       for (const { informer } of informers.all) onAnyChange(informer, () => enqueue(onlyKey, timers.scanMs));
     },
-    async sync(_key, turn) {
+    async sync(_key, context) {
       const view = await viewPool();
       if (view === undefined) return;
       let round = plan(view);
@@ -117,13 +117,13 @@ export function clusterAutoscaler(
         await catchUp(client, [nodes, pods]);
         round = plan(view);
       }
-      if (turn.signal.aborted) return;
+      if (context.signal.aborted) return;
       await Promise.all(round.evicted.map(evict));
       if (round.removed.length > 0) await pool.remove(round.removed);
       removedTotal.add(round.removed.length);
       await grow(round.growth, view.instances.length - round.removed.length);
       const actions = [...round.actions, ...writeStatus(status.list()[0], view, round.states)];
-      await turn.carryOut(decide(actions, round.isAtRest ? limits.poolLookMs : timers.scanMs));
+      await context.execute(decide(actions, round.isAtRest ? limits.poolLookMs : timers.scanMs));
     },
   };
 }

@@ -10,7 +10,7 @@ import {
 } from "../../client/mod.ts";
 import { index, type Watched, withoutManagedFields } from "../informers.ts";
 import * as limits from "../limits.ts";
-import { statusPlace } from "./core/status.ts";
+import { statusConfigMap } from "./core/status.ts";
 
 export interface CloudInformers {
   readonly nodes: Informer<Node>;
@@ -39,8 +39,8 @@ export function createCloudInformers(client: RestClient, deps: InformerDeps): Cl
       indexers: { [index.namespace]: ({ metadata }) => [metadata?.namespace ?? ""] },
     }),
     status: inform(resources.configMaps, {
-      namespace: statusPlace.namespace,
-      fieldSelector: `metadata.name=${statusPlace.name}`,
+      namespace: statusConfigMap.namespace,
+      fieldSelector: `metadata.name=${statusConfigMap.name}`,
     }),
     all,
   };

@@ -16,16 +16,16 @@ export function cloudNodeController({ nodes }: CloudInformers, provider: CloudPr
     objects: nodes,
     keys: () => nodes.list().map(keyOf),
     subscribe: (enqueue) => onAnyChange(nodes, (node) => enqueue(keyOf(node))),
-    async sync(key, turn) {
+    async sync(key, context) {
       const node = nodes.get(key);
       if (node === undefined) return;
       const instance = await provider.instance(key);
       if (instance !== undefined) {
         // No change tells of a machine's end.
-        const wakeAfterMs = isNodeReady(node) ? undefined : limits.instanceLookMs;
-        await turn.carryOut(decide(initializeNode(node, instance), wakeAfterMs));
+        const requeueAfterMs = isNodeReady(node) ? undefined : limits.instanceLookMs;
+        await context.execute(decide(initializeNode(node, instance), requeueAfterMs));
       } else if (!isNodeReady(node) && node.spec?.providerID?.startsWith(`${provider.name}://`)) {
-        await turn.carryOut(decide(forgetNode(node)));
+        await context.execute(decide(forgetNode(node)));
       }
     },
   };

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 
 /** An Event to record. In `message`, `{name}` stands for the written object's name and `{error}` for what failed. */
-export interface Announcement {
+export interface PendingEvent {
   readonly info: ResourceInfo;
   readonly about: Readonly<KubeObject>;
   readonly type: "Normal" | "Warning";
@@ -13,10 +13,10 @@ export interface Announcement {
 }
 
 /** Makes what is announced about one object. */
-export function announcer(
+export function eventsFor(
   info: ResourceInfo,
   about: Readonly<KubeObject>,
-): (type: Announcement["type"], reason: string, message: string) => Announcement {
+): (type: PendingEvent["type"], reason: string, message: string) => PendingEvent {
   return (type, reason, message) => ({ info, about, type, reason, message });
 }
 
@@ -26,8 +26,8 @@ export interface Adopter {
 }
 
 interface Announced {
-  readonly done?: Announcement;
-  readonly failed?: Announcement;
+  readonly done?: PendingEvent;
+  readonly failed?: PendingEvent;
 }
 
 /**
@@ -62,12 +62,12 @@ export type Action =
     /** Refuse when the object changed since, not only when it is another one. */
     readonly sameVersion?: boolean;
   } & Announced)
-  | { readonly kind: "announce"; readonly event: Announcement };
+  | { readonly kind: "announce"; readonly event: PendingEvent };
 
 export interface Decision {
   readonly actions: readonly Action[];
   /** Milliseconds until the key must be reconciled again even if nothing changes. */
-  readonly wakeAfterMs?: number;
+  readonly requeueAfterMs?: number;
 }
 
 /** Adds or removes a finalizer; nothing where the object is as wanted. */
@@ -90,8 +90,8 @@ export function sooner(a: number | undefined, b: number | undefined): number | u
 }
 
 /** A decision without a wait when there is none. */
-export function decide(actions: readonly Action[], wakeAfterMs?: number): Decision {
-  return wakeAfterMs === undefined ? { actions } : { actions, wakeAfterMs: Math.max(0, wakeAfterMs) };
+export function decide(actions: readonly Action[], requeueAfterMs?: number): Decision {
+  return requeueAfterMs === undefined ? { actions } : { actions, requeueAfterMs: Math.max(0, requeueAfterMs) };
 }
 
 /** `object` without the named fields that are 0: Go leaves them out, and a re-read status must equal the one written. */

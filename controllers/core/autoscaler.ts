@@ -11,8 +11,8 @@ import { parseQuantity } from "../../api/quantity.ts";
 import { horizontalPodAutoscalers } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
 import { must } from "../../base/assert.ts";
-import { type Action, type Announcement, withoutZeros } from "./action.ts";
-import { moderate, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
+import { type Action, type PendingEvent, withoutZeros } from "./action.ts";
+import { applyScalingBehavior, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
 import { type Failure, type Proposal, propose, type Reading } from "./autoscaler_metrics.ts";
 import type { Problem } from "./autoscaler_replicas.ts";
 import { type Verdict, withVerdicts } from "./conditions.ts";
@@ -38,7 +38,7 @@ export interface Refusal extends Problem {
 /** What is to be said of a round. */
 export interface Findings {
   readonly verdicts: readonly Verdict[];
-  readonly events: readonly Pick<Announcement, "type" | "reason" | "message">[];
+  readonly events: readonly Pick<PendingEvent, "type" | "reason" | "message">[];
   /** In place of what the status says of these. */
   readonly figures: Partial<V2HorizontalPodAutoscalerStatus>;
 }
@@ -111,7 +111,12 @@ function weigh(
       events: [warning("FailedComputeMetricsReplicas", all)],
     });
   }
-  const { replicas, verdicts, history } = moderate(spec, { current, wanted: best.replicas }, round.history, now);
+  const { replicas, verdicts, history } = applyScalingBehavior(
+    spec,
+    { current, wanted: best.replicas },
+    round.history,
+    now,
+  );
   const message = `the HPA was able to successfully calculate a replica count from ${best.title}`;
   const judged = add({ ...round, history }, {
     verdicts: [{ type: "ScalingActive", status: "True", reason: "ValidMetricFound", message }, ...verdicts],

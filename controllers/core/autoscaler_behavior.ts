@@ -33,7 +33,7 @@ const messages = {
 } as const;
 
 /** @param sizes `current` lies within the spec's bounds */
-export function moderate(
+export function applyScalingBehavior(
   { behavior, minReplicas = 1, maxReplicas }: V2HorizontalPodAutoscalerSpec,
   sizes: { readonly current: number; readonly wanted: number },
   history: ScalingHistory,

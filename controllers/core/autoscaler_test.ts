@@ -7,7 +7,7 @@ import type {
 } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
 import { planRound, type Round } from "./autoscaler.ts";
-import { moderate, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
+import { applyScalingBehavior, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
 import type { Reading } from "./autoscaler_metrics.ts";
 
 const now = Date.UTC(2026, 0, 1);
@@ -93,7 +93,12 @@ Deno.test("moderate() keeps to windows and rates, round after round", () => {
   function course(current: number, wishes: readonly number[], behavior?: V2HorizontalPodAutoscalerBehavior): number[] {
     let history: ScalingHistory = { recommendations: [{ at: 0, replicas: current }], changes: [] };
     return wishes.map((wanted, i) => {
-      const next = moderate({ ...bounds, ...(behavior && { behavior }) }, { current, wanted }, history, i * 30_000);
+      const next = applyScalingBehavior(
+        { ...bounds, ...(behavior && { behavior }) },
+        { current, wanted },
+        history,
+        i * 30_000,
+      );
       history = withChange(next.history, next.replicas - current, i * 30_000);
       return current = next.replicas;
     });

@@ -136,7 +136,7 @@ export function lifetime(
   request: Readonly<CertificateSigningRequest>,
   notAfter: number | null,
   now: number,
-): { readonly over: boolean; readonly wakeAfterMs: number | undefined } {
+): { readonly over: boolean; readonly requeueAfterMs: number | undefined } {
   const phase = phaseOf(request);
   const created = parseTime(request.metadata?.creationTimestamp ?? "") ?? now;
   const settled = (request.status?.conditions ?? [])
@@ -144,5 +144,5 @@ export function lifetime(
     .reduce<number>((latest, at) => Math.max(latest, at ?? 0), created);
   const end = phase === "pending" ? created + limits.pendingRequestMs : settled + limits.settledRequestMs;
   const left = sooner(end - now, notAfter === null ? undefined : notAfter - now) ?? 0;
-  return left <= 0 ? { over: true, wakeAfterMs: undefined } : { over: false, wakeAfterMs: left };
+  return left <= 0 ? { over: true, requeueAfterMs: undefined } : { over: false, requeueAfterMs: left };
 }

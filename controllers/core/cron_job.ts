@@ -4,9 +4,9 @@ import { isTimeZone, parseSchedule } from "../../api/cron.ts";
 import { cronJobs, jobs as jobsInfo } from "../../api/resources.ts";
 import { formatTime, formatZonedTime, parseTime } from "../../api/time.ts";
 import { requestLookMs } from "../limits.ts";
-import { type Action, announcer, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { controllerReference } from "./claim.ts";
-import { due, nextLook } from "./cron_time.ts";
+import { due, untilNextRun } from "./cron_time.ts";
 import { jobCondition } from "./job_observation.ts";
 
 const scheduledKey = "batch.kubernetes.io/cronjob-scheduled-timestamp";
@@ -47,7 +47,7 @@ export function waitAfterChange(old: Readonly<CronJob>, cronJob: Readonly<CronJo
   const { schedule, timeZone } = cronJob.spec;
   if (old.spec.schedule === schedule && old.spec.timeZone === timeZone) return 0;
   const parsed = timeZone === undefined || isTimeZone(timeZone) ? parseSchedule(schedule, timeZone) : undefined;
-  return parsed?.ok ? Math.min(nextLook(cronJob, parsed.schedule, now) ?? 0, requestLookMs) : 0;
+  return parsed?.ok ? Math.min(untilNextRun(cronJob, parsed.schedule, now) ?? 0, requestLookMs) : 0;
 }
 
 /** The status that the Jobs there are make; events about what changed go to `actions`, but none about the `surplus`. */
@@ -58,7 +58,7 @@ function follow(
   actions: Action[],
 ): CronJobStatus {
   const { active: before = [], ...rest } = cronJob.status ?? {};
-  const announce = announcer(cronJobs, cronJob);
+  const announce = eventsFor(cronJobs, cronJob);
   const tell = (...event: Parameters<typeof announce>) => actions.push({ kind: "announce", event: announce(...event) });
   const status: CronJobStatus = rest;
   const active: ObjectReference[] = [];
@@ -100,7 +100,7 @@ interface Start {
 
 function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, now: number): Start {
   const { schedule: text, timeZone, suspend, startingDeadlineSeconds, concurrencyPolicy } = cronJob.spec;
-  const announce = announcer(cronJobs, cronJob);
+  const announce = eventsFor(cronJobs, cronJob);
   const say = (...event: Parameters<typeof announce>): Action => ({ kind: "announce", event: announce(...event) });
   if (timeZone !== undefined && !isTimeZone(timeZone)) {
     const message = `invalid timeZone: "${timeZone}": unknown time zone ${timeZone}`;
@@ -112,7 +112,7 @@ function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, no
     const message = `unparseable schedule: "${text}" : ${parsed.message}`;
     return { actions: [], before: [say("Warning", "UnparseableSchedule", message)] };
   }
-  const wait = nextLook(cronJob, parsed.schedule, now);
+  const wait = untilNextRun(cronJob, parsed.schedule, now);
   const later = wait === undefined ? {} : { waitMs: wait };
   const { at, isTooMany } = due(cronJob, parsed.schedule, now);
   if (at === undefined) return { actions: [], ...later };
@@ -187,7 +187,7 @@ function oldest(jobs: Readonly<Job>[], keep = Infinity): Readonly<Job>[] {
 }
 
 function removal(cronJob: Readonly<CronJob>, objects: readonly Readonly<Job>[]): Action {
-  const announce = announcer(cronJobs, cronJob);
+  const announce = eventsFor(cronJobs, cronJob);
   return {
     kind: "delete",
     info: jobsInfo,

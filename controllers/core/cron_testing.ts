@@ -24,9 +24,9 @@ export class CronWorld {
   }
 
   /** @param crashAfter actions carried out before the controller dies */
-  turn(crashAfter = Infinity): number | undefined {
+  context(crashAfter = Infinity): number | undefined {
     const isTaken = (name: string) => this.jobs.some(({ metadata }) => metadata?.name === name);
-    const { actions, wakeAfterMs } = reconcileCronJob({ cronJob: this.cronJob, jobs: this.jobs, isTaken }, this.now);
+    const { actions, requeueAfterMs } = reconcileCronJob({ cronJob: this.cronJob, jobs: this.jobs, isTaken }, this.now);
     for (const action of actions.slice(0, crashAfter)) {
       if (action.kind === "announce") this.events.push(`${action.event.reason}: ${action.event.message}`);
       else if (action.kind === "updateStatus") this.cronJob = clone(action.object) as CronJob;
@@ -39,13 +39,13 @@ export class CronWorld {
         this.started.push(job.metadata.name ?? "");
       }
     }
-    return wakeAfterMs;
+    return requeueAfterMs;
   }
 
   rest(): number | undefined {
-    this.turn();
-    this.turn();
-    return this.turn();
+    this.context();
+    this.context();
+    return this.context();
   }
 
   finish(type: "Complete" | "Failed" = "Complete"): void {

@@ -22,7 +22,7 @@ export function due(cronJob: Readonly<CronJob>, schedule: Schedule, now: number)
 }
 
 /** Milliseconds until the next start; undefined when there will be none. */
-export function nextLook(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): number | undefined {
+export function untilNextRun(cronJob: Readonly<CronJob>, schedule: Schedule, now: number): number | undefined {
   const next = schedule.next(latestBetween(schedule, earliestOf(cronJob), now).at ?? earliestOf(cronJob));
   const after = next !== undefined && next <= now ? schedule.next(now) : next;
   return after === undefined ? undefined : after + lookDelayMs - now;

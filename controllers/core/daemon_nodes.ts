@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
 import { daemonSets } from "../../api/resources.ts";
-import { type Action, announcer, byCreation, sooner } from "./action.ts";
+import { type Action, byCreation, eventsFor, sooner } from "./action.ts";
 import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
 
@@ -31,7 +31,7 @@ export function isForgotten({ since }: FailedPod, now: number): boolean {
 export interface Managed extends Changes {
   readonly notes: Action[];
   readonly failedOn: string[];
-  readonly wakeAfterMs: number | undefined;
+  readonly requeueAfterMs: number | undefined;
 }
 
 /**
@@ -42,7 +42,7 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
   const { verdicts, podsByNode } = state;
   const found = { createOn: [] as string[], remove: [] as Readonly<Pod>[], notes: [] as Action[] };
   const failedOn: string[] = [];
-  let wakeAfterMs: number | undefined;
+  let requeueAfterMs: number | undefined;
   for (const [name, verdict] of verdicts) {
     const pods = podsByNode.get(name);
     if (pods === undefined) {
@@ -64,7 +64,7 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
         found.remove.push(pod);
         found.notes.push(finished(state, pod, name));
       } else if (pod.status?.phase === "Failed" && waitMs > 0) {
-        wakeAfterMs = sooner(wakeAfterMs, waitMs);
+        requeueAfterMs = sooner(requeueAfterMs, waitMs);
       } else if (pod.status?.phase === "Failed") {
         if (!failedOn.includes(name)) failedOn.push(name);
         found.remove.push(pod);
@@ -80,7 +80,7 @@ export function manage(state: DaemonState, failed: ReadonlyMap<string, FailedPod
   }
   found.createOn.sort();
   found.remove.sort(byCreation);
-  return { ...found, failedOn, wakeAfterMs };
+  return { ...found, failedOn, requeueAfterMs };
 }
 
 /** @param running pods of one node, the one that counts first */
@@ -97,7 +97,7 @@ function surplus(state: DaemonState, running: readonly Readonly<Pod>[]): Readonl
 
 function finished({ daemonSet }: DaemonState, { metadata, status }: Readonly<Pod>, node: string): Action {
   const pod = `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
-  const announce = announcer(daemonSets, daemonSet);
+  const announce = eventsFor(daemonSets, daemonSet);
   const event = status?.phase === "Failed"
     ? announce("Warning", "FailedDaemonPod", `Found failed daemon pod ${pod} on node ${node}, will try to kill it`)
     : announce(

@@ -92,7 +92,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): DaemonSetD
       (each) => used.has(revisionHash(each, revisionLabel)),
     ),
   ];
-  const wait = sooner(managed.wakeAfterMs, nextAvailable(claimed.owned, spec.minReadySeconds ?? 0, now));
+  const wait = sooner(managed.requeueAfterMs, nextAvailable(claimed.owned, spec.minReadySeconds ?? 0, now));
   return { ...decide(actions, wait), failedOn: managed.failedOn };
 }
 

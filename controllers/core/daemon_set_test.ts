@@ -151,11 +151,11 @@ Deno.test("reconcileDaemonSet() replaces finished pods, failed ones ever later, 
   for (let i = 0; i < 4; i++) {
     world.set(podOf(world, "n1"), "Failed");
     const before = world.pods.size;
-    const { wakeAfterMs } = world.reconcile();
-    waits.push(wakeAfterMs);
-    if (wakeAfterMs !== undefined) {
+    const { requeueAfterMs } = world.reconcile();
+    waits.push(requeueAfterMs);
+    if (requeueAfterMs !== undefined) {
       assert.equal(world.pods.size, before);
-      world.now += wakeAfterMs;
+      world.now += requeueAfterMs;
       world.reconcile();
     }
     world.reconcile();

@@ -3,7 +3,7 @@ import type { Deployment, DeploymentCondition, DeploymentStatus, Pod, ReplicaSet
 import { quote } from "../../api/go_text.ts";
 import { controllerOf, isPodTerminal } from "../../api/pods.ts";
 import { deployments, replicaSets } from "../../api/resources.ts";
-import { type Action, announcer, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import {
   annotateCurrent,
@@ -150,7 +150,7 @@ function create(view: DeploymentView, sets: Sets, replicas: number, now: number)
     info: replicaSets,
     object,
     ...(replicas > 0 ? { done: announceScaling(deployment, name, 0, replicas) } : {}),
-    failed: announcer(deployments, deployment)(
+    failed: eventsFor(deployments, deployment)(
       "Warning",
       "ReplicaSetCreateError",
       'Failed to create new replica set "{name}": {error}',
@@ -202,11 +202,11 @@ function finish(
     return decide([...actions, set]);
   }
   const conditions = foundConditions(deployment, sets, now);
-  const { status: next, wakeAfterMs } = status === "rollout"
+  const { status: next, requeueAfterMs } = status === "rollout"
     ? rolloutStatus(deployment, sets, conditions, now)
-    : { status: countedStatus(deployment, sets, conditions, now), wakeAfterMs: undefined };
+    : { status: countedStatus(deployment, sets, conditions, now), requeueAfterMs: undefined };
   const update = equalJson(next, deployment.status ?? {}) ? [] : [writeStatus(deployment, next)];
-  return decide([...actions, ...update], wakeAfterMs);
+  return decide([...actions, ...update], requeueAfterMs);
 }
 
 /** A ReplicaSet that was there before progress was watched begins its deadline now. */

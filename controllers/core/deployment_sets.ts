@@ -3,7 +3,7 @@ import { podTemplateHash } from "../../api/pods.ts";
 import { deployments, replicaSets } from "../../api/resources.ts";
 import { equalTemplates } from "../../api/pod_templates.ts";
 import { maxRevisionHistoryChars } from "../limits.ts";
-import { type Action, type Announcement, byCreation } from "./action.ts";
+import { type Action, byCreation, type PendingEvent } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { fencepostsOf, type Share } from "./rolling.ts";
 
@@ -211,7 +211,7 @@ export function announceScaling(
   name: string,
   from: number,
   to: number,
-): Announcement {
+): PendingEvent {
   return {
     info: deployments,
     about: deployment,

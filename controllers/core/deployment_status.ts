@@ -115,17 +115,17 @@ function hasProgressed(before: DeploymentStatus, after: DeploymentStatus): boole
 
 /**
  * {@linkcode countedStatus} plus what a rollout says of itself: Progressing with upstream's reasons, ReplicaFailure
- * handed up from the ReplicaSets. `wakeAfterMs`: when lack of progress would exceed the deadline.
+ * handed up from the ReplicaSets. `requeueAfterMs`: when lack of progress would exceed the deadline.
  */
 export function rolloutStatus(
   deployment: Readonly<Deployment>,
   sets: Sets,
   conditions: readonly DeploymentCondition[],
   now: number,
-): { status: DeploymentStatus; wakeAfterMs?: number } {
+): { status: DeploymentStatus; requeueAfterMs?: number } {
   const status = countedStatus(deployment, sets, conditions, now);
   let next = status.conditions ?? [];
-  let wakeAfterMs: number | undefined;
+  let requeueAfterMs: number | undefined;
   const progressing = next.find((condition) => condition.type === "Progressing");
   const settled = (status.replicas ?? 0) === (status.updatedReplicas ?? 0) &&
     progressing?.reason === "NewReplicaSetAvailable";
@@ -142,13 +142,13 @@ export function rolloutStatus(
       next = progress("True", "NewReplicaSetAvailable", "has successfully progressed.");
     } else if (hasProgressed(deployment.status ?? {}, status)) {
       next = progress("True", "ReplicaSetUpdated", "is progressing.", true);
-      wakeAfterMs = deadlineMs + 1000;
+      requeueAfterMs = deadlineMs + 1000;
     } else if (progressing?.reason === "ProgressDeadlineExceeded") {
       // Reported already.
     } else if (progressing !== undefined && progressing.reason !== "NewReplicaSetAvailable" && leftMs < 0) {
       next = progress("False", "ProgressDeadlineExceeded", "has timed out progressing.");
     } else if (progressing !== undefined && leftMs >= 0) {
-      wakeAfterMs = leftMs + 1000;
+      requeueAfterMs = leftMs + 1000;
     }
   }
   const members = [...(sets.current === null ? [] : [sets.current]), ...sets.olds];
@@ -159,5 +159,5 @@ export function rolloutStatus(
     { type: failure.type, status: failure.status, reason: failure.reason ?? "", message: failure.message ?? "" },
     now,
   );
-  return { status: { ...status, conditions: next }, ...(wakeAfterMs === undefined ? {} : { wakeAfterMs }) };
+  return { status: { ...status, conditions: next }, ...(requeueAfterMs === undefined ? {} : { requeueAfterMs }) };
 }

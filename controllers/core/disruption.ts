@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../api/pods.ts";
 import { podDisruptionBudgets, pods as podsInfo } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, announcer, decide, type Decision, sooner } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, sooner } from "./action.ts";
 import { withVerdicts } from "./conditions.ts";
 
 export interface DisruptionView {
@@ -30,7 +30,7 @@ const deletionTimeoutMs = 120_000;
 export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: number): Decision {
   const expected = expectation(budget, pods, scales);
   if (typeof expected === "string") return failed(budget, expected, now);
-  const { disrupted, notDeleted, wakeAfterMs } = stillDisrupted(budget, pods, now);
+  const { disrupted, notDeleted, requeueAfterMs } = stillDisrupted(budget, pods, now);
   const living = pods.filter((pod) => pod.metadata?.deletionTimestamp === undefined);
   const healthy = living.filter((pod) => !(nameOf(pod) in disrupted) && isPodReady(pod)).length;
   const spare = expected.pods > 0 ? Math.max(0, healthy - expected.healthy) : 0;
@@ -44,7 +44,7 @@ export function reconcileBudget({ budget, pods, scales }: DisruptionView, now: n
     conditions: conditionsOf(budget, spare > 0 ? "SufficientPods" : "InsufficientPods", "", now),
   };
   const write = sameStatus(status, budget.status) ? [] : [update(budget, status)];
-  return decide([...write, ...notDeleted, ...remarks(budget, pods)], wakeAfterMs);
+  return decide([...write, ...notDeleted, ...remarks(budget, pods)], requeueAfterMs);
 }
 
 /** Whether the budget is a share of what the pods' controllers ask for, not a count of the pods that there are. */
@@ -53,7 +53,7 @@ export function needsScales({ spec }: Readonly<PodDisruptionBudget>): boolean {
 }
 
 function remarks(budget: Readonly<PodDisruptionBudget>, pods: readonly Readonly<Pod>[]): Action[] {
-  const announce = announcer(podDisruptionBudgets, budget);
+  const announce = eventsFor(podDisruptionBudgets, budget);
   if (pods.length === 0) return [{ kind: "announce", event: announce("Normal", "NoPods", "No matching pods found") }];
   if (!needsScales(budget) || pods.every(({ metadata }) => controllerOf(metadata) !== undefined)) return [];
   const message = `Pods selected by this PodDisruptionBudget (selector: ${goText(budget.spec?.selector ?? {})}) were ` +
@@ -115,20 +115,20 @@ function stillDisrupted(
 ) {
   const disrupted: Record<string, string> = {};
   const notDeleted: Action[] = [];
-  let wakeAfterMs: number | undefined;
+  let requeueAfterMs: number | undefined;
   for (const pod of pods) {
     const since = status?.disruptedPods?.[nameOf(pod)];
     if (since === undefined || pod.metadata?.deletionTimestamp !== undefined) continue;
     const left = (parseTime(since) ?? 0) + deletionTimeoutMs - now;
     if (left < 0) {
       const message = `Pod was expected by PDB ${metadata?.namespace}/${metadata?.name} to be deleted but it wasn't`;
-      notDeleted.push({ kind: "announce", event: announcer(podsInfo, pod)("Warning", "NotDeleted", message) });
+      notDeleted.push({ kind: "announce", event: eventsFor(podsInfo, pod)("Warning", "NotDeleted", message) });
       continue;
     }
     disrupted[nameOf(pod)] = since;
-    wakeAfterMs = sooner(wakeAfterMs, left + 1);
+    requeueAfterMs = sooner(requeueAfterMs, left + 1);
   }
-  return { disrupted, notDeleted, wakeAfterMs };
+  return { disrupted, notDeleted, requeueAfterMs };
 }
 
 /** What cannot be judged may not be disrupted. */
@@ -139,7 +139,7 @@ function failed(budget: Readonly<PodDisruptionBudget>, why: string, now: number)
     conditions: conditionsOf(budget, "SyncFailed", why, now),
   };
   const message = `Failed to calculate the number of expected pods: ${why}`;
-  const event = announcer(podDisruptionBudgets, budget)("Warning", "CalculateExpectedPodCountFailed", message);
+  const event = eventsFor(podDisruptionBudgets, budget)("Warning", "CalculateExpectedPodCountFailed", message);
   return decide([...sameStatus(status, budget.status) ? [] : [update(budget, status)], { kind: "announce", event }]);
 }
 

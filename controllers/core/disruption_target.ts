@@ -3,7 +3,7 @@ import { isPodActive, podCondition } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
 import { formatTime, parseTime } from "../../api/time.ts";
 import { staleDisruptionMs } from "../limits.ts";
-import { type Action, type Announcement, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, type PendingEvent } from "./action.ts";
 
 const type = "DisruptionTarget";
 
@@ -33,7 +33,7 @@ export function disruptedConditions(
 export function disrupt(
   pod: Readonly<Pod>,
   why: Cause,
-  done: Announcement,
+  done: PendingEvent,
   now: number,
 ): Action[] {
   const conditions = disruptedConditions(pod, why, now);

@@ -7,7 +7,7 @@ Deno.test("expireDisruption() takes the condition back after two minutes, unless
     metadata,
     status: { conditions: disruptedConditions({}, { reason, message: "" }, 0) ?? [] },
   });
-  assert.deepEqual(expireDisruption(marked("Eviction"), 20_000), { actions: [], wakeAfterMs: 100_000 });
+  assert.deepEqual(expireDisruption(marked("Eviction"), 20_000), { actions: [], requeueAfterMs: 100_000 });
   const [action] = expireDisruption(marked("Eviction"), 120_000).actions;
   assert.match(JSON.stringify(dig(action, "patch")), /"type":"DisruptionTarget","status":"False"/);
   assert.deepEqual(expireDisruption(marked("TerminationByKubelet"), 120_000), { actions: [] });

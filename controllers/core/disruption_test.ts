@@ -26,7 +26,7 @@ function run(
   const decision = reconcileBudget({ budget, pods, scales: new Map([["rs", { by: "rs", replicas }]]) }, now);
   const [action] = decision.actions;
   const next = action?.kind === "updateStatus" ? (action.object as PodDisruptionBudget).status : undefined;
-  return { next, wakeAfterMs: decision.wakeAfterMs };
+  return { next, requeueAfterMs: decision.requeueAfterMs };
 }
 
 function numbers(status: PodDisruptionBudget["status"]): (number | undefined)[] {
@@ -53,7 +53,7 @@ Deno.test("reconcileBudget() counts an evicted pod as gone until it is, or two m
   const fresh = run({ minAvailable: 1 }, pods, { ...settled, disruptedPods: at(10) });
   assert.deepEqual(numbers(fresh.next), [0, 1, 1, 2]);
   assert.deepEqual(Object.keys(fresh.next?.disruptedPods ?? {}), ["a"]);
-  assert.equal(fresh.wakeAfterMs, 110_001);
+  assert.equal(fresh.requeueAfterMs, 110_001);
   const stale = run({ minAvailable: 1 }, pods, { ...settled, disruptedPods: at(121) });
   assert.deepEqual(numbers(stale.next), [1, 2, 1, 2]);
   assert.equal(stale.next?.disruptedPods, undefined);

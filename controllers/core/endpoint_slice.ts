@@ -3,7 +3,7 @@ import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Node, Pod, Servi
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { endpointsPerSlice } from "../limits.ts";
-import { type Action, announcer, byCreation, decide, type Decision } from "./action.ts";
+import { type Action, byCreation, decide, type Decision, eventsFor } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { addHints, wantsTopologyHints } from "./endpoint_hints.ts";
 import { triggerTimeAnnotation } from "./trigger_time.ts";
@@ -80,7 +80,7 @@ export function reconcileEndpointSlices(view: EndpointSliceView): Decision {
 }
 
 function hintNews({ service, slices }: EndpointSliceView, unhinted: string | undefined): Action[] {
-  const say = announcer(services, service);
+  const say = eventsFor(services, service);
   const message = `${unhinted ?? "Topology Aware Hints has been enabled"}, addressType: ${addressTypeOf(service)}`;
   if (unhinted !== undefined) {
     return [{ kind: "announce", event: say("Warning", "TopologyAwareHintsDisabled", message) }];

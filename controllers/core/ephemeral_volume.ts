@@ -2,7 +2,7 @@ import type { PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
 import { isControlledBy } from "../../api/pods.ts";
 import { persistentVolumeClaims, pods } from "../../api/resources.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
-import { type Action, announcer, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
 /** The claims of a pod's generic ephemeral volumes: made for it, and gone with it. @param existing by name */
@@ -11,7 +11,7 @@ export function reconcileEphemeralVolumes(
   existing: (name: string) => Readonly<PersistentVolumeClaim> | undefined,
 ): Decision {
   if (pod.metadata?.deletionTimestamp !== undefined) return decide([]);
-  const announce = announcer(pods, pod);
+  const announce = eventsFor(pods, pod);
   const actions = (pod.spec?.volumes ?? []).flatMap((volume): Action[] => {
     const template = volume.ephemeral?.volumeClaimTemplate;
     const name = claimNameOf(pod, volume);

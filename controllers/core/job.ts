@@ -2,7 +2,7 @@ import { equalJson } from "../../api/json_value.ts";
 import type { Job, JobCondition, JobStatus, Pod } from "../../api/gen/types.ts";
 import { jobs, pods as podsInfo } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { type Action, announcer, decide, type Decision, sooner, withoutZeros } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, sooner, withoutZeros } from "./action.ts";
 import { claim, workloadSelector } from "./claim.ts";
 import { type BackoffRecord, recordFinished } from "./job_failures.ts";
 import { settle } from "./job_accounting.ts";
@@ -114,7 +114,7 @@ function statusOf(
   const suspended = job.spec?.suspend === true;
   const { startTime: startedAt, completedIndexes: _, ...before } = job.status ?? {};
   const events: Action[] = [];
-  const announce = announcer(jobs, job);
+  const announce = eventsFor(jobs, job);
   const tell = (...event: Parameters<typeof announce>) => events.push({ kind: "announce", event: announce(...event) });
   let conditions = before.conditions ?? [];
   let startTime = startedAt ?? (suspended ? undefined : formatTime(now));

@@ -15,12 +15,12 @@ function only<T>(items: Iterable<T>): T {
 
 Deno.test("reconcileJob() runs a pod to its end: SuccessCriteriaMet, then Complete when it is counted", () => {
   const world = new JobWorld({});
-  world.turn();
+  world.context();
   assert.equal(world.job.status?.startTime, "2026-01-01T00:00:00Z");
   const pod = only(world.pods.values());
   assert.deepEqual(pod.metadata?.finalizers, ["batch.kubernetes.io/job-tracking"]);
   assert.equal(pod.metadata?.generateName, "work-");
-  world.turn();
+  world.context();
   assert.deepEqual([world.job.status?.active, world.job.status?.ready], [1, 0]);
   world.now += 5_000;
   world.finish(pod, "Succeeded");
@@ -45,13 +45,13 @@ Deno.test("reconcileJob() lists a pod, then lets it go, then counts it: one writ
   assert.ok(pod !== undefined);
   world.finish(pod, "Succeeded");
   assert.deepEqual(world.decide().actions.map((each) => each.kind), ["updateStatus", "patch"]);
-  world.turn(1);
+  world.context(1);
   assert.deepEqual(world.job.status?.uncountedTerminatedPods, { succeeded: ["pod-1"] });
   assert.equal(world.job.status?.succeeded, undefined);
   assert.ok(world.isHeld("pod-1"));
-  world.turn();
+  world.context();
   assert.ok(!world.isHeld("pod-1"));
-  world.turn();
+  world.context();
   assert.deepEqual([world.job.status?.succeeded, world.job.status?.uncountedTerminatedPods], [1, {}]);
 });
 
@@ -64,10 +64,10 @@ Deno.test("reconcileJob() replaces failed pods after 10 s, 20 s, 40 s; beyond th
     world.now += 1_000;
     world.finish(pod, "Failed");
     world.rest();
-    const { wakeAfterMs } = world.decide();
-    if (wakeAfterMs === undefined) break;
-    waits.push(wakeAfterMs);
-    world.now += wakeAfterMs;
+    const { requeueAfterMs } = world.decide();
+    if (requeueAfterMs === undefined) break;
+    waits.push(requeueAfterMs);
+    world.now += requeueAfterMs;
     world.rest();
   }
   assert.deepEqual(waits, [10_000, 20_000]);
@@ -85,11 +85,11 @@ Deno.test("backoffLeft() is capped at ten minutes", () => {
 Deno.test("reconcileJob() removes all pods when the Job has been active for too long, and counts them failed", () => {
   const world = new JobWorld({ completions: 3, parallelism: 3, activeDeadlineSeconds: 30 });
   world.rest();
-  assert.equal(world.decide().wakeAfterMs, 30_000);
+  assert.equal(world.decide().requeueAfterMs, 30_000);
   world.now += 30_000;
-  world.turn();
+  world.context();
   assert.deepEqual(world.conditions(), ["FailureTarget=True DeadlineExceeded"]);
-  assert.equal(world.decide().wakeAfterMs, undefined, "no wake-up for a deadline that has passed");
+  assert.equal(world.decide().requeueAfterMs, undefined, "no wake-up for a deadline that has passed");
   world.rest();
   assert.deepEqual(world.conditions().at(-1), "Failed=True DeadlineExceeded");
   assert.equal(world.job.status?.failed, 3);
@@ -105,7 +105,7 @@ Deno.test("reconcileJob() suspends and resumes: no failures, a new start time", 
   assert.equal(world.pods.size, 0);
   assert.deepEqual(world.conditions(), ["Suspended=True JobSuspended"]);
   assert.equal(world.job.status?.failed, undefined);
-  assert.equal(world.decide().wakeAfterMs, undefined);
+  assert.equal(world.decide().requeueAfterMs, undefined);
   world.now += 50_000;
   world.edit((spec) => spec.suspend = false);
   world.rest();
@@ -153,7 +153,7 @@ Deno.test("reconcileJob() tries each index as often as backoffLimitPerIndex says
   world.finish(zero, "Failed");
   world.rest();
   assert.ok(world.isHeld("pod-1"), "held until its successor carries the count on");
-  assert.equal(world.decide().wakeAfterMs, 10_000);
+  assert.equal(world.decide().requeueAfterMs, 10_000);
   world.now += 10_000;
   world.rest();
   assert.ok(!world.isHeld("pod-1"));
@@ -234,9 +234,9 @@ Deno.test("reconcileJob() waits for a terminating pod only when podReplacementPo
     const world = new JobWorld({ podReplacementPolicy });
     world.rest();
     world.remove(only(world.running));
-    world.turn();
+    world.context();
     world.now += 10_000;
-    world.turn();
+    world.context();
     assert.equal(world.pods.size, pods, podReplacementPolicy);
   }
 });
@@ -248,7 +248,7 @@ Deno.test("reconcileJob() adopts what matches, holds it, and leaves alone Jobs t
     metadata: { name: "x", namespace: "d", uid: "x", resourceVersion: "1", labels },
     spec: { containers: [] },
   });
-  world.turn();
+  world.context();
   assert.ok(world.isHeld("x"));
   assert.equal(world.pods.size, 1);
   assert.deepEqual(new JobWorld({ managedBy: "example.com/other" }).decide().actions, []);
@@ -273,7 +273,7 @@ Deno.test("expireJob() deletes a finished Job ttlSecondsAfterFinished after its 
   assert.deepEqual(expireJob(world.job, world.now), { actions: [] });
   world.finish(only(world.running), "Succeeded");
   world.rest();
-  assert.deepEqual(expireJob(world.job, world.now + 20_000), { actions: [], wakeAfterMs: 40_000 });
+  assert.deepEqual(expireJob(world.job, world.now + 20_000), { actions: [], requeueAfterMs: 40_000 });
   const action = only(expireJob(world.job, world.now + 60_000).actions);
   assert.ok(action.kind === "delete" && action.propagationPolicy === "Foreground" && action.sameVersion === true);
 });
@@ -311,7 +311,7 @@ function walk(seed: number, spec: Partial<JobSpec>): void {
     } else if (chance(40)) world.edit((it) => it.suspend = it.suspend !== true);
     else if (chance(60)) world.edit((it) => it.parallelism = 1 + random.int(6));
     else if (chance(3)) world.now += 600_000;
-    else world.turn(chance(3) ? random.int(6) : Infinity);
+    else world.context(chance(3) ? random.int(6) : Infinity);
     for (const dying of world.running) {
       if (dying.metadata?.deletionTimestamp === undefined || !chance(3)) continue;
       if (!failsWhenDeleted && world.isHeld(dying.metadata.uid ?? "")) truth.set(dying.metadata.uid ?? "", "Failed");

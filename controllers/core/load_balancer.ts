@@ -3,7 +3,7 @@ import type { Service } from "../../api/gen/types.ts";
 import { compareStrings, quote } from "../../api/go_text.ts";
 import { cidrText, CidrValue, ipText, IpValue, isHostOf, masked } from "../../api/ip.ts";
 import { services } from "../../api/resources.ts";
-import { type Action, announcer, byCreation, decide, type Decision, setFinalizer } from "./action.ts";
+import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 
 export const loadBalancerFinalizer = "service.kubernetes.io/load-balancer-cleanup";
 
@@ -32,7 +32,7 @@ export function ingressAddresses(service: Readonly<Service>): string[] {
  */
 export function reconcileLoadBalancer(view: LoadBalancerView): Decision {
   const { service, range } = view;
-  const say = announcer(services, service);
+  const say = eventsFor(services, service);
   const points = service.status?.loadBalancer?.ingress ?? [];
   const current = ingressAddresses(service).find((address) => isHostOf(range, address));
   if (!wantsLoadBalancer(service)) return decide(release(service, current));
@@ -60,7 +60,7 @@ function release(service: Readonly<Service>, current: string | undefined): Actio
   const unguard = setFinalizer(services, service, loadBalancerFinalizer, false);
   if (unguard.length === 0 || service.spec?.loadBalancerClass !== undefined) return [];
   if (current !== undefined) return [publish(service, null)];
-  const say = announcer(services, service);
+  const say = eventsFor(services, service);
   return [
     { kind: "announce", event: say("Normal", "DeletingLoadBalancer", "Deleting load balancer") },
     ...unguard,

@@ -2,7 +2,7 @@ import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/
 import { isPodActive, isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import { type Action, type Announcement, announcer, decide, type Decision, sooner } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, type PendingEvent, sooner } from "./action.ts";
 import { disrupt } from "./disruption_target.ts";
 
 export const unreachableTaint = "node.kubernetes.io/unreachable";
@@ -81,7 +81,7 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
   }
   const unready = condition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
   const eviction = evict(view, timers, now);
-  return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.wakeAfterMs));
+  return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.requeueAfterMs));
 }
 
 function condition(node: Readonly<Node>, type: string): NodeCondition | undefined {
@@ -120,7 +120,7 @@ function silencedConditions(node: Readonly<Node>, now: number): NodeCondition[] 
 
 function statusEvent(node: Readonly<Node>): Action {
   const message = `Node ${node.metadata?.name ?? ""} status is now: NodeNotReady`;
-  return { kind: "announce", event: announcer(nodes, node)("Normal", "NodeNotReady", message) };
+  return { kind: "announce", event: eventsFor(nodes, node)("Normal", "NodeNotReady", message) };
 }
 
 /** That this controller has learnt of the node, or that the node is gone. */
@@ -129,7 +129,7 @@ export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" |
   const text = reason === "RegisteredNode" ? `Registered Node ${name} in` : `Removing Node ${name} from`;
   return {
     kind: "announce",
-    event: announcer(nodes, node)("Normal", reason, `Node ${name} event: ${text} Controller`),
+    event: eventsFor(nodes, node)("Normal", reason, `Node ${name} event: ${text} Controller`),
   };
 }
 
@@ -161,7 +161,7 @@ function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: n
 }
 
 /** Whether `action` gives the node the taint for which pods leave, which it did not have. */
-export function condemns(node: Readonly<Node>, action: Action): boolean {
+export function addsNoExecuteTaint(node: Readonly<Node>, action: Action): boolean {
   if (action.kind !== "patch" || action.info !== nodes) return false;
   const { spec } = action.patch as { spec?: { taints?: readonly Taint[] | null } };
   return (spec?.taints ?? []).some(isCondemnation) && !(node.spec?.taints ?? []).some(isCondemnation);
@@ -198,7 +198,7 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
   const taints = (node.spec?.taints ?? []).filter((taint) => taint.effect === "NoExecute");
   if (taints.length === 0) return decide([]);
   const actions: Action[] = [];
-  let wakeAfterMs: number | undefined;
+  let requeueAfterMs: number | undefined;
   for (const pod of all) {
     if (pod.metadata?.deletionTimestamp !== undefined || isPodTerminal(pod)) continue;
     const left = Math.min(
@@ -207,25 +207,29 @@ function evict({ node, pods: all, taintedForMs }: NodeView, timers: NodeTimers, 
       ),
     );
     if (left > 0) {
-      if (Number.isFinite(left)) wakeAfterMs = sooner(wakeAfterMs, left);
+      if (Number.isFinite(left)) requeueAfterMs = sooner(requeueAfterMs, left);
       continue;
     }
     const why = { ...taintEviction, observedGeneration: pod.metadata?.generation ?? 0 };
     actions.push(...disrupt(pod, why, evictionEvent(pod, "Marking for deletion"), now));
   }
-  return decide(actions, wakeAfterMs);
+  return decide(actions, requeueAfterMs);
 }
 
 /** Tells the pods that were due to be evicted for `lifted` taints, now that the node has no NoExecute taint left. */
-export function reprieves(all: readonly Readonly<Pod>[], lifted: readonly Taint[], timers: NodeTimers): Action[] {
+export function cancelledEvictions(
+  all: readonly Readonly<Pod>[],
+  lifted: readonly Taint[],
+  timers: NodeTimers,
+): Action[] {
   return all.filter((pod) =>
     isPodActive(pod) && lifted.some((taint) => staysMs(taint, pod.spec?.tolerations ?? [], timers) < Infinity)
   ).map((pod) => ({ kind: "announce", event: evictionEvent(pod, "Cancelling deletion of") }));
 }
 
-function evictionEvent(pod: Readonly<Pod>, text: string): Announcement {
+function evictionEvent(pod: Readonly<Pod>, text: string): PendingEvent {
   const { namespace = "", name = "" } = pod.metadata ?? {};
-  const event = announcer(pods, pod)("Normal", "TaintManagerEviction", `${text} Pod ${namespace}/${name}`);
+  const event = eventsFor(pods, pod)("Normal", "TaintManagerEviction", `${text} Pod ${namespace}/${name}`);
   return { ...event, source: "taint-eviction-controller" };
 }
 

@@ -47,7 +47,7 @@ function deleted(actions: ReturnType<typeof reconcile>["actions"]): string[] {
 }
 
 Deno.test("reconcileNode() leaves a node within its grace alone and wakes when it ends", () => {
-  assert.deepEqual(reconcile({ node: node("True"), silentForMs: 1500 }), { actions: [], wakeAfterMs: 2501 });
+  assert.deepEqual(reconcile({ node: node("True"), silentForMs: 1500 }), { actions: [], requeueAfterMs: 2501 });
 });
 
 Deno.test("reconcileNode() turns every heartbeat condition of a silent node Unknown, and keeps the last heartbeat", () => {
@@ -112,7 +112,7 @@ Deno.test("reconcileNode() evicts by toleration: none after podEvictionMs, with 
   const view = { node: node("Unknown", bothTaints), pods, silentForMs: 9000 };
   const after = (ms: number) => reconcile({ ...view, taintedForMs: taintedFor(ms) });
   assert.deepEqual(deleted(after(500).actions), []);
-  assert.equal(after(500).wakeAfterMs, 500);
+  assert.equal(after(500).requeueAfterMs, 500);
   assert.deepEqual(deleted(after(1000).actions), ["short"]);
   assert.deepEqual(deleted(after(2000).actions), ["plain", "short"]);
   assert.deepEqual(deleted(after(300_000).actions), ["plain", "short", "long"]);

@@ -1,7 +1,7 @@
 import type { Node } from "../../api/gen/types.ts";
 import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../api/ip.ts";
 import { nodes } from "../../api/resources.ts";
-import { type Action, announcer, byCreation } from "./action.ts";
+import { type Action, byCreation, eventsFor } from "./action.ts";
 
 /** Of each node's range (--node-cidr-mask-size). */
 const prefix = 24;
@@ -32,7 +32,7 @@ export function allocateRanges(
     while (taken[next] === 1) next++;
     if (next === count) {
       const message = `Node ${node.metadata?.name} status is now: CIDRNotAvailable`;
-      return { kind: "announce", event: announcer(nodes, node)("Normal", "CIDRNotAvailable", message) };
+      return { kind: "announce", event: eventsFor(nodes, node)("Normal", "CIDRNotAvailable", message) };
     }
     const podCIDR = cidrText(
       new CidrValue(new IpValue(BigInt((first + next++) * blockSize), pool.address.width), prefix),

@@ -43,7 +43,7 @@ export function surveyZones(
  * @param intervalMs while all is well (one divided by --node-eviction-rate)
  * @see kubernetes pkg/controller/nodelifecycle ComputeZoneState, ReducedQPSFunc
  */
-export function condemnationIntervalMs(
+export function evictionIntervalMs(
   zone: Readonly<ZoneHealth>,
   intervalMs: number,
 ): number {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { condemnationIntervalMs, surveyZones } from "./node_zones.ts";
+import { evictionIntervalMs, surveyZones } from "./node_zones.ts";
 
-Deno.test("condemnationIntervalMs() gives up no node of a zone that is mostly lost, and few where it is large", () => {
-  const after = (lost: number, ready: number) => condemnationIntervalMs({ lost, ready }, 10_000);
+Deno.test("evictionIntervalMs() gives up no node of a zone that is mostly lost, and few where it is large", () => {
+  const after = (lost: number, ready: number) => evictionIntervalMs({ lost, ready }, 10_000);
   assert.equal(after(1, 2), 10_000);
   assert.equal(after(2, 1), 10_000, "two are too few to tell");
   assert.equal(after(3, 2), Infinity);

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { isPodAvailable, isPodReady, podCondition } from "../../api/pods.ts";
 import { pods as podsInfo, type ResourceInfo } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, announcer, sooner } from "./action.ts";
+import { type Action, eventsFor, sooner } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 
 /** A pod of the owner's template, to be named by the server. */
@@ -28,7 +28,7 @@ export function podFromTemplate(
 
 /** Makes pods, in upstream's words to the owner's users. */
 export function podCreation(info: ResourceInfo, owner: Readonly<KubeObject>, objects: readonly Pod[]): Action {
-  const announce = announcer(info, owner);
+  const announce = eventsFor(info, owner);
   return {
     kind: "createMany",
     info: podsInfo,
@@ -44,7 +44,7 @@ export function podDeletion(
   owner: Readonly<KubeObject>,
   objects: readonly Readonly<Pod>[],
 ): Action & { kind: "delete" } {
-  const announce = announcer(info, owner);
+  const announce = eventsFor(info, owner);
   return {
     kind: "delete",
     info: podsInfo,

@@ -187,8 +187,8 @@ Deno.test("reconcileReplicaSet() shows a failure to create as ReplicaFailure unt
 Deno.test("reconcileReplicaSet() wakes when a ready pod becomes available", () => {
   const set = replicaSet(1);
   if (set.spec !== undefined) set.spec.minReadySeconds = 30;
-  const { wakeAfterMs, actions } = reconcile({ replicaSet: set, pods: [pod("a", { readyFor: 12 })] });
-  assert.equal(wakeAfterMs, 18_000);
+  const { requeueAfterMs, actions } = reconcile({ replicaSet: set, pods: [pod("a", { readyFor: 12 })] });
+  assert.equal(requeueAfterMs, 18_000);
   assert.ok(actions[0]?.kind === "updateStatus");
   assert.equal((actions[0].object as ReplicaSet).status?.availableReplicas, undefined);
 });

@@ -11,7 +11,7 @@ import { controllerOf, isPodActive, isPodTerminal, tolerates } from "../../api/p
 import { allocatedFinalizer, reservationsMax } from "../../api/resource_claims.ts";
 import { pods, resourceClaims } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, announcer, decide, type Decision, setFinalizer } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 import { controllerReference } from "./claim.ts";
 import { disrupt } from "./disruption_target.ts";
 
@@ -67,7 +67,7 @@ export function reconcilePodClaims(view: PodClaimsView): Decision {
 
 function fromTemplate({ pod, templateNamed }: PodClaimsView, entry: string, templateName: string): Action {
   const failure = (why: string) =>
-    announcer(pods, pod)("Warning", "FailedResourceClaimCreation", `PodResourceClaim ${entry}: ${why}`);
+    eventsFor(pods, pod)("Warning", "FailedResourceClaimCreation", `PodResourceClaim ${entry}: ${why}`);
   const template = templateNamed(templateName)?.spec;
   if (template === undefined) {
     return {
@@ -166,7 +166,7 @@ export function evictForTaints(
     message: "Device Taint manager: deleting due to NoExecute taint",
   };
   const event = (pod: Readonly<Pod>) => ({
-    ...announcer(pods, pod)("Normal", "DeviceTaintManagerEviction", "Marking for deletion"),
+    ...eventsFor(pods, pod)("Normal", "DeviceTaintManagerEviction", "Marking for deletion"),
     source: "device-taint-eviction-controller",
   });
   return decide(

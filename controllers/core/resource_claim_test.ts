@@ -13,13 +13,13 @@ Deno.test("evictForTaints() waits for as long as a toleration says, and believes
   function after10s(tolerations: DeviceToleration[], slices = [hot]) {
     const results = [{ request: "r", driver: "d", pool: "p", device: "x", tolerations }];
     const claim = { spec: {}, status: { allocation: { devices: { results } } } };
-    const { actions, wakeAfterMs } = evictForTaints(
+    const { actions, requeueAfterMs } = evictForTaints(
       claim,
       [{ spec: { nodeName: "n", containers: [] } }],
       () => slices,
       10_000,
     );
-    return actions.at(-1)?.kind ?? wakeAfterMs;
+    return actions.at(-1)?.kind ?? requeueAfterMs;
   }
   assert.equal(after10s([{ key: "cold", effect }]), "delete");
   assert.equal(after10s([{ key: "hot", effect }]), undefined);

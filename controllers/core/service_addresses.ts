@@ -5,7 +5,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
 import { parseTime } from "../../api/time.ts";
-import { type Action, announcer, byCreation, decide, type Decision, setFinalizer } from "./action.ts";
+import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 import { withVerdicts } from "./conditions.ts";
 
 const finalizer = "networking.k8s.io/service-cidr-finalizer";
@@ -59,7 +59,7 @@ export function repairAddress(
   holders: readonly Readonly<Service>[],
 ): Action[] {
   const warn = (service: Readonly<Service>, reason: string, text: string) =>
-    announcer(services, service)("Warning", reason, `Cluster IP [IPv4]: ${address} ${text}`);
+    eventsFor(services, service)("Warning", reason, `Cluster IP [IPv4]: ${address} ${text}`);
   if (record === undefined) {
     const [first] = holders.toSorted(byCreation);
     if (first === undefined) return [];
@@ -73,7 +73,7 @@ export function repairAddress(
   );
   if (parent === undefined) {
     const message = `IPAddress: ${address} for Service ${namespace}/${name} appears to have leaked: cleaning up`;
-    const done = announcer(ipAddresses, record)("Warning", "IPAddressNotAllocated", message);
+    const done = eventsFor(ipAddresses, record)("Warning", "IPAddressNotAllocated", message);
     return [{ kind: "delete", info: ipAddresses, objects: [record], done }];
   }
   return holders.filter((each) => each !== parent).map((each) => ({

@@ -53,7 +53,7 @@ Deno.test("reconcileStatefulSet() waits for minReadySeconds, and says when to lo
   const world = new StatefulWorld(statefulSet({ minReadySeconds: 10 }));
   world.reconcile();
   world.setPhase("web-0", "Running");
-  equal(world.reconcile().wakeAfterMs, 10_000);
+  equal(world.reconcile().requeueAfterMs, 10_000);
   deepEqual(names(world), ["web-0"]);
   world.now += 10_000;
   world.reconcile();

@@ -2,7 +2,7 @@
 import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumeClaims, pods, statefulSets } from "../../api/resources.ts";
-import { type Action, announcer } from "./action.ts";
+import { type Action, eventsFor } from "./action.ts";
 import { awaitsDeletion, claimName, claimNames, newClaim, ownershipOf } from "./stateful_claims.ts";
 import {
   firstOrdinal,
@@ -139,7 +139,7 @@ function creations(state: StatefulState, ordinals: readonly number[]): Action[] 
 /** Makes a pod, its claims before it. */
 function creation(state: StatefulState, ordinal: number): Action[] {
   const { set } = state;
-  const announce = announcer(statefulSets, set);
+  const announce = eventsFor(statefulSets, set);
   const name = podName(set, ordinal);
   const claims = claimNames(set, ordinal).map(state.claimNamed).filter((each) => each !== undefined);
   if (claims.some((each) => awaitsDeletion(set, each, name))) return [];
@@ -184,7 +184,7 @@ function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action
 /** @param create whether to make missing claims: a pod that waits for them, or is to get them, needs it */
 function tendClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, create = isPending(pod)): Action[] {
   const { set } = state;
-  const announce = announcer(statefulSets, set);
+  const announce = eventsFor(statefulSets, set);
   const scaledDown = !isInRange(set, ordinal);
   return (set.spec?.volumeClaimTemplates ?? []).flatMap((template): Action[] => {
     const name = claimName(set, template, ordinal);
@@ -215,7 +215,7 @@ function tendClaims(state: StatefulState, ordinal: number, pod: Readonly<Pod>, c
 
 /** The Events of a write to a pod. */
 function podEvents({ set }: StatefulState, verb: "Create" | "Update" | "Delete") {
-  const announce = announcer(statefulSets, set);
+  const announce = eventsFor(statefulSets, set);
   const text = `${verb} Pod {name} in StatefulSet ${set.metadata?.name}`;
   return {
     done: announce("Normal", `Successful${verb}`, `${text} successful`),
@@ -224,7 +224,7 @@ function podEvents({ set }: StatefulState, verb: "Create" | "Update" | "Delete")
 }
 
 function claimEvents({ set }: StatefulState, pod: Readonly<Pod>) {
-  const announce = announcer(statefulSets, set);
+  const announce = eventsFor(statefulSets, set);
   const where = `Pod ${pod.metadata?.name} in StatefulSet ${set.metadata?.name}`;
   return {
     done: announce("Normal", "SuccessfulCreate", `Create Claim {name} ${where} success`),

@@ -160,9 +160,9 @@ export class StatefulWorld {
     for (let i = 0; i < 500; i++) {
       this.now += 1_000;
       for (const name of [...this.pods.keys()]) this.advance(name);
-      const { actions, wakeAfterMs } = this.reconcile();
+      const { actions, requeueAfterMs } = this.reconcile();
       const isMoving = [...this.pods.values()].some((pod) => !isPodActive(pod) || pod.status?.phase !== "Running");
-      if (actions.length === 0 && wakeAfterMs === undefined && !isMoving) return;
+      if (actions.length === 0 && requeueAfterMs === undefined && !isMoving) return;
     }
     throw new Error("does not settle");
   }

@@ -1,7 +1,7 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
 import { persistentVolumes } from "../../api/resources.ts";
 import { bindingMarks } from "../../api/volume_binding.ts";
-import { type Action, announcer, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 /**
  * What a volume is by what became of its claim.
@@ -46,7 +46,7 @@ function release(volume: Readonly<PersistentVolume>): Decision {
     : ["VolumeFailedRecycle", "No recycler plugin found for the volume!"];
   return decide([
     ...toPhase(volume, "Failed", message),
-    { kind: "announce", event: announcer(persistentVolumes, volume)("Warning", reason, message) },
+    { kind: "announce", event: eventsFor(persistentVolumes, volume)("Warning", reason, message) },
   ]);
 }
 

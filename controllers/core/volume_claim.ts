@@ -11,7 +11,7 @@ import {
   requestedSize,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
-import { type Action, announcer, decide, type Decision } from "./action.ts";
+import { type Action, decide, type Decision, eventsFor } from "./action.ts";
 
 export interface ClaimView {
   readonly claim: Readonly<PersistentVolumeClaim>;
@@ -39,7 +39,7 @@ export function reconcileClaim(view: ClaimView): Decision {
   const { claim } = view;
   if (claim.metadata?.annotations?.[bindingMarks.completed] !== undefined) return reconcileBound(view);
   if ((claim.spec?.volumeName ?? "") !== "") return reconcileNamed(view);
-  const announce = announcer(persistentVolumeClaims, claim);
+  const announce = eventsFor(persistentVolumeClaims, claim);
   const { storageClass, selectedNode, waitingPods } = view;
   const waits = waitsForConsumer(storageClass) && selectedNode === undefined;
   const volume = leastVersatile(claim, view.candidates, waits ? "later" : selectedNode ?? null);
@@ -74,7 +74,7 @@ function leastVersatile(
 }
 
 function provision({ claim, storageClass, canProvision }: ClaimView, className: string): Decision {
-  const announce = announcer(persistentVolumeClaims, claim);
+  const announce = eventsFor(persistentVolumeClaims, claim);
   const failed = (message: string) =>
     decide([{ kind: "announce", event: announce("Warning", "ProvisioningFailed", message) }]);
   if (storageClass === undefined) return failed(`storageclass.storage.k8s.io "${className}" not found`);
@@ -96,7 +96,7 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
 /** Its user wants one volume and no other. */
 function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return decide([]);
-  const announce = announcer(persistentVolumeClaims, claim);
+  const announce = eventsFor(persistentVolumeClaims, claim);
   if (named.spec?.claimRef === undefined) {
     const reason = named.metadata?.deletionTimestamp === undefined
       ? mismatch(named, claim)
@@ -116,7 +116,7 @@ function reconcileBound(view: ClaimView): Decision {
     if (claim.status?.phase === "Lost") return decide([]);
     return decide([
       statusPatch(claim, { phase: "Lost", accessModes: null, capacity: null, currentVolumeAttributesClassName: null }),
-      { kind: "announce", event: announcer(persistentVolumeClaims, claim)("Warning", reason, message) },
+      { kind: "announce", event: eventsFor(persistentVolumeClaims, claim)("Warning", reason, message) },
     ]);
   };
   if ((claim.spec?.volumeName ?? "") === "") {
@@ -137,7 +137,7 @@ function awaitedExpansion({ claim, canProvision }: ClaimView): Action[] {
     return [];
   }
   const message = "waiting for an external controller to expand this PVC";
-  const event = announcer(persistentVolumeClaims, claim)("Normal", "ExternalExpanding", message);
+  const event = eventsFor(persistentVolumeClaims, claim)("Normal", "ExternalExpanding", message);
   return [{ kind: "announce", event: { ...event, source: "volume_expand" } }];
 }
 

@@ -6,14 +6,14 @@ import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { attachmentName } from "../../platform/csi/mod.ts";
 import { decide } from "../core/action.ts";
-import { isManaged, reconcileAttachments, type Site } from "../core/storage/attach_detach.ts";
+import { isManaged, reconcileAttachments, type VolumeOnNode } from "../core/storage/attach_detach.ts";
 import { attachedTo, storageIndex, uniqueNamesOf } from "../core/storage/indexes.ts";
 import { areBound, isDeleted } from "../core/storage/objects.ts";
 import { index } from "../informers.ts";
 import { lookUp } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";
-import type { Controller, Turn } from "../runner.ts";
-import { type Storage, waker } from "./context.ts";
+import type { Controller, ReconcileContext } from "../runner.ts";
+import { enqueuer, type Storage } from "./context.ts";
 
 /**
  * Keeps a VolumeAttachment for each CSI volume and node where a pod needs it. A key is a volume's unique name, which
@@ -46,7 +46,7 @@ export function attachDetachController({ informers, client }: Storage): Controll
     );
   }
 
-  function sitesOf(key: string, sharing: readonly Readonly<PersistentVolume>[], now: number): Site[] {
+  function sitesOf(key: string, sharing: readonly Readonly<PersistentVolume>[], now: number): VolumeOnNode[] {
     const csi = sharing[0]?.spec?.csi;
     const users = Map.groupBy(sharing.flatMap(usersOf), (pod) => pod.spec?.nodeName ?? "");
     const names = new Set([
@@ -75,18 +75,18 @@ export function attachDetachController({ informers, client }: Storage): Controll
   }
 
   /** Attachments with other names than ours are somebody's own. */
-  async function removeStrays(volumeName: string, turn: Turn): Promise<void> {
+  async function removeStrays(volumeName: string, context: ReconcileContext): Promise<void> {
     const objects = attachments.byIndex(storageIndex.volume, volumeName)
       .filter((each) => /^csi-[0-9a-f]{64}$/.test(keyOf(each)) && !isDeleted(each) && each.status?.attached !== true);
     if (objects.length === 0 || await lookUp(client, persistentVolumes, volumeName) !== undefined) return;
-    await turn.carryOut(decide([{ kind: "delete", info: volumeAttachments, objects }]));
+    await context.execute(decide([{ kind: "delete", info: volumeAttachments, objects }]));
   }
 
   return {
     name: "attachdetach",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(pods, ofPod);
       wake(claims, (claim) => ofClaim(keyOf(claim)));
       wake(volumes, (volume) => volume.spec?.csi === undefined ? [] : [keyOf(volume), ...uniqueNamesOf(volume)]);
@@ -104,11 +104,13 @@ export function attachDetachController({ informers, client }: Storage): Controll
       wake(csiDrivers, keys);
       onAnyChange(attachments, (attachment) => ofAttachment(attachment).forEach((key) => enqueue(key)));
     },
-    async sync(key, turn) {
-      if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, turn);
+    async sync(key, context) {
+      if (!key.startsWith(uniqueVolumePrefix)) return await removeStrays(key, context);
       const sharing = volumes.byIndex(storageIndex.unique, key);
       const volume = sharing.find((each) => usersOf(each).length > 0);
-      await turn.carryOut(reconcileAttachments({ uniqueName: key, volume, sites: sitesOf(key, sharing, turn.now) }));
+      await context.execute(
+        reconcileAttachments({ uniqueName: key, volume, sites: sitesOf(key, sharing, context.now) }),
+      );
     },
   };
 }

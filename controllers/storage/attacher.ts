@@ -7,9 +7,9 @@ import { readSecret } from "../../client/secrets.ts";
 import { fromPairs, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import { holds, isDeleted, patchStatus } from "../core/storage/objects.ts";
+import { hasFinalizer, isDeleted, patchStatus } from "../core/storage/objects.ts";
 import type { Controller } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 
 /** Kept on the attachment, because the node may be gone when it is detached. */
 const nodeIdMark = "csi.alpha.kubernetes.io/node-id";
@@ -28,29 +28,29 @@ export function attacher(storage: Storage): Controller {
     name: "volume-attacher",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
       wake(volumes, ofVolume);
       wake(csiDrivers, keys);
       wake(csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const volume = volumes.get(key);
       const driver = volume?.spec?.csi?.driver ?? "";
       if (volume === undefined || !storage.drivers.serves(driver)) return;
       const all = attachments.byIndex(storageIndex.volume, key).filter(({ spec }) => spec.attacher === driver);
       if (all.length === 0 || !isDeleted(volume)) {
         const actions = setFinalizer(persistentVolumes, volume, finalizerOf(driver), all.length > 0);
-        if (actions.length > 0) return await turn.carryOut(decide(actions));
+        if (actions.length > 0) return await context.execute(decide(actions));
       }
       // One node that fails must not keep the others waiting.
       const failures: unknown[] = [];
       for (const attachment of all) {
         const [work, field] = isDeleted(attachment) ? [detach, "detachError"] : [attach, "attachError"];
-        await attempt(turn, () => work(storage, volume, attachment), (message) => [
+        await attempt(context, () => work(storage, volume, attachment), (message) => [
           patchStatus(volumeAttachments, attachment, {
             attached: attachment.status?.attached ?? false,
-            [field]: { message, time: formatTime(turn.now) },
+            [field]: { message, time: formatTime(context.now) },
           }),
         ]).catch((error) => failures.push(error));
       }
@@ -70,7 +70,7 @@ async function attach(
   const done = { attached: true, attachError: null };
   if (!driver.can("publish")) return [patchStatus(volumeAttachments, attachment, done)];
   if (isDeleted(volume)) throw new Error(`PersistentVolume "${keyOf(volume)}" is marked for deletion`);
-  if (!holds(attachment, finalizerOf(name))) {
+  if (!hasFinalizer(attachment, finalizerOf(name))) {
     const id = informers.csiNodes.get(nodeName)?.spec?.drivers?.find((each) => each.name === name)?.nodeID;
     if (id === undefined) throw new Error(`CSINode ${nodeName} does not contain driver ${name}`);
     const metadata = {
@@ -97,7 +97,7 @@ async function detach(
   attachment: Readonly<VolumeAttachment>,
 ): Promise<Action[]> {
   const finalizer = finalizerOf(attachment.spec.attacher);
-  if (!holds(attachment, finalizer)) return [];
+  if (!hasFinalizer(attachment, finalizer)) return [];
   const node_id = attachment.metadata?.annotations?.[nodeIdMark];
   // To a driver, no node means every node.
   if (!node_id) throw new Error(`the annotation ${nodeIdMark} is missing`);

@@ -4,13 +4,13 @@ import { waitsForConsumer } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { digestOf, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide } from "../core/action.ts";
-import { sizeText, tell } from "../core/storage/objects.ts";
+import { eventAction, sizeText } from "../core/storage/objects.ts";
 import { driverParameters } from "../core/storage/parameters.ts";
-import { distinct, placesOf } from "../core/storage/topology.ts";
+import { distinct, topologiesOf } from "../core/storage/topology.ts";
 import { index } from "../informers.ts";
 import * as limits from "../limits.ts";
 import type { Controller } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 
 const managedBy = "csi.storage.k8s.io/managed-by";
 
@@ -22,13 +22,13 @@ export function capacityPublisher(storage: Storage): Controller {
     name: "storage-capacity",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(storageClasses, (each) => [keyOf(each)]);
       wake(csiDrivers, keys);
       wake(csiNodes, keys);
       wake(persistentVolumes, ({ spec }) => spec?.csi === undefined ? [] : [spec.storageClassName ?? ""]);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const storageClass = storageClasses.get(key);
       if (storageClass === undefined) return;
       const { provisioner, metadata } = storageClass;
@@ -37,13 +37,13 @@ export function capacityPublisher(storage: Storage): Controller {
       );
       const isWanted = storage.drivers.serves(provisioner) && waitsForConsumer(storageClass) &&
         csiDrivers.get(provisioner)?.spec.storageCapacity === true;
-      if (!isWanted) return await turn.carryOut(decide(changes(present, [])));
+      if (!isWanted) return await context.execute(decide(changes(present, [])));
       await attempt(
-        turn,
+        context,
         async () => changes(present, await measure(storage, storageClass)),
-        (message) => [tell(classesInfo, storageClass, "Warning", "GetCapacityFailed", message)],
+        (message) => [eventAction(classesInfo, storageClass, "Warning", "GetCapacityFailed", message)],
       );
-      await turn.carryOut(decide([], limits.capacityPollMs));
+      await context.execute(decide([], limits.capacityPollMs));
     },
   };
 }
@@ -54,7 +54,7 @@ async function measure(
 ): Promise<CSIStorageCapacity[]> {
   const { provisioner, parameters, metadata: { name = "", uid = "" } = {} } = storageClass;
   const driver = await drivers.open(provisioner);
-  const places = placesOf(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
+  const places = topologiesOf(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
   const found: CSIStorageCapacity[] = [];
   for (const place of driver.hasTopology ? distinct(places.values()) : [{}]) {
     const { available_capacity, maximum_volume_size } = await driver.call("GetCapacity", {

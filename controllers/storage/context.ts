@@ -4,7 +4,7 @@ import { describeFailure } from "../../platform/csi/mod.ts";
 import { type Action, decide } from "../core/action.ts";
 import type { Informers } from "../informers.ts";
 import * as limits from "../limits.ts";
-import type { Enqueue, Turn } from "../runner.ts";
+import type { Enqueue, ReconcileContext } from "../runner.ts";
 import type { Drivers } from "./drivers.ts";
 import type { SnapshotKinds } from "./snapshot_kinds.ts";
 
@@ -25,7 +25,7 @@ function substance(object: Readonly<KubeObject>): string {
  * Makes `wake(informer, keysOf)`, which asks for those keys whenever an object changes. That a failure was recorded once
  * more is no change: the driver would be called again at once, with no back-off.
  */
-export function waker(enqueue: Enqueue) {
+export function enqueuer(enqueue: Enqueue) {
   return <T extends KubeObject>(
     informer: Pick<Informer<T>, "subscribe">,
     keysOf: (object: Readonly<T>) => readonly string[],
@@ -44,14 +44,14 @@ export function waker(enqueue: Enqueue) {
 
 /** Calls a driver and writes down what came of it. After a failure the key is tried again, with growing pauses. */
 export async function attempt(
-  turn: Turn,
+  context: ReconcileContext,
   work: () => Promise<readonly Action[]>,
   failed: (message: string, error: unknown) => readonly Action[],
 ): Promise<void> {
-  if (turn.signal.aborted) return;
+  if (context.signal.aborted) return;
   const actions = await work().catch(async (error) => {
-    await turn.carryOut(decide(failed(describeFailure(error), error), limits.driverRetryMaxMs));
+    await context.execute(decide(failed(describeFailure(error), error), limits.driverRetryMaxMs));
     throw error;
   });
-  await turn.carryOut(decide(actions));
+  await context.execute(decide(actions));
 }

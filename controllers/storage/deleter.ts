@@ -5,11 +5,11 @@ import { keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import { driverVolume, finalizers, isDeleted, tell } from "../core/storage/objects.ts";
+import { driverVolume, eventAction, finalizers, isDeleted } from "../core/storage/objects.ts";
 import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
 import { lookUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 
 /** Removes the data of released volumes whose policy is Delete, whichever of volume and claim was deleted first. */
 export function volumeDeleter({ informers, client, drivers }: Storage): Controller {
@@ -31,28 +31,30 @@ export function volumeDeleter({ informers, client, drivers }: Storage): Controll
     name: "volume-deleter",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       volumes.subscribe({ added: (volume) => enqueue(keyOf(volume)), updated: (volume) => enqueue(keyOf(volume)) });
       wake(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
       wake(informers.csiDrivers, keys);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const volume = volumes.get(key);
       const source = driverVolume(volume);
       if (volume === undefined || source === undefined || !drivers.serves(source.driver)) return;
       if (volume.metadata?.annotations?.[bindingMarks.provisionedBy] !== source.driver) return;
       const hold = (wanted: boolean) => setFinalizer(persistentVolumes, volume, finalizers.reclaim, wanted);
       if (volume.spec?.persistentVolumeReclaimPolicy !== "Delete" || !volume.spec.claimRef?.uid) {
-        return await turn.carryOut(decide(hold(false)));
+        return await context.execute(decide(hold(false)));
       }
-      if (volume.status?.phase !== "Released") return await turn.carryOut(decide(isDeleted(volume) ? [] : hold(true)));
+      if (volume.status?.phase !== "Released") {
+        return await context.execute(decide(isDeleted(volume) ? [] : hold(true)));
+      }
       if (attachments.byIndex(storageIndex.volume, key).length > 0 || !await isStillReleased(volume)) return;
-      await attempt(turn, async () => {
+      await attempt(context, async () => {
         const driver = await drivers.open(source.driver);
         const secrets = await readSecret(client, rememberedSecret(secretMarks.volume, volume));
         await driver.call("DeleteVolume", { volume_id: source.volumeHandle, secrets });
         return [...hold(false), { kind: "delete", info: persistentVolumes, objects: [volume] }];
-      }, (message) => [tell(persistentVolumes, volume, "Warning", "VolumeFailedDelete", message)]);
+      }, (message) => [eventAction(persistentVolumes, volume, "Warning", "VolumeFailedDelete", message)]);
     },
   };
 }

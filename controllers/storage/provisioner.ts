@@ -13,17 +13,17 @@ import {
   annotate,
   claimKeyOf,
   dataSourceOf,
+  eventAction,
   finalizers,
-  holds,
+  hasFinalizer,
   isDeleted,
   provisionerOf,
-  tell,
 } from "../core/storage/objects.ts";
 import { orderVolume, volumeFor, volumeNameFor, type VolumeOrder } from "../core/storage/provision.ts";
 import { contentNameOf } from "../core/storage/snapshot.ts";
-import { placesOf } from "../core/storage/topology.ts";
+import { topologiesOf } from "../core/storage/topology.ts";
 import type { Controller } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 import type { Driver } from "./drivers.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
@@ -35,7 +35,7 @@ type Claim = Readonly<PersistentVolumeClaim>;
 export function provisioner(storage: Storage): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes, storageClasses, ...others } = storage.informers;
   const isOpen = (claim: Claim) =>
-    holds(claim, finalizers.provisioning) ||
+    hasFinalizer(claim, finalizers.provisioning) ||
     (provisionerOf(claim) !== "" && !claim.spec?.volumeName && !isDeleted(claim));
   const keys = () => claims.list().filter(isOpen).map(keyOf);
   const filledFrom = (source: string) => claims.byIndex(storageIndex.source, source).map(keyOf);
@@ -43,7 +43,7 @@ export function provisioner(storage: Storage): Controller {
     name: "volume-provisioner",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(claims, (claim) => [...isOpen(claim) ? [keyOf(claim)] : [], ...filledFrom(`claim ${keyOf(claim)}`)]);
       wake(volumes, claimKeyOf);
       wake(storage.snapshots, (snapshot) => filledFrom(`snapshot ${keyOf(snapshot)}`));
@@ -52,18 +52,18 @@ export function provisioner(storage: Storage): Controller {
       wake(others.csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
       wake(others.volumeAttributesClasses, keys);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = claims.get(key);
       if (claim === undefined || !isOpen(claim)) return;
       const hasNode = claim.metadata?.annotations?.[bindingMarks.selectedNode] !== undefined;
       const waits = !hasNode && waitsForConsumer(storageClasses.get(classOf(claim) ?? ""));
       if (waits || volumes.get(volumeNameFor(claim)) !== undefined || !storage.drivers.serves(provisionerOf(claim))) {
-        return await turn.carryOut(decide(hold(claim, false)));
+        return await context.execute(decide(hold(claim, false)));
       }
       if (dataSourceOf(claim)?.kind === "snapshot") storage.requireListed();
-      await attempt(turn, () => provision(storage, claim), (message, error) => {
+      await attempt(context, () => provision(storage, claim), (message, error) => {
         const text = `failed to provision volume with StorageClass "${classOf(claim)}": ${message}`;
-        const event = tell(claimsInfo, claim, "Warning", "ProvisioningFailed", text);
+        const event = eventAction(claimsInfo, claim, "Warning", "ProvisioningFailed", text);
         // Without its Secret, which may have gone with the namespace, the order can never be repeated.
         if ((isFinal(error) || isNotFound(error)) && isUnwanted(claim)) return hold(claim, false);
         // The scheduler takes that as a request for another node.
@@ -87,7 +87,13 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
   const source = dataSourceOf(claim);
   if (source?.kind === "populator") {
     return [
-      tell(claimsInfo, claim, "Normal", "Provisioning", "Assuming an external populator will provision the volume"),
+      eventAction(
+        claimsInfo,
+        claim,
+        "Normal",
+        "Provisioning",
+        "Assuming an external populator will provision the volume",
+      ),
     ];
   }
   const driver = await storage.drivers.open(provisionerOf(claim));
@@ -96,7 +102,9 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
     storageClass: storageClasses.get(classOf(claim) ?? ""),
     attributesClass: volumeAttributesClasses.get(claim.spec?.volumeAttributesClassName ?? ""),
     origin: originOf(storage, claim),
-    places: driver.hasTopology ? placesOf(provisionerOf(claim), csiNodes.list(), (name) => nodes.get(name)) : undefined,
+    places: driver.hasTopology
+      ? topologiesOf(provisionerOf(claim), csiNodes.list(), (name) => nodes.get(name))
+      : undefined,
     can: driver.can,
   });
   if (typeof order === "string") {
@@ -105,11 +113,13 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
   }
   // An empty directory is not worth two more writes.
   const isCheap = order.driver === localProvisioner && source === undefined;
-  if (!isCheap && !holds(claim, finalizers.provisioning)) return hold(claim, true);
-  if (source?.kind === "claim" && !holds(persistentVolumeClaims.get(source.key) ?? {}, finalizers.source)) return [];
+  if (!isCheap && !hasFinalizer(claim, finalizers.provisioning)) return hold(claim, true);
+  if (source?.kind === "claim" && !hasFinalizer(persistentVolumeClaims.get(source.key) ?? {}, finalizers.source)) {
+    return [];
+  }
   return [
     { kind: "create", info: persistentVolumes, object: await create(storage.client, driver, order) },
-    tell(claimsInfo, claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${order.name}`),
+    eventAction(claimsInfo, claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${order.name}`),
   ];
 }
 

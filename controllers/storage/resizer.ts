@@ -16,15 +16,15 @@ import {
   resized,
   resizeFailed,
 } from "../core/storage/resize.ts";
-import type { Controller, Turn } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import type { Controller, ReconcileContext } from "../runner.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 
 /** Has a volume grown when its claim asks for more. */
 export function resizer(storage: Storage): Controller {
-  return forBoundClaims("volume-resizer", storage, async (view, source, turn) => {
+  return forBoundClaims("volume-resizer", storage, async (view, source, context) => {
     const next = nextResize(view);
-    if (Array.isArray(next)) return await turn.carryOut(decide(next));
-    await attempt(turn, async () => {
+    if (Array.isArray(next)) return await context.execute(decide(next));
+    await attempt(context, async () => {
       const driver = await storage.drivers.open(source.driver);
       // Some drivers do all of it on the node.
       if (!driver.can("expand")) return resized(view, next, true);
@@ -43,11 +43,11 @@ export function resizer(storage: Storage): Controller {
 
 /** Gives a volume the parameters of the VolumeAttributesClass that its claim names. */
 export function modifier(storage: Storage): Controller {
-  return forBoundClaims("volume-modifier", storage, async (view, source, turn) => {
+  return forBoundClaims("volume-modifier", storage, async (view, source, context) => {
     const name = view.claim.spec?.volumeAttributesClassName ?? "";
     const next = nextModification(view, storage.informers.volumeAttributesClasses.get(name));
-    if (Array.isArray(next)) return await turn.carryOut(decide(next));
-    await attempt(turn, async () => {
+    if (Array.isArray(next)) return await context.execute(decide(next));
+    await attempt(context, async () => {
       const refuse = (message: string) => modifyFailed(view, { message, kind: "infeasible" });
       if (next.driverName !== source.driver) return refuse(`VolumeAttributesClass "${name}" is for another driver`);
       const driver = await storage.drivers.open(source.driver);
@@ -71,7 +71,7 @@ function kindOf(error: unknown): CallFailure["kind"] {
 function forBoundClaims(
   name: string,
   { informers, drivers }: Storage,
-  work: (view: BoundView, source: CSIPersistentVolumeSource, turn: Turn) => Promise<void>,
+  work: (view: BoundView, source: CSIPersistentVolumeSource, context: ReconcileContext) => Promise<void>,
 ): Controller {
   const { persistentVolumeClaims: claims, persistentVolumes: volumes } = informers;
   const keys = () => claims.list().map(keyOf);
@@ -79,19 +79,19 @@ function forBoundClaims(
     name,
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(claims, (claim) => claim.status?.phase === "Bound" ? [keyOf(claim)] : []);
       wake(volumes, claimKeyOf);
       wake(informers.csiDrivers, keys);
       wake(informers.volumeAttributesClasses, keys);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = claims.get(key);
       const volume = volumes.get(claim?.spec?.volumeName ?? "");
       const source = driverVolume(volume);
       if (claim === undefined || volume === undefined || source === undefined) return;
       if (areBound(claim, volume) && drivers.serves(source.driver)) {
-        await work({ claim, volume, now: turn.now }, source, turn);
+        await work({ claim, volume, now: context.now }, source, context);
       }
     },
   };

@@ -4,11 +4,18 @@ import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "
 import { keyOf } from "../../client/mod.ts";
 import { decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import { claimKeyOf, dataSourceOf, finalizers, holds, isDeleted, provisionerOf } from "../core/storage/objects.ts";
+import {
+  claimKeyOf,
+  dataSourceOf,
+  finalizers,
+  hasFinalizer,
+  isDeleted,
+  provisionerOf,
+} from "../core/storage/objects.ts";
 import { contentNameOf, reconcileSnapshot } from "../core/storage/snapshot.ts";
 import { catchUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
-import { type Storage, waker } from "./context.ts";
+import { enqueuer, type Storage } from "./context.ts";
 
 function sourceKey(claim: Readonly<PersistentVolumeClaim>, kind: "claim" | "snapshot"): string[] {
   const source = dataSourceOf(claim);
@@ -27,12 +34,12 @@ export function snapshotController(storage: Storage): Controller {
   const madeFrom = (source: string) => snapshots.byIndex(storageIndex.source, source).map(keyOf);
   // A sidecar does not show when it begins.
   const isBeingFilled = (claim: Readonly<PersistentVolumeClaim>) =>
-    drivers.serves(provisionerOf(claim)) ? holds(claim, finalizers.provisioning) : provisionerOf(claim) !== "";
+    drivers.serves(provisionerOf(claim)) ? hasFinalizer(claim, finalizers.provisioning) : provisionerOf(claim) !== "";
   return {
     name: "volume-snapshot",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(snapshots, (snapshot) => [keyOf(snapshot)]);
       wake(contents, (content) => [ownerOf(content), ...madeFrom(`content ${keyOf(content)}`)]);
       // A snapshot shows its content's latest failure.
@@ -42,7 +49,7 @@ export function snapshotController(storage: Storage): Controller {
       wake(snapshotClasses, keys);
       wake(informers.customResourceDefinitions, ({ spec }) => spec.group === snapshotGroup ? keys() : []);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const snapshot = snapshots.get(key);
       if (snapshot === undefined || !storage.ownsSnapshots()) return;
       storage.requireListed();
@@ -52,14 +59,14 @@ export function snapshotController(storage: Storage): Controller {
         await catchUp(storage.client, [claims]);
       }
       const claim = claims.get(claimOf(snapshot));
-      await turn.carryOut(decide(reconcileSnapshot({
+      await context.execute(decide(reconcileSnapshot({
         snapshot,
         content,
         claim,
         volume: volumes.get(claim?.spec?.volumeName ?? ""),
         classes: snapshotClasses.list(),
         isRead: claims.byIndex(storageIndex.source, `snapshot ${key}`).some(isBeingFilled),
-        now: turn.now,
+        now: context.now,
       })));
     },
   };
@@ -73,25 +80,28 @@ function ownerOf({ spec: { volumeSnapshotRef } }: Readonly<VolumeSnapshotContent
 export function sourceProtection(storage: Storage): Controller {
   const { informers: { persistentVolumeClaims: claims }, snapshots } = storage;
   const isBeingTaken = (snapshot: Readonly<VolumeSnapshot>) =>
-    storage.ownsSnapshots() && holds(snapshot, finalizers.snapshot) && snapshot.status?.creationTime === undefined;
+    storage.ownsSnapshots() && hasFinalizer(snapshot, finalizers.snapshot) &&
+    snapshot.status?.creationTime === undefined;
   return {
     name: "volume-source-protection",
     objects: claims,
     keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(claims, (claim) => [keyOf(claim), ...sourceKey(claim, "claim")]);
       wake(snapshots, (snapshot) => [claimOf(snapshot)]);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const claim = claims.get(key);
       if (claim === undefined) return;
-      if (holds(claim, finalizers.source)) storage.requireListed();
+      if (hasFinalizer(claim, finalizers.source)) storage.requireListed();
       const isRead =
-        claims.byIndex(storageIndex.source, `claim ${key}`).some((clone) => holds(clone, finalizers.provisioning)) ||
+        claims.byIndex(storageIndex.source, `claim ${key}`).some((clone) =>
+          hasFinalizer(clone, finalizers.provisioning)
+        ) ||
         snapshots.byIndex(storageIndex.source, `claim ${key}`).some(isBeingTaken);
       if (isRead && isDeleted(claim)) return;
-      await turn.carryOut(decide(setFinalizer(persistentVolumeClaims, claim, finalizers.source, isRead)));
+      await context.execute(decide(setFinalizer(persistentVolumeClaims, claim, finalizers.source, isRead)));
     },
   };
 }

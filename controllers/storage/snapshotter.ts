@@ -4,12 +4,12 @@ import { isNotFound, keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { type CsiAnswer, isFinal, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
-import { annotate, finalizers, isDeleted, patchStatus, tell } from "../core/storage/objects.ts";
+import { annotate, eventAction, finalizers, isDeleted, patchStatus } from "../core/storage/objects.ts";
 import { driverParameters, rememberedSecret, reserved, secretMarks, secretOf } from "../core/storage/parameters.ts";
 import { contentMarks, nextForContent, snapshotTokens } from "../core/storage/snapshot.ts";
 import * as limits from "../limits.ts";
 import type { Controller } from "../runner.ts";
-import { attempt, type Storage, waker } from "./context.ts";
+import { attempt, enqueuer, type Storage } from "./context.ts";
 import type { Driver } from "./drivers.ts";
 
 type Content = Readonly<VolumeSnapshotContent>;
@@ -22,22 +22,22 @@ export function snapshotter(storage: Storage): Controller {
     name: "volume-snapshotter",
     keys,
     subscribe(enqueue) {
-      const wake = waker(enqueue);
+      const wake = enqueuer(enqueue);
       wake(contents, (content) => [keyOf(content)]);
       wake(storage.informers.csiDrivers, keys);
     },
-    async sync(key, turn) {
+    async sync(key, context) {
       const content = contents.get(key);
       if (content === undefined || !drivers.serves(content.spec.driver)) return;
       storage.requireListed();
       const next = nextForContent(content);
-      if (Array.isArray(next)) return await turn.carryOut(decide(next));
+      if (Array.isArray(next)) return await context.execute(decide(next));
       const work = { create, look, delete: remove }[next];
       await attempt(
-        turn,
-        async () => work(storage, await drivers.open(content.spec.driver), content, turn.now),
+        context,
+        async () => work(storage, await drivers.open(content.spec.driver), content, context.now),
         (message, error) => {
-          if (next === "delete") return [tell(contentsInfo, content, "Warning", "SnapshotDeleteError", message)];
+          if (next === "delete") return [eventAction(contentsInfo, content, "Warning", "SnapshotDeleteError", message)];
           if (isDeleted(content) && (isFinal(error) || isNotFound(error))) {
             return [
               annotate(contentsInfo, content, { [contentMarks.asked]: null }),
@@ -45,13 +45,16 @@ export function snapshotter(storage: Storage): Controller {
           }
           if (content.status?.error?.message === message) return [];
           return [
-            patchStatus(contentsInfo, content, { readyToUse: false, error: { message, time: formatTime(turn.now) } }),
-            tell(contentsInfo, content, "Warning", "SnapshotCreationFailed", message),
+            patchStatus(contentsInfo, content, {
+              readyToUse: false,
+              error: { message, time: formatTime(context.now) },
+            }),
+            eventAction(contentsInfo, content, "Warning", "SnapshotCreationFailed", message),
           ];
         },
       );
       // A driver does not say when an upload has ended.
-      await turn.carryOut(decide([], limits.snapshotPollMs));
+      await context.execute(decide([], limits.snapshotPollMs));
     },
   };
 }

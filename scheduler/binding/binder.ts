@@ -2,7 +2,7 @@ import { pods } from "../../api/resources.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { ApiError, isNotFound, type RestClient, wasNotSent } from "../../client/mod.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
-import { adjust } from "../core/census.ts";
+import { adjust } from "../core/topology_counts.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";

@@ -5,7 +5,7 @@ import { formatTime } from "../../api/time.ts";
 import { isConflict, keyOf, type RestClient } from "../../client/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Claim } from "../core/devices/inventory.ts";
-import { claimsOf, type DeviceSources } from "../core/devices/wishes.ts";
+import { claimsOf, type DeviceSources } from "../core/devices/requests.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
 
@@ -30,7 +30,7 @@ export function deviceBinder(deps: DeviceBinderDeps): BindPlugin {
       for (const claim of claims) await reserve(claim, binding, deps);
       await binding.until(() => claims.every(isSeenReady), limits.deviceBindMs);
     } catch (error) {
-      await Promise.allSettled(claims.map((claim) => giveUp(claim, binding.pod.uid, deps.client)));
+      await Promise.allSettled(claims.map((claim) => unreserveClaim(claim, binding.pod.uid, deps.client)));
       // The devices stay promised until it is known which writes went through.
       await deps.caughtUp();
       throw error;
@@ -65,7 +65,7 @@ function reserve(known: Claim, binding: Binding, { client, clock, devices }: Dev
 }
 
 /** Takes the pod off the claim, which loses its devices if no other pod uses it. A pod that has a node keeps them. */
-export function giveUp(known: Claim, podUid: string, client: RestClient): Promise<void> {
+export function unreserveClaim(known: Claim, podUid: string, client: RestClient): Promise<void> {
   return change(known, client, async (claim) => {
     const { reservedFor: all = [] } = claim.status ?? {};
     const own = all.find(({ uid }) => uid === podUid);

@@ -3,9 +3,9 @@ import type { Prng } from "../../base/prng.ts";
 import { bestNodes, type NodeVerdict, rejectedNodes } from "./decision.ts";
 import { diagnose, noNodesMessage } from "./diagnosis.ts";
 import type { Evaluator } from "./evaluation.ts";
-import { Judge } from "./judge.ts";
+import { FilterRunner } from "./filter_runner.ts";
 import type { PodInfo } from "./node_info.ts";
-import type { Remedy } from "./plugin.ts";
+import type { PostFilterResult } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What one cycle decided. `nodes`: see {@linkcode DecisionRecord}. */
@@ -17,7 +17,7 @@ export type Decision =
       readonly ok: false;
       readonly message: string;
       readonly plugins: readonly string[];
-      readonly remedy?: Remedy | undefined;
+      readonly remedy?: PostFilterResult | undefined;
     }
   );
 
@@ -43,20 +43,20 @@ export function decide(
   }
   const { evaluator, random } = deps;
   snapshot.sort();
-  snapshot.census.trim();
+  snapshot.topologyCounts.trim();
   // Where room was made for it, it goes, though another node may be better by now.
   const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
-  if (nominated !== undefined && new Judge(evaluator.profile, snapshot, pod).code(nominated) === 0) {
+  if (nominated !== undefined && new FilterRunner(evaluator.profile, snapshot, pod).code(nominated) === 0) {
     const nodes = [{ node: nominated.name, total: 0, scores: {} }];
     return { ok: true, node: nominated.name, score: 0, tie: 0, ties: 1, evaluated: 1, feasible: 1, nodes };
   }
   const evaluation = evaluator.evaluate(snapshot, pod);
   const { feasible } = evaluation;
   if (feasible === 0) {
-    const judge = new Judge(evaluator.profile, snapshot, pod);
-    const nodes = rejectedNodes(judge, evaluation, options.explain);
-    const { message, plugins } = diagnose(judge, evaluation);
-    const remedy = evaluator.profile.postFilter({ judge, evaluation, random });
+    const filterRunner = new FilterRunner(evaluator.profile, snapshot, pod);
+    const nodes = rejectedNodes(filterRunner, evaluation, options.explain);
+    const { message, plugins } = diagnose(filterRunner, evaluation);
+    const remedy = evaluator.profile.postFilter({ filterRunner, evaluation, random });
     const more = remedy === undefined || remedy.kind === "preempt" ? "" : ` ${remedy.message}`;
     return { ok: false, evaluated, feasible, nodes, message: message + more, plugins, remedy };
   }

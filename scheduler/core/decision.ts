@@ -1,6 +1,6 @@
 import type { Evaluation } from "./evaluation.ts";
 import type { NodeInfo } from "./node_info.ts";
-import type { Judge } from "./judge.ts";
+import type { FilterRunner } from "./filter_runner.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** One node in a decision's record. */
@@ -61,12 +61,12 @@ export function bestNodes(
 }
 
 /** Why nodes were rejected, in order of name. @param count at most so many */
-export function rejectedNodes(judge: Judge, evaluation: Evaluation, count: number): NodeVerdict[] {
+export function rejectedNodes(filterRunner: FilterRunner, evaluation: Evaluation, count: number): NodeVerdict[] {
   const first: NodeInfo[] = [];
-  for (const node of judge.snapshot.nodes) {
+  for (const node of filterRunner.snapshot.nodes) {
     if (evaluation.reason(node.index) !== 0) insert(first, node, count, (a, b) => a.name < b.name);
   }
-  return first.map((node) => ({ node: node.name, reasons: judge.texts(evaluation.reason(node.index), node) }));
+  return first.map((node) => ({ node: node.name, reasons: filterRunner.texts(evaluation.reason(node.index), node) }));
 }
 
 /** Keeps `list` sorted and at most `limit` long: a whole sort of 5,000 nodes would cost more than the decision. */

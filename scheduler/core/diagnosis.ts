@@ -1,6 +1,6 @@
-import { adjust } from "./census.ts";
+import { adjust } from "./topology_counts.ts";
 import type { Evaluation } from "./evaluation.ts";
-import type { Judge } from "./judge.ts";
+import type { FilterRunner } from "./filter_runner.ts";
 import type { NodeInfo } from "./node_info.ts";
 import { outsideCode } from "./profile.ts";
 
@@ -23,8 +23,8 @@ export function noneAvailable(total: number, counts: ReadonlyMap<string, number>
  * Words for a pod that no node can take. @param evaluation with `feasible` 0
  * @see k8s.io/kubernetes pkg/scheduler/framework/types.go, FitError
  */
-export function diagnose(judge: Judge, evaluation: Evaluation): Diagnosis {
-  const { profile, pod, preselected, snapshot: { nodes } } = judge;
+export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Diagnosis {
+  const { profile, pod, preselected, snapshot: { nodes } } = filterRunner;
   if (preselected.reason !== null) {
     return { message: `0/${nodes.length} nodes are available: ${preselected.reason}.`, plugins: preselected.plugins };
   }
@@ -36,7 +36,7 @@ export function diagnose(judge: Judge, evaluation: Evaluation): Diagnosis {
     }
     const asked: readonly NodeInfo[] = profile.isPrecise(code, pod) ? alike.slice(0, 1) : alike;
     for (const node of asked) {
-      for (const text of judge.texts(code, node)) adjust(counts, text, alike.length / asked.length);
+      for (const text of filterRunner.texts(code, node)) adjust(counts, text, alike.length / asked.length);
     }
   }
   return { message: noneAvailable(nodes.length, counts), plugins: [...plugins].sort() };

@@ -1,4 +1,4 @@
-import { Judge, type Objection } from "./judge.ts";
+import { type FilterFailure, FilterRunner } from "./filter_runner.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Profile } from "./profile.ts";
 import { referenceEvaluator } from "./reference.ts";
@@ -13,7 +13,7 @@ export interface Explanation {
     readonly scores: Readonly<Record<string, number>>;
   }[];
   /** Nodes with the same objections together, those with the fewest first: the nearest ways to make the pod fit. */
-  readonly refusing: readonly { readonly nodes: readonly string[]; readonly objections: readonly Objection[] }[];
+  readonly refusing: readonly { readonly nodes: readonly string[]; readonly objections: readonly FilterFailure[] }[];
   readonly weights: Readonly<Record<string, number>>;
 }
 
@@ -26,15 +26,15 @@ export function explain(profile: Profile, snapshot: Snapshot, info: PodInfo): Ex
   const own = snapshot.node(snapshot.placement(pod.uid)?.nodeName ?? "");
   if (own !== undefined) snapshot.suppose(own, info, -1);
   const evaluation = referenceEvaluator(profile).evaluate(snapshot, pod);
-  const judge = new Judge(profile, snapshot, pod);
+  const filterRunner = new FilterRunner(profile, snapshot, pod);
   const nodes = snapshot.nodes.toSorted((a, b) => a.name < b.name ? -1 : 1);
   const fits = ({ index }: NodeInfo) => evaluation.reason(index) === 0;
   const refused = nodes.filter((node) => !fits(node)).map((node) => ({
     name: node.name,
-    objections: judge.objections(node),
+    objections: filterRunner.objections(node),
   }));
   if (own !== undefined) snapshot.suppose(own, info, 1);
-  snapshot.census.trim();
+  snapshot.topologyCounts.trim();
   return {
     fitting: nodes.filter(fits).map((node) => ({
       node: node.name,

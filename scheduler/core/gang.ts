@@ -1,13 +1,13 @@
 import type { PodInfo } from "./node_info.ts";
 import { type Placement, refused, takeBack } from "./placement.ts";
-import type { Remedy } from "./plugin.ts";
+import type { PostFilterResult } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 const plugin = "GangScheduling";
 
 /** How many more pods of the pod's gang must find a node before one may be bound. */
-export function shortOfQuorum({ around, groups }: Snapshot, { group }: PodInfo): number {
-  return group === null ? 0 : Math.max(0, (around.quorumOf(group) ?? 0) - groups.placed(group));
+export function shortOfQuorum({ listers, groups }: Snapshot, { group }: PodInfo): number {
+  return group === null ? 0 : Math.max(0, (listers.quorumOf(group) ?? 0) - groups.placed(group));
 }
 
 /**
@@ -80,10 +80,10 @@ function tryByForce(snapshot: Snapshot, pods: readonly PodInfo[], place: (pod: P
   return placements;
 }
 
-function preemptionOf({ decision }: Placement): Remedy & { kind: "preempt" } | null {
+function preemptionOf({ decision }: Placement): PostFilterResult & { kind: "preempt" } | null {
   return !decision.ok && decision.remedy?.kind === "preempt" ? decision.remedy : null;
 }
 
-function withRemedy(placement: Placement, remedy: Remedy): Placement {
+function withRemedy(placement: Placement, remedy: PostFilterResult): Placement {
   return placement.decision.ok ? placement : { ...placement, decision: { ...placement.decision, remedy } };
 }

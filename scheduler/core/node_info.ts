@@ -31,7 +31,7 @@ export interface PodInfo {
   /** `namespace/name` of its PodGroup. */
   readonly group: string | null;
   /** What extenders have said for this attempt. */
-  readonly advice: Advice | null;
+  readonly advice: ExtenderResult | null;
   /** Pods with the same one get the same answers from plugins that compile to it, on a node that has not changed. */
   readonly signature: string;
   readonly terms: readonly Term[];
@@ -44,7 +44,7 @@ export interface PodInfo {
 }
 
 /** By the names of nodes. */
-export interface Advice {
+export interface ExtenderResult {
   readonly refused: ReadonlyMap<string, string>;
   /** Weighted, of each node that they were shown and have let pass. */
   readonly scores: ReadonlyMap<string, number>;

@@ -3,7 +3,7 @@ import type { Prng } from "../../base/prng.ts";
 import type { Claim } from "./devices/inventory.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
-import type { Judge } from "./judge.ts";
+import type { FilterRunner } from "./filter_runner.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -23,10 +23,10 @@ export interface Plugin {
   /** Pods with a higher number are tried first; null: its priority, as with upstream's PrioritySort. */
   queueSort?(pod: PodInfo): number | null;
   /** What holds before any node is looked at; null: all nodes are. */
-  preFilter?(pod: PodInfo, snapshot: Snapshot): Preselection | null;
+  preFilter?(pod: PodInfo, snapshot: Snapshot): PreFilterResult | null;
   readonly filter?: Filter | ClusterFilter;
   /** What can be done for a pod that fits nowhere. Plugins are asked until one can; null: it has nothing to say. */
-  postFilter?(attempt: FailedAttempt): Remedy | null;
+  postFilter?(attempt: FailedAttempt): PostFilterResult | null;
   readonly score?: Score | ClusterScore;
   /** Keeps what the pod needs on its node from the pods after it, or says why it cannot. `binding/` goes on from there. */
   reserve?(pod: PodInfo, node: NodeInfo, cluster: Snapshot): Release | string | null;
@@ -38,7 +38,7 @@ export interface Plugin {
 export type Release = (wasBound: boolean) => void;
 
 /** The only nodes that are looked at, or why none is. */
-export type Preselection = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
+export type PreFilterResult = { readonly nodes: ReadonlySet<string> } | { readonly reason: string };
 
 export interface Filter {
   /** Why the pod cannot run on the node; empty when this plugin lets it. */
@@ -69,12 +69,12 @@ export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible">
 }
 
 export interface FailedAttempt {
-  readonly judge: Judge;
+  readonly filterRunner: FilterRunner;
   readonly evaluation: Evaluation;
   readonly random: Prng;
 }
 
-export type Remedy =
+export type PostFilterResult =
   | { readonly kind: "preempt"; readonly node: string; readonly victims: readonly PodInfo[] }
   /** A claim gives up devices that tie the pod to nodes where it does not fit. */
   | { readonly kind: "deallocate"; readonly claim: Claim; readonly message: string }

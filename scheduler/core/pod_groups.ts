@@ -1,4 +1,4 @@
-import { adjust } from "./census.ts";
+import { adjust } from "./topology_counts.ts";
 
 const nobody: ReadonlySet<string> = new Set();
 

@@ -10,9 +10,9 @@ import type {
   FailedAttempt,
   Filter,
   Plugin,
+  PostFilterResult,
   Rank,
   Release,
-  Remedy,
   Score,
 } from "./plugin.ts";
 import { extremes, normalized } from "./plugin.ts";
@@ -138,8 +138,8 @@ export class Profile {
   }
 
   /** A waiting pod as the plugins are to see it now. */
-  complete(waiting: PodInfo, { around }: Snapshot): PodInfo {
-    const pod = withVolumes(waiting, around.storage);
+  complete(waiting: PodInfo, { listers }: Snapshot): PodInfo {
+    const pod = withVolumes(waiting, listers.storage);
     if (pod.request.extended.length === 0) return pod;
     return {
       ...pod,
@@ -147,8 +147,8 @@ export class Profile {
     };
   }
 
-  postFilter(attempt: FailedAttempt): Remedy | undefined {
-    let remedy: Remedy | undefined;
+  postFilter(attempt: FailedAttempt): PostFilterResult | undefined {
+    let remedy: PostFilterResult | undefined;
     for (const plugin of this.#plugins.values()) {
       remedy = plugin.postFilter?.(attempt) ?? remedy;
       if (remedy !== undefined && remedy.kind !== "none") break;

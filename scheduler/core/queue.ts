@@ -17,7 +17,7 @@ export interface QueueRules extends Pick<Profile, "helps" | "rank"> {
   gate(pod: PodInfo["pod"]): string | null;
 }
 
-export type QueuePlace = "active" | "backoff" | "unschedulable" | "gated";
+export type QueueName = "active" | "backoff" | "unschedulable" | "gated";
 
 /** Why a pod came to where it is, by upstream's names. */
 export type QueueEvent =
@@ -31,7 +31,7 @@ export type QueueEvent =
   | "UnschedulableTimeout";
 
 /** How many pods came to each place, by event, since the beginning. */
-export type IncomingCounts = ReadonlyMap<QueueEvent, Readonly<Record<QueuePlace, number>>>;
+export type IncomingCounts = ReadonlyMap<QueueEvent, Readonly<Record<QueueName, number>>>;
 
 /** A waiting pod. Read-only outside the queue. */
 export interface QueuedPod {
@@ -45,7 +45,7 @@ export interface QueuedPod {
   /** The plugins that rejected it last. */
   readonly plugins: readonly string[];
   /** `inFlight`: popped, neither given back nor gone yet. */
-  readonly place: QueuePlace | "inFlight";
+  readonly place: QueueName | "inFlight";
   /** Why it may not be tried at all, for gated ones. */
   readonly gate: string | null;
 }
@@ -56,7 +56,7 @@ interface Entry {
   firstTriedAt: number | null;
   attempts: number;
   plugins: readonly string[];
-  place: QueuePlace | "inFlight";
+  place: QueueName | "inFlight";
   gate: string | null;
   /** Tries that found no node, and failures in a row: each sets its own backoff. */
   unschedulableCount: number;
@@ -93,14 +93,14 @@ export class SchedulingQueue {
   readonly #backoff = new Heap<Item>(soonest);
   readonly #errorBackoff = new Heap<Item>(soonest);
   readonly #unschedulable = new Set<Entry>();
-  readonly #counts: Record<QueuePlace | "inFlight", number> = {
+  readonly #counts: Record<QueueName | "inFlight", number> = {
     active: 0,
     backoff: 0,
     unschedulable: 0,
     gated: 0,
     inFlight: 0,
   };
-  readonly #incoming = new Map<QueueEvent, Record<QueuePlace, number>>();
+  readonly #incoming = new Map<QueueEvent, Record<QueueName, number>>();
   #sequence = 0;
   #leftoverAt: number;
 
@@ -111,7 +111,7 @@ export class SchedulingQueue {
     this.#leftoverAt = now + config.leftoverPeriodMs;
   }
 
-  counts(): Readonly<Record<QueuePlace | "inFlight", number>> {
+  counts(): Readonly<Record<QueueName | "inFlight", number>> {
     return this.#counts;
   }
 
@@ -305,7 +305,7 @@ export class SchedulingQueue {
     this.#move(entry, entry.backoffUntil > now ? "backoff" : "active", event);
   }
 
-  #tally(event: QueueEvent, place: QueuePlace): void {
+  #tally(event: QueueEvent, place: QueueName): void {
     let counts = this.#incoming.get(event);
     if (counts === undefined) {
       counts = { active: 0, backoff: 0, unschedulable: 0, gated: 0 };
@@ -315,7 +315,7 @@ export class SchedulingQueue {
   }
 
   /** @param event null: nothing that upstream counts */
-  #move(entry: Entry, place: QueuePlace | "inFlight", event: QueueEvent | null): void {
+  #move(entry: Entry, place: QueueName | "inFlight", event: QueueEvent | null): void {
     if (event !== null && place !== "inFlight") this.#tally(event, place);
     this.#counts[entry.place]--;
     this.#counts[place]++;

@@ -1,6 +1,6 @@
 import type { Evaluation, Evaluator } from "./evaluation.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
-import { Judge } from "./judge.ts";
+import { FilterRunner } from "./filter_runner.ts";
 import { outsideCode, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -13,8 +13,8 @@ export function referenceEvaluator(profile: Profile): Evaluator {
 }
 
 function evaluate(profile: Profile, snapshot: Snapshot, pod: PodInfo): Evaluation {
-  const judge = new Judge(profile, snapshot, pod);
-  const reasons = snapshot.nodes.map((node) => judge.code(node));
+  const filterRunner = new FilterRunner(profile, snapshot, pod);
+  const reasons = snapshot.nodes.map((node) => filterRunner.code(node));
   const fitting = snapshot.nodes.filter((_, index) => reasons[index] === 0);
   const byPlugin = new Map<NodeInfo, Record<string, number>>(fitting.map((node) => [node, {}]));
   for (const { name, weight, prepare } of profile.scores) {

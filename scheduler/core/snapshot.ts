@@ -1,10 +1,10 @@
 import { invariant, must } from "../../base/assert.ts";
 import type { ContainerImage, Node } from "../../api/gen/types.ts";
-import { adjust, Census } from "./census.ts";
+import { adjust, TopologyCounts } from "./topology_counts.ts";
 import { account, allocatableOf, type NodeInfo, nodeInfo, type PodInfo } from "./node_info.ts";
 import { Nominations } from "./nominations.ts";
 import { PodGroups } from "./pod_groups.ts";
-import { noSurroundings, type Surroundings } from "./surroundings.ts";
+import { emptyListers, type Listers } from "./listers.ts";
 
 interface Placed {
   readonly info: PodInfo;
@@ -34,13 +34,13 @@ export class Snapshot {
   #staticVersion = 0;
   #isSorted = true;
 
-  readonly census: Census = new Census(this.#nodes);
+  readonly topologyCounts: TopologyCounts = new TopologyCounts(this.#nodes);
   readonly nominations: Nominations = new Nominations();
   readonly groups: PodGroups = new PodGroups();
-  readonly around: Surroundings;
+  readonly listers: Listers;
 
-  constructor(around: Surroundings = noSurroundings) {
-    this.around = around;
+  constructor(listers: Listers = emptyListers) {
+    this.listers = listers;
   }
 
   /** How many nodes have an image, by each of its names. */
@@ -127,7 +127,7 @@ export class Snapshot {
     if (gone.pods.size > 0) this.#waiting.set(name, new Set(gone.pods.keys()));
     const last = must(this.#nodes.pop(), "a known node is in the list");
     this.#nextStaticVersion();
-    for (const pod of gone.pods.values()) this.census.record(gone, pod, -1);
+    for (const pod of gone.pods.values()) this.topologyCounts.record(gone, pod, -1);
     this.#setImages(gone, []);
     this.#touch(gone);
     if (last === gone) return;
@@ -213,11 +213,11 @@ export class Snapshot {
 
   #account(node: NodeInfo, pod: PodInfo, sign: 1 | -1): void {
     account(node, pod, sign);
-    this.census.record(node, pod, sign);
+    this.topologyCounts.record(node, pod, sign);
   }
 
   #nextStaticVersion(): number {
-    this.census.forget();
+    this.topologyCounts.forget();
     return ++this.#staticVersion;
   }
 

@@ -62,7 +62,7 @@ export function selectorWithOwnLabels(term: ByLabelKeys, labels: Labels = {}): S
 }
 
 /** Whether a term speaks of this pod. @param labelsOf a namespace */
-export function speaksOf(
+export function termMatchesPod(
   term: Term,
   { metadata }: Readonly<Pod>,
   labelsOf: (namespace: string) => Labels | undefined,

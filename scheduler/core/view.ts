@@ -6,7 +6,7 @@ import { groupOf, type PodInfo, podInfo } from "./node_info.ts";
 import type { Nomination } from "./nominations.ts";
 import type { SchedulingQueue } from "./queue.ts";
 import { Snapshot } from "./snapshot.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { Listers } from "./listers.ts";
 
 /** What the view reports, for the log. */
 export interface ViewNotes {
@@ -25,9 +25,9 @@ export class ClusterView {
     queue: SchedulingQueue,
     isOurs: (schedulerName: string) => boolean,
     notes: ViewNotes,
-    around?: Surroundings,
+    listers?: Listers,
   ) {
-    this.snapshot = new Snapshot(around);
+    this.snapshot = new Snapshot(listers);
     this.#queue = queue;
     this.#isOurs = isOurs;
     this.#notes = notes;
@@ -54,7 +54,7 @@ export class ClusterView {
 
   /** A namespace has other labels. */
   namespaceChanged(now: number): void {
-    this.snapshot.census.forget();
+    this.snapshot.topologyCounts.forget();
     this.#queue.wakeFor({ kind: "NamespaceUpdate" }, now);
   }
 
@@ -100,9 +100,9 @@ export class ClusterView {
   #join(pod: Readonly<Pod>, now: number): void {
     const group = groupOf(pod);
     if (group === null) return;
-    const { groups, around } = this.snapshot;
+    const { groups, listers } = this.snapshot;
     groups.join(group, pod.metadata?.uid ?? "");
-    if (groups.members(group).size === around.quorumOf(group)) this.groupChanged(group, now);
+    if (groups.members(group).size === listers.quorumOf(group)) this.groupChanged(group, now);
   }
 
   removePod(pod: Readonly<Pod>, now: number): void {

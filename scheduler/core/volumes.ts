@@ -22,7 +22,7 @@ import {
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
 import { labelOf, type PodInfo } from "./node_info.ts";
-import { emptyShelf, type Shelf } from "./shelf.ts";
+import { emptyLister, type Lister } from "./lister.ts";
 
 /** What a pod's claims ask of its node, as of now. */
 export interface VolumeNeeds {
@@ -49,22 +49,22 @@ export interface UnboundClaim {
 }
 
 export interface VolumeSources {
-  readonly claims: Shelf<PersistentVolumeClaim>;
+  readonly claims: Lister<PersistentVolumeClaim>;
   /** Index `free`: by class those that are not bound. */
-  readonly volumes: Shelf<PersistentVolume>;
-  readonly classes: Shelf<StorageClass>;
-  readonly drivers: Shelf<CSIDriver>;
-  readonly csiNodes: Shelf<CSINode>;
+  readonly volumes: Lister<PersistentVolume>;
+  readonly classes: Lister<StorageClass>;
+  readonly drivers: Lister<CSIDriver>;
+  readonly csiNodes: Lister<CSINode>;
   /** Index `class`. */
-  readonly capacities: Shelf<CSIStorageCapacity>;
+  readonly capacities: Lister<CSIStorageCapacity>;
   /** Index `node`. */
-  readonly attachments: Shelf<VolumeAttachment>;
+  readonly attachments: Lister<VolumeAttachment>;
   /** By claim, while its pod is being bound: where, and which free volume is counted on. */
   readonly promised: Map<string, { readonly node: string; readonly volume: string | undefined }>;
 }
 
 export function noVolumes(): VolumeSources {
-  const none = emptyShelf;
+  const none = emptyLister;
   return {
     claims: none,
     volumes: none,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import { node, pod } from "../testing.ts";
 import { podInfo } from "./node_info.ts";
-import { emptyShelf } from "./shelf.ts";
+import { emptyLister } from "./lister.ts";
 import { noVolumes, volumeConflicts, volumeNeeds, type VolumeSources } from "./volumes.ts";
 
 const info = podInfo(pod("web", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] } }));
@@ -14,13 +14,13 @@ function sources(
 ): VolumeSources {
   return {
     ...noVolumes(),
-    claims: { ...emptyShelf, get: (key) => key === "default/data" ? claim : undefined },
+    claims: { ...emptyLister, get: (key) => key === "default/data" ? claim : undefined },
     volumes: {
-      ...emptyShelf,
+      ...emptyLister,
       get: (name) => volumes.find(({ metadata }) => metadata?.name === name),
       byIndex: () => volumes,
     },
-    classes: { ...emptyShelf, get: () => storageClass },
+    classes: { ...emptyLister, get: () => storageClass },
   };
 }
 

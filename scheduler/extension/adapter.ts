@@ -1,10 +1,10 @@
 /** A user's plugin in the shape of ours. It has every point, since the next version of the file may use others. */
 import type { Binding, BindPlugin } from "../binding/plugin.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { type Check, maxNodeScore, passes, type Plugin, type Remedy } from "../core/plugin.ts";
+import { type Check, maxNodeScore, passes, type Plugin, type PostFilterResult } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import * as limits from "../limits.ts";
-import type { Guest } from "./guest.ts";
+import type { LoadedPlugin } from "./loaded_plugin.ts";
 import type { SchedulerNode } from "./user_plugin.ts";
 
 class ShownNode implements SchedulerNode {
@@ -50,25 +50,25 @@ function atOnce<T>(answer: T): T {
   return answer instanceof Promise ? wrong(answer, "an answer at once") : answer;
 }
 
-export function pluginOf(guest: Guest): Plugin {
+export function pluginOf(loadedPlugin: LoadedPlugin): Plugin {
   return {
-    name: guest.settings.name,
-    preEnqueue: (pod) => guest.ask("preEnqueue", pod, (it) => refusal(it.preEnqueue?.(pod))) ?? null,
-    queueSort: ({ pod }) => guest.ask("queueSort", pod, (it) => number(it.queueSort?.(pod))) ?? null,
-    filter: { prepare: (pod, { nodes }) => checkOf(guest, pod, nodes), preemptible: () => true },
-    postFilter: ({ judge }) => remedyOf(guest, judge.pod, judge.snapshot),
-    score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(guest, pod, nodes) },
+    name: loadedPlugin.settings.name,
+    preEnqueue: (pod) => loadedPlugin.ask("preEnqueue", pod, (it) => refusal(it.preEnqueue?.(pod))) ?? null,
+    queueSort: ({ pod }) => loadedPlugin.ask("queueSort", pod, (it) => number(it.queueSort?.(pod))) ?? null,
+    filter: { prepare: (pod, { nodes }) => checkOf(loadedPlugin, pod, nodes), preemptible: () => true },
+    postFilter: ({ filterRunner }) => remedyOf(loadedPlugin, filterRunner.pod, filterRunner.snapshot),
+    score: { weight: 1, prepare: (pod) => (nodes) => scoresOf(loadedPlugin, pod, nodes) },
     reserve({ pod }, { name }) {
-      return guest.ask("reserve", pod, (it) => refusal(it.reserve?.(pod, name))) ??
-        ((wasBound) => wasBound || guest.ask("unreserve", pod, (it) => atOnce(it.unreserve?.(pod, name))));
+      return loadedPlugin.ask("reserve", pod, (it) => refusal(it.reserve?.(pod, name))) ??
+        ((wasBound) => wasBound || loadedPlugin.ask("unreserve", pod, (it) => atOnce(it.unreserve?.(pod, name))));
     },
   };
 }
 
 /** All nodes in one call, for a watchdog costs more than a filter. One is asked about again when its pods are others. */
-function checkOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): Check | null {
+function checkOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): Check | null {
   let state: unknown;
-  const answers = guest.ask("filter", pod, (it) => {
+  const answers = loadedPlugin.ask("filter", pod, (it) => {
     const all = shown(nodes);
     state = atOnce(it.preFilter?.(pod, all));
     return all.map((node) => refusal(it.filter?.(pod, node, state)));
@@ -78,14 +78,14 @@ function checkOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): Ch
   return (node) => {
     const answer = versions[node.index] === node.podsVersion
       ? answers[node.index]
-      : guest.ask("filter", pod, (it) => refusal(it.filter?.(pod, new ShownNode(node), state)), 1);
+      : loadedPlugin.ask("filter", pod, (it) => refusal(it.filter?.(pod, new ShownNode(node), state)), 1);
     return answer ? [answer] : passes;
   };
 }
 
-function scoresOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): number[] {
+function scoresOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, nodes: readonly NodeInfo[]): number[] {
   if (nodes.length === 0) return [];
-  return guest.ask("score", pod, (it) => {
+  return loadedPlugin.ask("score", pod, (it) => {
     const all = shown(nodes);
     const state = atOnce(it.preScore?.(pod, all));
     const raws = all.map((node) => number(it.score?.(pod, node, state)));
@@ -97,8 +97,8 @@ function scoresOf(guest: Guest, { pod }: PodInfo, nodes: readonly NodeInfo[]): n
   }, nodes.length) ?? [];
 }
 
-function remedyOf(guest: Guest, { pod }: PodInfo, snapshot: Snapshot): Remedy | null {
-  return guest.ask("postFilter", pod, (it): Remedy | null => {
+function remedyOf(loadedPlugin: LoadedPlugin, { pod }: PodInfo, snapshot: Snapshot): PostFilterResult | null {
+  return loadedPlugin.ask("postFilter", pod, (it): PostFilterResult | null => {
     const answer = atOnce(it.postFilter?.(pod, shown(snapshot.nodes)));
     if (!answer?.victims.length) return null;
     const victims = answer.victims.map(({ metadata }) =>
@@ -109,9 +109,9 @@ function remedyOf(guest: Guest, { pod }: PodInfo, snapshot: Snapshot): Remedy | 
 }
 
 /** A promise that is rejected fails the one pod: these points talk to the world, which is down at times. */
-export function bindPluginOf(guest: Guest, onLateFailure: (error: unknown) => void): BindPlugin {
+export function bindPluginOf(loadedPlugin: LoadedPlugin, onLateFailure: (error: unknown) => void): BindPlugin {
   const call = (point: "permit" | "preBind" | "bind" | "postBind", { pod: { pod }, node }: Binding) =>
-    guest.ask(point, pod, (it) => Promise.resolve<unknown>(it[point]?.(pod, node)));
+    loadedPlugin.ask(point, pod, (it) => Promise.resolve<unknown>(it[point]?.(pod, node)));
   function awaited(point: "permit" | "preBind" | "bind", binding: Binding): Promise<unknown> | undefined {
     let isSettled = false;
     const answer = call(point, binding)?.finally(() => isSettled = true);
@@ -123,7 +123,7 @@ export function bindPluginOf(guest: Guest, onLateFailure: (error: unknown) => vo
       if (reason !== null) throw new Error(reason);
     });
   return {
-    name: guest.settings.name,
+    name: loadedPlugin.settings.name,
     permit: refusing("permit"),
     preBind: refusing("preBind"),
     bind: (binding) => awaited("bind", binding)?.then((answer) => answer === true),

@@ -1,9 +1,9 @@
 import { dig, items, record, text } from "../../api/json_value.ts";
 import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
 import type { BindPlugin } from "../binding/plugin.ts";
-import type { Advice, NodeInfo, PodInfo } from "../core/node_info.ts";
+import type { ExtenderResult, NodeInfo, PodInfo } from "../core/node_info.ts";
 import type { ExtenderSettings } from "../plugins/settings.ts";
-import { messageOf } from "./guest.ts";
+import { messageOf } from "./loaded_plugin.ts";
 
 export interface ExtenderDeps {
   readonly http: Pick<Http, "client">;
@@ -39,7 +39,7 @@ export class Extenders {
   }
 
   /** @param nodes those that our plugins have let pass @throws when a filter that is not `ignorable` fails */
-  async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<Advice> {
+  async advise(pod: PodInfo, nodes: readonly NodeInfo[]): Promise<ExtenderResult> {
     const refused = new Map<string, string>();
     const left = () => nodes.filter(({ name }) => !refused.has(name));
     for (const extender of this.#with("filterVerb", pod)) {

@@ -1,5 +1,5 @@
 import { resultWords, type ScoreEngine, type ScoreRequest, type ScoreWeights } from "../../asm/mod.ts";
-import type { Kernel } from "./twin.ts";
+import type { Kernel } from "./scalar_kernel.ts";
 
 /** Nodes a block: about the root of a large cluster, where one block costs as much as a look at all blocks' sums. */
 const blockNodes = 64;

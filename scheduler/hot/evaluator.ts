@@ -6,8 +6,8 @@ import { normalized } from "../core/plugin.ts";
 import type { Profile } from "../core/profile.ts";
 import { Blocks } from "./blocks.ts";
 import { Columns } from "./columns.ts";
-import { OneByOne, type Share } from "./one_by_one.ts";
-import { twinKernel } from "./twin.ts";
+import { PerNodePlugins, type Share } from "./per_node_plugins.ts";
+import { scalarKernel } from "./scalar_kernel.ts";
 
 /** How long filter and score take, in the unit of `now`. */
 export interface KernelTimes {
@@ -28,9 +28,9 @@ export function hotEvaluator(
   const compiled = profile.filters.some(({ compiles }) => compiles !== null && compiles !== "signature");
   invariant(compiled, "the kernel filters by NodeResourcesFit, so every profile lists it");
   const columns = new Columns(profile);
-  const oneByOne = new OneByOne(profile);
+  const perNodePlugins = new PerNodePlugins(profile);
   const runnersOf = (engine: ScoreEngine) => {
-    const kernel = kind === "wasm" ? engine : twinKernel(engine);
+    const kernel = kind === "wasm" ? engine : scalarKernel(engine);
     return { engine, kernel, blocks: new Blocks(kernel, engine) };
   };
   let runners = runnersOf(columns.engine);
@@ -54,14 +54,14 @@ export function hotEvaluator(
       const startedAt = times === null ? 0 : times.now();
       const slot = columns.slot(snapshot, pod);
       blocks.filter(slot, columns.extra(snapshot, pod), pod.request);
-      const wasAsked = oneByOne.filter(snapshot, pod, engine, slot);
+      const wasAsked = perNodePlugins.filter(snapshot, pod, engine, slot);
       if (wasAsked) blocks.reset(count, true);
       const feasible = word(resultWords.feasible);
       const filteredAt = times === null ? 0 : times.now();
       let shares: ReadonlyMap<string, Share> | undefined;
       if (feasible > 0) {
         blocks.score(slot, pod.request, profile.weights);
-        shares = oneByOne.score(snapshot, pod, engine);
+        shares = perNodePlugins.score(snapshot, pod, engine);
       } else scores.fill(-1, 0, count);
       if (times !== null) {
         times.filtered(filteredAt - startedAt);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as layout from "../../asm/layout.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import type { Evaluation } from "../core/evaluation.ts";
-import { Judge } from "../core/judge.ts";
+import { FilterRunner } from "../core/filter_runner.ts";
 import { podInfo } from "../core/node_info.ts";
 import type { Plugin } from "../core/plugin.ts";
 import { Profile } from "../core/profile.ts";
@@ -198,7 +198,7 @@ Deno.test("Profile.texts() gives upstream's words for every insufficient resourc
   const code = hotEvaluator(defaultProfile).evaluate(snapshot, info).reason(0);
   const [only] = snapshot.nodes;
   assert.ok(only);
-  assert.deepEqual(new Judge(defaultProfile, snapshot, info).texts(code, only), [
+  assert.deepEqual(new FilterRunner(defaultProfile, snapshot, info).texts(code, only), [
     "Too many pods",
     "Insufficient cpu",
     "Insufficient memory",

@@ -4,20 +4,20 @@ import { matchesLabelSelector, parseSelector } from "../../api/labels.ts";
 import { matchesRequired } from "../../api/node_selector.ts";
 import { prng } from "../../base/prng.ts";
 import { explain } from "../core/explanation.ts";
-import { Judge } from "../core/judge.ts";
+import { FilterRunner } from "../core/filter_runner.ts";
 import { podInfo } from "../core/node_info.ts";
 import { Snapshot } from "../core/snapshot.ts";
-import { noSurroundings, type Surroundings } from "../core/surroundings.ts";
+import { emptyListers, type Listers } from "../core/listers.ts";
 import { node, pod, randomNode, randomPod, withRandomTerms } from "../testing.ts";
 import { defaultProfile } from "./mod.ts";
-import { repels } from "./taint_toleration.ts";
+import { hasUntoleratedTaint } from "./taint_toleration.ts";
 
 const host = "kubernetes.io/hostname";
 const web = { labelSelector: { matchLabels: { app: "web" } }, topologyKey: host };
 
 /** Nodes n0, n1, ... with so many pods of `web` each. */
-function world(counts: readonly number[], around: Partial<Surroundings> = {}, theirs: Partial<PodSpec> = {}) {
-  const snapshot = new Snapshot({ ...noSurroundings, ...around });
+function world(counts: readonly number[], listers: Partial<Listers> = {}, theirs: Partial<PodSpec> = {}) {
+  const snapshot = new Snapshot({ ...emptyListers, ...listers });
   counts.forEach((count, i) => {
     snapshot.setNode(node(`n${i}`));
     for (let j = 0; j < count; j++) {
@@ -100,11 +100,11 @@ function obviousObjectors({ nodes }: Snapshot, wanted: Pod, here: Node): string[
       (term.namespaces?.[0] ?? owner.metadata?.namespace) === metadata?.namespace);
   const shuns = (owner: Pod, other: Pod, node: Node) =>
     required(owner, "podAntiAffinity").some((term) => means(owner, term, other) && isNear(node, term));
-  const wishes = required(wanted, "podAffinity");
+  const deviceRequests = required(wanted, "podAffinity");
   const friends = placed.filter(({ pod, node }) =>
-    wishes.every((term) => means(wanted, term, pod)) && wishes.some((term) => domain(node, term))
+    deviceRequests.every((term) => means(wanted, term, pod)) && deviceRequests.some((term) => domain(node, term))
   );
-  const isContent = wishes.every((term) =>
+  const isContent = deviceRequests.every((term) =>
     friends.length === 0
       ? isNear(here, term) && means(wanted, term, wanted)
       : friends.some(({ node }) => isNear(node, term))
@@ -118,7 +118,7 @@ function obviousObjectors({ nodes }: Snapshot, wanted: Pod, here: Node): string[
     const eligible = nodes.map(({ node }) => node).filter((node) =>
       hard.every((each) => domain(node, each)) &&
       (rule.nodeAffinityPolicy === "Ignore" || matchesRequired(info.affinity, node)) &&
-      (rule.nodeTaintsPolicy === "Ignore" || !repels(info, node))
+      (rule.nodeTaintsPolicy === "Ignore" || !hasUntoleratedTaint(info, node))
     );
     const count = (value: string | undefined) =>
       placed.filter(({ node, pod }) =>
@@ -147,9 +147,11 @@ Deno.test("both filter as an obvious model does, while pods and nodes come, chan
       else if (what < 15) snapshot.removePod(podInfo(anyPod()).uid);
       else snapshot.setPod(podInfo(anyPod()), name);
       const wanted = candidates[step % 7] ?? anyPod();
-      const judge = new Judge(defaultProfile, snapshot, podInfo(wanted));
+      const filterRunner = new FilterRunner(defaultProfile, snapshot, podInfo(wanted));
       for (const each of snapshot.nodes) {
-        const objectors = judge.objections(each).map(({ plugin }) => plugin).filter((plugin) => plugin.includes("Pod"));
+        const objectors = filterRunner.objections(each).map(({ plugin }) => plugin).filter((plugin) =>
+          plugin.includes("Pod")
+        );
         assert.deepEqual(
           objectors,
           obviousObjectors(snapshot, wanted, each.node),

@@ -1,11 +1,11 @@
 import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import { podCondition } from "../../api/pods.ts";
-import { adjust } from "../core/census.ts";
+import { adjust } from "../core/topology_counts.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
-import type { Judge } from "../core/judge.ts";
+import type { FilterRunner } from "../core/filter_runner.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { type FailedAttempt, type Plugin, preemptionReason, type Remedy } from "../core/plugin.ts";
-import type { Surroundings } from "../core/surroundings.ts";
+import { type FailedAttempt, type Plugin, type PostFilterResult, preemptionReason } from "../core/plugin.ts";
+import type { Listers } from "../core/listers.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
@@ -37,12 +37,12 @@ export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
   };
 }
 
-function whyNot({ judge, evaluation }: FailedAttempt): string | null {
-  const { pod, snapshot } = judge;
+function whyNot({ filterRunner, evaluation }: FailedAttempt): string | null {
+  const { pod, snapshot } = filterRunner;
   if (pod.pod.spec?.preemptionPolicy === "Never") return "preemptionPolicy=Never";
   const nomination = snapshot.nominations.of(pod.uid);
   const node = nomination && snapshot.node(nomination.node);
-  if (node === undefined || !judge.isPreemptible(evaluation.reason(node.index), node)) return null;
+  if (node === undefined || !filterRunner.isPreemptible(evaluation.reason(node.index), node)) return null;
   const isLeaving = (other: PodInfo) =>
     nomination?.victims.includes(other.uid) ||
     (other.priority < pod.priority && other.isTerminating &&
@@ -50,10 +50,10 @@ function whyNot({ judge, evaluation }: FailedAttempt): string | null {
   return node.pods.values().some(isLeaving) ? "a terminating pod on the nominated node" : null;
 }
 
-function search({ judge, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): Remedy {
+function search({ filterRunner, evaluation, random }: FailedAttempt, args: DefaultPreemptionArgs): PostFilterResult {
   const { minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100 } = args;
-  const { pod, snapshot } = judge;
-  const hopeful = snapshot.nodes.filter((node) => judge.isPreemptible(evaluation.reason(node.index), node));
+  const { pod, snapshot } = filterRunner;
+  const hopeful = snapshot.nodes.filter((node) => filterRunner.isPreemptible(evaluation.reason(node.index), node));
   const reasons = new Map<string, number>();
   adjust(reasons, notHelpful, snapshot.nodes.length - hopeful.length);
   let best: Candidate | null = null;
@@ -63,8 +63,8 @@ function search({ judge, evaluation, random }: FailedAttempt, args: DefaultPreem
     const first = random.int(hopeful.length);
     for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
       // Why the others will not do only matters while none does.
-      if (best !== null && isTooSmall(judge, node)) continue;
-      const found = makeRoom(judge, node);
+      if (best !== null && isTooSmall(filterRunner, node)) continue;
+      const found = makeRoom(filterRunner, node);
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
         continue;
@@ -78,7 +78,7 @@ function search({ judge, evaluation, random }: FailedAttempt, args: DefaultPreem
 }
 
 /** Whether those who stay, and those for whom room is kept, leave too little: known without asking the filters. */
-function isTooSmall({ pod, snapshot }: Judge, node: NodeInfo): boolean {
+function isTooSmall({ pod, snapshot }: FilterRunner, node: NodeInfo): boolean {
   let { cpu, memory } = node.allocatable;
   for (const { priority, request } of [...node.pods.values(), ...snapshot.nominations.before(pod, node.name)]) {
     if (priority < pod.priority) continue;
@@ -89,22 +89,22 @@ function isTooSmall({ pod, snapshot }: Judge, node: NodeInfo): boolean {
 }
 
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
-function makeRoom(judge: Judge, node: NodeInfo): Candidate | readonly string[] {
-  const { pod, snapshot } = judge;
+function makeRoom(filterRunner: FilterRunner, node: NodeInfo): Candidate | readonly string[] {
+  const { pod, snapshot } = filterRunner;
   const weaker = [...node.pods.values()].filter(({ priority }) => priority < pod.priority).sort(byImportance);
   if (weaker.length === 0) return [noVictims];
   for (const other of weaker) snapshot.suppose(node, other, -1);
-  const code = judge.code(node);
+  const code = filterRunner.code(node);
   if (code !== 0) {
-    const texts = judge.texts(code, node);
+    const texts = filterRunner.texts(code, node);
     for (const other of weaker) snapshot.suppose(node, other, 1);
     return texts;
   }
-  const guarded = beyondBudgets(weaker, snapshot.around);
+  const guarded = beyondBudgets(weaker, snapshot.listers);
   const victims: PodInfo[] = [];
   for (const other of [...guarded, ...weaker.filter((each) => !guarded.includes(each))]) {
     snapshot.suppose(node, other, 1);
-    if (judge.code(node) === 0) continue;
+    if (filterRunner.code(node) === 0) continue;
     snapshot.suppose(node, other, -1);
     victims.push(other);
   }
@@ -127,10 +127,10 @@ function byImportance(a: PodInfo, b: PodInfo): number {
 }
 
 /** Those that a disruption budget could not spare if all went, in their order. */
-function beyondBudgets(pods: readonly PodInfo[], around: Surroundings): PodInfo[] {
+function beyondBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
   const spent = new Map<object, number>();
   return pods.filter(({ namespace, name, pod }) => {
-    const exceeded = around.budgets(namespace).filter((budget) => {
+    const exceeded = listers.budgets(namespace).filter((budget) => {
       const selector = lenientSelector(budget.spec?.selector) ?? [];
       const { disruptedPods = {}, disruptionsAllowed = 0 } = budget.status ?? {};
       const isCharged = selector.length > 0 && matchesSelector(selector, pod.metadata?.labels) &&

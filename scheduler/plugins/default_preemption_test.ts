@@ -4,7 +4,7 @@ import { prng } from "../../base/prng.ts";
 import { decide } from "../core/cycle.ts";
 import { podInfo } from "../core/node_info.ts";
 import { Snapshot } from "../core/snapshot.ts";
-import { noSurroundings } from "../core/surroundings.ts";
+import { emptyListers } from "../core/listers.ts";
 import { hotEvaluator } from "../hot/evaluator.ts";
 import { node, pod } from "../testing.ts";
 import { defaultProfile } from "./mod.ts";
@@ -19,7 +19,7 @@ function victims(
   more: { guarded?: string; spec?: Partial<PodSpec> } = {},
 ): string {
   const budget: PodDisruptionBudget = { spec: { selector: { matchLabels: { name: more.guarded ?? "" } } } };
-  const snapshot = new Snapshot({ ...noSurroundings, budgets: () => [budget] });
+  const snapshot = new Snapshot({ ...emptyListers, budgets: () => [budget] });
   nodes.forEach((pods, i) => {
     snapshot.setNode(node(`n${i}`));
     for (const [name, cpu, priority, startedAt = 0] of pods) {

@@ -9,7 +9,8 @@ export const extenders = {
       (({ name }) =>
         advice.scores.has(name) ? passes : [advice.refused.get(name) ?? "node(s) were not approved by extenders"]),
   },
-  postFilter: ({ judge: { pod: { advice } } }) => advice?.preemption ? { kind: "preempt", ...advice.preemption } : null,
+  postFilter: ({ filterRunner: { pod: { advice } } }) =>
+    advice?.preemption ? { kind: "preempt", ...advice.preemption } : null,
   score: {
     weight: 1,
     prepare: ({ advice }) => advice && ((nodes) => nodes.map(({ name }) => advice.scores.get(name) ?? 0)),

@@ -4,10 +4,10 @@ import type { Plugin } from "../core/plugin.ts";
 /** A gang's pods wait until there are enough of them. `core/gang.ts` then places them together. @see KEP-4671 */
 export const gangScheduling = {
   name: "GangScheduling",
-  preEnqueue(pod, { around, groups }) {
+  preEnqueue(pod, { listers, groups }) {
     const group = groupOf(pod);
     if (group === null) return null;
-    const quorum = around.quorumOf(group);
+    const quorum = listers.quorumOf(group);
     if (quorum === undefined) {
       return `waiting for pods's pod group "${pod.spec?.schedulingGroup?.podGroupName}" to appear in scheduling queue`;
     }

@@ -1,10 +1,10 @@
 import { matchesSelector } from "../../api/labels.ts";
-import type { Tally } from "../core/census.ts";
+import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
-import { speaksOf, type Term } from "../core/terms.ts";
+import { type Term, termMatchesPod } from "../core/terms.ts";
 
 const notTogether = ["node(s) didn't match pod affinity rules"];
 const notApart = ["node(s) didn't match pod anti-affinity rules"];
@@ -27,7 +27,7 @@ export function interPodAffinity(args: InterPodAffinityArgs = {}): Plugin {
 }
 
 function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
-  if (pod.terms.length + cluster.census.terms.size === 0) return null;
+  if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
   const required = pod.terms.filter(({ kind }) => kind === "together");
   // As upstream: one and the same pod must satisfy all of them.
   const together = required.map((term) => spokenOf(required, term.topologyKey, cluster));
@@ -38,7 +38,7 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
     holdersOf(term, cluster)
   );
   if (together.length + apart.length + against.length === 0) return null;
-  const wantsItsLike = required.every((term) => speaksOf(term, pod.pod, cluster.around.namespaceLabels));
+  const wantsItsLike = required.every((term) => termMatchesPod(term, pod.pod, cluster.listers.namespaceLabels));
   return (node) => {
     for (const tally of together) {
       const count = tally.at(node);
@@ -53,7 +53,7 @@ function prepareCheck(pod: PodInfo, cluster: Snapshot): Check | null {
 }
 
 function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs): Rank | null {
-  if (pod.terms.length + cluster.census.terms.size === 0) return null;
+  if (pod.terms.length + cluster.topologyCounts.terms.size === 0) return null;
   const { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false } = args;
   const own = pod.terms.filter(({ kind }) => kind === "preferred");
   if (own.length === 0 && ignorePreferredTermsOfExistingPods) return null;
@@ -77,21 +77,25 @@ function prepareRank(pod: PodInfo, cluster: Snapshot, args: InterPodAffinityArgs
 }
 
 /** Of the pods that all these terms speak of. */
-function spokenOf(terms: readonly Term[], topologyKey: string, { census, around }: Snapshot): Tally {
-  return census.tally({
+function spokenOf(terms: readonly Term[], topologyKey: string, { topologyCounts, listers }: Snapshot): DomainCounts {
+  return topologyCounts.tally({
     id: `spoken of ${topologyKey} ${terms.map(({ id }) => id)}`,
     topologyKey,
-    counts: ({ pod }) => Number(terms.every((term) => speaksOf(term, pod, around.namespaceLabels))),
+    counts: ({ pod }) => Number(terms.every((term) => termMatchesPod(term, pod, listers.namespaceLabels))),
   });
 }
 
 /** Of the pods that have this term. */
-function holdersOf({ id, topologyKey }: Term, { census }: Snapshot): Tally {
-  return census.tally({ id, topologyKey, counts: ({ terms }) => terms.filter((term) => term.id === id).length });
+function holdersOf({ id, topologyKey }: Term, { topologyCounts }: Snapshot): DomainCounts {
+  return topologyCounts.tally({
+    id,
+    topologyKey,
+    counts: ({ terms }) => terms.filter((term) => term.id === id).length,
+  });
 }
 
-function termsAbout({ pod }: PodInfo, { census, around }: Snapshot): Term[] {
-  return [...census.terms.values()].filter((term) => speaksOf(term, pod, around.namespaceLabels));
+function termsAbout({ pod }: PodInfo, { topologyCounts, listers }: Snapshot): Term[] {
+  return [...topologyCounts.terms.values()].filter((term) => termMatchesPod(term, pod, listers.namespaceLabels));
 }
 
 function hint(pod: PodInfo, event: ClusterEvent): boolean {

@@ -28,7 +28,7 @@ function ofClaim(key: string, { claims, volumes, classes }: VolumeSources): Atta
 export const nodeVolumeLimits = {
   name: "NodeVolumeLimits",
   filter: {
-    prepare({ claims }, { around: { storage } }) {
+    prepare({ claims }, { listers: { storage } }) {
       if (claims.length === 0) return null;
       const wanted = claims.flatMap((key) => ofClaim(key, storage));
       return ({ name, pods }) => {

@@ -1,12 +1,12 @@
 import type { TopologySpreadConstraint } from "../../api/gen/types.ts";
 import { formatSelector, matchesSelector, type Selector } from "../../api/labels.ts";
 import { matchesRequired } from "../../api/node_selector.ts";
-import { distinctDomains, type Tally } from "../core/census.ts";
+import { distinctDomains, type DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import { labelOf, type NodeInfo, type PodInfo, type Spread } from "../core/node_info.ts";
 import { type Check, extremes, maxNodeScore, passes, type Plugin, type Rank } from "../core/plugin.ts";
 import type { Snapshot } from "../core/snapshot.ts";
-import { repels } from "./taint_toleration.ts";
+import { hasUntoleratedTaint } from "./taint_toleration.ts";
 
 const skewed = ["node(s) didn't match pod topology spread constraints"];
 const unlabelled = [`${skewed[0]} (missing required label)`];
@@ -22,9 +22,9 @@ const systemDefaults: readonly TopologySpreadConstraint[] = [
 export function podTopologySpread(defaults: readonly TopologySpreadConstraint[] = systemDefaults): Plugin {
   function constraintsOf(action: string): (pod: PodInfo, cluster: Snapshot) => readonly Spread[] {
     const otherwise = defaults.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
-    return (pod, { around }) => {
+    return (pod, { listers }) => {
       if (pod.spread.length > 0) return pod.spread.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === action);
-      const selector = otherwise.length === 0 ? [] : around.peersOf(pod);
+      const selector = otherwise.length === 0 ? [] : listers.peersOf(pod);
       return selector.length === 0 ? [] : otherwise.map((each) => ({ ...each, selector }));
     };
   }
@@ -102,15 +102,20 @@ function prepareRank(
 }
 
 /** @param keys labels that a node needs for its pods to count */
-function tallyOf(pod: PodInfo, constraint: Spread, keys: readonly string[], { census }: Snapshot): Tally {
+function tallyOf(
+  pod: PodInfo,
+  constraint: Spread,
+  keys: readonly string[],
+  { topologyCounts }: Snapshot,
+): DomainCounts {
   const { topologyKey, selector = [], nodeAffinityPolicy = "Honor", nodeTaintsPolicy = "Ignore" } = constraint;
   const { nodeSelector, affinity } = pod.pod.spec ?? {};
   const byAffinity = nodeAffinityPolicy === "Honor" && (nodeSelector ?? affinity?.nodeAffinity) !== undefined;
   const byTaints = nodeTaintsPolicy === "Honor";
   const includes = ({ node }: NodeInfo) =>
     keys.every((key) => labelOf(node, key) !== undefined) && (!byAffinity || matchesRequired(pod.affinity, node)) &&
-    (!byTaints || !repels(pod, node));
-  return census.tally({
+    (!byTaints || !hasUntoleratedTaint(pod, node));
+  return topologyCounts.tally({
     id: JSON.stringify([
       "spread",
       topologyKey,

@@ -95,6 +95,6 @@ function isIgnored(resource: string, { args = {}, extenders = [] }: ProfileSetti
 }
 
 /** Whether it shows pods and nodes to somebody else's code. */
-export function seesAll({ userPlugins = [], extenders = [] }: ProfileSettings): boolean {
+export function needsWholeObjects({ userPlugins = [], extenders = [] }: ProfileSettings): boolean {
   return userPlugins.length + extenders.length > 0;
 }

@@ -8,7 +8,7 @@ const reason = "node(s) had untolerated taint(s)";
 const hardEffects = ["NoSchedule", "NoExecute"];
 
 /** Whether the node has a taint that keeps the pod away. */
-export function repels(pod: PodInfo, node: Readonly<Node>): boolean {
+export function hasUntoleratedTaint(pod: PodInfo, node: Readonly<Node>): boolean {
   const taints = node.spec?.taints;
   if (taints === undefined || taints.length === 0) return false;
   return findUntoleratedTaint(taints, pod.pod.spec?.tolerations, hardEffects) !== undefined;
@@ -31,7 +31,7 @@ export function softTaints(pod: PodInfo, node: Readonly<Node>): number {
 export const taintToleration = {
   name: "TaintToleration",
   filter: {
-    reject: (pod, node) => repels(pod, node.node) ? [reason] : [],
+    reject: (pod, node) => hasUntoleratedTaint(pod, node.node) ? [reason] : [],
     sameWords: true,
     compiles: "signature",
   },
@@ -44,9 +44,9 @@ export const taintToleration = {
   hint(pod, event) {
     switch (event.kind) {
       case "NodeAdd":
-        return !repels(pod, event.node);
+        return !hasUntoleratedTaint(pod, event.node);
       case "NodeUpdate":
-        return repels(pod, event.old) && !repels(pod, event.node);
+        return hasUntoleratedTaint(pod, event.old) && !hasUntoleratedTaint(pod, event.node);
       default:
         return event.kind === "PodUpdate";
     }

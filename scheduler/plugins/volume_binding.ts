@@ -9,7 +9,7 @@ export const volumeBinding = {
     applies: ({ volumes }) => volumes !== null,
     reject: ({ volumes }, { node }) => volumes === null ? [] : volumeConflicts(volumes, node),
   },
-  reserve({ volumes }, { node, name }, { around: { storage: { promised } } }) {
+  reserve({ volumes }, { node, name }, { listers: { storage: { promised } } }) {
     if (volumes === null) return null;
     const matches = [...matchVolumes(volumes, node)].filter(([{ key }]) => !promised.has(key));
     for (const [{ key }, volume] of matches) promised.set(key, { node: name, volume: volume?.metadata?.name });

@@ -22,13 +22,13 @@ function clash(a: PodInfo, b: PodInfo): boolean {
 export const volumeRestrictions = {
   name: "VolumeRestrictions",
   filter: {
-    prepare(pod, { census }) {
+    prepare(pod, { topologyCounts }) {
       const exclusive = pod.volumes?.exclusive ?? [];
       const hasDisks = disks(pod).length > 0;
       if (exclusive.length === 0 && !hasDisks) return null;
       return ({ pods }) => {
         if (hasDisks && pods.values().some((other) => clash(pod, other))) return noDisk;
-        return exclusive.some((claim) => census.isInUse(claim)) ? inUse : passes;
+        return exclusive.some((claim) => topologyCounts.isInUse(claim)) ? inUse : passes;
       };
     },
     preemptible: () => true,

@@ -1,14 +1,14 @@
 import type { Node } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
-import { type Outcome, SecondThoughts } from "../core/second_thoughts.ts";
+import { type Outcome, Replayer } from "../core/replayer.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { pluginOf } from "../extension/adapter.ts";
-import { Guest, type GuestDeps } from "../extension/guest.ts";
+import { LoadedPlugin, type LoadedPluginDeps } from "../extension/loaded_plugin.ts";
 import { hotEvaluator } from "../hot/evaluator.ts";
 import { openLookups } from "../lookups.ts";
-import { type ProfileSettings, profileWith, seesAll } from "../plugins/settings.ts";
-import { Tape } from "./tape.ts";
+import { needsWholeObjects, type ProfileSettings, profileWith } from "../plugins/settings.ts";
+import { RecordedHistory } from "./recorded_history.ts";
 
 export interface ReplayRequest {
   /** Pods that had a node at this revision keep it. */
@@ -28,14 +28,14 @@ export interface Replayed {
 }
 
 /** Decides again what has been decided since a revision. Nothing is written, and no extender is asked. @throws RangeError */
-export async function replay(request: ReplayRequest, client: RestClient, deps: GuestDeps): Promise<Replayed> {
+export async function replay(request: ReplayRequest, client: RestClient, deps: LoadedPluginDeps): Promise<Replayed> {
   const { from, profiles, seed, gangs, withNodes, withoutNodes } = request;
   const to = Number((await client.list(namespaces, { limit: 1 })).metadata.resourceVersion);
   if (from > to) throw new RangeError(`the cluster is at revision ${to}`);
-  const tape = new Tape(client, from, to);
-  const lookups = openLookups(tape.open, { whole: profiles.some(seesAll), podGroups: gangs });
-  const snapshot = new Snapshot(lookups.around);
-  const thoughts = new SecondThoughts(
+  const tape = new RecordedHistory(client, from, to);
+  const lookups = openLookups(tape.open, { whole: profiles.some(needsWholeObjects), podGroups: gangs });
+  const snapshot = new Snapshot(lookups.listers);
+  const thoughts = new Replayer(
     snapshot,
     await Promise.all(profiles.map((each) => evaluatorOf(each, deps))),
     seed,
@@ -57,7 +57,10 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: G
     updated: (_old, pod) => thoughts.setPod(pod),
     deleted: (pod) => thoughts.removePod(pod),
   });
-  lookups.namespaces.subscribe({ added: () => snapshot.census.forget(), updated: () => snapshot.census.forget() });
+  lookups.namespaces.subscribe({
+    added: () => snapshot.topologyCounts.forget(),
+    updated: () => snapshot.topologyCounts.forget(),
+  });
   let hasClaims = false;
   lookups.devices.claims.subscribe({ added: () => hasClaims = true });
 
@@ -70,10 +73,10 @@ export async function replay(request: ReplayRequest, client: RestClient, deps: G
   return { from, to, pods: [...thoughts.outcomes.values()] };
 }
 
-async function evaluatorOf(settings: ProfileSettings, deps: GuestDeps) {
-  const guests = settings.userPlugins?.map((each) => new Guest(each, deps)) ?? [];
-  for (const failure of await Promise.all(guests.map((guest) => guest.load()))) {
+async function evaluatorOf(settings: ProfileSettings, deps: LoadedPluginDeps) {
+  const loadedPlugins = settings.userPlugins?.map((each) => new LoadedPlugin(each, deps)) ?? [];
+  for (const failure of await Promise.all(loadedPlugins.map((loadedPlugin) => loadedPlugin.load()))) {
     if (failure !== null) throw new RangeError(failure);
   }
-  return hotEvaluator(profileWith(guests.map(pluginOf), settings));
+  return hotEvaluator(profileWith(loadedPlugins.map(pluginOf), settings));
 }

@@ -6,7 +6,7 @@ import { etcdLimits } from "./limits.ts";
  * Who comes first, as etcd's locks and elections settle it: each contender creates a key of its own under the name, bound
  * to its lease; the oldest key wins, and each waits only for the one created before it.
  */
-export interface Place {
+export interface Candidate {
   readonly key: Uint8Array;
   readonly lease: LeaseId;
   /** Create revision of the key: the smaller, the earlier. */
@@ -20,7 +20,7 @@ export function prefixOf(name: Uint8Array): Uint8Array {
 }
 
 /** @param lease 0n: a new one of etcd's session length, which nobody renews */
-export async function takePlace(store: Store, name: Uint8Array, lease: LeaseId, value: Uint8Array): Promise<Place> {
+export async function joinQueue(store: Store, name: Uint8Array, lease: LeaseId, value: Uint8Array): Promise<Candidate> {
   const id = lease === 0n ? (await store.leaseGrant(etcdLimits.sessionTtlSeconds)).id : lease;
   const key = concatBytes([prefixOf(name), utf8(BigInt.asUintN(64, id).toString(16))]);
   const response = await store.txn({
@@ -34,7 +34,12 @@ export async function takePlace(store: Store, name: Uint8Array, lease: LeaseId, 
 }
 
 /** Resolves with the revision at which no older key is left. Rejects with the signal's reason. */
-export async function waitForTurn(store: Store, name: Uint8Array, place: Place, signal: AbortSignal): Promise<number> {
+export async function waitForTurn(
+  store: Store,
+  name: Uint8Array,
+  place: Candidate,
+  signal: AbortSignal,
+): Promise<number> {
   const key = prefixOf(name);
   for (;;) {
     const older = await store.range({
@@ -64,7 +69,7 @@ export async function holder(store: Store, name: Uint8Array): Promise<{ kv: KeyV
 }
 
 /** Gives the place up, when it is still the same. */
-export async function leavePlace(store: Store, key: Uint8Array, revision: number): Promise<number> {
+export async function leaveQueue(store: Store, key: Uint8Array, revision: number): Promise<number> {
   const response = await store.txn({
     compare: [{ key, op: "=", target: "create", value: revision }],
     success: [{ kind: "delete", key }],

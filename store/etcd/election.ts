@@ -1,7 +1,7 @@
 import { equalBytes, prefixEnd } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod, type GrpcStream } from "../../platform/grpc/mod.ts";
 import type { KeyValue } from "../types.ts";
-import { follow, holder, leavePlace, prefixOf, takePlace, waitForTurn } from "./contest.ts";
+import { follow, holder, joinQueue, leaveQueue, prefixOf, waitForTurn } from "./contest.ts";
 import { pairMessage } from "./convert.ts";
 import { etcdCodec, type Message } from "./messages.ts";
 import { type Facade, streamError, unary } from "./service.ts";
@@ -27,13 +27,13 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
     [
       path("Campaign"),
       unary("CampaignRequest", "CampaignResponse", async ({ name, lease, value }, { signal }) => {
-        const place = await takePlace(store, name, lease, value);
+        const place = await joinQueue(store, name, lease, value);
         const leader = { name, key: place.key, rev: place.revision, lease: place.lease };
         try {
           if (place.existing !== null && !equalBytes(place.existing.value, value)) await proclaim(leader, value);
           return { header: headers.at(await waitForTurn(store, name, place, signal)), leader };
         } catch (error) {
-          await leavePlace(store, place.key, place.revision).catch(() => {}); // its lease will
+          await leaveQueue(store, place.key, place.revision).catch(() => {}); // its lease will
           throw error;
         }
       }),
@@ -56,7 +56,7 @@ export function electionService(facade: Facade): [path: string, method: GrpcMeth
       path("Resign"),
       unary("ResignRequest", "ResignResponse", async ({ leader }) => {
         const { key, rev } = given(leader);
-        return { header: headers.at(await leavePlace(store, key, rev)) };
+        return { header: headers.at(await leaveQueue(store, key, rev)) };
       }),
     ],
     [path("Observe"), { kind: "stream", open: (call) => observe(call, facade) }],

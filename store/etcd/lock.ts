@@ -1,6 +1,6 @@
 import { emptyBytes } from "../../base/bytes.ts";
 import { grpcCode, GrpcError, type GrpcMethod } from "../../platform/grpc/mod.ts";
-import { leavePlace, takePlace, waitForTurn } from "./contest.ts";
+import { joinQueue, leaveQueue, waitForTurn } from "./contest.ts";
 import { type Facade, unary } from "./service.ts";
 
 /** v3lockpb.Lock: a lock that lives as long as a lease. */
@@ -9,11 +9,11 @@ export function lockService({ store, headers }: Facade): [path: string, method: 
     [
       "/v3lockpb.Lock/Lock",
       unary("LockRequest", "LockResponse", async ({ name, lease }, { signal }) => {
-        const place = await takePlace(store, name, lease, emptyBytes);
+        const place = await joinQueue(store, name, lease, emptyBytes);
         try {
           await waitForTurn(store, name, place, signal);
         } catch (error) {
-          await leavePlace(store, place.key, place.revision).catch(() => {}); // its lease will
+          await leaveQueue(store, place.key, place.revision).catch(() => {}); // its lease will
           throw error;
         }
         const { kvs, revision } = await store.range({ key: place.key });

@@ -14,11 +14,11 @@ export const snapshotStallTicks = 40;
 /** Ticks an accepted connection may take to say who it is. */
 export const helloTicks = 40;
 /** Accepted connections that have not said who they are; further ones are closed. */
-export const maxStrangers = 64;
+export const maxUnidentifiedConnections = 64;
 /** First and longest wait between two tries to reach a peer, in ticks. */
 export const redialTicksMin = 1;
 export const redialTicksMax = 16;
 /** Ticks in which a removed member is still talked to: it hears of its removal, and votes for those who stay. */
 export const lingerTicks = 160;
 /** Members that this one has not heard of and that dial it: as many as may have been added while it was away. */
-export const maxGuests = 8;
+export const maxUnknownMembers = 8;

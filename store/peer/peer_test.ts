@@ -10,8 +10,8 @@ import { maxCommandBytes } from "../replica/limits.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersion } from "./codec.ts";
 import {
   lingerTicks,
-  maxGuests,
   maxPeerBufferedBytes,
+  maxUnknownMembers,
   snapshotChunkBytes,
   snapshotStallTicks,
   snapshotWindowChunks,
@@ -194,7 +194,7 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
   const config = { clusterId: "c", id: "a", address: "tcp:a:2380", tls: undefined };
   const transport = new Transport(config, { frames: network.frames, log }, events);
   await world.complete(transport.start());
-  const names = Array.from({ length: maxGuests + 1 }, (_, i) => `new${i}`);
+  const names = Array.from({ length: maxUnknownMembers + 1 }, (_, i) => `new${i}`);
   for (const name of names) {
     const { frames } = world.host(name).platform.network;
     const address = `tcp:${name}:2380`;
@@ -208,8 +208,8 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
     );
     await world.run(world.nowMs + 50);
   }
-  deepEqual(seen, names.slice(0, maxGuests));
-  deepEqual(dialled, names.slice(0, maxGuests));
+  deepEqual(seen, names.slice(0, maxUnknownMembers));
+  deepEqual(dialled, names.slice(0, maxUnknownMembers));
   equal(transport.connected("new0"), true);
   transport.setPeers([{ id: "new1", peerAddress: "tcp:new1:2380" }]);
   for (let i = 0; i < lingerTicks + 2; i++) transport.tick();

@@ -2,7 +2,7 @@ import type { Address, FrameConnection, Frames, Listener, Log, TlsIdentity } fro
 import type { Configuration } from "../raft/configuration.ts";
 import type { AppendMessage, MemberId, Message, SnapshotMessage, SnapshotPoint } from "../raft/messages.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersion } from "./codec.ts";
-import { helloTicks, lingerTicks, maxGuests, maxStrangers } from "./limits.ts";
+import { helloTicks, lingerTicks, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
 import { PeerLink } from "./peer_link.ts";
 import { SnapshotReceiver, SnapshotSender } from "./snapshot_transfer.ts";
 
@@ -179,7 +179,7 @@ export class Transport {
 
   #accept(connection: FrameConnection): void {
     const secured = this.#config.tls === undefined || connection.peer !== null;
-    if (this.#closed || !secured || this.#strangers.size >= maxStrangers) return connection.close();
+    if (this.#closed || !secured || this.#strangers.size >= maxUnidentifiedConnections) return connection.close();
     this.#strangers.set(connection, helloTicks);
     connection.onClose = () => void this.#strangers.delete(connection);
     connection.onFrame = (bytes) => {
@@ -221,7 +221,7 @@ export class Transport {
    */
   #host(id: MemberId, address: Address): Peer | null {
     const guests = [...this.#peers.values()].filter((peer) => peer.leavingTicks !== null).length;
-    if (id === "" || id === this.#config.id || address === "" || guests >= maxGuests) return null;
+    if (id === "" || id === this.#config.id || address === "" || guests >= maxUnknownMembers) return null;
     const guest = this.#meet(id, address);
     guest.leavingTicks = lingerTicks;
     this.#peers.set(id, guest);

@@ -3,10 +3,10 @@ import { emptyBytes } from "../../base/bytes.ts";
 import { isVoter } from "./configuration.ts";
 import { append } from "./leader_log.ts";
 import { votesIn } from "./membership.ts";
-import type { MemberId, Term, VoteAnswer } from "./messages.ts";
+import type { MemberId, Term, VoteResponse } from "./messages.ts";
 import { addProgress, sendHeartbeats } from "./replication.ts";
 import { becomeFollower, drawJitter, reset } from "./roles.ts";
-import { hearsLeader, keeps, outcome, type RaftState } from "./state.ts";
+import { followsRule, hearsLeader, outcome, type RaftState } from "./state.ts";
 
 /** Standing for election (paper §5.2): pre-vote, vote, and the first steps of whoever wins. */
 
@@ -14,7 +14,7 @@ import { hearsLeader, keeps, outcome, type RaftState } from "./state.ts";
 export function mayCampaign(state: RaftState): boolean {
   const { configuration, config, log } = state;
   if (!isVoter(configuration, config.id) || log.pendingSnapshot !== null) return false;
-  return log.unappliedConfiguration() === null || !keeps(state, "applyBeforeCampaign");
+  return log.unappliedConfiguration() === null || !followsRule(state, "applyBeforeCampaign");
 }
 
 /** Starts with a pre-vote: no term changes before a quorum agrees that the leader is gone. */
@@ -31,7 +31,7 @@ export function campaign(state: RaftState): void {
 }
 
 /** @param transfer the leader asks for it, so nobody's patience with it counts (thesis §3.10) */
-export function campaignForReal(state: RaftState, transfer: boolean): void {
+export function campaignAfterPreVote(state: RaftState, transfer: boolean): void {
   reset(state, state.term + 1);
   state.role = "candidate";
   state.vote = state.config.id;
@@ -39,7 +39,7 @@ export function campaignForReal(state: RaftState, transfer: boolean): void {
 }
 
 function startVoting(state: RaftState, kind: "preVote" | "vote", term: Term, transfer: boolean): void {
-  state.patience.forgive();
+  state.electionTimer.restart();
   drawJitter(state);
   state.votes.clear();
   for (const to of state.peers) {
@@ -51,7 +51,7 @@ function startVoting(state: RaftState, kind: "preVote" | "vote", term: Term, tra
   if (kind === "preVote") countVote(state, state.config.id, true); // the other kind counts once it is durable
 }
 
-export function stepVoteAnswer(state: RaftState, message: VoteAnswer): void {
+export function stepVoteResponse(state: RaftState, message: VoteResponse): void {
   const wanted = message.kind === "preVoteAnswer" ? "preCandidate" : "candidate";
   const term = message.kind === "preVoteAnswer" && message.granted ? state.term + 1 : state.term;
   if (state.role === wanted && message.term === term) countVote(state, message.from, message.granted);
@@ -62,7 +62,7 @@ export function countVote(state: RaftState, from: MemberId, granted: boolean): v
   const result = outcome(state, (voter) => state.votes.get(voter));
   if (result === "lost") becomeFollower(state, state.term, null);
   if (result !== "won") return;
-  if (state.role === "preCandidate") campaignForReal(state, false);
+  if (state.role === "preCandidate") campaignAfterPreVote(state, false);
   else becomeLeader(state);
 }
 

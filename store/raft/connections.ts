@@ -37,7 +37,7 @@ export function peerConnectionLost(state: RaftState, member: MemberId): void {
   const survivors = voters.filter((other) => other !== member);
   const place = (survivors.indexOf(state.config.id) + state.term) % survivors.length;
   if (place === 0) return campaign(state);
-  state.soonTicks = state.patience.silentTicks + place * lostLeaderStaggerTicks;
+  state.soonTicks = state.electionTimer.silentTicks + place * lostLeaderStaggerTicks;
 }
 
 /** Messages to `member` were dropped. */

@@ -20,7 +20,7 @@ export function stepFromLeader(
   state.earlyCampaigns = 0;
   state.soonTicks = null;
   if (state.role !== "follower" || state.leader !== message.from) becomeFollower(state, state.term, message.from);
-  state.patience.heard();
+  state.electionTimer.heard();
   state.earlyPreVote = null;
   switch (message.kind) {
     case "append":

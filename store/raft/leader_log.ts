@@ -1,6 +1,6 @@
 import type { Entry, LogIndex, MemberId } from "./messages.ts";
 import { committedIn } from "./quorum.ts";
-import { deciding, keeps, type RaftState } from "./state.ts";
+import { decidingConfiguration, followsRule, type RaftState } from "./state.ts";
 import type { ProposeResult } from "./types.ts";
 
 /** The leader's log: what it takes in, and how far it is committed. */
@@ -30,9 +30,9 @@ export function commitByCounting(state: RaftState): void {
   const { log, progress, config } = state;
   // A leader counts itself once its own write is durable (thesis §10.2.1).
   const matchOf = (voter: MemberId) => voter === config.id ? log.stable : progress.get(voter)?.match ?? 0;
-  const index = committedIn(config.quorum, deciding(state), matchOf);
+  const index = committedIn(config.quorum, decidingConfiguration(state), matchOf);
   if (index <= log.committed) return;
-  if (log.termAt(index) !== state.term && keeps(state, "commitOwnTermOnly")) return;
+  if (log.termAt(index) !== state.term && followsRule(state, "commitOwnTermOnly")) return;
   for (let i = log.committed + 1; i <= index; i++) {
     state.uncommittedBytes -= log.entry(i)?.data.length ?? 0;
   }

@@ -36,16 +36,16 @@ export const lostLeaderStaggerTicks = 2;
 export const earlyCampaigns = 3;
 
 /** A silence counts as one that will not end when it is this many times the longest that did. */
-export const patienceGaps = 3;
+export const electionTimeoutGaps = 3;
 /** Where a save takes so long, a silence this many times as long is nothing unusual: others wait for several in a row. */
 export const silencePerSave = 3;
 /** Ticks for which a save as long as an election timeout is remembered: what caused it comes again with the next snapshot. */
 export const stalledDiskTicks = 4_800;
 /** Patience grows to this many of the shortest election timeouts at most. */
-export const patienceCeiling = 8;
+export const electionTimeoutCeiling = 8;
 /** A leader's patience with its followers, in shortest election timeouts. */
-export const answerPatience = 1.5;
+export const followerTimeoutFactor = 1.5;
 /** Ticks for which an ended silence is remembered at least; at most twice as many. */
-export const patienceWindowTicks = 400;
+export const silenceWindowTicks = 400;
 /** Election timeouts after which a handover has failed. */
-export const handoverElections = 3;
+export const leaderTransferElections = 3;

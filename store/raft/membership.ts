@@ -14,7 +14,7 @@ import { append, commitByCounting } from "./leader_log.ts";
 import type { Entry, LogIndex } from "./messages.ts";
 import { addProgress, sendCommit } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
-import { keeps, ownTermCommitted, type RaftState, setConfiguration } from "./state.ts";
+import { followsRule, ownTermCommitted, type RaftState, setConfiguration } from "./state.ts";
 import type { ProposeChangeResult } from "./types.ts";
 
 /** Changes of members (thesis §4): a whole configuration in an entry, in force once it is committed and handed out. */
@@ -31,7 +31,7 @@ export function proposeChange(
 ): ProposeChangeResult {
   if (state.role !== "leader") return { ok: false, reason: "notLeader" };
   if (state.transferTarget !== null) return { ok: false, reason: "transferring" };
-  if (keeps(state, "oneChangeAtATime")) {
+  if (followsRule(state, "oneChangeAtATime")) {
     if (!ownTermCommitted(state)) return { ok: false, reason: "notReady" };
     if (isChanging(state)) return { ok: false, reason: "pending" };
   }

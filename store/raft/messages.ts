@@ -47,7 +47,7 @@ export interface VoteMessage extends Envelope {
 }
 
 /** A granted pre-vote carries the asked term; a refusal the sender's own. */
-export interface VoteAnswer extends Envelope {
+export interface VoteResponse extends Envelope {
   readonly kind: "preVoteAnswer" | "voteAnswer";
   readonly granted: boolean;
 }
@@ -87,7 +87,7 @@ export interface CommitMessage extends Envelope {
   readonly commit: LogIndex;
 }
 
-export interface HeartbeatAnswer extends Envelope {
+export interface HeartbeatResponse extends Envelope {
   readonly kind: "heartbeatAnswer";
   readonly readSequence: number;
   /** Someone waits there for what is committed; otherwise the news may wait for the next append or heartbeat. */
@@ -113,7 +113,7 @@ export interface ReadIndexMessage extends Envelope {
   readonly context: number;
 }
 
-export interface ReadIndexAnswer extends Envelope {
+export interface ReadIndexResponse extends Envelope {
   readonly kind: "readIndexAnswer";
   readonly context: number;
   readonly index: LogIndex;
@@ -126,16 +126,16 @@ export interface TimeoutNowMessage extends Envelope {
 
 export type Message =
   | VoteMessage
-  | VoteAnswer
+  | VoteResponse
   | AppendMessage
   | AppendAccepted
   | AppendRefused
   | HeartbeatMessage
   | CommitMessage
-  | HeartbeatAnswer
+  | HeartbeatResponse
   | SnapshotMessage
   | ReadIndexMessage
-  | ReadIndexAnswer
+  | ReadIndexResponse
   | TimeoutNowMessage;
 
 /** A read may be answered once the state machine has applied `index`. */

@@ -1,7 +1,7 @@
 import { Deque } from "../../base/deque.ts";
 import { invariant } from "../../base/assert.ts";
 import type { LogIndex } from "./messages.ts";
-import { Patience } from "./patience.ts";
+import { ElectionTimer } from "./election_timer.ts";
 
 /**
  * What a leader knows of one follower.
@@ -25,7 +25,7 @@ export class Progress {
   readonly #inflight = new Deque<LogIndex>();
   readonly #maxInflight: number;
   /** With its silence, for check-quorum. */
-  readonly patience: Patience;
+  readonly electionTimer: ElectionTimer;
   /** The commit index the follower was last told. */
   sentCommit: LogIndex = 0;
   /** Someone waits there for what is committed. Until the follower says otherwise, someone does. */
@@ -35,11 +35,11 @@ export class Progress {
   /** Send an append even if it is empty: a heartbeat's answer showed that one may have been lost. */
   nudge = false;
 
-  /** @param next the first entry that it may lack @param patience what earlier leads have taught */
-  constructor(next: LogIndex, maxInflight: number, patience: Patience) {
+  /** @param next the first entry that it may lack @param electionTimer what earlier leads have taught */
+  constructor(next: LogIndex, maxInflight: number, electionTimer: ElectionTimer) {
     this.#first = next;
     this.#next = next;
-    this.patience = patience;
+    this.electionTimer = electionTimer;
     this.#maxInflight = maxInflight;
   }
 

@@ -3,7 +3,7 @@ import { campaign } from "./campaign.ts";
 import type { ConfigurationChange } from "./configuration.ts";
 import { dropped, peerConnected, peerConnectionLost } from "./connections.ts";
 import { wantCommits } from "./follower.ts";
-import { transferLeadership } from "./handover.ts";
+import { transferLeadership } from "./leader_transfer.ts";
 import { propose } from "./leader_log.ts";
 import { proposeChange } from "./membership.ts";
 import type { LogIndex, MemberId, Message, Ready, Save, SnapshotPoint, Term } from "./messages.ts";

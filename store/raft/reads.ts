@@ -1,6 +1,6 @@
 import type { MemberId } from "./messages.ts";
-import { oweCommit, sendHeartbeats } from "./replication.ts";
-import { envelope, isQuorum, keeps, ownTermCommitted, type RaftState } from "./state.ts";
+import { markCommitUnsent, sendHeartbeats } from "./replication.ts";
+import { envelope, followsRule, isQuorum, ownTermCommitted, type RaftState } from "./state.ts";
 
 /** Linearizable reads by ReadIndex (thesis §6.4): asked of any member, confirmed by the leader's heartbeats. */
 
@@ -27,7 +27,7 @@ export function stepReadIndex(state: RaftState, from: MemberId, context: number)
 
 /** Step 1: a new leader does not know the commit index before an entry of its own term is committed. */
 export function openReadRound(state: RaftState): void {
-  if (state.reads.waiting === 0 || (!ownTermCommitted(state) && keeps(state, "readAfterOwnTerm"))) return;
+  if (state.reads.waiting === 0 || (!ownTermCommitted(state) && followsRule(state, "readAfterOwnTerm"))) return;
   state.reads.open(state.config.id, state.log.committed);
   sendHeartbeats(state);
 }
@@ -38,7 +38,7 @@ export function answerReads(state: RaftState): void {
     if (from === state.config.id) state.readStates.push({ context, index });
     else {
       state.messages.push({ kind: "readIndexAnswer", ...envelope(state, from), context, index });
-      oweCommit(state.progress.get(from), index); // its reader waits until it has applied that
+      markCommitUnsent(state.progress.get(from), index); // its reader waits until it has applied that
     }
   }
 }

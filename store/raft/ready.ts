@@ -5,7 +5,7 @@ import { commitByCounting } from "./leader_log.ts";
 import { adopt, leaveJointIfDue } from "./membership.ts";
 import type { Ready, Save } from "./messages.ts";
 import { answerReads, openReadRound } from "./reads.ts";
-import { oweCommit, sendAppends } from "./replication.ts";
+import { markCommitUnsent, sendAppends } from "./replication.ts";
 import type { RaftState } from "./state.ts";
 
 /** What goes out: messages, entries to apply, and what must be durable before promises leave. */
@@ -18,7 +18,7 @@ export function ready(state: RaftState): Ready {
   for (const entry of committed) {
     if (entry.kind !== "config") continue;
     adopt(state, decodeConfiguration(entry.data).configuration);
-    for (const progress of state.progress.values()) oweCommit(progress, entry.index);
+    for (const progress of state.progress.values()) markCommitUnsent(progress, entry.index);
   }
   if (state.role === "leader") {
     leaveJointIfDue(state);

@@ -1,9 +1,9 @@
 import { invariant, must, unreachable } from "../../base/assert.ts";
-import { sendTimeoutNow } from "./handover.ts";
+import { sendTimeoutNow } from "./leader_transfer.ts";
 import { commitByCounting } from "./leader_log.ts";
-import { answerPatience } from "./limits.ts";
-import type { AppendAccepted, AppendRefused, HeartbeatAnswer, LogIndex, MemberId } from "./messages.ts";
-import { Patience } from "./patience.ts";
+import { followerTimeoutFactor } from "./limits.ts";
+import type { AppendAccepted, AppendRefused, HeartbeatResponse, LogIndex, MemberId } from "./messages.ts";
+import { ElectionTimer } from "./election_timer.ts";
 import { Progress } from "./progress.ts";
 import { envelope, type RaftState } from "./state.ts";
 
@@ -13,10 +13,11 @@ import { envelope, type RaftState } from "./state.ts";
 export function addProgress(state: RaftState, peer: MemberId): void {
   const { limits, electionTicks } = state.config;
   // An answer waits for a disk as well: more patience than followers have with their leader.
-  const patience = state.patienceWith.get(peer) ?? new Patience(Math.ceil(electionTicks * answerPatience));
-  patience.begin();
-  state.patienceWith.set(peer, patience);
-  state.progress.set(peer, new Progress(state.log.lastIndex + 1, limits.maxInflightAppends, patience));
+  const electionTimer = state.patienceWith.get(peer) ??
+    new ElectionTimer(Math.ceil(electionTicks * followerTimeoutFactor));
+  electionTimer.begin();
+  state.patienceWith.set(peer, electionTimer);
+  state.progress.set(peer, new Progress(state.log.lastIndex + 1, limits.maxInflightAppends, electionTimer));
 }
 
 // ---- what is sent -----------------------------------------------------------------------------------------------
@@ -65,13 +66,13 @@ export function sendCommit(state: RaftState, peer: MemberId, progress: Progress)
 }
 
 /** The follower must hear soon that `index` is committed. */
-export function oweCommit(progress: Progress | undefined, index: LogIndex): void {
+export function markCommitUnsent(progress: Progress | undefined, index: LogIndex): void {
   if (progress !== undefined) progress.owedCommit = Math.max(progress.owedCommit, index);
 }
 
 /** Only to a member that answers: a transfer to a dead one would fail again and again. */
 function sendSnapshot(state: RaftState, peer: MemberId, progress: Progress): void {
-  if (progress.patience.exhausted) return;
+  if (progress.electionTimer.exhausted) return;
   const point = state.snapshot;
   invariant(point.index >= state.log.firstIndex - 1, "compacted entries are covered by a snapshot");
   progress.becomeSnapshot(point.index);
@@ -80,7 +81,7 @@ function sendSnapshot(state: RaftState, peer: MemberId, progress: Progress): voi
 
 // ---- what comes back --------------------------------------------------------------------------------------------
 
-export function stepAnswer(state: RaftState, message: AppendAccepted | AppendRefused | HeartbeatAnswer): void {
+export function stepResponse(state: RaftState, message: AppendAccepted | AppendRefused | HeartbeatResponse): void {
   state.patienceWith.get(message.from)?.heard(); // even when it is too late for this lead
   const progress = state.progress.get(message.from);
   if (state.role !== "leader" || progress === undefined) return;

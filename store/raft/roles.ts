@@ -18,10 +18,10 @@ export function reset(state: RaftState, term: Term): void {
     state.vote = null;
     // They wait for a save of entries that the new term's leader may replace before it; nobody needs them any more.
     state.promises = state.promises.filter((message) => message.kind !== "appendAccepted");
-    state.patience.begin();
+    state.electionTimer.begin();
   }
   state.leader = null;
-  state.patience.forgive();
+  state.electionTimer.restart();
   state.heartbeatElapsed = 0;
   drawJitter(state);
   state.votes.clear();

@@ -14,7 +14,7 @@ import type {
   Term,
   VoteMessage,
 } from "./messages.ts";
-import { Patience } from "./patience.ts";
+import { ElectionTimer } from "./election_timer.ts";
 import type { Progress } from "./progress.ts";
 import { type Outcome, outcomeIn } from "./quorum.ts";
 import { ReadRounds } from "./read_rounds.ts";
@@ -46,7 +46,7 @@ export class RaftState {
 
   // When to campaign: campaign.ts, tick.ts, connections.ts
   /** With the leader; its silence begins anew with every campaign. */
-  readonly patience: Patience;
+  readonly electionTimer: ElectionTimer;
   /** Ticks of silence beyond patience, drawn anew for every campaign, so that members do not meet again and again. */
   jitterTicks = 0;
   /** A campaign is due at this many ticks of silence already. */
@@ -66,7 +66,7 @@ export class RaftState {
   heartbeatElapsed = 0;
   readonly progress = new Map<MemberId, Progress>();
   /** With each follower, over all the times that this member led. */
-  readonly patienceWith = new Map<MemberId, Patience>();
+  readonly patienceWith = new Map<MemberId, ElectionTimer>();
   uncommittedBytes = 0;
   /** No change is proposed before this entry was handed out. */
   pendingChange: LogIndex = 0;
@@ -93,7 +93,7 @@ export class RaftState {
     invariant(config.heartbeatTicks >= 1 && config.electionTicks > 2 * config.heartbeatTicks, "timers are ordered");
     const { hardState, snapshot, entries, configuration } = config.restored;
     this.config = config;
-    this.patience = new Patience(config.electionTicks);
+    this.electionTimer = new ElectionTimer(config.electionTicks);
     this.log = new RaftLog(snapshot, entries, hardState.commit, config.memory);
     this.snapshot = snapshot;
     this.term = Math.max(hardState.term, this.log.lastTerm);
@@ -114,7 +114,7 @@ export function setConfiguration(state: RaftState, configuration: Configuration)
   state.peers = peersIn(configuration, state.config.id);
 }
 
-export function keeps(state: RaftState, rule: RaftRule): boolean {
+export function followsRule(state: RaftState, rule: RaftRule): boolean {
   return state.config.without !== rule;
 }
 
@@ -124,8 +124,8 @@ export function envelope(state: RaftState, to: MemberId): { from: MemberId; to: 
 }
 
 /** A live leader was heard within the shortest election timeout. A leader hears itself until check-quorum says no. */
-export function hearsLeader({ leader, role, patience }: RaftState): boolean {
-  return leader !== null && (role === "leader" || !patience.missing);
+export function hearsLeader({ leader, role, electionTimer }: RaftState): boolean {
+  return leader !== null && (role === "leader" || !electionTimer.missing);
 }
 
 export function ownTermCommitted({ log, term }: RaftState): boolean {
@@ -133,12 +133,12 @@ export function ownTermCommitted({ log, term }: RaftState): boolean {
 }
 
 /** The configuration whose majorities count. */
-export function deciding(state: RaftState): Configuration {
-  return keeps(state, "bothMajorities") ? state.configuration : afterLeaving(state.configuration);
+export function decidingConfiguration(state: RaftState): Configuration {
+  return followsRule(state, "bothMajorities") ? state.configuration : afterLeaving(state.configuration);
 }
 
 export function outcome(state: RaftState, voteOf: (voter: MemberId) => boolean | undefined): Outcome {
-  return outcomeIn(state.config.quorum, deciding(state), voteOf);
+  return outcomeIn(state.config.quorum, decidingConfiguration(state), voteOf);
 }
 
 export function isQuorum(state: RaftState, members: ReadonlySet<MemberId>): boolean {

@@ -1,9 +1,9 @@
 import { unreachable } from "../../base/assert.ts";
-import { campaignForReal, mayCampaign, stepVoteAnswer } from "./campaign.ts";
+import { campaignAfterPreVote, mayCampaign, stepVoteResponse } from "./campaign.ts";
 import { answerHeartbeat, stepFromLeader } from "./follower.ts";
 import type { Message } from "./messages.ts";
 import { stepReadIndex } from "./reads.ts";
-import { stepAnswer } from "./replication.ts";
+import { stepResponse } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
 import { hearsLeader, type RaftState } from "./state.ts";
 import { refusePreVote, stepVote } from "./voting.ts";
@@ -31,7 +31,7 @@ export function step(state: RaftState, message: Message): void {
       return stepVote(state, message);
     case "preVoteAnswer":
     case "voteAnswer":
-      return stepVoteAnswer(state, message);
+      return stepVoteResponse(state, message);
     case "append":
     case "heartbeat":
     case "commit":
@@ -40,9 +40,9 @@ export function step(state: RaftState, message: Message): void {
     case "appendAccepted":
     case "appendRefused":
     case "heartbeatAnswer":
-      return stepAnswer(state, message);
+      return stepResponse(state, message);
     case "timeoutNow":
-      if (state.role === "follower" && mayCampaign(state)) campaignForReal(state, true);
+      if (state.role === "follower" && mayCampaign(state)) campaignAfterPreVote(state, true);
       return;
     default:
       return unreachable(message);

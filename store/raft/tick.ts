@@ -1,6 +1,6 @@
 import { campaign } from "./campaign.ts";
 import { isVoter } from "./configuration.ts";
-import { sendTimeoutNow, tickHandover } from "./handover.ts";
+import { sendTimeoutNow, tickLeaderTransfer } from "./leader_transfer.ts";
 import { silencePerSave, stalledDiskTicks } from "./limits.ts";
 import type { MemberId } from "./messages.ts";
 import { sendHeartbeats } from "./replication.ts";
@@ -12,9 +12,9 @@ import { reconsiderPreVote } from "./voting.ts";
 export function tick(state: RaftState): void {
   learnFromDisk(state);
   if (state.role === "leader") return tickLeader(state);
-  state.patience.tick();
-  if (state.earlyPreVote !== null && state.patience.missing) reconsiderPreVote(state);
-  if (state.patience.silentTicks >= campaignTicks(state)) campaign(state);
+  state.electionTimer.tick();
+  if (state.earlyPreVote !== null && state.electionTimer.missing) reconsiderPreVote(state);
+  if (state.electionTimer.silentTicks >= campaignTicks(state)) campaign(state);
 }
 
 /** A disk that keeps this member waiting warns of the others' silences before the first of them. One tick may be chance. */
@@ -23,17 +23,17 @@ function learnFromDisk(state: RaftState): void {
   const hasStalled = state.savingTicks >= state.config.electionTicks;
   state.waryTicks = hasStalled ? stalledDiskTicks : Math.max(0, state.waryTicks - 1);
   const ticks = state.waryTicks > 0 ? Infinity : silencePerSave * (state.savingTicks - 1);
-  state.patience.expect(ticks);
-  for (const { patience } of state.progress.values()) patience.expect(ticks);
+  state.electionTimer.expect(ticks);
+  for (const { electionTimer } of state.progress.values()) electionTimer.expect(ticks);
 }
 
-function campaignTicks({ soonTicks, patience, jitterTicks }: RaftState): number {
-  return soonTicks ?? patience.limitTicks + jitterTicks;
+function campaignTicks({ soonTicks, electionTimer, jitterTicks }: RaftState): number {
+  return soonTicks ?? electionTimer.limitTicks + jitterTicks;
 }
 
 function tickLeader(state: RaftState): void {
-  tickHandover(state);
-  for (const progress of state.progress.values()) progress.patience.tick();
+  tickLeaderTransfer(state);
+  for (const progress of state.progress.values()) progress.electionTimer.tick();
   if (!quorumIsActive(state)) return resign(state);
   if (++state.heartbeatElapsed >= state.config.heartbeatTicks) sendHeartbeats(state);
 }
@@ -41,7 +41,7 @@ function tickLeader(state: RaftState): void {
 /** Check-quorum (thesis §6.2): a leader that a majority does not hear must not go on taking requests. */
 function quorumIsActive(state: RaftState): boolean {
   const isActive = (peer: MemberId) =>
-    peer === state.config.id || state.progress.get(peer)?.patience.exhausted === false || undefined;
+    peer === state.config.id || state.progress.get(peer)?.electionTimer.exhausted === false || undefined;
   return outcome(state, isActive) === "won";
 }
 

@@ -1,7 +1,7 @@
 import { campaign } from "./campaign.ts";
 import type { MemberId, VoteMessage } from "./messages.ts";
 import { becomeFollower } from "./roles.ts";
-import { envelope, keeps, outcome, type RaftState } from "./state.ts";
+import { envelope, followsRule, outcome, type RaftState } from "./state.ts";
 
 /** Giving votes and pre-votes to others (paper §5.2, thesis §9.6). */
 
@@ -9,7 +9,7 @@ import { envelope, keeps, outcome, type RaftState } from "./state.ts";
 export function stepVote(state: RaftState, message: VoteMessage): void {
   const free = state.vote === null && state.leader === null;
   const future = message.kind === "preVote" && message.term > state.term;
-  const newer = state.log.isUpToDate(message) || !keeps(state, "voteForNewerLogOnly");
+  const newer = state.log.isUpToDate(message) || !followsRule(state, "voteForNewerLogOnly");
   const granted = (state.vote === message.from || free || future) && newer;
   if (message.kind === "preVote") {
     if (!granted) {
@@ -24,7 +24,7 @@ export function stepVote(state: RaftState, message: VoteMessage): void {
   }
   if (granted) {
     state.vote = message.from;
-    state.patience.forgive();
+    state.electionTimer.restart();
   }
   state.promises.push({ kind: "voteAnswer", ...envelope(state, message.from), granted });
 }

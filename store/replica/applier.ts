@@ -43,7 +43,7 @@ export class Applier<R> {
       case "command":
         return { value: this.#machine.apply(entry.index, entry.data) };
       case "config":
-        this.#state.roster.apply(entry, this.#state);
+        this.#state.memberTable.apply(entry, this.#state);
         return { value: changed };
     }
   }
@@ -52,8 +52,8 @@ export class Applier<R> {
   install({ point, data }: NonNullable<Save["snapshot"]>): void {
     const state = this.#state;
     this.#snapshots.overtaken(data.length);
-    this.#machine.restore(state.roster.restore(data));
-    state.roster.meet(state.transport);
+    this.#machine.restore(state.memberTable.restore(data));
+    state.memberTable.meet(state.transport);
     state.appliedIndex = point.index;
     state.appliedTerm = point.term;
     this.#requests.proposals.covered(point.index);

@@ -1,5 +1,5 @@
 import type { Counter } from "../../platform/mod.ts";
-import { handoverElections } from "../raft/limits.ts";
+import { leaderTransferElections } from "../raft/limits.ts";
 import type { RaftStatus } from "../raft/mod.ts";
 import type { Requests } from "./requests.ts";
 import { input, type ReplicaState } from "./state.ts";
@@ -38,7 +38,7 @@ export class Leadership<R> {
     const { raft, config, deps, tick } = this.#state;
     const { role, leader, term } = raft.status();
     if (this.#role === "leader" && role !== "leader") {
-      this.#requests.proposals.hasten(tick + config.timers.electionTicks);
+      this.#requests.proposals.shortenDeadlines(tick + config.timers.electionTicks);
     }
     // Experiments on live clusters read these notes: when was the leader suspected, when were votes asked for.
     if (role !== this.#role) {
@@ -68,7 +68,7 @@ export class Leadership<R> {
       const { role, leader } = raft.status();
       return role === "leader" || (target !== undefined && leader === null);
     };
-    for (let i = 0; i < handoverElections * timers.electionTicks && handingOver(); i++) {
+    for (let i = 0; i < leaderTransferElections * timers.electionTicks && handingOver(); i++) {
       await deps.timers.sleep(timers.tickMs);
     }
   }

@@ -15,7 +15,7 @@ import { Leadership } from "./leadership.ts";
 import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections, watermarkIntervalMs } from "./limits.ts";
 import { ReadyLoop } from "./ready_loop.ts";
 import { Requests } from "./requests.ts";
-import { configurationAtStart, Roster } from "./roster.ts";
+import { configurationAtStart, MemberTable } from "./member_table.ts";
 import { OwnSnapshots } from "./snapshots.ts";
 import { input, type ReplicaState } from "./state.ts";
 import type { Machine, Replica, ReplicaConfig, ReplicaDeps, ReplicaStatus, ReplicaTesting } from "./types.ts";
@@ -70,18 +70,18 @@ class RunningReplica<R> implements Replica<R> {
     const { promise, resolve } = Promise.withResolvers<Error>();
     this.failed = promise;
     this.#settleFailed = resolve;
-    const roster = new Roster(config, storage);
+    const memberTable = new MemberTable(config, storage);
     const { snapshot, snapshotData } = storage.restored;
-    if (snapshotData !== null) machine.restore(roster.restore(snapshotData));
-    if (roster.wasRemoved(config.id)) throw removed(config.id, "start");
+    if (snapshotData !== null) machine.restore(memberTable.restore(snapshotData));
+    if (memberTable.wasRemoved(config.id)) throw removed(config.id, "start");
     const { tickMs, electionTicks } = config.timers;
     const state: ReplicaState = this.#state = {
       config,
       deps,
       storage,
-      roster,
-      raft: createCore(config, deps, testing, storage, roster),
-      transport: this.#createTransport(config, deps, storage, roster),
+      memberTable,
+      raft: createCore(config, deps, testing, storage, memberTable),
+      transport: this.#createTransport(config, deps, storage, memberTable),
       requestTicks: Math.ceil(Math.max(requestTimeoutElections * electionTicks, minRequestMs / tickMs)),
       failpoint: testing.failpoint ?? (() => {}),
       without: testing.without ?? null,
@@ -104,10 +104,10 @@ class RunningReplica<R> implements Replica<R> {
     });
   }
 
-  #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, roster: Roster): Transport {
+  #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, memberTable: MemberTable): Transport {
     const { clusterId, id, tls } = config;
     return new Transport(
-      { clusterId, id, address: roster.ownAddresses?.peerAddress, tls },
+      { clusterId, id, address: memberTable.ownAddresses?.peerAddress, tls },
       { frames: deps.network.frames, log: deps.log },
       {
         onMessage: (message) => input(this.#state, () => this.#state.raft.step(message)),
@@ -121,16 +121,16 @@ class RunningReplica<R> implements Replica<R> {
         onSnapshotSent: (member, delivered) =>
           input(this.#state, () => this.#state.raft.snapshotSent(member, delivered)),
         onRemoved: () => input(this.#state, () => this.#leave()),
-        wasRemoved: (member) => roster.wasRemoved(member),
-        configurationIn: (snapshot) => roster.configurationIn(snapshot),
+        wasRemoved: (member) => memberTable.wasRemoved(member),
+        configurationIn: (snapshot) => memberTable.configurationIn(snapshot),
         loadSnapshot: (point) => storage.snapshots.read(point),
       },
     );
   }
 
   async start(): Promise<void> {
-    const { roster, transport, storage, raft, deps } = this.#state;
-    roster.meet(transport);
+    const { memberTable, transport, storage, raft, deps } = this.#state;
+    memberTable.meet(transport);
     try {
       await this.#openWatermark();
       await transport.start();
@@ -179,7 +179,7 @@ class RunningReplica<R> implements Replica<R> {
     this.#requests.tick(tick);
     const watermarkTicks = Math.ceil(watermarkIntervalMs / state.config.timers.tickMs);
     if (tick % watermarkTicks === 0) this.#watermark?.advance(state.storage.wal.lastFrame);
-    if (state.roster.hasLeft(tick)) this.#leave();
+    if (state.memberTable.hasLeft(tick)) this.#leave();
   }
 
   #leave(): never {
@@ -205,7 +205,7 @@ class RunningReplica<R> implements Replica<R> {
   }
 
   members(): readonly ClusterMember[] {
-    return this.#state.roster.members();
+    return this.#state.memberTable.members();
   }
 
   connected(member: string): boolean {
@@ -303,7 +303,7 @@ function createCore(
   deps: ReplicaDeps,
   testing: ReplicaTesting,
   { restored }: Storage,
-  roster: Roster,
+  memberTable: MemberTable,
 ): RaftCore {
   const create = testing.createRaft ?? ((raftConfig: RaftConfig) => new Raft(raftConfig));
   return create({
@@ -313,7 +313,7 @@ function createCore(
     random: prng(deps.random.int(0x7fffffff)),
     limits: raftLimits,
     quorum: majorityQuorum,
-    restored: { ...restored, configuration: roster.configuration },
+    restored: { ...restored, configuration: memberTable.configuration },
     ...(config.logOverflow === undefined ? {} : {
       memory: {
         overflow: config.logOverflow,

@@ -89,7 +89,7 @@ export class OwnSnapshots<R> {
     try {
       state.failpoint("beforeSnapshot");
       const point = this.#point();
-      const members = state.roster.encode();
+      const members = state.memberTable.encode();
       const snapshot = this.#machine.snapshot();
       this.#taking = snapshot;
       this.#startCounting();

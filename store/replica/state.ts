@@ -1,7 +1,7 @@
 import type { Transport } from "../peer/transport.ts";
 import type { RaftCore } from "../raft/mod.ts";
 import type { Storage } from "../wal/open.ts";
-import type { Roster } from "./roster.ts";
+import type { MemberTable } from "./member_table.ts";
 import type { FailpointName, ReplicaConfig, ReplicaDeps, ReplicaRule } from "./types.ts";
 
 /** What the parts of one replica share: what it is made of, how far it has come, and how to act on the whole of it. */
@@ -11,7 +11,7 @@ export interface ReplicaState {
   readonly storage: Storage;
   readonly raft: RaftCore;
   readonly transport: Transport;
-  readonly roster: Roster;
+  readonly memberTable: MemberTable;
   /** After so many a proposal or a read without an outcome is given up. */
   readonly requestTicks: number;
   readonly failpoint: (name: FailpointName) => void;

@@ -44,7 +44,7 @@ export class ProposalWaiters<R> {
   }
 
   /** Leadership ended: the next leader may still commit them, but soon or never. */
-  hasten(deadlineTick: number): void {
+  shortenDeadlines(deadlineTick: number): void {
     for (const proposal of this.#byIndex.values()) {
       proposal.deadlineTick = Math.min(proposal.deadlineTick, deadlineTick);
     }

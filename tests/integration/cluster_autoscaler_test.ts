@@ -84,11 +84,11 @@ Deno.test("planRound() adds nothing for a pod that is too large, expendable or b
 Deno.test("planRound() does not try each of 5,000 pods on each of 100 nodes", () => {
   const trial = trials.begin();
   let tries = 0;
-  function judge(pod: Readonly<Pod>) {
-    const objections = trial.judge(pod);
+  function filterRunner(pod: Readonly<Pod>) {
+    const objections = trial.filterRunner(pod);
     return (name: string) => (tries++, objections(name));
   }
-  const { helped, refused } = plan({ pods: pods(5_000, "40m") }, { max: 100, fit: { ...trial, judge } }).growth;
+  const { helped, refused } = plan({ pods: pods(5_000, "40m") }, { max: 100, fit: { ...trial, filterRunner } }).growth;
   assert.deepEqual([helped.length, refused.size], [2_500, 2_500]);
   assert.ok(tries < 10_000, `${tries} tries`);
 });

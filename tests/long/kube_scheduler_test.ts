@@ -61,7 +61,7 @@ Deno.test(
     });
     const { client } = upstream;
     const sources = createSources({ ...toolPlatform(), client });
-    const snapshot = new Snapshot(sources.around);
+    const snapshot = new Snapshot(sources.listers);
     const random = prng(seed);
     await client.create(resources.namespaces, { metadata: { name: "other" } });
     await client.create(resources.deviceClasses, { metadata: { name: "gpu" }, spec: {} });

@@ -2,7 +2,7 @@
 import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { Node, Taint } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
-import { type Action, announcer } from "../../core/action.ts";
+import { type Action, eventsFor } from "../../core/action.ts";
 
 /** A machine's metadata. */
 export interface Instance {
@@ -38,13 +38,13 @@ export function initializeNode(node: Readonly<Node>, instance: Instance): Action
       taints: taints.filter(({ key }) => key !== uninitializedTaint.key),
     },
   };
-  const done = announcer(nodes, node)("Normal", "Synced", "Node synced successfully");
+  const done = eventsFor(nodes, node)("Normal", "Synced", "Node synced successfully");
   return [{ kind: "patch", info: nodes, object: node, patch, done }];
 }
 
 /** For a node that is not ready and whose machine is gone. */
 export function forgetNode(node: Readonly<Node>): Action[] {
   const message = "Deleting node {name} because it does not exist in the cloud provider";
-  const done = announcer(nodes, node)("Normal", "DeletingNode", message);
+  const done = eventsFor(nodes, node)("Normal", "DeletingNode", message);
   return [{ kind: "delete", info: nodes, objects: [node], done }];
 }

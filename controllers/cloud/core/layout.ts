@@ -12,7 +12,7 @@ export interface Fit {
   /** Moves the pod there; null: off its node. */
   place(pod: Readonly<Pod>, node: string | null): void;
   /** Why a pod that is not placed does not fit a node; empty where it does. Good until the next change. */
-  judge(pod: Readonly<Pod>): (node: string) => readonly string[];
+  filterRunner(pod: Readonly<Pod>): (node: string) => readonly string[];
 }
 
 /** What every new machine of a pool comes with. */
@@ -99,12 +99,12 @@ export class Layout {
   }
 
   objections(pod: Readonly<Pod>, name: string): readonly string[] {
-    return this.#fit.judge(pod)(name);
+    return this.#fit.filterRunner(pod)(name);
   }
 
   /** Puts the pod on some node that it fits. @returns which; undefined: there is none */
   settle(pod: Readonly<Pod>): string | undefined {
-    const objections = this.#fit.judge(pod);
+    const objections = this.#fit.filterRunner(pod);
     for (let i = 0; i < this.#names.length; i++) {
       const at = (this.#last + i) % this.#names.length;
       const name = this.#names[at] ?? "";

@@ -4,12 +4,12 @@ import type { DaemonSet, Node, Pod, Taint } from "../../../api/gen/types.ts";
 import { isPodActive, isPodTerminal } from "../../../api/pods.ts";
 import { nodes as nodesInfo } from "../../../api/resources.ts";
 import { parseTime } from "../../../api/time.ts";
-import { type Action, announcer } from "../../core/action.ts";
+import { type Action, eventsFor } from "../../core/action.ts";
 import { isNodeReady, notReadyTaint } from "../../core/node_lifecycle.ts";
 import { taintOf } from "./instance.ts";
 import { type Fit, Layout } from "./layout.ts";
-import { type BudgetsOf, endsWithNode, planShrinking, vetoOf } from "./scale_down.ts";
-import { type Growth, needsRoom, planGrowth, type PoolView } from "./scale_up.ts";
+import { type BudgetsOf, endsWithNode, planShrinking, scaleDownBlocker } from "./scale_down.ts";
+import { type Growth, needsScaleUp, planGrowth, type PoolView } from "./scale_up.ts";
 
 /** The value of both is when they were set, in seconds since the epoch. */
 export const unneededTaint: Taint = { key: "DeletionCandidateOfClusterAutoscaler", effect: "PreferNoSchedule" };
@@ -78,7 +78,7 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
     else members.push({ name, node, guests: (pods.get(name) ?? []).filter((pod) => !endsWithNode(pod)) });
   }
   for (const [name, node] of nodes) layout.add(node, pods.get(name) ?? []);
-  const growth = planGrowth(pool, view.pods.filter(needsRoom), layout);
+  const growth = planGrowth(pool, view.pods.filter(needsScaleUp), layout);
   const isAtRest = growth.added.length === 0 && members.length === pool.instances.length;
   const round: Round = { growth, actions: [], evicted: [], removed, states, isAtRest };
   const spare = members.length - pool.min;
@@ -96,11 +96,11 @@ export function planRound(view: RoundView, fit: Fit, timers: ScalingTimers, now:
 function seeOff(round: Round, member: Member, isSpare: boolean, timers: ScalingTimers, now: number): void {
   const { name, node, guests } = member;
   const isOverdue = guests.length > 0 && taintedForMs(node, leavingTaint, now) >= timers.patienceMs;
-  const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : vetoOf(node, guests);
+  const obstacle = !isSpare ? "the pool is at its minimum" : isOverdue ? "pods remain" : scaleDownBlocker(node, guests);
   round.isAtRest = false;
   round.states[name] = "leaving";
   if (obstacle !== undefined) {
-    const event = announcer(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
+    const event = eventsFor(nodesInfo, node)("Warning", "ScaleDownFailed", `failed to drain the node: ${obstacle}`);
     round.actions.push(mark(node, null, now), { kind: "announce", event });
   } else if (guests.length === 0) round.removed.push(name);
   else round.evicted.push(...guests.filter((pod) => isPodActive(pod) && pod.spec?.nodeName === name));
@@ -127,7 +127,7 @@ function markUnneeded(
   if (members.some(({ node }) => ageOf(node, now) < unneededMs)) return;
   const empty = due.filter(({ guests }) => guests.length === 0);
   for (const { node } of empty.length > 0 ? empty : due.slice(-1)) {
-    const event = announcer(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
+    const event = eventsFor(nodesInfo, node)("Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
     round.actions.push(mark(node, leavingTaint, now), { kind: "announce", event });
   }
 }

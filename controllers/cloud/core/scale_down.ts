@@ -20,7 +20,7 @@ function mustMove(pod: Readonly<Pod>): boolean {
 }
 
 /** Why a node stays however much room there is elsewhere. */
-export function vetoOf(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): string | undefined {
+export function scaleDownBlocker(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): string | undefined {
   if (node.metadata?.annotations?.[`${prefix}/scale-down-disabled`] === "true") return "scale-down is disabled";
   for (const pod of pods.filter(mustMove)) {
     const loss = lossOf(pod);
@@ -62,7 +62,7 @@ export function planShrinking(
     let reason: string | undefined;
     if (share >= busyShare) reason = "its pods request half of it or more";
     else if (spare <= 0) reason = "the pool is at its minimum";
-    else reason = vetoOf(node, pods) ?? budgetVeto(pods, budgetsOf) ?? vacate(node, layout);
+    else reason = scaleDownBlocker(node, pods) ?? budgetVeto(pods, budgetsOf) ?? vacate(node, layout);
     if (reason === undefined) spare--;
     else needed.set(name, reason);
   }

@@ -29,7 +29,7 @@ export function isExpendable({ spec }: Readonly<Pod>): boolean {
 }
 
 /** The scheduler has given up on it, and makes no room for it either. */
-export function needsRoom(pod: Readonly<Pod>): boolean {
+export function needsScaleUp(pod: Readonly<Pod>): boolean {
   return !pod.spec?.nodeName && !pod.status?.nominatedNodeName && isPodActive(pod) && !isExpendable(pod) &&
     podCondition(pod, "PodScheduled")?.reason === "Unschedulable" && controllerOf(pod.metadata)?.kind !== "DaemonSet";
 }

@@ -7,7 +7,7 @@ import type { Action } from "../../core/action.ts";
 import type { Template } from "./layout.ts";
 import type { PoolView } from "./scale_up.ts";
 
-export const statusPlace = { namespace: "kube-system", name: "cluster-autoscaler-status" } as const;
+export const statusConfigMap = { namespace: "kube-system", name: "cluster-autoscaler-status" } as const;
 
 type Fields = Readonly<Record<string, string>>;
 
@@ -18,7 +18,7 @@ export function writeStatus(present: Readonly<ConfigMap> | undefined, pool: Pool
     allocatable: toLines(pool.template.allocatable),
   };
   if (present === undefined) {
-    return [{ kind: "create", info: configMaps, object: { metadata: statusPlace, data } as ConfigMap }];
+    return [{ kind: "create", info: configMaps, object: { metadata: statusConfigMap, data } as ConfigMap }];
   }
   if (equalJson(present.data, { ...present.data, ...data })) return [];
   return [{ kind: "patch", info: configMaps, object: present, patch: { data } }];

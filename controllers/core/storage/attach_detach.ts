@@ -3,10 +3,10 @@ import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../api
 import { nodes, pods, volumeAttachments } from "../../../api/resources.ts";
 import * as limits from "../../limits.ts";
 import { type Action, decide, type Decision, sooner } from "../action.ts";
-import { isDeleted, patchStatus, tell } from "./objects.ts";
+import { eventAction, isDeleted, patchStatus } from "./objects.ts";
 
 /** One volume on one node. */
-export interface Site {
+export interface VolumeOnNode {
   readonly nodeName: string;
   readonly node: Readonly<Node> | undefined;
   readonly attachmentName: string;
@@ -20,7 +20,7 @@ export interface Site {
 export interface AttachView {
   readonly uniqueName: string;
   readonly volume: Readonly<PersistentVolume> | undefined;
-  readonly sites: readonly Site[];
+  readonly sites: readonly VolumeOnNode[];
 }
 
 export function isManaged(node: Readonly<Node> | undefined): boolean {
@@ -38,7 +38,7 @@ export function reconcileAttachments(view: AttachView): Decision {
   const isShared = (volume?.spec?.accessModes ?? []).some((mode) => mode.endsWith("Many"));
   let holder = sites.find(({ attachment }) => attachment !== undefined);
   const actions: Action[] = [];
-  let wakeAfterMs: number | undefined;
+  let requeueAfterMs: number | undefined;
   for (const site of sites) {
     const { attachment } = site;
     if (attachment === undefined || isDeleted(attachment)) actions.push(...report(view, site, false));
@@ -48,16 +48,16 @@ export function reconcileAttachments(view: AttachView): Decision {
       if (waitMs <= 0) {
         // Written even where it seems to change nothing: the write proves that this is the newest Node.
         actions.push(...list(view, site, false), { kind: "delete", info: volumeAttachments, objects: [attachment] });
-      } else if (waitMs < Infinity) wakeAfterMs = sooner(wakeAfterMs, waitMs);
+      } else if (waitMs < Infinity) requeueAfterMs = sooner(requeueAfterMs, waitMs);
     }
     if (attachment !== undefined || site.pods.length === 0 || volume === undefined) continue;
     actions.push(...isShared || holder === undefined ? [attach(volume, site)] : refuse(volume, site, holder));
     holder ??= site;
   }
-  return decide(actions, wakeAfterMs);
+  return decide(actions, requeueAfterMs);
 }
 
-function attach({ metadata, spec }: Readonly<PersistentVolume>, { attachmentName, nodeName }: Site): Action {
+function attach({ metadata, spec }: Readonly<PersistentVolume>, { attachmentName, nodeName }: VolumeOnNode): Action {
   const object: VolumeAttachment = {
     metadata: { name: attachmentName },
     spec: { attacher: spec?.csi?.driver ?? "", nodeName, source: { persistentVolumeName: metadata?.name ?? "" } },
@@ -65,7 +65,7 @@ function attach({ metadata, spec }: Readonly<PersistentVolume>, { attachmentName
   return { kind: "create", info: volumeAttachments, object };
 }
 
-function refuse(volume: Readonly<PersistentVolume>, site: Site, holder: Site): Action[] {
+function refuse(volume: Readonly<PersistentVolume>, site: VolumeOnNode, holder: VolumeOnNode): Action[] {
   return site.pods.map((pod) => {
     // Names of other namespaces are not this pod's owner's to read.
     const users = holder.pods.filter(({ metadata }) => metadata?.namespace === pod.metadata?.namespace);
@@ -73,37 +73,37 @@ function refuse(volume: Readonly<PersistentVolume>, site: Site, holder: Site): A
       ? "exclusively attached to one node and can't be attached to another"
       : `used by pod(s) ${users.map(({ metadata }) => metadata?.name).join(", ")}`;
     const message = `Multi-Attach error for volume "${volume.metadata?.name}" Volume is already ${why}`;
-    return tell(pods, pod, "Warning", "FailedAttachVolume", message);
+    return eventAction(pods, pod, "Warning", "FailedAttachVolume", message);
   });
 }
 
-function follow(view: AttachView, site: Site, { status }: Readonly<VolumeAttachment>): Action[] {
+function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<VolumeAttachment>): Action[] {
   const name = view.volume?.metadata?.name;
   const actions = report(view, site, status?.attached === true);
   if (status?.attached === true && actions.length > 0) {
     const message = `AttachVolume.Attach succeeded for volume "${name}" `;
-    actions.push(...site.pods.map((pod) => tell(pods, pod, "Normal", "SuccessfulAttachVolume", message)));
+    actions.push(...site.pods.map((pod) => eventAction(pods, pod, "Normal", "SuccessfulAttachVolume", message)));
   } else if (status?.attached !== true && status?.attachError !== undefined) {
     const message = `AttachVolume.Attach failed for volume "${name}" : ${status.attachError.message}`;
-    actions.push(...site.pods.map((pod) => tell(pods, pod, "Warning", "FailedAttachVolume", message)));
+    actions.push(...site.pods.map((pod) => eventAction(pods, pod, "Warning", "FailedAttachVolume", message)));
   }
   return actions;
 }
 
 /** What a kubelet has mounted is taken from it only when it is known, or has long seemed, to be dead. */
-function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: Site): number {
+function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;
   const isReady = node.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
   return isReady ? Infinity : limits.forceDetachMs - unwantedMs;
 }
 
-function report(view: AttachView, site: Site, attached: boolean): Action[] {
+function report(view: AttachView, site: VolumeOnNode, attached: boolean): Action[] {
   const isListed = (site.node?.status?.volumesAttached ?? []).some(({ name }) => name === view.uniqueName);
   return attached === isListed ? [] : list(view, site, attached);
 }
 
-function list({ uniqueName }: AttachView, { node }: Site, attached: boolean): Action[] {
+function list({ uniqueName }: AttachView, { node }: VolumeOnNode, attached: boolean): Action[] {
   if (node === undefined) return [];
   const others = (node.status?.volumesAttached ?? []).filter(({ name }) => name !== uniqueName);
   const after = attached ? [...others, { name: uniqueName, devicePath: "" }] : others;

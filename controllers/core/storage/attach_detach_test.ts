@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import type { Node } from "../../../api/gen/types.ts";
-import { reconcileAttachments, type Site } from "./attach_detach.ts";
+import { reconcileAttachments, type VolumeOnNode } from "./attach_detach.ts";
 
 const uniqueName = "kubernetes.io/csi/d^h";
 const attachment = { spec: { attacher: "d", nodeName: "a", source: {} }, status: { attached: true } };
 
-function decided(mode: string, ...sites: Partial<Site>[]): (string | number)[] {
+function decided(mode: string, ...sites: Partial<VolumeOnNode>[]): (string | number)[] {
   const empty = { nodeName: "a", node: {}, attachmentName: "n", attachment: undefined, pods: [], unwantedMs: 0 };
-  const { actions, wakeAfterMs } = reconcileAttachments({
+  const { actions, requeueAfterMs } = reconcileAttachments({
     uniqueName,
     volume: { spec: { accessModes: [mode] } },
     sites: sites.map((site) => ({ ...empty, ...site })),
   });
   const words = actions.map((each) => each.kind === "announce" ? each.event.reason : `${each.kind} ${each.info.kind}`);
-  return wakeAfterMs === undefined ? words : [...words, wakeAfterMs];
+  return requeueAfterMs === undefined ? words : [...words, requeueAfterMs];
 }
 
 const detached = ["patch Node", "delete VolumeAttachment"];

@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/t
 import { parseInteger } from "../../../api/quantity.ts";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "../../../api/snapshots.ts";
 import { requestedSize } from "../../../api/volume_binding.ts";
-import { areBound, dataSourceOf, driverVolume, finalizers, holds, isDeleted, provisionerOf } from "./objects.ts";
+import { areBound, dataSourceOf, driverVolume, finalizers, hasFinalizer, isDeleted, provisionerOf } from "./objects.ts";
 
 /** CSI's VolumeContentSource. */
 export type Origin = { readonly volume: { readonly id: string } } | { readonly snapshot: { readonly id: string } };
@@ -22,7 +22,7 @@ export function cloneOrigin(
   const name = `persistentvolumeclaim "${dataSourceOf(claim)?.name}"`;
   if (source === undefined) return `${name} not found`;
   if (!areBound(source, volume)) return `${name} is not bound`;
-  const hasBegun = holds(claim, finalizers.provisioning) && holds(source, finalizers.source);
+  const hasBegun = hasFinalizer(claim, finalizers.provisioning) && hasFinalizer(source, finalizers.source);
   if (isDeleted(source) && !hasBegun) return `${name} is being deleted`;
   const found = driverVolume(volume);
   if (found?.driver !== provisionerOf(claim)) return `${name} has a volume of another driver`;
@@ -38,7 +38,7 @@ export function restoreOrigin(
 ): Origin | string {
   const name = `snapshot "${dataSourceOf(claim)?.name}"`;
   if (snapshot === undefined) return `${name} not found`;
-  if (isDeleted(snapshot) && !holds(claim, finalizers.provisioning)) return `${name} is being deleted`;
+  if (isDeleted(snapshot) && !hasFinalizer(claim, finalizers.provisioning)) return `${name} is being deleted`;
   // The content's side of the binding counts: a snapshot's own status could name anybody's.
   if (content === undefined || content.spec.volumeSnapshotRef.uid !== snapshot.metadata?.uid) {
     return `${name} is not bound`;

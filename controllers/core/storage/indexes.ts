@@ -4,7 +4,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } 
 import { dig, texts } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isManaged } from "./attach_detach.ts";
-import { dataSourceOf, finalizers, holds } from "./objects.ts";
+import { dataSourceOf, finalizers, hasFinalizer } from "./objects.ts";
 
 export const storageIndex = {
   /** The unique name of a CSI volume, and of those that a Node lists as attached. */
@@ -32,7 +32,9 @@ export const storageIndexers = {
   },
   claims: {
     [storageIndex.source](claim: Readonly<PersistentVolumeClaim>): string[] {
-      const source = !claim.spec?.volumeName || holds(claim, finalizers.provisioning) ? dataSourceOf(claim) : undefined;
+      const source = !claim.spec?.volumeName || hasFinalizer(claim, finalizers.provisioning)
+        ? dataSourceOf(claim)
+        : undefined;
       return source === undefined ? [] : [`${source.kind} ${source.key}`];
     },
   },

@@ -5,7 +5,7 @@ import { formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { snapshotGroup } from "../../../api/snapshots.ts";
 import { bindingMarks, localProvisioner } from "../../../api/volume_binding.ts";
-import { type Action, type Announcement, announcer } from "../action.ts";
+import { type Action, eventsFor, type PendingEvent } from "../action.ts";
 
 export const finalizers = {
   /** On a claim, from before a driver is asked for its volume until a PersistentVolume records the answer. */
@@ -18,7 +18,7 @@ export const finalizers = {
   content: "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection",
 } as const;
 
-export function holds(object: Readonly<KubeObject>, finalizer: string): boolean {
+export function hasFinalizer(object: Readonly<KubeObject>, finalizer: string): boolean {
   return object.metadata?.finalizers?.includes(finalizer) === true;
 }
 
@@ -82,14 +82,14 @@ export function annotate(
   return { kind: "patch", info, object, patch: { metadata: { annotations } } };
 }
 
-export function tell(
+export function eventAction(
   info: ResourceInfo,
   about: Readonly<KubeObject>,
-  type: Announcement["type"],
+  type: PendingEvent["type"],
   reason: string,
   message: string,
 ): Action {
-  return { kind: "announce", event: announcer(info, about)(type, reason, message) };
+  return { kind: "announce", event: eventsFor(info, about)(type, reason, message) };
 }
 
 /** `namespace/name` of the claim that a volume is kept for, if there is one. */

@@ -13,7 +13,7 @@ import { crc32c } from "../../../base/crc32c.ts";
 import { type Origin, requestedBytes } from "./data_source.ts";
 import { finalizers, provisionerOf, sizeText } from "./objects.ts";
 import { driverParameters, rememberSecret, reserved, secretMarks, secretOf, type Texts } from "./parameters.ts";
-import { affinityTo, allowedPlaces } from "./topology.ts";
+import { affinityTo, allowedTopologies } from "./topology.ts";
 
 export interface ProvisionView {
   readonly claim: Readonly<PersistentVolumeClaim>;
@@ -67,7 +67,7 @@ export function orderVolume(view: ProvisionView): VolumeOrder | string {
   if (typeof secrets === "string") return secrets;
   const places = view.places === undefined
     ? []
-    : allowedPlaces(view.places, storageClass, annotations?.[bindingMarks.selectedNode], crc32c(utf8(name)));
+    : allowedTopologies(view.places, storageClass, annotations?.[bindingMarks.selectedNode], crc32c(utf8(name)));
   if (typeof places === "string") return `error generating accessibility requirements: ${places}`;
   const { accessModes = [], volumeMode = "Filesystem", volumeAttributesClassName } = claim.spec ?? {};
   const driver = provisionerOf(claim);

@@ -5,7 +5,7 @@ import { restoreOrigin } from "./data_source.ts";
 import { dataSourceOf, finalizers } from "./objects.ts";
 import { secretOf } from "./parameters.ts";
 import { nextForContent, reconcileSnapshot } from "./snapshot.ts";
-import { allowedPlaces } from "./topology.ts";
+import { allowedTopologies } from "./topology.ts";
 
 const dataSource = { apiGroup: snapshotGroup, kind: "VolumeSnapshot", name: "s" };
 const claim: PersistentVolumeClaim = {
@@ -80,13 +80,13 @@ Deno.test("secretOf() lets a claim's name choose the Secret, but not its namespa
   assert.match(String(found("key", "")), /must both be specified/);
 });
 
-Deno.test("allowedPlaces() puts the selected node's place first, and keeps to the class's topologies", () => {
+Deno.test("allowedTopologies() puts the selected node's place first, and keeps to the class's topologies", () => {
   const places = new Map(["a", "b", "b", "c"].map((zone, i) => [`n${i}`, { zone }]));
   const storageClass = {
     provisioner: "d",
     allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["a", "b"] }] }],
   };
-  assert.deepEqual(allowedPlaces(places, storageClass, "n2", 0), [{ zone: "b" }, { zone: "a" }]);
-  assert.match(String(allowedPlaces(places, storageClass, "n3", 0)), /"n3" is in no topology/);
-  assert.equal(allowedPlaces(new Map(), storageClass, undefined, 0), "no available topology found");
+  assert.deepEqual(allowedTopologies(places, storageClass, "n2", 0), [{ zone: "b" }, { zone: "a" }]);
+  assert.match(String(allowedTopologies(places, storageClass, "n3", 0)), /"n3" is in no topology/);
+  assert.equal(allowedTopologies(new Map(), storageClass, undefined, 0), "no available topology found");
 });

@@ -6,7 +6,7 @@ import { parseInteger } from "../../../api/quantity.ts";
 import { persistentVolumeClaims as claims, persistentVolumes } from "../../../api/resources.ts";
 import type { Action } from "../action.ts";
 import { requestedBytes } from "./data_source.ts";
-import { patchStatus, sizeText, tell } from "./objects.ts";
+import { eventAction, patchStatus, sizeText } from "./objects.ts";
 
 export interface BoundView {
   readonly claim: Readonly<PersistentVolumeClaim>;
@@ -36,7 +36,7 @@ export function nextResize({ claim, volume, now }: BoundView): Action[] | number
       allocatedResourceStatuses: { storage: "ControllerResizeInProgress" },
       conditions: claimConditions(claim, "resize", { Resizing: "" }, now),
     }),
-    tell(claims, claim, "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata?.name}`),
+    eventAction(claims, claim, "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata?.name}`),
   ];
 }
 
@@ -49,18 +49,18 @@ export function resized({ claim, volume, now }: BoundView, bytes: number, needsN
     return [
       grown,
       patchStatus(claims, claim, { allocatedResourceStatuses: { storage: "NodeResizePending" }, conditions }),
-      tell(claims, claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node"),
+      eventAction(claims, claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node"),
     ];
   }
   return [
     grown,
     patchStatus(claims, claim, { capacity, allocatedResourceStatuses: null, conditions }),
-    tell(claims, claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded"),
+    eventAction(claims, claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded"),
   ];
 }
 
 export function resizeFailed({ claim, volume, now }: BoundView, { kind, message }: CallFailure): Action[] {
-  const event = tell(
+  const event = eventAction(
     claims,
     claim,
     "Warning",
@@ -91,7 +91,13 @@ export function nextModification(
   if (equalJson(progress, at("InProgress"))) return wanted;
   return [
     mark(at("InProgress"), { ModifyingVolume: "" }),
-    tell(claims, claim, "Normal", "VolumeModify", `modifying volume ${volume.metadata?.name} with vac ${target}`),
+    eventAction(
+      claims,
+      claim,
+      "Normal",
+      "VolumeModify",
+      `modifying volume ${volume.metadata?.name} with vac ${target}`,
+    ),
   ];
 }
 
@@ -101,7 +107,7 @@ export function modified({ claim, volume, now }: BoundView): Action[] {
   return [
     { kind: "patch", info: persistentVolumes, object: volume, patch: { spec: { volumeAttributesClassName: name } } },
     patchStatus(claims, claim, { currentVolumeAttributesClassName: name, modifyVolumeStatus: null, conditions }),
-    tell(
+    eventAction(
       claims,
       claim,
       "Normal",
@@ -115,7 +121,7 @@ export function modifyFailed({ claim, now }: BoundView, { kind, message }: CallF
   const status = kind === "infeasible" ? "Infeasible" : "InProgress";
   const conditions = claimConditions(claim, "modify", { ModifyingVolume: "", ModifyVolumeError: message }, now);
   return [
-    tell(claims, claim, "Warning", "VolumeModifyFailed", message),
+    eventAction(claims, claim, "Warning", "VolumeModifyFailed", message),
     patchStatus(claims, claim, { conditions, modifyVolumeStatus: { status } }),
   ];
 }

@@ -15,12 +15,12 @@ import {
   annotate,
   areBound,
   driverVolume,
+  eventAction,
   finalizers,
-  holds,
+  hasFinalizer,
   isDeleted,
   patchStatus,
   sizeText,
-  tell,
 } from "./objects.ts";
 import { rememberSecret, secretMarks, secretOf, type Tokens } from "./parameters.ts";
 
@@ -72,7 +72,7 @@ export function reconcileSnapshot(view: SnapshotView): Action[] {
       `VolumeSnapshotContent [${content.metadata?.name}] is bound to a different snapshot`,
     );
   }
-  if (!holds(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
+  if (!hasFinalizer(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
   if (!owner.uid) {
     return [{ kind: "patch", info: contents, object: content, patch: { spec: { volumeSnapshotRef: { uid } } } }];
   }
@@ -90,7 +90,7 @@ function take(view: SnapshotView): Action[] {
   const claimName = `persistentvolumeclaim "${snapshot.spec.source.persistentVolumeClaimName}"`;
   if (claim === undefined) return refuse(`${claimName} not found`);
   if (!areBound(claim, volume)) return refuse(`${claimName} is not bound`);
-  if (isDeleted(claim) && !holds(claim, finalizers.source)) return refuse(`${claimName} is being deleted`);
+  if (isDeleted(claim) && !hasFinalizer(claim, finalizers.source)) return refuse(`${claimName} is being deleted`);
   const source = driverVolume(volume);
   if (source === undefined) {
     return refuse(`cannot find CSI PersistentVolumeSource for volume ${volume?.metadata?.name}`);
@@ -104,9 +104,9 @@ function take(view: SnapshotView): Action[] {
   const contentName = contentNameOf(snapshot);
   const secret = secretOf(chosen.parameters ?? {}, "snapshotter", snapshotTokens(contentName, { namespace, name }));
   if (typeof secret === "string") return refuse(secret);
-  if (!holds(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
+  if (!hasFinalizer(snapshot, finalizers.snapshot)) return setFinalizer(snapshots, snapshot, finalizers.snapshot, true);
   // The claim gets its finalizer because of the snapshot's.
-  if (!holds(claim, finalizers.source)) return [];
+  if (!hasFinalizer(claim, finalizers.source)) return [];
   const object: VolumeSnapshotContent = {
     metadata: {
       name: contentName,
@@ -123,7 +123,10 @@ function take(view: SnapshotView): Action[] {
     },
   };
   const message = `Waiting for a snapshot ${namespace}/${name} to be created by the CSI driver.`;
-  return [{ kind: "create", info: contents, object }, tell(snapshots, snapshot, "Normal", "CreatingSnapshot", message)];
+  return [
+    { kind: "create", info: contents, object },
+    eventAction(snapshots, snapshot, "Normal", "CreatingSnapshot", message),
+  ];
 }
 
 function classFor({ snapshot, classes }: SnapshotView, driver: string): Readonly<VolumeSnapshotClass> | string {
@@ -154,13 +157,15 @@ function mirror(snapshot: Readonly<VolumeSnapshot>, content: Readonly<VolumeSnap
   const message = `Snapshot ${snapshot.metadata?.namespace}/${snapshot.metadata?.name} is ready to use.`;
   return [
     patchStatus(snapshots, snapshot, status),
-    ...readyToUse ? [tell(snapshots, snapshot, "Normal", "SnapshotReady", message)] : [],
+    ...readyToUse ? [eventAction(snapshots, snapshot, "Normal", "SnapshotReady", message)] : [],
   ];
 }
 
 function release({ snapshot, content, isRead }: SnapshotView): Action[] {
   if (isRead) {
-    return [tell(snapshots, snapshot, "Warning", "SnapshotDeletePending", "Snapshot is being used to restore a PVC")];
+    return [
+      eventAction(snapshots, snapshot, "Warning", "SnapshotDeletePending", "Snapshot is being used to restore a PVC"),
+    ];
   }
   if (content !== undefined && content.spec.volumeSnapshotRef.uid === snapshot.metadata?.uid) {
     if (content.metadata?.annotations?.[contentMarks.released] === undefined) {
@@ -177,7 +182,7 @@ function fail({ snapshot, now }: SnapshotView, reason: string, message: string):
   if (snapshot.status?.error?.message === message) return [];
   return [
     patchStatus(snapshots, snapshot, { readyToUse: false, error: { message, time: formatTime(now) } }),
-    tell(snapshots, snapshot, "Warning", reason, message),
+    eventAction(snapshots, snapshot, "Warning", reason, message),
   ];
 }
 
@@ -190,7 +195,7 @@ export function nextForContent(content: Readonly<VolumeSnapshotContent>): Action
   if (wasAsked) return isRecorded ? [annotate(contents, content, { [contentMarks.asked]: null })] : "create";
   if (isDeleted(content)) {
     const isFree = !spec.volumeSnapshotRef.uid || metadata?.annotations?.[contentMarks.released] !== undefined;
-    if (!isFree || !holds(content, finalizers.content)) return [];
+    if (!isFree || !hasFinalizer(content, finalizers.content)) return [];
     const hasData = isRecorded || spec.source.snapshotHandle !== undefined;
     return hasData && spec.deletionPolicy === "Delete"
       ? "delete"

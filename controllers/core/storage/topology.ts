@@ -3,7 +3,7 @@ import { equalJson } from "../../../api/json_value.ts";
 import type { Texts } from "./parameters.ts";
 
 /** By node: its labels under the driver's topology keys. Nodes without the driver are left out. */
-export function placesOf(
+export function topologiesOf(
   driver: string,
   csiNodes: readonly Readonly<CSINode>[],
   nodeOf: (name: string) => Readonly<Node> | undefined,
@@ -29,7 +29,7 @@ export function distinct(places: Iterable<Texts>): Texts[] {
  * Where a new volume may lie, the best place first; or why there is none.
  * @param spread any number that stays the same for a claim
  */
-export function allowedPlaces(
+export function allowedTopologies(
   places: ReadonlyMap<string, Texts>,
   { allowedTopologies = [] }: Readonly<StorageClass>,
   selectedNode: string | undefined,

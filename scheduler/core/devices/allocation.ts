@@ -1,17 +1,19 @@
 import type { AllocationResult, DeviceRequestAllocationResult, NodeSelectorTerm } from "../../../api/gen/types.ts";
 import type { Claim } from "./inventory.ts";
 import type { Choice } from "./search.ts";
-import { concerns } from "./wishes.ts";
+import { concerns } from "./requests.ts";
 
 /** A claim's `status.allocation`. @param all for all claims of the pod */
 export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: string): AllocationResult {
-  const choices = all.filter(({ way }) => way.claim === claim);
-  const ways = [...new Set(choices.map(({ way }) => way))];
+  const choices = all.filter(({ subrequest }) => subrequest.claim === claim);
+  const subrequests = [...new Set(choices.map(({ subrequest }) => subrequest))];
   const config = [
-    ...ways.flatMap(({ deviceClass, name }) =>
+    ...subrequests.flatMap(({ deviceClass, name }) =>
       (deviceClass.spec?.config ?? []).map((each) => ({ ...each, source: "FromClass", requests: [name] }))
     ),
-    ...(claim.spec?.devices?.config ?? []).filter((each) => ways.some((way) => concerns(each, way)))
+    ...(claim.spec?.devices?.config ?? []).filter((each) =>
+      subrequests.some((subrequest) => concerns(each, subrequest))
+    )
       .map((each) => ({ ...each, source: "FromClaim" })),
   ];
   const term = termOf(choices, nodeName);
@@ -21,13 +23,16 @@ export function allocationOf(claim: Claim, all: readonly Choice[], nodeName: str
   };
 }
 
-function resultOf({ way, offer: { device, slice }, consumes }: Choice, index: number): DeviceRequestAllocationResult {
-  const { adminAccess, tolerations, claim } = way;
+function resultOf(
+  { subrequest, offer: { device, slice }, consumes }: Choice,
+  index: number,
+): DeviceRequestAllocationResult {
+  const { adminAccess, tolerations, claim } = subrequest;
   const { bindingConditions, bindingFailureConditions } = device;
   // As unique as the claim's uid, and the same when the decision is made again.
   const shareID = `${claim.metadata?.uid?.slice(0, -2)}${index.toString(16).padStart(2, "0")}`;
   return {
-    request: way.name,
+    request: subrequest.name,
     driver: slice.driver,
     pool: slice.pool.name,
     device: device.name,

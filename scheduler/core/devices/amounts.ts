@@ -1,7 +1,7 @@
 /** What is used up of devices: capacity of one that several claims share (KEP-5075), counters of its partitions (KEP-4815). */
 import type { DeviceCapacity } from "../../../api/gen/types.ts";
 import { bigValue, formatQuantity, parseQuantity, quantityFromInteger } from "../../../api/quantity.ts";
-import type { Offer } from "./inventory.ts";
+import type { AvailableDevice } from "./inventory.ts";
 
 export type Amounts = Readonly<Record<string, string>>;
 
@@ -10,13 +10,17 @@ function nanos(text = "0"): bigint {
 }
 
 /** A name without a domain has the driver's. */
-export function named<T>({ slice }: Offer, values: Readonly<Record<string, T>> = {}, name: string): T | undefined {
+export function named<T>(
+  { slice }: AvailableDevice,
+  values: Readonly<Record<string, T>> = {},
+  name: string,
+): T | undefined {
   const full = (each: string) => each.includes("/") ? each : `${slice.driver}/${each}`;
   return Object.entries(values).find(([key]) => full(key) === full(name))?.[1];
 }
 
 /** What a request takes of each capacity of the device; null: the device cannot give that. */
-export function consumption(offer: Offer, requests: Amounts = {}): Amounts | null {
+export function consumption(offer: AvailableDevice, requests: Amounts = {}): Amounts | null {
   const { capacity = {} } = offer.device;
   if (Object.keys(requests).some((name) => named(offer, capacity, name) === undefined)) return null;
   const taken: [string, string][] = [];
@@ -44,14 +48,14 @@ function roundedUp(
   return nanos(amount) > nanos(max) ? undefined : amount;
 }
 
-export function holdsAll({ device }: Offer, shares: readonly Amounts[]): boolean {
+export function holdsAll({ device }: AvailableDevice, shares: readonly Amounts[]): boolean {
   return Object.entries(device.capacity ?? {}).every(([name, { value }]) =>
     shares.reduce((sum, share) => sum + (Object.hasOwn(share, name) ? nanos(share[name]) : 0n), 0n) <= nanos(value)
   );
 }
 
 /** Whether the counters that the device draws on are enough for it beside the devices in use. */
-export function countersSuffice(offer: Offer, isUsed: (other: Offer) => boolean): boolean {
+export function countersSuffice(offer: AvailableDevice, isUsed: (other: AvailableDevice) => boolean): boolean {
   const { device: { consumesCounters = [] }, pool } = offer;
   if (consumesCounters.length === 0) return true;
   const draws = pool.offers.filter((other) => other === offer || isUsed(other))

@@ -17,12 +17,12 @@ export interface Pool {
   /** `driver/pool`. */
   readonly id: string;
   readonly slices: readonly Readonly<ResourceSliceSpec>[];
-  readonly offers: readonly Offer[];
+  readonly offers: readonly AvailableDevice[];
   /** False while its driver is publishing it: nothing is taken from it then. */
   readonly isWhole: boolean;
 }
 
-export interface Offer {
+export interface AvailableDevice {
   /** `driver/pool/device`. */
   readonly id: string;
   readonly device: Readonly<Device>;
@@ -32,7 +32,7 @@ export interface Offer {
   readonly reach: Pick<Device, "nodeName" | "nodeSelector" | "allNodes">;
 }
 
-export function reaches({ nodeName, nodeSelector, allNodes }: Offer["reach"], node: Readonly<Node>): boolean {
+export function reaches({ nodeName, nodeSelector, allNodes }: AvailableDevice["reach"], node: Readonly<Node>): boolean {
   if (nodeName) return nodeName === node.metadata?.name;
   return nodeSelector === undefined ? allNodes === true : matchesNodeSelector(nodeSelector, node);
 }
@@ -93,7 +93,7 @@ export class Inventory {
   }
 
   /** Without those by administrators, which take nothing away. */
-  usesOf({ id }: Offer): readonly DeviceRequestAllocationResult[] {
+  usesOf({ id }: AvailableDevice): readonly DeviceRequestAllocationResult[] {
     return this.#uses.of(id);
   }
 
@@ -128,7 +128,7 @@ function poolOf(id: string, all: Readonly<ResourceSlice>[]): Pool {
   const generation = all.reduce((newest, { spec }) => Math.max(newest, spec.pool.generation ?? 0), 0);
   const slices = all.sort((a, b) => `${a.metadata?.name}` < `${b.metadata?.name}` ? -1 : 1).map(({ spec }) => spec)
     .filter(({ pool }) => (pool.generation ?? 0) === generation);
-  const offers: Offer[] = [];
+  const offers: AvailableDevice[] = [];
   const pool = { id, slices, offers, isWhole: slices.length === slices[0]?.pool.resourceSliceCount };
   for (const slice of slices) {
     for (const device of slice.devices ?? []) {

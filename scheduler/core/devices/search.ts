@@ -3,13 +3,13 @@ import { equalJson } from "../../../api/json_value.ts";
 import { tolerates } from "../../../api/pods.ts";
 import * as limits from "../../limits.ts";
 import { type Amounts, consumption, countersSuffice, holdsAll, named } from "./amounts.ts";
-import { type Offer, type Pool, reaches } from "./inventory.ts";
-import { concerns, type DeviceSources, type Way } from "./wishes.ts";
+import { type AvailableDevice, type Pool, reaches } from "./inventory.ts";
+import { concerns, type DeviceSources, type Subrequest } from "./requests.ts";
 
 /** A device for a request. */
 export interface Choice {
-  readonly way: Way;
-  readonly offer: Offer;
+  readonly subrequest: Subrequest;
+  readonly offer: AvailableDevice;
   readonly consumes: Amounts;
 }
 
@@ -21,15 +21,15 @@ const devicesOfClaimMax = 32;
  * problem is hard, so steps are counted: a few for each node, and a reserve for all of them. @see KEP-4381
  */
 export class DeviceSearch {
-  readonly #wishes: readonly (readonly Way[])[];
+  readonly #deviceRequests: readonly (readonly Subrequest[])[];
   readonly #sources: DeviceSources;
   #steps = limits.deviceStepsPerPod;
   #chosen: Choice[] = [];
-  #candidates = new Map<Way, readonly Choice[]>();
+  #candidates = new Map<Subrequest, readonly Choice[]>();
   #obstacle: string | null = null;
 
-  constructor(wishes: readonly (readonly Way[])[], sources: DeviceSources) {
-    this.#wishes = wishes;
+  constructor(deviceRequests: readonly (readonly Subrequest[])[], sources: DeviceSources) {
+    this.#deviceRequests = deviceRequests;
     this.#sources = sources;
   }
 
@@ -39,23 +39,25 @@ export class DeviceSearch {
     this.#steps = Math.max(this.#steps, limits.deviceStepsPerNode);
     this.#chosen = [];
     this.#obstacle = null;
-    this.#candidates = new Map(this.#wishes.flat().map((way) => [way, this.#candidatesOf(way, pools, node)]));
+    this.#candidates = new Map(
+      this.#deviceRequests.flat().map((subrequest) => [subrequest, this.#candidatesOf(subrequest, pools, node)]),
+    );
     if (this.#obstacle !== null) return this.#obstacle;
     if (this.#serve(0)) return this.#chosen;
     return this.#steps < 0 ? "timed out trying to allocate devices" : "cannot allocate all claims";
   }
 
-  #candidatesOf(way: Way, pools: readonly Pool[], node: Readonly<Node>): Choice[] {
-    const wantsAll = way.allocationMode === "All";
+  #candidatesOf(subrequest: Subrequest, pools: readonly Pool[], node: Readonly<Node>): Choice[] {
+    const wantsAll = subrequest.allocationMode === "All";
     if (wantsAll && !pools.every(({ isWhole }) => isWhole)) return [];
     const found: Choice[] = [];
     for (const offer of pools.flatMap(({ isWhole, offers }) => isWhole ? offers : [])) {
-      if (!reaches(offer.reach, node) || !this.#isSelected(way, offer)) continue;
-      const consumes = way.capacity || offer.device.allowMultipleAllocations
-        ? consumption(offer, way.capacity?.requests)
+      if (!reaches(offer.reach, node) || !this.#isSelected(subrequest, offer)) continue;
+      const consumes = subrequest.capacity || offer.device.allowMultipleAllocations
+        ? consumption(offer, subrequest.capacity?.requests)
         : {};
       if (consumes === null) continue;
-      const choice = { way, offer, consumes };
+      const choice = { subrequest, offer, consumes };
       if (isTolerated(choice) && this.#isFree(choice)) found.push(choice);
       else if (wantsAll) return [];
     }
@@ -64,7 +66,7 @@ export class DeviceSearch {
     return found.sort((a, b) => waits(a) - waits(b));
   }
 
-  #isSelected({ deviceClass, selectors = [], claim, name }: Way, offer: Offer): boolean {
+  #isSelected({ deviceClass, selectors = [], claim, name }: Subrequest, offer: AvailableDevice): boolean {
     return [...deviceClass.spec?.selectors ?? [], ...selectors].every(({ cel }) => {
       const answer = cel === undefined || this.#sources.selects?.(cel.expression, offer);
       if (typeof answer === "string") this.#obstacle ??= `claim ${claim.metadata?.name}, request ${name}: ${answer}`;
@@ -73,29 +75,31 @@ export class DeviceSearch {
   }
 
   /** Whether this request and all after it get their devices. */
-  #serve(wish: number): boolean {
-    return this.#wishes[wish]?.some((way) => {
-      const candidates = this.#candidates.get(way) ?? [];
-      const count = way.allocationMode === "All" ? candidates.length : way.count ?? 1;
-      const before = this.#chosen.filter((other) => other.way.claim === way.claim).length;
-      return count > 0 && before + count <= devicesOfClaimMax && this.#take(candidates, count, wish);
+  #serve(requestIndex: number): boolean {
+    return this.#deviceRequests[requestIndex]?.some((subrequest) => {
+      const candidates = this.#candidates.get(subrequest) ?? [];
+      const count = subrequest.allocationMode === "All" ? candidates.length : subrequest.count ?? 1;
+      const before = this.#chosen.filter((other) => other.subrequest.claim === subrequest.claim).length;
+      return count > 0 && before + count <= devicesOfClaimMax && this.#take(candidates, count, requestIndex);
     }) ?? true;
   }
 
-  #take(candidates: readonly Choice[], count: number, wish: number): boolean {
-    if (count === 0) return this.#serve(wish + 1);
+  #take(candidates: readonly Choice[], count: number, requestIndex: number): boolean {
+    if (count === 0) return this.#serve(requestIndex + 1);
     for (const [at, choice] of candidates.entries()) {
       if (candidates.length - at < count || --this.#steps < 0) return false;
       if (!this.#isFree(choice) || !this.#keepsConstraints(choice)) continue;
       this.#chosen.push(choice);
-      if (this.#take(candidates.slice(at + 1), count - 1, wish)) return true;
+      if (this.#take(candidates.slice(at + 1), count - 1, requestIndex)) return true;
       this.#chosen.pop();
     }
     return false;
   }
 
-  #isFree({ way, offer, consumes }: Choice): boolean {
-    if (way.adminAccess) return !this.#chosen.some((other) => other.offer === offer && other.way.claim === way.claim);
+  #isFree({ subrequest, offer, consumes }: Choice): boolean {
+    if (subrequest.adminAccess) {
+      return !this.#chosen.some((other) => other.offer === offer && other.subrequest.claim === subrequest.claim);
+    }
     const shares = this.#sharesOf(offer);
     const hasRoom = offer.device.allowMultipleAllocations
       ? holdsAll(offer, [...shares, consumes])
@@ -103,29 +107,30 @@ export class DeviceSearch {
     return hasRoom && countersSuffice(offer, (other) => this.#sharesOf(other).length > 0);
   }
 
-  #sharesOf(offer: Offer): Amounts[] {
+  #sharesOf(offer: AvailableDevice): Amounts[] {
     return [
       ...this.#sources.inventory.usesOf(offer).map(({ consumedCapacity = {} }) => consumedCapacity),
-      ...this.#chosen.filter((other) => other.offer === offer && !other.way.adminAccess).map(({ consumes }) =>
+      ...this.#chosen.filter((other) => other.offer === offer && !other.subrequest.adminAccess).map(({ consumes }) =>
         consumes
       ),
     ];
   }
 
   #keepsConstraints(choice: Choice): boolean {
-    const { claim } = choice.way;
+    const { claim } = choice.subrequest;
     return (claim.spec?.devices?.constraints ?? []).every((constraint) => {
-      if (!concerns(constraint, choice.way)) return true;
+      if (!concerns(constraint, choice.subrequest)) return true;
       const { matchAttribute, distinctAttribute = "" } = constraint;
       const valueOf = ({ offer }: Choice) => named(offer, offer.device.attributes, matchAttribute ?? distinctAttribute);
       const value = valueOf(choice);
-      return value !== undefined && this.#chosen.filter(({ way }) => way.claim === claim && concerns(constraint, way))
-        .every((other) => equalJson(valueOf(other), value) === (matchAttribute !== undefined));
+      return value !== undefined &&
+        this.#chosen.filter(({ subrequest }) => subrequest.claim === claim && concerns(constraint, subrequest))
+          .every((other) => equalJson(valueOf(other), value) === (matchAttribute !== undefined));
     });
   }
 }
 
-function isTolerated({ way: { tolerations = [] }, offer: { device: { taints = [] } } }: Choice): boolean {
+function isTolerated({ subrequest: { tolerations = [] }, offer: { device: { taints = [] } } }: Choice): boolean {
   return taints.filter(({ effect }) => effect === "NoSchedule" || effect === "NoExecute")
     .every((taint) => tolerations.some((toleration) => tolerates(toleration, taint)));
 }

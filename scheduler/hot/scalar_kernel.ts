@@ -17,7 +17,7 @@ export type Kernel = Pick<ScoreEngine, "filter" | "score" | "pick">;
  * asm/assembly/score.ts in TypeScript, over the same columns, writing to the same places: what its results are compared
  * with bit by bit, and its speed. Where WASM takes four nodes at a time, this takes one.
  */
-export function twinKernel(engine: ScoreEngine): Kernel {
+export function scalarKernel(engine: ScoreEngine): Kernel {
   const column = (index: number): Float64Array => engine.columns[index] ?? new Float64Array(0);
   const allocCpu = column(nodeColumns.allocCpu);
   const allocMemory = column(nodeColumns.allocMemory);

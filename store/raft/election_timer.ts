@@ -1,4 +1,4 @@
-import { patienceCeiling, patienceGaps, patienceWindowTicks } from "./limits.ts";
+import { electionTimeoutCeiling, electionTimeoutGaps, silenceWindowTicks } from "./limits.ts";
 
 /**
  * How long another member may be silent before it counts as gone: the shortest election timeout, or longer where longer
@@ -6,7 +6,7 @@ import { patienceCeiling, patienceGaps, patienceWindowTicks } from "./limits.ts"
  * wait, and one that is quiet is quick. In ticks of this member's own event loop, which does not tick while it stands
  * still: what it slept through itself is nobody's silence.
  */
-export class Patience {
+export class ElectionTimer {
   readonly #floor: number;
   #silentTicks = 0;
   /** Since it was heard last, whatever was done about it meanwhile. */
@@ -21,14 +21,14 @@ export class Patience {
     this.#floor = floor;
   }
 
-  /** Since it was heard last, or since {@linkcode forgive}. */
+  /** Since it was heard last, or since {@linkcode restart}. */
   get silentTicks(): number {
     return this.#silentTicks;
   }
 
   get limitTicks(): number {
-    const learned = patienceGaps * Math.max(this.#longest, this.#longestBefore);
-    return Math.min(Math.max(this.#floor, learned), patienceCeiling * this.#floor);
+    const learned = electionTimeoutGaps * Math.max(this.#longest, this.#longestBefore);
+    return Math.min(Math.max(this.#floor, learned), electionTimeoutCeiling * this.#floor);
   }
 
   /** It has been silent for longer than the shortest election timeout. */
@@ -43,7 +43,7 @@ export class Patience {
   tick(): void {
     this.#silentTicks++;
     this.#unheardTicks++;
-    if (++this.#windowTicks < patienceWindowTicks) return;
+    if (++this.#windowTicks < silenceWindowTicks) return;
     this.#windowTicks = 0;
     this.#longestBefore = this.#longest;
     this.#longest = 0;
@@ -61,7 +61,7 @@ export class Patience {
   }
 
   /** Waits anew. Should the one that was given up be heard after all, all of its silence is a lesson. */
-  forgive(): void {
+  restart(): void {
     this.#silentTicks = 0;
   }
 

@@ -1,10 +1,10 @@
 import type { KubeObject } from "../../api/meta.ts";
 
 /** The objects of one kind, as of now. Keys are `namespace/name` or `name`. An informer is one. */
-export interface Shelf<T extends KubeObject> {
+export interface Lister<T extends KubeObject> {
   get(key: string): Readonly<T> | undefined;
   list(): readonly Readonly<T>[];
   byIndex(index: string, value: string): readonly Readonly<T>[];
 }
 
-export const emptyShelf = { get: () => undefined, list: () => [], byIndex: () => [] } satisfies Shelf<never>;
+export const emptyLister = { get: () => undefined, list: () => [], byIndex: () => [] } satisfies Lister<never>;

@@ -20,7 +20,7 @@ export interface Outcome {
  * Is told what became of pods, and decides about each again at the moment at which it was bound. From then on it counts
  * where it would be, for as long as it really lived.
  */
-export class SecondThoughts {
+export class Replayer {
   /** By uid, in the order of the decisions. */
   readonly outcomes: Map<string, Outcome> = new Map();
   readonly #snapshot: Snapshot;

@@ -8,7 +8,7 @@ import type { ReplicaState } from "./state.ts";
 import type { ReplicaConfig } from "./types.ts";
 
 /** Who belongs to the cluster as far as the log was applied here, and where they are: the transport's peers follow it. */
-export class Roster {
+export class MemberTable {
   readonly #id: string;
   readonly #directory: Directory;
   /** What this process was started with; it holds until the log says that the member has moved since. */

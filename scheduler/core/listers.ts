@@ -1,13 +1,13 @@
 import type { PodDisruptionBudget } from "../../api/gen/types.ts";
 import type { Labels, Selector } from "../../api/labels.ts";
 import { Inventory } from "./devices/inventory.ts";
-import type { DeviceSources } from "./devices/wishes.ts";
+import type { DeviceSources } from "./devices/requests.ts";
 import type { PodInfo } from "./node_info.ts";
-import { emptyShelf } from "./shelf.ts";
+import { emptyLister } from "./lister.ts";
 import { noVolumes, type VolumeSources } from "./volumes.ts";
 
 /** What plugins read beside nodes and pods, as of now. */
-export interface Surroundings {
+export interface Listers {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   /** What selects the pods of the same Services and the same controller; empty: it has neither. */
   readonly peersOf: (pod: PodInfo) => Selector;
@@ -18,11 +18,11 @@ export interface Surroundings {
   readonly quorumOf: (group: string) => number | undefined;
 }
 
-export const noSurroundings: Surroundings = {
+export const emptyListers: Listers = {
   namespaceLabels: () => undefined,
   peersOf: () => [],
   budgets: () => [],
   storage: noVolumes(),
-  devices: { claims: emptyShelf, classes: emptyShelf, inventory: new Inventory(), selects: null },
+  devices: { claims: emptyLister, classes: emptyLister, inventory: new Inventory(), selects: null },
   quorumOf: () => 0,
 };

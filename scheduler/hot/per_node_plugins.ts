@@ -1,5 +1,5 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
-import { Judge } from "../core/judge.ts";
+import { FilterRunner } from "../core/filter_runner.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
 import { type ListedFilter, type ListedScore, outsideCode, type Profile } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
@@ -14,7 +14,7 @@ const nothing: ReadonlyMap<string, Share> = new Map();
  * The plugins that compile to no column, asked about one node after the other and only for the pods that concern them.
  * What they say is written where the kernel wrote, as if it had asked them too.
  */
-export class OneByOne {
+export class PerNodePlugins {
   readonly #profile: Profile;
   readonly #filters: readonly ListedFilter[];
   readonly #fitCode: number;
@@ -47,12 +47,14 @@ export class OneByOne {
     }
     if (nominations.size > 0) {
       wasAsked = true;
-      const judge = new Judge(this.#profile, snapshot, pod);
+      const filterRunner = new FilterRunner(this.#profile, snapshot, pod);
       for (const node of nodes) {
         if (reasons[node.index] !== 0) continue;
         const before = nominations.before(pod, node.name);
         // In a wave of preemptions most nodes are spoken for, and adding up tells so for a tenth of the judge's price.
-        if (before.length > 0) reasons[node.index] = (isFitFirst && bitsAmong(before, pod, node)) || judge.code(node);
+        if (before.length > 0) {
+          reasons[node.index] = (isFitFirst && bitsAmong(before, pod, node)) || filterRunner.code(node);
+        }
       }
     }
     if (wasAsked) sumUp(nodes.length, engine, slot);

@@ -1,5 +1,5 @@
 import { isVoter } from "./configuration.ts";
-import { handoverElections } from "./limits.ts";
+import { leaderTransferElections } from "./limits.ts";
 import type { MemberId } from "./messages.ts";
 import { envelope, type RaftState } from "./state.ts";
 
@@ -15,8 +15,8 @@ export function transferLeadership(state: RaftState, target: MemberId): void {
 }
 
 /** A handover that took so long has failed. */
-export function tickHandover(state: RaftState): void {
-  if (++state.handoverTicks >= handoverElections * state.config.electionTicks) state.transferTarget = null;
+export function tickLeaderTransfer(state: RaftState): void {
+  if (++state.handoverTicks >= leaderTransferElections * state.config.electionTicks) state.transferTarget = null;
 }
 
 export function sendTimeoutNow(state: RaftState, target: MemberId): void {

@@ -1,9 +1,9 @@
 import type { DeviceClass, ExactDeviceRequest, Pod } from "../../../api/gen/types.ts";
 import { controllerOf } from "../../../api/pods.ts";
-import type { Claim, Inventory, Offer } from "./inventory.ts";
+import type { AvailableDevice, Claim, Inventory } from "./inventory.ts";
 
 /** Whether a CEL expression holds for a device, or why that cannot be told. */
-export type Selects = (expression: string, offer: Offer) => boolean | string;
+export type Selects = (expression: string, offer: AvailableDevice) => boolean | string;
 
 export interface DeviceSources {
   readonly claims: { get(key: string): Claim | undefined };
@@ -14,7 +14,7 @@ export interface DeviceSources {
 }
 
 /** One way to serve a request: the only one, or one of its `firstAvailable`. */
-export interface Way extends Readonly<ExactDeviceRequest> {
+export interface Subrequest extends Readonly<ExactDeviceRequest> {
   readonly claim: Claim;
   readonly request: string;
   /** `request`, or `request/subrequest`. */
@@ -49,28 +49,31 @@ export function claimsOf({ metadata, spec, status }: Readonly<Pod>, { claims }: 
 }
 
 /** For each request of the claims its ways, the preferred one first; or what is wrong with one. */
-export function wishesOf(claims: readonly Claim[], { classes }: DeviceSources): Way[][] | string {
-  const wishes: Way[][] = [];
+export function deviceRequestsOf(claims: readonly Claim[], { classes }: DeviceSources): Subrequest[][] | string {
+  const deviceRequests: Subrequest[][] = [];
   for (const claim of claims) {
     for (const { name: request, exactly, firstAvailable = [] } of claim.spec?.devices?.requests ?? []) {
       const asked = exactly === undefined
         ? firstAvailable.map((each, rank) => ({ ...each, name: `${request}/${each.name}`, rank }))
         : [{ ...exactly, name: request, rank: null }];
-      const ways: Way[] = [];
+      const subrequests: Subrequest[] = [];
       for (const each of asked) {
         const deviceClass = classes.get(each.deviceClassName);
         if (deviceClass === undefined) {
           return `request ${each.name}: device class ${each.deviceClassName} does not exist`;
         }
-        ways.push({ ...each, claim, request, deviceClass });
+        subrequests.push({ ...each, claim, request, deviceClass });
       }
-      wishes.push(ways);
+      deviceRequests.push(subrequests);
     }
   }
-  return wishes;
+  return deviceRequests;
 }
 
 /** Whether a constraint or a configuration that names these requests is meant for this way. */
-export function concerns({ requests = [] }: { readonly requests?: readonly string[] }, way: Way): boolean {
-  return requests.length === 0 || requests.includes(way.request) || requests.includes(way.name);
+export function concerns(
+  { requests = [] }: { readonly requests?: readonly string[] },
+  subrequest: Subrequest,
+): boolean {
+  return requests.length === 0 || requests.includes(subrequest.request) || requests.includes(subrequest.name);
 }

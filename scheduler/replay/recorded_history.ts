@@ -17,7 +17,7 @@ const changesMax = 1_000_000;
  * A stretch of the cluster's history, of several kinds, to be played in the order in which it happened. That takes
  * resourceVersions of different kinds for revisions of one store, which they are here.
  */
-export class Tape {
+export class RecordedHistory {
   readonly #client: RestClient;
   readonly #from: number;
   readonly #to: number;

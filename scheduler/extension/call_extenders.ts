@@ -10,7 +10,7 @@ import type { Extenders } from "./extenders.ts";
 const proposalsMax = 10;
 
 /** The pod with what extenders say of it. The cluster changes meanwhile, so our plugins are asked again afterwards. */
-export async function consult(
+export async function callExtenders(
   waiting: PodInfo,
   snapshot: Snapshot,
   evaluator: Evaluator,

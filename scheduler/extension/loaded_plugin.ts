@@ -4,14 +4,14 @@ import * as limits from "../limits.ts";
 import type { UserPluginSettings } from "../plugins/settings.ts";
 import { type Point, points, type SchedulerPlugin } from "./user_plugin.ts";
 
-export interface GuestDeps {
+export interface LoadedPluginDeps {
   readonly modules: UserModules;
   readonly clock: Clock;
   /** It has been switched off while it was asked about this pod. */
   readonly onFailure: (message: string, pod: Readonly<Pod>) => void;
 }
 
-export interface GuestState {
+export interface LoadedPluginState {
   readonly name: string;
   /** Why it is switched off, or why its newest version is not in use. */
   readonly failure: string | null;
@@ -20,19 +20,19 @@ export interface GuestState {
 }
 
 /** A user's plugin in our process. One that throws or does not return is switched off until it is loaded again. */
-export class Guest {
+export class LoadedPlugin {
   readonly settings: UserPluginSettings;
-  readonly #deps: GuestDeps;
+  readonly #deps: LoadedPluginDeps;
   #plugin: SchedulerPlugin = {};
   #failure: string | null = null;
   #cost = { ms: 0, nodes: 0 };
 
-  constructor(settings: UserPluginSettings, deps: GuestDeps) {
+  constructor(settings: UserPluginSettings, deps: LoadedPluginDeps) {
     this.settings = settings;
     this.#deps = deps;
   }
 
-  get state(): GuestState {
+  get state(): LoadedPluginState {
     const { ms, nodes } = this.#cost;
     return {
       name: this.settings.name,

@@ -4,7 +4,7 @@ import { type ListedFilter, outsideCode, type Preselected, type Profile } from "
 import type { Snapshot } from "./snapshot.ts";
 
 /** What one plugin has against a node. */
-export interface Objection {
+export interface FilterFailure {
   readonly plugin: string;
   readonly reasons: readonly string[];
 }
@@ -13,7 +13,7 @@ export interface Objection {
  * Asks a profile's filters about one pod, node by node, for one cycle; also while pods are only supposed to have come or gone.
  * Room that is being made for pods of the same or a higher priority counts as taken.
  */
-export class Judge {
+export class FilterRunner {
   readonly profile: Profile;
   readonly snapshot: Snapshot;
   readonly pod: PodInfo;
@@ -47,7 +47,7 @@ export class Judge {
   }
 
   /** Of every filter, not of the first alone. */
-  objections(node: NodeInfo): Objection[] {
+  objections(node: NodeInfo): FilterFailure[] {
     const found = this.profile.filters.map((filter) => ({ plugin: filter.name, reasons: this.#reasons(filter, node) }))
       .filter(({ reasons }) => reasons.length > 0);
     if (this.code(node) !== outsideCode) return found;
@@ -58,8 +58,8 @@ export class Judge {
   #checks() {
     const { snapshot, pod } = this;
     // A pod that is supposed to have come may bring a term that no check knows.
-    if (this.#termsVersion !== snapshot.census.termsVersion) {
-      this.#termsVersion = snapshot.census.termsVersion;
+    if (this.#termsVersion !== snapshot.topologyCounts.termsVersion) {
+      this.#termsVersion = snapshot.topologyCounts.termsVersion;
       this.#prepared = this.profile.filters.flatMap((filter) => {
         const check = filter.prepare(pod, snapshot);
         return check === null ? [] : { filter, check };

@@ -9,7 +9,7 @@ import { Profile } from "./core/profile.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { bindPluginOf, pluginOf } from "./extension/adapter.ts";
 import { Extenders } from "./extension/extenders.ts";
-import { Guest, messageOf } from "./extension/guest.ts";
+import { LoadedPlugin, messageOf } from "./extension/loaded_plugin.ts";
 import { hotEvaluator } from "./hot/evaluator.ts";
 import * as limits from "./limits.ts";
 import { type SchedulerMetrics, schedulerMetrics } from "./metrics.ts";
@@ -17,19 +17,19 @@ import { type ProfileSettings, profileWith } from "./plugins/settings.ts";
 import type { Sources } from "./sources.ts";
 import type { SchedulerDeps } from "./types.ts";
 
-export interface LaneDeps extends SchedulerDeps {
+export interface FrameworkDeps extends SchedulerDeps {
   readonly sources: Sources;
   /** A user's plugin is another one, or off. */
   readonly onPluginChange: () => void;
 }
 
 /** One profile at work: all that it has of its own. */
-export class Lane {
+export class Framework {
   readonly profile: Profile;
   readonly evaluator: Evaluator;
   readonly metrics: SchedulerMetrics;
   readonly recorder: EventRecorder;
-  readonly guests: readonly Guest[];
+  readonly loadedPlugins: readonly LoadedPlugin[];
   readonly extenders: Extenders | null;
   readonly binders: readonly BindPlugin[];
   /** The user's plugins have been loaded, or have failed to. */
@@ -37,9 +37,9 @@ export class Lane {
   readonly #stop = new AbortController();
 
   /** @param listed in the place of the usual plugins */
-  constructor(settings: ProfileSettings, listed: readonly Plugin[] | undefined, deps: LaneDeps) {
+  constructor(settings: ProfileSettings, listed: readonly Plugin[] | undefined, deps: FrameworkDeps) {
     const { schedulerName: name, userPlugins = [], extenders = [] } = settings;
-    const { client, clock, log, sources: { around, caughtUp }, onPluginChange } = deps;
+    const { client, clock, log, sources: { listers, caughtUp }, onPluginChange } = deps;
     const modules = () => must(deps.modules, "who names modules gives a way to load them");
     this.metrics = schedulerMetrics(deps.metrics, name);
     this.recorder = createEventRecorder({ component: name }, {
@@ -47,8 +47,8 @@ export class Lane {
       client: deps.eventClient ?? client,
       limitsByMessage: true,
     });
-    this.guests = userPlugins.map((each) =>
-      new Guest(each, {
+    this.loadedPlugins = userPlugins.map((each) =>
+      new LoadedPlugin(each, {
         modules: modules(),
         clock,
         onFailure: (message, pod) => {
@@ -64,11 +64,11 @@ export class Lane {
       })
     );
     this.loaded = Promise.all(
-      this.guests.map((guest) =>
-        modules().follow(guest.settings.module, this.#stop.signal, async () => {
-          const failure = await guest.load();
+      this.loadedPlugins.map((loadedPlugin) =>
+        modules().follow(loadedPlugin.settings.module, this.#stop.signal, async () => {
+          const failure = await loadedPlugin.load();
           if (failure !== null) return log.error("A plugin failed", { profile: name, message: failure });
-          log.info("Loaded a plugin", { profile: name, plugin: guest.settings.name });
+          log.info("Loaded a plugin", { profile: name, plugin: loadedPlugin.settings.name });
           onPluginChange();
         })
       ),
@@ -76,23 +76,25 @@ export class Lane {
     this.extenders = extenders.length === 0
       ? null
       : new Extenders(extenders, { ...deps, http: must(deps.http, "who names extenders gives a way to reach them") });
-    this.profile = listed === undefined ? profileWith(this.guests.map(pluginOf), settings) : new Profile(listed, name);
+    this.profile = listed === undefined
+      ? profileWith(this.loadedPlugins.map(pluginOf), settings)
+      : new Profile(listed, name);
     this.evaluator = hotEvaluator(this.profile, "wasm", {
       now: () => clock.monotonic(),
       filtered: (tookMs) => this.metrics.filtered(tookMs / 1000),
       scored: (tookMs) => this.metrics.scored(tookMs / 1000),
     });
     const ours = [
-      volumeBinder(client, around.storage),
-      deviceBinder({ client, clock, devices: around.devices, caughtUp }),
+      volumeBinder(client, listers.storage),
+      deviceBinder({ client, clock, devices: listers.devices, caughtUp }),
     ];
     this.binders = [
       ...ours.filter((binder) => this.profile.filters.some((filter) => filter.name === binder.name)),
       ...this.extenders === null ? [] : [this.extenders.binder],
-      ...this.guests.map((guest) =>
+      ...this.loadedPlugins.map((loadedPlugin) =>
         bindPluginOf(
-          guest,
-          (error) => log.warn("PostBind failed", { plugin: guest.settings.name, error: messageOf(error) }),
+          loadedPlugin,
+          (error) => log.warn("PostBind failed", { plugin: loadedPlugin.settings.name, error: messageOf(error) }),
         )
       ),
     ];

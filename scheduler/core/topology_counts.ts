@@ -2,7 +2,7 @@ import { labelOf, type NodeInfo, type PodInfo } from "./node_info.ts";
 import type { Term } from "./terms.ts";
 
 /** What is to be counted. */
-export interface Question {
+export interface CountQuery {
   /** Equal for questions that mean the same. */
   readonly id: string;
   /** Nodes with one value of this label are a domain. */
@@ -19,19 +19,19 @@ export interface Topology {
   readonly size: number;
 }
 
-/** The answer to a {@linkcode Question}. It follows the pods until the next cycle begins. */
-export class Tally {
+/** The answer to a {@linkcode CountQuery}. It follows the pods until the next cycle begins. */
+export class DomainCounts {
   readonly topology: Topology;
   /** How many domains have a node that is included. */
   readonly domainCount: number;
   total = 0;
-  readonly #question: Question;
+  readonly #question: CountQuery;
   readonly #counts: Int32Array;
   /** How many of those domains have each count: the least is known without a look at all. */
   readonly #levels = new Map<number, number>();
   #least: number | null = null;
 
-  constructor(question: Question, topology: Topology, nodes: readonly NodeInfo[]) {
+  constructor(question: CountQuery, topology: Topology, nodes: readonly NodeInfo[]) {
     this.#question = question;
     this.topology = topology;
     this.#counts = new Int32Array(topology.size);
@@ -93,7 +93,7 @@ const talliesMax = 64;
  * How many pods of a sort are in each topology domain. kube-scheduler counts all pods for each pod that it places; here a
  * count is made once, over sorts of pods and not over pods, and then kept up to date.
  */
-export class Census {
+export class TopologyCounts {
   readonly #nodes: readonly NodeInfo[];
   /** By likeness: one of them, and how many each node has. */
   readonly #sorts = new Map<string, { readonly sample: PodInfo; readonly nodes: Map<NodeInfo, number> }>();
@@ -102,7 +102,7 @@ export class Census {
   readonly #claims = new Map<string, number>();
   readonly #topologies = new Map<string, Topology>();
   /** The one that was asked for last is last. */
-  readonly #tallies = new Map<string, Tally>();
+  readonly #tallies = new Map<string, DomainCounts>();
   #termsVersion = 0;
 
   /** @param nodes the snapshot's own list */
@@ -125,7 +125,7 @@ export class Census {
     return this.#claims.has(claim);
   }
 
-  tally(question: Question): Tally {
+  tally(question: CountQuery): DomainCounts {
     const tally = this.#tallies.get(question.id) ?? this.#count(question);
     this.#tallies.delete(question.id);
     this.#tallies.set(question.id, tally);
@@ -174,11 +174,11 @@ export class Census {
     }
   }
 
-  #count(question: Question): Tally {
+  #count(question: CountQuery): DomainCounts {
     const { topologyKey } = question;
     const topology = this.#topologies.get(topologyKey) ?? topologyOf(this.#nodes, topologyKey);
     this.#topologies.set(topologyKey, topology);
-    const tally = new Tally(question, topology, this.#nodes);
+    const tally = new DomainCounts(question, topology, this.#nodes);
     for (const { sample, nodes } of this.#sorts.values()) {
       if (question.counts(sample) !== 0) { for (const [node, times] of nodes) tally.add(sample, node, times); }
     }

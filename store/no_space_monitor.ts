@@ -2,7 +2,7 @@ import type { Timer, Timers } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { encodeNote, noteKind } from "./notes.ts";
 
-export interface SpaceWardenParts {
+export interface NoSpaceMonitorDeps {
   readonly id: string;
   /** Null while none is known. */
   readonly leaderId: () => string | null;
@@ -27,15 +27,15 @@ export interface SpaceWardenParts {
  * Once there is room, the alarm ends by itself. Whoever raised one for the quota ends it, as with etcd; but one that is on
  * when the member starts may be a full disk's, and is looked at, too.
  */
-export class SpaceWarden {
-  readonly #parts: SpaceWardenParts;
+export class NoSpaceMonitor {
+  readonly #parts: NoSpaceMonitorDeps;
   #timer: Timer | null = null;
   #check: Timer | null = null;
   #started = false;
   #wasFull = false;
   #closed = false;
 
-  constructor(parts: SpaceWardenParts) {
+  constructor(parts: NoSpaceMonitorDeps) {
     this.#parts = parts;
   }
 

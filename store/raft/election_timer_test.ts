@@ -1,0 +1,48 @@
+import { deepStrictEqual as deepEqual, strictEqual as equal } from "node:assert";
+import { electionTimeoutCeiling, silenceWindowTicks } from "./limits.ts";
+import { ElectionTimer } from "./election_timer.ts";
+
+function silence(electionTimer: ElectionTimer, ticks: number): void {
+  for (let i = 0; i < ticks; i++) electionTimer.tick();
+}
+
+Deno.test("Patience grows with the silences that ended, not with the one that did not, and is forgotten", () => {
+  const electionTimer = new ElectionTimer(6);
+  equal(electionTimer.limitTicks, 6);
+  for (let i = 0; i < 10; i++) {
+    silence(electionTimer, 1);
+    electionTimer.heard();
+  }
+  equal(electionTimer.limitTicks, 6, "the usual silence is short");
+  silence(electionTimer, 4);
+  equal(electionTimer.limitTicks, 6);
+  electionTimer.heard();
+  equal(electionTimer.limitTicks, 12, "a silence of 4 was nothing");
+  silence(electionTimer, 11);
+  deepEqual([electionTimer.missing, electionTimer.exhausted], [true, false]);
+  silence(electionTimer, 1);
+  equal(electionTimer.exhausted, true);
+  electionTimer.heard();
+  silence(electionTimer, 90);
+  electionTimer.heard();
+  equal(electionTimer.limitTicks, 6 * electionTimeoutCeiling, "bounded");
+  for (let i = 0; i < 2 * silenceWindowTicks; i++) {
+    electionTimer.tick();
+    electionTimer.heard();
+  }
+  equal(electionTimer.limitTicks, 6);
+});
+
+Deno.test("Patience learns from one that was given up in vain, and nothing from one that was replaced", () => {
+  const electionTimer = new ElectionTimer(6);
+  silence(electionTimer, 8);
+  electionTimer.begin();
+  electionTimer.heard();
+  equal(electionTimer.limitTicks, 6, "another one is heard");
+  silence(electionTimer, 8);
+  electionTimer.restart();
+  deepEqual([electionTimer.silentTicks, electionTimer.limitTicks], [0, 6]);
+  silence(electionTimer, 2);
+  electionTimer.heard();
+  equal(electionTimer.limitTicks, 30, "10 ticks of silence, and then it was there again");
+});
