@@ -26,7 +26,11 @@ async function answered(
     ...(body === undefined ? {} : { body: textOfBody(body) }),
   }).finally(() => void (waits = false));
   // Some requests wait for something that this server has nobody to make.
-  while (waits) await server.time.advance(50);
+  while (waits) {
+    await server.time.advance(50);
+    // Others wait for a module to load, which takes turns of the event loop.
+    if (waits) await new Promise((resolve) => setTimeout(resolve, 0));
+  }
   const response = await answer;
   const text = await readSome(response);
   // Upstream too answers 500, without a reason, to bad patches, bindings and resourceVersions. A bug has one.
