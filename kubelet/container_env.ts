@@ -2,6 +2,7 @@ import { fromUtf8 } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { ConfigMap, Container, Pod, Secret } from "../api/gen/types.ts";
 import { configMaps, secrets } from "../api/resources.ts";
+import { errorMessage } from "../base/errors.ts";
 import { buildEnv, envReferences } from "./core/env.ts";
 import { resourceFieldText } from "./core/resources.ts";
 import type { NodeContext } from "./node_context.ts";
@@ -34,7 +35,7 @@ export async function environmentOf(
       secretData.set(name, Object.fromEntries(texts));
     }
   } catch (error) {
-    return { ok: false, message: error instanceof Error ? error.message : String(error) };
+    return { ok: false, message: errorMessage(error) };
   }
   const result = buildEnv(pod, container, {
     configMaps: configData,

@@ -1,4 +1,5 @@
 import type { Container, VolumeMount } from "../api/gen/types.ts";
+import { errorMessage } from "../base/errors.ts";
 import { expandStrictly } from "./core/env.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { StartRequest } from "./start_container.ts";
@@ -70,7 +71,7 @@ async function mountOf(
   if (volume.kind === "image") return { hostPath: "", image: { reference: volume.reference, subPath }, ...common };
   if (subPath === "") return { hostPath: volume.path, ...common };
   const resolved = await node.volumes.subPath(volume.path, subPath).catch((error) => {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new Error(
       `failed to prepare subPath for volumeMount ${JSON.stringify(mount.name)} of container ` +
         `${JSON.stringify(container.name)}: ${why}`,

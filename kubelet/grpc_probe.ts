@@ -1,4 +1,5 @@
 import { utf8 } from "../base/bytes.ts";
+import { errorMessage } from "../base/errors.ts";
 import { type DialHttp2, GrpcClient, grpcCode, GrpcError } from "../platform/grpc/mod.ts";
 import type { Timers } from "../platform/mod.ts";
 
@@ -23,7 +24,7 @@ export async function askHealth(
       ? null
       : `service unhealthy (responded with ${JSON.stringify(statuses[status] ?? String(status))})`;
   } catch (error) {
-    if (!(error instanceof GrpcError)) return error instanceof Error ? error.message : String(error);
+    if (!(error instanceof GrpcError)) return errorMessage(error);
     switch (error.code) {
       case grpcCode.unimplemented:
         return "error: this server does not implement the grpc health protocol (grpc.health.v1.Health): " +

@@ -1,4 +1,5 @@
 import type { Container, LifecycleHandler, Probe } from "../api/gen/types.ts";
+import { errorMessage } from "../base/errors.ts";
 import type { DialHttp2 } from "../platform/grpc/mod.ts";
 import type { CallHttps, Streams, Timers } from "../platform/mod.ts";
 import { askHealth } from "./grpc_probe.ts";
@@ -101,7 +102,7 @@ async function settled(work: (signal: AbortSignal) => Promise<Outcome>, signal: 
   try {
     return await work(signal);
   } catch (error) {
-    return { ok: false, output: error instanceof Error ? error.message : String(error) };
+    return { ok: false, output: errorMessage(error) };
   }
 }
 

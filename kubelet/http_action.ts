@@ -1,4 +1,5 @@
 import type { Container, HTTPGetAction, IntOrString } from "../api/gen/types.ts";
+import { errorMessage } from "../base/errors.ts";
 import type { CallHttps } from "../platform/mod.ts";
 
 /** As Go's client. */
@@ -52,7 +53,7 @@ const late = "context deadline exceeded (Client.Timeout exceeded while awaiting 
 
 /** Why a connection could not be opened, in the words of Go's programs, which people look for. @param address host:port */
 export function dialFailure(error: unknown, address: string): string {
-  const why = error instanceof Error ? error.message : String(error);
+  const why = errorMessage(error);
   if (/refused/i.test(why)) return `dial tcp ${address}: connect: connection refused`;
   return /EHOSTUNREACH|no route to host/i.test(why) ? `dial tcp ${address}: connect: no route to host` : why;
 }

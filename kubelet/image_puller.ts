@@ -1,13 +1,14 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Pod, Secret } from "../api/gen/types.ts";
 import { pods, secrets } from "../api/resources.ts";
+import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
+import { Semaphore } from "../platform/async/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { goDuration } from "./core/backoff.ts";
 import { parseImage, pullPolicyOf, shouldPull } from "./core/image.ts";
 import { credentialsFor, loginsOf, type RegistryLogin } from "./core/pull_credentials.ts";
 import type { StartFailure } from "./core/types.ts";
-import { createGate } from "./gate.ts";
 import * as limits from "./limits.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { ContainerRuntime, ImageInfo, RegistryCredentials } from "./runtime/types.ts";
@@ -31,7 +32,7 @@ export interface ImagePuller {
 }
 
 export function createImagePuller(runtime: ContainerRuntime, clock: Clock): ImagePuller {
-  const gate = createGate(limits.maxPullsAtOnce);
+  const semaphore = new Semaphore(limits.maxPullsAtOnce);
   const running = new Map<string, Promise<{ image: ImageInfo; pullMs: number }>>();
   return {
     async pull(reference, credentials) {
@@ -39,7 +40,7 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
       const key = JSON.stringify([reference, credentials]);
       let pull = running.get(key);
       if (pull === undefined) {
-        pull = gate.run(async () => {
+        pull = semaphore.run(async () => {
           const began = clock.monotonic();
           const image = await runtime.pullImage(reference, credentials);
           return { image, pullMs: clock.monotonic() - began };
@@ -90,7 +91,7 @@ export async function ensureImage(
     say("Normal", "Pulled", `Successfully pulled image "${image}" in ${took} (${waited} including waiting). ${size}`);
     return { ok: true, image: pulled.image };
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     say("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
     return failed("ErrImagePull", message);
   }

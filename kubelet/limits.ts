@@ -119,8 +119,7 @@ export const usageReuseMs = 1_000;
 /** How long the status of a pod that is being started may wait for the next one. */
 export const startingStatusMs = 150;
 /** Waits between tries to write a status, to register the node, or to renew its lease. */
-export const apiRetryMs = 200;
-export const apiRetryMaxMs = 5_000;
+export const apiRetry = { initialMs: 200, maxMs: 5_000 } as const;
 /** The longest pause after an unexpected exception in the sync of a pod. */
 export const syncBackoffMaxMs = 30_000;
 /** Pod workers that may wait for a lost API write: one per pod, so bounded by the pods. */

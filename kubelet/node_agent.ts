@@ -4,6 +4,7 @@ import { nodes, pods } from "../api/resources.ts";
 import { isMirrorPod, isPodTerminal } from "../api/pods.ts";
 import { parseInteger } from "../api/quantity.ts";
 import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
+import { Semaphore } from "../platform/async/mod.ts";
 import type { Clock, Disk, DiskSpace, Log, Random, Timers } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
@@ -12,7 +13,6 @@ import { whyUnreadable } from "./core/readable.ts";
 import { refuseResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
 import type { LifecycleTimings, ObservedPod } from "./core/types.ts";
-import { createGate } from "./gate.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { ImageKeeper } from "./image_keeper.ts";
 import { createImagePuller } from "./image_puller.ts";
@@ -121,8 +121,8 @@ export class NodeAgent {
       log,
       metrics: deps.metrics,
       timings: config.timings,
-      starts: createGate(limits.maxStartsAtOnce),
-      prober: { clock, timers, log, handlers, gate: createGate(limits.maxProbesAtOnce) },
+      starts: new Semaphore(limits.maxStartsAtOnce),
+      prober: { clock, timers, log, handlers, semaphore: new Semaphore(limits.maxProbesAtOnce) },
       services: deps.services,
       refuseResize: (pod) => {
         const others = this.#admitted().filter((each) => each.metadata?.uid !== pod.metadata?.uid);

@@ -1,10 +1,10 @@
 import type { Pod, Service } from "../api/gen/types.ts";
 import type { EventRecorder, RestClient } from "../client/mod.ts";
+import type { Semaphore } from "../platform/async/mod.ts";
 import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
 import type { ResizeRefusal } from "./core/resize.ts";
 import type { LifecycleTimings } from "./core/types.ts";
 import type { NodeFacts } from "./core/isolation.ts";
-import type { Gate } from "./gate.ts";
 import type { ImagePuller } from "./image_puller.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { PodFiles } from "./pod_files.ts";
@@ -35,7 +35,7 @@ export interface NodeContext {
   readonly metrics: KubeletMetrics;
   readonly timings: LifecycleTimings;
   /** Containers that start at once. */
-  readonly starts: Gate;
+  readonly starts: Semaphore;
   readonly prober: ProberDeps;
   /** Why the node cannot give a pod the resources that its spec asks for now. */
   refuseResize(pod: Readonly<Pod>): ResizeRefusal | null;

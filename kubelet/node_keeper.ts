@@ -2,6 +2,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
+import { backoffMs, withJitter } from "../base/backoff.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../client/mod.ts";
 import type { Clock, Log, Random, Timer, Timers } from "../platform/mod.ts";
 import {
@@ -156,7 +157,7 @@ export class NodeKeeper {
       if (clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();
     } catch (error) {
       log.warn("lease not renewed", { node: this.#node.name, error: String(error) });
-      delayMs = Math.min(delayMs, limits.apiRetryMs * (1 + random.next()));
+      delayMs = Math.min(delayMs, limits.apiRetry.initialMs * (1 + random.next()));
     }
     if (this.#abort.signal.aborted) return;
     // A tenth of jitter keeps thousands of kubelets from beating as one.
@@ -207,13 +208,14 @@ export class NodeKeeper {
   async #retry(what: string, work: () => Promise<void>): Promise<void> {
     const { timers, random, log } = this.#deps;
     const { signal } = this.#abort;
-    for (let waitMs = limits.apiRetryMs; !signal.aborted; waitMs = Math.min(waitMs * 2, limits.apiRetryMaxMs)) {
+    for (let retries = 0; !signal.aborted; retries++) {
       try {
         return await work();
       } catch (error) {
         if (signal.aborted) return;
+        const waitMs = backoffMs(limits.apiRetry, retries);
         log.warn(`cannot ${what}, will try again`, { node: this.#node.name, waitMs, error: String(error) });
-        await timers.sleep(waitMs * (0.5 + random.next()), signal).catch(() => {});
+        await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
       }
     }
   }

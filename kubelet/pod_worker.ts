@@ -2,6 +2,8 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Container, Pod, PodStatus } from "../api/gen/types.ts";
 import { isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
+import { backoffMs, withJitter } from "../base/backoff.ts";
+import { errorMessage } from "../base/errors.ts";
 import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
@@ -297,7 +299,9 @@ export class PodWorker {
     const { log, events, clock, timers } = this.#node;
     const now = clock.monotonic();
     const isRepeated = now - this.#failure.atMs < 2 * limits.syncBackoffMaxMs;
-    const pauseMs = isRepeated ? Math.min(2 * this.#failure.pauseMs, limits.syncBackoffMaxMs) : limits.apiRetryMs;
+    const pauseMs = isRepeated
+      ? Math.min(2 * this.#failure.pauseMs, limits.syncBackoffMaxMs)
+      : limits.apiRetry.initialMs;
     this.#failure = { atMs: now, pauseMs };
     log.error("cannot sync a pod", { pod: this.uid, retryInMs: pauseMs, error: String(error) });
     events.event(referenceTo(pods, this.#pod), "Warning", "FailedSync", `error syncing pod: ${error}`);
@@ -355,7 +359,7 @@ export class PodWorker {
       resizeEnded(this.#input(), this.#memory, containers, null);
       say("Normal", "ResizeCompleted", resizeMessage("Pod resize completed", after));
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       resizeEnded(this.#input(), this.#memory, containers, message);
       say("Warning", "ResizeError", resizeMessage("Pod resize error", after, message));
     }
@@ -420,13 +424,14 @@ export class PodWorker {
   /** Until it works or the kubelet stops: what the API must learn is not given up. */
   async retry(work: () => Promise<void>): Promise<void> {
     const { timers, random, log } = this.#node;
-    for (let waitMs = limits.apiRetryMs; !this.#stopped; waitMs = Math.min(waitMs * 2, limits.apiRetryMaxMs)) {
+    for (let retries = 0; !this.#stopped; retries++) {
       try {
         return await work();
       } catch (error) {
         if (this.#stopped) return;
+        const waitMs = backoffMs(limits.apiRetry, retries);
         log.warn("will try again", { pod: this.uid, waitMs, error: String(error) });
-        await timers.sleep(waitMs * (0.5 + random.next()), this.#abort.signal).catch(() => {});
+        await timers.sleep(withJitter(waitMs, random.next()), this.#abort.signal).catch(() => {});
       }
     }
   }

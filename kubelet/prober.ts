@@ -1,10 +1,10 @@
 import type { Container, Pod, Probe } from "../api/gen/types.ts";
 import { isSidecar } from "../api/pods.ts";
 import { quietStartupAnnotation } from "../api/quiet_startup.ts";
+import type { Semaphore } from "../platform/async/mod.ts";
 import type { Clock, Log, Timer, Timers } from "../platform/mod.ts";
 import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
-import type { Gate } from "./gate.ts";
 import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
 
 export interface ProberDeps {
@@ -14,7 +14,7 @@ export interface ProberDeps {
   /** Null when pods cannot be reached: then no probe is sent, and all count as successful. */
   readonly handlers: HandlerDeps | null;
   /** At most `limits.maxProbesAtOnce` of one kubelet run together. */
-  readonly gate: Gate;
+  readonly semaphore: Semaphore;
 }
 
 interface Probed {
@@ -107,14 +107,14 @@ export class Prober {
   }
 
   async #try(probed: Probed, probe: ProbeState): Promise<void> {
-    const { clock, gate } = this.#deps;
+    const { clock, semaphore } = this.#deps;
     const startup = probed.probes.find((each) => each.kind === "startup");
     if (!mayRun(probe, startup?.result ?? true)) {
       // Waits for the startup probe: look again when that may have changed.
       probe.nextAtMs = clock.now() + Math.min(probe.periodMs, startup?.periodMs ?? probe.periodMs);
       return this.#arm(probed, probe);
     }
-    const outcome = await gate.run(() => this.#execute(probed, probe));
+    const outcome = await semaphore.run(() => this.#execute(probed, probe));
     if (this.#stopped || this.#probed.get(probed.container.id) !== probed) return;
     if (!outcome.ok && isWorthAnEvent(probe, this.#isQuiet)) {
       this.#onFailure(probed.spec.name, probe.kind, outcome.output);

@@ -1,5 +1,6 @@
 import type { Pod } from "../api/gen/types.ts";
 import { pods } from "../api/resources.ts";
+import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
 import { hostnameOf } from "./container_env.ts";
 import { podNames } from "./core/host_names.ts";
@@ -26,7 +27,7 @@ export async function runPodSandbox(
     return null;
   } catch (error) {
     metrics.sandboxRun(false, seconds());
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     const text = `Failed to create pod sandbox: ${message}`;
     node.events.event(referenceTo(pods, pod), "Warning", "FailedCreatePodSandBox", text);
     return { kind: "create", reason: "CreatePodSandboxError", message };

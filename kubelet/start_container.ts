@@ -1,5 +1,6 @@
 import type { Container, Pod } from "../api/gen/types.ts";
 import { pods } from "../api/resources.ts";
+import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
 import { environmentOf } from "./container_env.ts";
 import { mountsOf } from "./container_mounts.ts";
@@ -110,7 +111,7 @@ async function configOf(
       ...(node.runtime.isolates ? { isolation: await isolationOf(node, request) } : {}),
     };
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }
 
@@ -135,7 +136,7 @@ async function createAndStart(
   try {
     id = await node.runtime.createContainer(request.sandboxId, config);
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     say("Warning", "Failed", `Error: ${message}`);
     return { ok: false, failure: { kind: "create", reason: "CreateContainerError", message } };
   }
@@ -143,7 +144,7 @@ async function createAndStart(
   try {
     await node.runtime.startContainer(id);
   } catch (error) {
-    say("Warning", "Failed", `Error: ${error instanceof Error ? error.message : String(error)}`);
+    say("Warning", "Failed", `Error: ${errorMessage(error)}`);
     return { ok: false, failure: null };
   }
   say("Normal", "Started", "Container started");

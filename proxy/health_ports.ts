@@ -1,4 +1,5 @@
 import { tcpAddress } from "../platform/address.ts";
+import { Mutex } from "../platform/async/mod.ts";
 import type { Listener, Platform, Timer } from "../platform/mod.ts";
 import type { HealthCheck } from "./core/health.ts";
 import * as limits from "./limits.ts";
@@ -11,7 +12,7 @@ export class HealthPorts {
   readonly #deps: HealthDeps;
   readonly #listeners = new Map<number, Listener>();
   #checks = new Map<number, HealthCheck>();
-  #applying: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #retry: Timer | null = null;
 
   constructor(nodeAddress: string, deps: HealthDeps) {
@@ -21,7 +22,7 @@ export class HealthPorts {
 
   apply(checks: Iterable<HealthCheck>): Promise<void> {
     this.#checks = new Map(Array.from(checks, (check) => [check.port, check]));
-    return this.#applying = this.#applying.then(() => this.#listen());
+    return this.#mutex.run(() => this.#listen());
   }
 
   stop(): Promise<void> {

@@ -1,6 +1,7 @@
 import type { Pod } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { pods } from "../api/resources.ts";
+import { toError } from "../base/errors.ts";
 import { createInformer, type RestClient } from "../client/mod.ts";
 import type { Informer } from "../client/types.ts";
 import type { Component, Platform, Timer } from "../platform/mod.ts";
@@ -143,7 +144,7 @@ class ServiceProxy {
     // Loaded when needed: it is Linux's alone.
     const { KernelWriter } = await import("./kernel/writer.ts");
     this.#machine = await kernel.readMachine();
-    const socket = await kernel.open().catch((error) => error instanceof Error ? error : new Error(String(error)));
+    const socket = await kernel.open().catch((error) => toError(error));
     const deps = { ...this.#deps, socket, report: kernel.report };
     this.#writer = new KernelWriter(kernel.ranges, { hasServices: kernel.mode === "nft" }, deps);
     if (this.#state === "stopped") this.#writer.stop();

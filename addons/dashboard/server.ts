@@ -1,7 +1,8 @@
 import { type Json, record, text } from "../../api/json_value.ts";
 import * as status from "../../api/status.ts";
-import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import { chunksOf } from "../../client/wire.ts";
+import { readUpTo } from "../../platform/async/mod.ts";
 import type { Address, Component, Platform, RequestContext } from "../../platform/mod.ts";
 import { guardHeaders, refusal } from "./core/guard.ts";
 import * as limits from "./limits.ts";
@@ -156,14 +157,9 @@ function json(value: unknown, code = 200): Response {
 }
 
 async function readBody({ body }: Request, bytesMax: number): Promise<Uint8Array<ArrayBuffer>> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of chunksOf(body)) {
-    length += chunk.length;
-    if (length > bytesMax) throw status.requestEntityTooLarge(`limit is ${bytesMax}`);
-    chunks.push(chunk);
-  }
-  return concatBytes(chunks);
+  const bytes = await readUpTo(chunksOf(body), bytesMax);
+  if (bytes === null) throw status.requestEntityTooLarge(`limit is ${bytesMax}`);
+  return bytes;
 }
 
 async function readJson(request: Request): Promise<Json> {

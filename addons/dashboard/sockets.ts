@@ -4,6 +4,7 @@
  */
 import { ApiError, errorFromBody, serviceUnavailable } from "../../api/status.ts";
 import { utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { chunksOf } from "../../client/wire.ts";
 import type { Timers, WebSocketChannel } from "../../platform/mod.ts";
 import * as limits from "./limits.ts";
@@ -75,5 +76,5 @@ async function whileOpen(
 }
 
 export function asApiError(error: unknown): ApiError {
-  return error instanceof ApiError ? error : serviceUnavailable(error instanceof Error ? error.message : String(error));
+  return error instanceof ApiError ? error : serviceUnavailable(errorMessage(error));
 }

@@ -2,6 +2,7 @@ import type { ConfigMap } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer, type InformerDeps, type RestClient } from "../../client/mod.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import { readCorefile } from "./core/configuration.ts";
 import { CorefileError } from "./core/corefile.ts";
 import type { Settings } from "./core/settings.ts";
@@ -27,7 +28,7 @@ export async function keepCorefile(first: string, deps: KeeperDeps): Promise<Cor
   const { client, log } = deps;
   let known: string | null = null;
   let reloads = true;
-  let serving = Promise.resolve();
+  const mutex = new Mutex();
 
   async function serve(text: string): Promise<void> {
     if (text === known || !reloads) return;
@@ -53,7 +54,7 @@ export async function keepCorefile(first: string, deps: KeeperDeps): Promise<Cor
   const changed = ({ data }: Readonly<ConfigMap>) => {
     const text = data?.["Corefile"];
     if (text === undefined) return;
-    serving = serving.then(() => serve(text)).catch((error) => log.error("cannot serve by the Corefile", { error }));
+    mutex.run(() => serve(text)).catch((error) => log.error("cannot serve by the Corefile", { error }));
   };
   informer.subscribe({ added: changed, updated: (_, now) => changed(now) });
   informer.start();

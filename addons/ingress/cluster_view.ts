@@ -2,6 +2,7 @@ import type { EndpointSlice, Ingress, IngressClass, Namespace, Secret, Service }
 import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as kinds from "../../api/resources.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { createInformer, isNotFound, keyOf } from "../../client/mod.ts";
 import type { Informer, InformerDeps, InformerOptions, RestClient } from "../../client/mod.ts";
 import type { TlsStreams } from "../../platform/mod.ts";
@@ -171,6 +172,6 @@ function certificateOf(secret: Readonly<Secret>, tls: TlsStreams): Certificate |
     const pair = { cert: atob(secret.data?.["tls.crt"] ?? ""), key: atob(secret.data?.["tls.key"] ?? "") };
     return { ...pair, ...tls.inspect(pair) };
   } catch (error) {
-    return `Secret "${keyOf(secret)}": ${error instanceof Error ? error.message : String(error)}`;
+    return `Secret "${keyOf(secret)}": ${errorMessage(error)}`;
   }
 }

@@ -53,7 +53,7 @@ export const sendBytesMax = 2 * mebibyte;
 /** How long a collector that is told to end goes on sending what it holds. */
 export const drainMs = 3_000;
 export const sendTimeoutMs = 30_000;
-export const retry = { firstMs: 200, maxMs: 5_000 };
+export const retry = { initialMs: 200, maxMs: 5_000 };
 export const savePositionsMs = 2_000;
 /** One message of the forward protocol, also when unpacked. Fluentd's chunks in memory have 8 MiB. */
 export const forwardBytesMax = 16 * mebibyte;

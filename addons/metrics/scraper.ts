@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../base/bytes.ts";
 import { createWorkQueue, runWorkers } from "../../client/mod.ts";
+import { readUpTo } from "../../platform/async/mod.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
-import { readUpTo } from "../common/bodies.ts";
 import { readExposition, type Sample } from "./core/exposition.ts";
 import * as limits from "./limits.ts";
 

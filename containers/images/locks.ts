@@ -1,7 +1,7 @@
+import { backoffMs } from "../../base/backoff.ts";
 import type { Disk, DiskLock, Timers } from "../../platform/mod.ts";
 
-const firstWaitMs = 5;
-const longestWaitMs = 250;
+const pollBackoff = { initialMs: 5, maxMs: 250 };
 
 /** Locks by name between all processes that use one directory. A process that ends, however that is, lets go of its own. */
 export class Locks {
@@ -53,11 +53,11 @@ export class Locks {
     name: string,
     { shared, signal }: { readonly shared: boolean; readonly signal?: AbortSignal | undefined },
   ): Promise<DiskLock> {
-    for (let waitMs = firstWaitMs;; waitMs = Math.min(waitMs * 2, longestWaitMs)) {
+    for (let retry = 0;; retry++) {
       signal?.throwIfAborted();
       const lock = await this.#disk.tryLock(this.#pathOf(name), { shared });
       if (lock !== null) return lock;
-      await this.#timers.sleep(waitMs, signal);
+      await this.#timers.sleep(backoffMs(pollBackoff, retry), signal);
     }
   }
 }

@@ -1,12 +1,12 @@
 import { fullName, fullRepository, type ImageName, parseImage } from "../../base/image_name.ts";
 import type { Archives } from "../../platform/archives.ts";
+import { mapLimit } from "../../platform/async/mod.ts";
 import { type Disk, DiskError, type Network, type Processes, type Timers } from "../../platform/mod.ts";
 import { asImageError } from "./content.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./documents.ts";
 import { maxDocumentBytes, maxDownloads } from "./limits.ts";
 import { chooseManifest, requireFit } from "./machine_platform.ts";
-import { inParallel } from "./parallel.ts";
 import { download } from "./remote/download.ts";
 import { readText } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
@@ -100,7 +100,7 @@ class Pull {
     );
     requireFit(platform, machine, what); // before its layers are fetched
     const unpackers = content.newUnpackers();
-    await inParallel(layers, maxDownloads, async (layer, index) => {
+    await mapLimit(layers, maxDownloads, async (layer, index) => {
       await this.#fetch(layer, progress);
       const diffId = diffIds[index];
       if (diffId !== undefined) await content.unpack(layer.digest, diffId, unpackers, this.#options.signal);

@@ -1,10 +1,10 @@
 import { fullName, type ImageName } from "../../base/image_name.ts";
+import { mapLimit } from "../../platform/async/mod.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
 import { mediaTypes, parseJsonRecord, parseManifest, textOf } from "./documents.ts";
 import { attemptsPerRequest, maxDownloads } from "./limits.ts";
-import { inParallel } from "./parallel.ts";
 import type { PullParts } from "./pull.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { Repository } from "./remote/repository.ts";
@@ -34,7 +34,7 @@ export async function pushImage(
     const blobs = [...new Map([manifest.config, ...manifest.layers].map((part) => [part.digest, part])).values()];
     const totalBytes = blobs.reduce((sum, { size }) => sum + size, 0);
     let doneBytes = 0;
-    await inParallel(blobs, maxDownloads, async ({ digest, size }) => {
+    await mapLimit(blobs, maxDownloads, async ({ digest, size }) => {
       const path = content.blobPath(digest);
       if (!await hasBlob(registry, digest, signal)) await upload(registry, { digest, path, disk: parts.disk, signal });
       doneBytes += size;

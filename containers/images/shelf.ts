@@ -1,3 +1,4 @@
+import { mapLimit } from "../../platform/async/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 import type { Catalog, CatalogFile, ImageRecord } from "./catalog.ts";
 import type { Content } from "./content.ts";
@@ -6,7 +7,6 @@ import { type ConfigDocument, type Manifest, parseConfig, parseManifest } from "
 import type { Holds } from "./holds.ts";
 import { maxLayers, maxUnpackers } from "./limits.ts";
 import { type MachinePlatform, requireFit } from "./machine_platform.ts";
-import { inParallel } from "./parallel.ts";
 import { ImageError, type StoredImage } from "./types.ts";
 
 /** What loading, pulling, saving and sweeping stand on. */
@@ -69,7 +69,7 @@ export async function admit(
     throw new ImageError("invalid", `${what} has ${layers.length} layers, ${why}`);
   }
   const unpackers = content.newUnpackers();
-  const unpacked = await inParallel(
+  const unpacked = await mapLimit(
     layers,
     maxUnpackers,
     ({ digest }, index) => content.unpack(digest, diffIds[index] ?? "", unpackers, signal),

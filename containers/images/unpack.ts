@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Archives, Compression } from "../../platform/archives.ts";
 import { type Disk, DiskError } from "../../platform/mod.ts";
 import { digestOf } from "./digest.ts";
@@ -57,7 +58,7 @@ export async function unpackLayer(
     return { diffId: digestOf(hash), sizeBytes: writer.sizeBytes, implied: writer.implied };
   } catch (error) {
     if (error instanceof TarError || error instanceof DiskError) throw error;
-    throw new TarError(`The layer cannot be read: ${error instanceof Error ? error.message : error}`, { cause: error });
+    throw new TarError(`The layer cannot be read: ${errorMessage(error)}`, { cause: error });
   } finally {
     writer.abandon();
     tree.close();

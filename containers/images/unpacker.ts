@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Archives } from "../../platform/archives.ts";
 import { type ChildProcess, type Disk, DiskError, type Processes } from "../../platform/mod.ts";
 import { isDigest } from "./digest.ts";
@@ -122,7 +123,7 @@ export async function unpackerMain(
   for await (const line of linesOf(stdin)) {
     const answer = await unpackLayer(parts, JSON.parse(line) as UnpackRequest).catch((error: unknown) => ({
       kind: error instanceof DiskError ? error.kind : "invalid",
-      message: error instanceof Error ? error.message : String(error),
+      message: errorMessage(error),
     }));
     write(utf8(`${JSON.stringify(answer)}\n`));
   }

@@ -1,4 +1,5 @@
 import { concatBytes } from "../../base/bytes.ts";
+import { readUpTo } from "../../platform/async/mod.ts";
 import type { HttpHandler } from "../../platform/mod.ts";
 import { type Digest, isDigest } from "../images/digest.ts";
 import { mediaTypes, parseManifest } from "../images/documents.ts";
@@ -244,16 +245,9 @@ function listed(url: URL, all: readonly string[], body: (page: readonly string[]
 }
 
 async function shortBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  for await (const part of request.body ?? []) {
-    length += part.length;
-    if (length > maxManifestBytes) {
-      throw new RegistryError("SIZE_INVALID", `a manifest has at most ${maxManifestBytes} bytes`);
-    }
-    parts.push(part);
-  }
-  return concatBytes(parts);
+  const body = await readUpTo(request.body, maxManifestBytes);
+  if (body === null) throw new RegistryError("SIZE_INVALID", `a manifest has at most ${maxManifestBytes} bytes`);
+  return body;
 }
 
 async function* toIterable(...parts: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Digest } from "../images/digest.ts";
 
@@ -15,7 +16,7 @@ const nothing: Repository = { tags: {}, manifests: {} };
 export class Repositories {
   readonly #disk: Disk;
   readonly #directory: string;
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(disk: Disk, directory: string) {
     this.#disk = disk;
@@ -41,12 +42,10 @@ export class Repositories {
 
   /** One without manifests goes. */
   async update(name: string, change: (repository: Repository) => Repository): Promise<void> {
-    const changed = this.#tail.then(async () => {
+    await this.#mutex.run(async () => {
       const after = change(await this.read(name) ?? nothing);
       if (Object.keys(after.manifests).length === 0) return await this.#disk.remove(this.#pathOf(name));
       await this.#disk.writeFileAtomic(this.#pathOf(name), utf8(JSON.stringify(after)));
     });
-    this.#tail = changed.catch(() => {});
-    await changed;
   }
 }

@@ -1,6 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { podLimits, podRequests } from "../../api/pods.ts";
 import { podQosClass } from "../../api/qos.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { allContainers } from "./containers.ts";
 import { storageExcess } from "./eviction/storage_limits.ts";
 import { hostPortsOf } from "./isolation.ts";
@@ -29,6 +30,6 @@ function tryReading(pod: Readonly<Pod>): string | null {
     });
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }

@@ -1,4 +1,5 @@
 import { type Cgroups, qosCgroup, qosResources } from "../../containers/mod.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import type { Log } from "../../platform/mod.ts";
 import type { SandboxIsolation } from "./types.ts";
 
@@ -15,7 +16,7 @@ export class QosLevels {
   /** By uid. */
   readonly #pods = new Map<string, Asked>();
   readonly #written = new Map<string, number>();
-  #tail: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(place: { readonly cluster: string; readonly node: string }, cgroups: Cgroups, log: Log) {
     this.#place = place;
@@ -35,7 +36,7 @@ export class QosLevels {
 
   /** One after the other, so that the newest is what stays. */
   #apply(): Promise<void> {
-    return this.#tail = this.#tail.then(() => this.#write()).catch((error) => {
+    return this.#mutex.run(() => this.#write()).catch((error) => {
       // Pods have their own limits all the same.
       this.#log.warn("QoS classes are not weighed", { error: String(error) });
     });

@@ -1,4 +1,5 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, ExecSession, TerminalSize } from "../runtime/types.ts";
@@ -34,7 +35,7 @@ function exitStatus(code: number): FinalStatus {
 }
 
 function internalStatus(error: unknown): FinalStatus {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   const message = `error executing command in container: ${text}`;
   return {
     metadata: {},

@@ -1,4 +1,5 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
 import { type SpdyCarrier, SpdyConnection, type SpdyStream } from "../../platform/spdy/mod.ts";
 import type { ServerWebSocket } from "../../platform/websocket/mod.ts";
@@ -57,7 +58,7 @@ async function copyToPod(lane: Lane, connection: ByteConnection): Promise<void> 
 }
 
 function reasonOf(error: unknown): string {
-  return /refused/i.test(String(error)) ? "connection refused" : error instanceof Error ? error.message : String(error);
+  return /refused/i.test(String(error)) ? "connection refused" : errorMessage(error);
 }
 
 /** For each connection the client opens a stream for errors and one for data, of one `requestid`. */

@@ -1,4 +1,5 @@
 import type { Pod } from "../../api/gen/types.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { DelegatedAuth } from "../../client/mod.ts";
 import {
   type Clock,
@@ -98,7 +99,7 @@ async function measured(path: string, { metrics, usage }: KubeletServerDeps): Pr
     if (path === "/metrics/node") return exposed(await usage.nodeMetrics());
     return exposed(await (path === "/metrics/resource" ? usage.resourceMetrics() : usage.cadvisorMetrics()));
   } catch (error) {
-    return plain(500, `cannot read what containers use: ${error instanceof Error ? error.message : String(error)}`);
+    return plain(500, `cannot read what containers use: ${errorMessage(error)}`);
   }
 }
 

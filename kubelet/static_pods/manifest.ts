@@ -8,6 +8,7 @@ import { configHashAnnotation, seenAnnotation, sortedJson, sourceAnnotation } fr
 import { podRules } from "../../api/rules/pod.ts";
 import { formatMicroTime } from "../../api/time.ts";
 import { utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 
 /** Why a file is no static pod, in words for its author. */
 export class ManifestError extends Error {
@@ -75,7 +76,7 @@ function decodePod(bytes: Uint8Array): Pod & KubeObject {
     // Unknown fields are passed over, as upstream does: a manifest may be older or newer than its kubelet.
     return decodeValue<Pod & KubeObject>(value, "io.k8s.api.core.v1.Pod", { fieldValidation: "Ignore" }).object;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new ManifestError(`couldn't parse as pod(${why}), please check config file`, { cause: error });
   }
 }

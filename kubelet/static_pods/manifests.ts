@@ -1,5 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Clock, Disk, DiskWatch, Log, Timer, Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 
@@ -101,7 +102,7 @@ export class Manifests {
         const pod = await this.#podOf(path);
         if (pod !== null) found.push({ path, pod });
       } catch (error) {
-        refused.set(path, error instanceof Error ? error.message : String(error));
+        refused.set(path, errorMessage(error));
         // What it described stays until it is looked at again.
         const before = this.#described.get(path);
         if (before === undefined || this.#refused.has(path)) continue;

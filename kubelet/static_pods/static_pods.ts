@@ -2,6 +2,7 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isMirrorPod, mirrorAnnotation } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
+import { backoffMs, withJitter } from "../../base/backoff.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Log, Random, Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
@@ -143,15 +144,15 @@ export class StaticPods {
     place.reflecting = true;
     const { log, timers, random } = this.#deps;
     const { signal } = this.#abort;
-    let waitMs = limits.apiRetryMs;
+    let retries = 0;
     while (!signal.aborted) {
       try {
         if (!await this.#reflectOnce(place)) break;
       } catch (error) {
         if (signal.aborted) break;
+        const waitMs = backoffMs(limits.apiRetry, retries++);
         log.warn("mirror pod not written, will try again", { pod: place.name, waitMs, error: String(error) });
-        await timers.sleep(waitMs * (0.5 + random.next()), signal).catch(() => {});
-        waitMs = Math.min(waitMs * 2, limits.apiRetryMaxMs);
+        await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
       }
     }
     place.reflecting = false;

@@ -1,4 +1,5 @@
 import type { HostPathVolumeSource } from "../../api/gen/types.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Disk, FileKind } from "../../platform/mod.ts";
 import { resolveLinks } from "../files.ts";
 import { VolumeError } from "./types.ts";
@@ -35,7 +36,7 @@ export async function checkHostPath(disk: Disk, volume: string, source: HostPath
     (await disk.open(path, { create: true })).close();
     await disk.setMode(path, 0o644);
   } catch (error) {
-    throw new VolumeError(volume, error instanceof Error ? error.message : String(error), { cause: error });
+    throw new VolumeError(volume, errorMessage(error), { cause: error });
   }
 }
 

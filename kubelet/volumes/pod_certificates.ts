@@ -3,6 +3,7 @@ import type { Pod, PodCertificateProjection, V1beta1PodCertificateRequest as Req
 import { readPem, writePem } from "../../api/pem.ts";
 import { nodes, podCertificateRequests, serviceAccounts } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Certificates, Clock, KeyPair, Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
@@ -50,7 +51,7 @@ export class PodCertificates {
     } catch (error) {
       if (slot.issued === undefined) throw error;
       if (this.#deps.clock.now() > slot.issued.refreshAtMs + limits.certificateOverdueMs) {
-        this.#deps.warn(pod, "CertificateOverdueForRefresh", error instanceof Error ? error.message : String(error));
+        this.#deps.warn(pod, "CertificateOverdueForRefresh", errorMessage(error));
       }
       return slot.issued;
     }

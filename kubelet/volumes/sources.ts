@@ -10,6 +10,7 @@ import type {
   VolumeProjection,
 } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 import { fieldValue } from "../core/env.ts";
 import { resourceFieldText } from "../core/resources.ts";
@@ -155,7 +156,7 @@ class Reader {
       this.#putPrivate(path, (await this.#deps.tokens.get(this.#pod, audience, expirationSeconds)).token, defaultMode);
     } catch (error) {
       if (error instanceof VolumeError) throw error;
-      throw this.#error(`failed to fetch token: ${error instanceof Error ? error.message : String(error)}`, error);
+      throw this.#error(`failed to fetch token: ${errorMessage(error)}`, error);
     }
   }
 

@@ -2,7 +2,9 @@ import type { HostPathVolumeSource, PersistentVolume, Pod, Volume } from "../../
 import { podLimits } from "../../api/pods.ts";
 import { integerValue, parseInteger } from "../../api/quantity.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { RestClient } from "../../client/mod.ts";
+import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
 import { allContainers } from "../core/containers.ts";
 import { onMachine } from "../core/csi_paths.ts";
@@ -13,7 +15,6 @@ import { resolveLinks } from "../files.ts";
 import * as limits from "../limits.ts";
 import type { MachineMounts } from "../runtime/machine_types.ts";
 import { varLogOf } from "../runtime/pod_logs.ts";
-import { createTurns } from "../turns.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
 import { checkHostPath } from "./host_path.ts";
@@ -52,7 +53,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   const tokens = createTokens(client, clock);
   const meter = createDiskMeter(disk, clock);
   /** Containers of one pod start together; its volumes are made once. */
-  const turn = createTurns();
+  const mutex = new KeyedMutex();
   let stamps = 0;
 
   function directoryOf(podUid: string): string {
@@ -148,10 +149,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
     const path = csi === undefined ? source.path : onMachine(source.path, csi.root);
-    if (csi !== undefined && path !== source.path) await turn(csi.root, async () => await mounts?.share(csi.root));
+    if (csi !== undefined && path !== source.path) await mutex.run(csi.root, async () => await mounts?.share(csi.root));
     const { nodeRoot } = deps;
     if (nodeRoot === undefined || path !== source.path) return await onHost(name, { ...source, path });
-    if (propagates(pod, name)) await turn(nodeRoot, async () => await mounts?.share(nodeRoot));
+    if (propagates(pod, name)) await mutex.run(nodeRoot, async () => await mounts?.share(nodeRoot));
     return await onHost(name, { ...source, path: await inNodeRoot(disk, nodeRoot, path) });
   }
 
@@ -193,7 +194,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
           await checkPropagation(pod, volume.name, made.path);
         }
       } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
+        const message = errorMessage(error);
         failure ??= error instanceof VolumeError
           ? error
           : new VolumeError(volume.name, message + await idsHint(disk, message), { cause: error });
@@ -219,7 +220,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   }
 
   return {
-    setUp: (pod, context) => turn(pod.metadata?.uid ?? "", () => setUp(pod, context)),
+    setUp: (pod, context) => mutex.run(pod.metadata?.uid ?? "", () => setUp(pod, context)),
     recent(pod) {
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !hasAddress(pod) ? volumes : null;
@@ -235,7 +236,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       return fromApi && (clock.monotonic() - last.at > limits.volumeRefreshMs || last.marks !== marksOf(pod));
     },
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
-    release: (podUid) => turn(podUid, async () => await csi?.volumes.release(podUid)),
+    release: (podUid) => mutex.run(podUid, async () => await csi?.volumes.release(podUid)),
     async unmount(podUid) {
       known.delete(podUid);
       await unmount(podUid);

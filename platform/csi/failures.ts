@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { grpcCode, GrpcError } from "../grpc/mod.ts";
 
 export function hasCode(error: unknown, ...codes: (keyof typeof grpcCode)[]): boolean {
@@ -11,7 +12,7 @@ export function isFinal(error: unknown): boolean {
 
 /** As Go prints it, which is what people search for: `rpc error: code = NotFound desc = ...`. */
 export function describeFailure(error: unknown): string {
-  if (!(error instanceof GrpcError)) return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof GrpcError)) return errorMessage(error);
   const [name] = Object.entries(grpcCode).find(([, code]) => code === error.code) ?? [`code(${error.code})`];
   return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${error.message}`;
 }

@@ -1,5 +1,7 @@
 import { brief } from "../../base/byte_pool.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { mountsBelow } from "../../base/mountinfo.ts";
+import { KeyedMutex, Mutex } from "../async/mod.ts";
 import {
   type Disk,
   DiskError,
@@ -49,7 +51,7 @@ function kindOf(error: unknown): DiskErrorKind {
 
 export function diskError(error: unknown, doing: string): DiskError {
   if (error instanceof DiskError) return error;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return new DiskError(kindOf(error), `Cannot ${doing}: ${message}`, { cause: error });
 }
 
@@ -75,7 +77,7 @@ async function writeAll(file: Deno.FsFile, bytes: Uint8Array): Promise<void> {
 export class DenoFile implements DiskFile {
   readonly path: string;
   readonly #file: Deno.FsFile;
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #queued = 0;
   #closed = false;
   /** Where the descriptor stands, to spare an append its seek; -1 when unknown. */
@@ -93,12 +95,10 @@ export class DenoFile implements DiskFile {
   #enqueue<T>(doing: string, work: () => Promise<T>): Promise<T> {
     if (this.#closed) return Promise.reject(new DiskError("io", `Cannot ${doing} ${this.path}: closed`));
     this.#queued++;
-    const result = this.#tail.then(() => mapped(`${doing} ${this.path}`, work)).finally(() => {
+    return this.#mutex.run(() => mapped(`${doing} ${this.path}`, work)).finally(() => {
       this.#queued--;
       if (this.#closed && this.#queued === 0) this.#file.close();
     });
-    this.#tail = result.catch(() => {}); // a failed call fails its caller, not the next call
-    return result;
   }
 
   async #seek(offset: number): Promise<void> {
@@ -207,8 +207,8 @@ function mappedNow<T>(doing: string, work: () => T): T {
 type WriteBack = (sync: () => Promise<void>) => void;
 
 function createWriteBack(): WriteBack {
-  let tail = Promise.resolve();
-  return (sync) => void (tail = tail.then(sync).catch(() => {}));
+  const mutex = new Mutex();
+  return (sync) => void mutex.run(sync).catch(() => {});
 }
 
 function openScratch(directory: string, writeBack: WriteBack): Scratch {
@@ -404,7 +404,7 @@ function watch(directory: string, changed: () => void): DiskWatch {
 
 /** The machine's disk. `writeFileAtomic` goes through `PATH.RANDOM.tmp`; calls for one path queue behind each other. */
 export function createDisk(): Disk {
-  const atomicTails = new Map<string, Promise<void>>();
+  const atomicWrites = new KeyedMutex();
   const writeBack = createWriteBack();
   return {
     open(path, options) {
@@ -416,13 +416,7 @@ export function createDisk(): Disk {
     readFile: (path) => mapped(`read ${path}`, () => Deno.readFile(path)),
     writeFileAtomic(path, bytes, options) {
       const mode = options?.isProgram ? programMode : fileMode;
-      const before = atomicTails.get(path) ?? Promise.resolve();
-      const result = before.then(() => mapped(`write ${path}`, () => writeFileAtomic(path, bytes, mode)));
-      const tail = result.catch(() => {}).then(() => {
-        if (atomicTails.get(path) === tail) atomicTails.delete(path);
-      });
-      atomicTails.set(path, tail);
-      return result;
+      return atomicWrites.run(path, () => mapped(`write ${path}`, () => writeFileAtomic(path, bytes, mode)));
     },
     rename: (from, to) => mapped(`rename ${from} to ${to}`, () => Deno.rename(from, to)),
     remove: (path, options) =>

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
 import {
   type Address,
@@ -19,7 +20,7 @@ interface DialOptions {
 /** Dialling and listening alike: nothing has been sent yet. */
 function networkError(doing: string, error: unknown): NetworkError {
   if (error instanceof NetworkError && error.notSent) return error;
-  return new NetworkError(`Cannot ${doing}: ${error instanceof Error ? error.message : String(error)}`, {
+  return new NetworkError(`Cannot ${doing}: ${errorMessage(error)}`, {
     cause: error,
   });
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
 import { type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import { closeFlushMs, drainMs, maxHttp2Connections } from "../limits.ts";
@@ -139,7 +140,7 @@ export async function dialHttp2(
       ...(onGoAway === undefined ? {} : { onGoAway }),
     });
   } catch (error) {
-    throw new NetworkError(`Cannot dial ${address}: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new NetworkError(`Cannot dial ${address}: ${errorMessage(error)}`, {
       cause: error,
       notSent: true,
     });

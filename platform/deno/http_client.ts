@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { tcpAddress } from "../address.ts";
 import { maxConnectionsPerClient, maxKnownOrigins, maxSentAway, maxStreamsPerConnection } from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
@@ -21,7 +22,7 @@ interface Slot {
 /** Deno says in words alone, and in the cause's, how far a request got. */
 function wordsOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return cause instanceof Error ? cause.message : String(cause);
+  return errorMessage(cause);
 }
 
 /** The server's GOAWAY, or its refusal of the stream, says that it has not looked at the request (RFC 9113 8.7). */

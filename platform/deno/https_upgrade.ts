@@ -1,5 +1,6 @@
 import { connect as connectTcp } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { errorMessage } from "../../base/errors.ts";
 import { type HttpsUpgrade, NetworkError, type UpgradeAnswer } from "../mod.ts";
 import { encodeHead } from "./http_head.ts";
 import { isTrusted, pinnedCertificates } from "./pinned_certificates.ts";
@@ -53,7 +54,9 @@ export function openTls(
       begun?.socket.destroy();
       tcp.destroy();
       reject(
-        signal.aborted ? signal.reason : new NetworkError(`Cannot reach ${url.host}: ${text(error)}`, { cause: error }),
+        signal.aborted
+          ? signal.reason
+          : new NetworkError(`Cannot reach ${url.host}: ${errorMessage(error)}`, { cause: error }),
       );
     };
     signal.addEventListener("abort", onAbort, { once: true });
@@ -87,8 +90,4 @@ export function openTls(
       });
     });
   });
-}
-
-function text(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,7 +1,8 @@
+import { errorMessage } from "../../base/errors.ts";
 import { ProcessError, type Processes } from "../mod.ts";
 
 function processError(error: unknown, program: string): ProcessError {
-  const message = `Cannot start ${program}: ${error instanceof Error ? error.message : String(error)}`;
+  const message = `Cannot start ${program}: ${errorMessage(error)}`;
   if (error instanceof Deno.errors.NotFound) return new ProcessError("notFound", message, { cause: error });
   if (error instanceof Deno.errors.PermissionDenied || error instanceof Deno.errors.NotCapable) {
     return new ProcessError("permission", message, { cause: error });

@@ -1,4 +1,5 @@
 import type { TLSSocket } from "node:tls";
+import { toError } from "../../base/errors.ts";
 import { readBufferBytes } from "../limits.ts";
 import { writeAll } from "./streams.ts";
 
@@ -14,10 +15,6 @@ export interface Wire {
   destroy(): void;
 }
 
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
-}
-
 export function denoWire(conn: Deno.Conn): Wire {
   let destroyed = false;
   async function readAll(onData: (chunk: Uint8Array) => void): Promise<Error | undefined> {
@@ -30,7 +27,7 @@ export function denoWire(conn: Deno.Conn): Wire {
       }
       return undefined;
     } catch (error) {
-      return destroyed ? undefined : asError(error);
+      return destroyed ? undefined : toError(error);
     }
   }
   function destroy(): void {
@@ -74,7 +71,7 @@ export function nodeWire(socket: TLSSocket): Wire {
         try {
           onData(chunk);
         } catch (error) {
-          failure = asError(error);
+          failure = toError(error);
           socket.destroy();
           end();
         }

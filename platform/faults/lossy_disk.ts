@@ -1,3 +1,4 @@
+import { Mutex } from "../async/mod.ts";
 import type { Disk, DiskFile } from "../mod.ts";
 import { unsyncedBytesMax } from "./limits.ts";
 
@@ -25,13 +26,7 @@ function lossyFile(file: DiskFile, skipSync: boolean): DiskFile {
   const unsynced: Unsynced[] = [];
   let unsyncedBytes = 0;
   // Reading the overlay and writing it out must not interleave.
-  let tail: Promise<unknown> = Promise.resolve();
-
-  function inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = tail.then(work);
-    tail = result.catch(() => {});
-    return result;
-  }
+  const mutex = new Mutex();
 
   async function writeOut(downTo: number): Promise<void> {
     while (unsyncedBytes > downTo) {
@@ -51,14 +46,14 @@ function lossyFile(file: DiskFile, skipSync: boolean): DiskFile {
     path: file.path,
     writeAt(offset, bytes) {
       const copy = bytes.slice();
-      return inTurn(async () => {
+      return mutex.run(async () => {
         unsynced.push({ offset, bytes: copy });
         unsyncedBytes += copy.length;
         await writeOut(unsyncedBytesMax);
       });
     },
     readAt: (offset, length) =>
-      inTurn(async () => {
+      mutex.run(async () => {
         const below = await file.readAt(offset, length);
         const available = Math.max(below.length, Math.min(length, endOf() - offset));
         const bytes = new Uint8Array(Math.max(0, available));
@@ -70,20 +65,20 @@ function lossyFile(file: DiskFile, skipSync: boolean): DiskFile {
         }
         return bytes;
       }),
-    size: () => inTurn(async () => Math.max(await file.size(), endOf())),
+    size: () => mutex.run(async () => Math.max(await file.size(), endOf())),
     truncate: (length) =>
-      inTurn(async () => {
+      mutex.run(async () => {
         await writeOut(0);
         await file.truncate(length);
       }),
     sync: () =>
-      inTurn(async () => {
+      mutex.run(async () => {
         if (skipSync && !unsynced.some((each) => each.offset === 0)) return;
         await writeOut(0);
         await file.sync();
       }),
     close() {
-      void inTurn(async () => {
+      void mutex.run(async () => {
         await writeOut(0);
         file.close();
       }).catch(() => {});

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { errorCode, type Field, type Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import { type Address, NetworkError, type Timer, type Timers, type TlsIdentity } from "../mod.ts";
 import { frameMessage, MessageReader } from "./framing.ts";
@@ -122,7 +123,7 @@ export class GrpcClient {
     } catch (error) {
       if (this.#connection === dialled) this.#connection = null;
       dialled.then((late) => late.close(), () => {});
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       throw new GrpcError(grpcCode.unavailable, text, { cause: error, notSent: true });
     } finally {
       timer.cancel();

@@ -1,4 +1,5 @@
 import { concatBytes } from "../../base/bytes.ts";
+import { toError } from "../../base/errors.ts";
 import {
   ConnectionError,
   encodeFrame,
@@ -624,7 +625,7 @@ export class Http2Connection {
     if (error instanceof ConnectionError) this.#writeGoAway(error.code, error.message);
     else if (error instanceof HpackError) this.#writeGoAway(errorCode.compressionError, error.message);
     else this.#writeGoAway(errorCode.internalError, "");
-    this.#finish(error instanceof Error ? error : new Error(String(error)));
+    this.#finish(toError(error));
   }
 
   #finish(error: Error | null): void {

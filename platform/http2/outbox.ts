@@ -1,4 +1,5 @@
 import { brief } from "../../base/byte_pool.ts";
+import { toError } from "../../base/errors.ts";
 import { http2Limits } from "./limits.ts";
 
 /**
@@ -64,7 +65,7 @@ export class Outbox {
       this.#writing = false;
     } catch (error) {
       this.#parts = [];
-      this.#failed(error instanceof Error ? error : new Error(String(error)));
+      this.#failed(toError(error));
     }
     this.#onEmpty?.();
     this.#onEmpty = null;

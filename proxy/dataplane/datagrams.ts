@@ -1,3 +1,4 @@
+import { Mutex } from "../../platform/async/mod.ts";
 import type {
   Clock,
   Counter,
@@ -85,7 +86,7 @@ class DatagramPlane implements DatagramDataplane {
   /** The newest that policies let nowhere. Their client may be a pod that has just started, of which those had not heard. */
   readonly #denied: { key: string; datagram: Uint8Array; client: DatagramAddress; cameAt: number }[] = [];
   #table: RouteTable = new Map();
-  #applying: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #retry: Timer | null = null;
   #sweep: Timer | null = null;
   #stopped = false;
@@ -107,9 +108,7 @@ class DatagramPlane implements DatagramDataplane {
     for (const { binding, questions, client, openedAt } of gone) {
       if (openedAt > since) { for (const question of questions ?? []) this.#received(binding, question, client); }
     }
-    const applied = this.#applying.then(() => this.#bindAll());
-    this.#applying = applied;
-    return applied;
+    return this.#mutex.run(() => this.#bindAll());
   }
 
   judgeAgain(): void {
@@ -123,7 +122,7 @@ class DatagramPlane implements DatagramDataplane {
     this.#stopped = true;
     this.#retry?.cancel();
     this.#sweep?.cancel();
-    await this.#applying;
+    await this.#mutex.idle();
     this.#drop(this.#flows.retain(() => false));
     for (const { socket } of this.#bound.values()) await socket.close();
     this.#bound.clear();

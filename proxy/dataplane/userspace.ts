@@ -1,4 +1,5 @@
 import { parseAddress, tcpAddress } from "../../platform/address.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import type {
   ByteConnection,
   Clock,
@@ -74,7 +75,7 @@ class Userspace implements Dataplane {
   /** Clients that wait to be judged again. */
   #denied = 0;
   #table: RouteTable = new Map();
-  #applying: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #retry: Timer | null = null;
   #stopped = false;
 
@@ -86,16 +87,14 @@ class Userspace implements Dataplane {
 
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
-    const applied = this.#applying.then(() => this.#listen());
-    this.#applying = applied;
-    return applied;
+    return this.#mutex.run(() => this.#listen());
   }
 
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#ending.abort();
     this.#retry?.cancel();
-    await this.#applying;
+    await this.#mutex.idle();
     for (const { listener } of this.#bound.values()) await listener.close();
     this.#bound.clear();
     for (const connection of this.#open) connection.close();

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Gauge, Platform, Timer } from "../../platform/mod.ts";
 import type { NetfilterSocket } from "../../platform/netfilter.ts";
 import { spanOf } from "../core/addresses.ts";
@@ -112,7 +113,7 @@ export class KernelWriter {
         return this.#try(kept, isNeeded, act);
       }
       kept.retryAt = clock.monotonic() + limits.kernelRetryMs;
-      if (isNeeded) problem = `${kept.lack}: ${error instanceof Error ? error.message : String(error)}`;
+      if (isNeeded) problem = `${kept.lack}: ${errorMessage(error)}`;
     }
     if (problem === kept.problem) return;
     kept.problem = problem;

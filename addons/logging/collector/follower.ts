@@ -1,5 +1,6 @@
 import type { ContainerStatus, Pod } from "../../../api/gen/types.ts";
 import { formatTime } from "../../../api/time.ts";
+import { backoffMs } from "../../../base/backoff.ts";
 import type { Transport } from "../../../client/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { ContainerLog, originOf } from "../core/container_log.ts";
@@ -70,7 +71,7 @@ export class Follower {
           log.warn("cannot read a log", { pod: container.pod.metadata?.name, error: String(error) });
         }
       }
-      await timers.sleep(Math.min(limits.retry.maxMs, limits.retry.firstMs * 2 ** failures), stopped).catch(() => {});
+      await timers.sleep(backoffMs(limits.retry, failures), stopped).catch(() => {});
     }
     this.#isWorking = false;
   }

@@ -1,5 +1,6 @@
 import { items } from "../../../api/json_value.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { Address, ByteConnection, Listener, Platform } from "../../../platform/mod.ts";
 import { entriesOf, type ForwardMessage, readMessage } from "../core/forward.ts";
 import { decodeValues, encodeReply, ForwardError, type Reply, ValueSplitter } from "../core/msgpack.ts";
@@ -39,11 +40,11 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
   }
 
   async function talk(connection: ByteConnection): Promise<void> {
-    let written = Promise.resolve();
+    const writes = new Mutex();
     let unwritten = 0;
     function say(reply: Reply): Promise<void> {
       if (++unwritten > limits.forwardUnreadAcksMax) connection.close();
-      return written = written.then(() => connection.write(encodeReply(reply))).then(() => void unwritten--, () => {});
+      return writes.run(() => connection.write(encodeReply(reply))).then(() => void unwritten--, () => {});
     }
     const values = valuesOf(connection);
     if (sharedKey !== "") {

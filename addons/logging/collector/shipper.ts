@@ -1,7 +1,8 @@
+import { backoffMs } from "../../../base/backoff.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Transport } from "../../../client/mod.ts";
+import { readUpTo } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { readUpTo } from "../../common/bodies.ts";
 import type { Protocol, Verdict } from "../core/outputs.ts";
 import * as limits from "../limits.ts";
 import type { Entry } from "../types.ts";
@@ -84,7 +85,7 @@ export class Shipper {
       // The first try again is at once: for lines that were made plainer, and for a connection that had gone stale.
       if (again.length === 0 || failures === 0) continue;
       if (failures === 1) log.warn("cannot send lines, and keeps trying", { reason });
-      const pauseMs = Math.min(limits.retry.maxMs, limits.retry.firstMs * 2 ** (failures - 1));
+      const pauseMs = backoffMs(limits.retry, failures - 1);
       await timers.sleep(pauseMs, this.#stopped).catch(() => {});
     }
     return !this.#stopped.aborted;

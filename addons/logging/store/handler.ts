@@ -1,7 +1,7 @@
 import { ApiError } from "../../../api/status.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { readUpTo } from "../../../platform/async/mod.ts";
 import { DiskError, type HttpHandler, type Platform, type RequestContext } from "../../../platform/mod.ts";
-import { readUpTo } from "../../common/bodies.ts";
 import { demandAccess, type Gate } from "../../common/extension_server.ts";
 import { illegal, oneOf, Refusal } from "../core/errors.ts";
 import * as limits from "../limits.ts";

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { OpenDatabase } from "../../../platform/database.ts";
 import { DiskError, type DiskLock, type Platform } from "../../../platform/mod.ts";
 import { checkWrite, type Outcome, type Write } from "../core/bulk.ts";
@@ -41,7 +42,7 @@ export class LogStore {
   #catalogue = readCatalogue(null);
   /** By their first arrival. None is empty. */
   #segments: Segment[] = [];
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #isClosed = false;
 
   private constructor(options: StoreOptions, deps: StoreDeps, lock: DiskLock) {
@@ -80,7 +81,7 @@ export class LogStore {
 
   /** What has an arrival is on the disk, and is found from now on. */
   write(writes: readonly Write[]): Promise<Map<Write, Outcome>> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       const outcomes = new Map<Write, Outcome>();
       for (const [name, ofIndex] of Map.groupBy(writes, ({ index }) => index)) {
         try {
@@ -96,12 +97,12 @@ export class LogStore {
 
   /** Nothing changes if `edit` throws. An index that it removes takes its lines along. */
   change(edit: (catalogue: Catalogue) => void): Promise<void> {
-    return this.#inTurn(() => this.#change(edit));
+    return this.#exclusively(() => this.#change(edit));
   }
 
   /** Removes what is past its retention. */
   sweep(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       const segments = this.#segments.length;
       for (const index of this.#catalogue.indices.values()) {
         const before = this.#deps.clock.now() - this.#retentionOf(index);
@@ -118,16 +119,14 @@ export class LogStore {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    await this.#turn;
+    await this.#mutex.idle();
     for (const segment of this.#segments) this.#forget(segment);
     this.#lock.release();
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.#isClosed) return Promise.reject(new Refusal(503, "node_closed_exception", "the log store is stopping"));
-    const result = this.#turn.then(work);
-    this.#turn = result.catch(() => {});
-    return result;
+    return this.#mutex.run(work);
   }
 
   get #segmentBytes(): number {

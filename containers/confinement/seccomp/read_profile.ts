@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import {
   type Comparison,
   notPermitted,
@@ -30,7 +31,7 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text, exactInteger);
   } catch (error) {
-    throw new SeccompError(`It is not JSON: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new SeccompError(`It is not JSON: ${errorMessage(error)}`, {
       cause: error,
     });
   }

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import { type Disk, DiskError, type Processes, type Timers } from "../../../platform/mod.ts";
 import { isRecord, parseJsonRecord, textOf, textOfUserFile } from "../documents.ts";
 import { credentialHelperTimeoutMs } from "../limits.ts";
@@ -50,7 +51,7 @@ export async function savedCredentials(
   if (/^[A-Za-z0-9_.-]+$/.test(helper)) {
     const program = `docker-credential-${helper}`;
     const found = await askHelper(parts, program, env, registry).catch((error) => {
-      note(`${program}: ${error instanceof Error ? error.message : error}`);
+      note(`${program}: ${errorMessage(error)}`);
       return null;
     });
     if (found !== null) return found;

@@ -1,18 +1,15 @@
-import { concatBytes, fromUtf8 } from "../../../base/bytes.ts";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { readUpTo } from "../../../platform/async/mod.ts";
 import { maxErrorBytes } from "../limits.ts";
 import { isRecord, textOf } from "../documents.ts";
 import { ImageError } from "../types.ts";
 
 /** A body that is meant to be short. @throws {ImageError} when it is not */
 export async function readText(response: Response, maxBytes: number): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  for await (const part of response.body ?? []) {
-    length += part.length;
-    if (length > maxBytes) throw new ImageError("invalid", `the registry's answer is longer than ${maxBytes} bytes`);
-    parts.push(part);
-  }
-  return concatBytes(parts);
+  const body = await readUpTo(response.body, maxBytes);
+  if (body === null) throw new ImageError("invalid", `the registry's response is longer than ${maxBytes} bytes`);
+  return body;
 }
 
 /** What a registry says beside the status: `{"errors":[{"code","message"}]}`, or a plain text. */
@@ -69,7 +66,7 @@ function thingOf(path: string): string {
 /** Nobody answered, or what answered does not speak TLS as it should. */
 export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
-  const why = error instanceof Error ? error.message : String(error);
+  const why = errorMessage(error);
   const certificate = /certificate|UnknownIssuer/i.test(why)
     ? `: if ${url.host} has an authority of its own, put it into certs.d/${url.host}/ca.crt`
     : `: is ${url.host} running, and can this machine reach it?`;

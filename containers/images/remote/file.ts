@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import type { Archives } from "../../../platform/archives.ts";
 import { DiskError, type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
 import { type Digest, digestOf } from "../digest.ts";
@@ -46,7 +47,7 @@ export async function fetchFile(
       } catch (error) {
         signal?.throwIfAborted();
         if (error instanceof ImageError || error instanceof DiskError) throw error;
-        const why = error instanceof Error ? error.message : String(error);
+        const why = errorMessage(error);
         if (attempt >= attemptsPerRequest) throw new ImageError("unreachable", why, { cause: error });
         await timers.sleep(250 * 2 ** attempt, signal);
       }

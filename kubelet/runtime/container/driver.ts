@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import {
   type Cgroup,
   type Cgroups,
@@ -455,6 +456,6 @@ function pidNamespaceOf(config: SandboxConfig | undefined): "own" | "sandbox" | 
 
 function startError(error: unknown): RuntimeError {
   if (error instanceof RuntimeError) return error;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return new RuntimeError(error instanceof LaunchError ? "start" : "failed", message, { cause: error });
 }

@@ -1,9 +1,9 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type Launcher, LaunchError, type NodeNetwork } from "../../../containers/mod.ts";
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
 import { readIfPresent, replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import { createTurns } from "../../turns.ts";
 import { identify, isAlive, type ProcessId } from "../local/proc.ts";
 import type { SandboxConfig } from "../types.ts";
 
@@ -23,7 +23,7 @@ export class NodeNamespace {
   readonly #marks: Readonly<Record<string, string>>;
   readonly #network: NodeNetwork;
   readonly #deps: Deps;
-  readonly #turn = createTurns();
+  readonly #mutex = new Mutex();
   /** By sandbox. */
   readonly #hostPorts = new Map<string, readonly number[]>();
   #holder: ProcessId | null = null;
@@ -48,12 +48,12 @@ export class NodeNamespace {
   async stop(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = null;
-    await this.#turn("", () => Promise.resolve());
+    await this.#mutex.idle();
   }
 
   /** @return a process in it */
   async open(): Promise<number> {
-    const { pid } = await this.#turn("", async () => {
+    const { pid } = await this.#mutex.run(async () => {
       const isThere = this.#holder !== null && await isAlive(this.#deps.disk, this.#holder);
       return isThere && this.#holder !== null ? this.#holder : this.#holder = await this.#create();
     });
@@ -70,7 +70,7 @@ export class NodeNamespace {
   }
 
   #forward(): Promise<void> {
-    return this.#turn("", async () => {
+    return this.#mutex.run(async () => {
       if (this.#holder !== null) await this.#network.forward([...this.#hostPorts.values()].flat());
     });
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import type { DialHttp2 } from "../../../platform/grpc/mod.ts";
 import type { Address, ByteConnection, HttpClient, Platform, Timer } from "../../../platform/mod.ts";
 import type { RuntimeStats } from "../machine_types.ts";
@@ -104,7 +105,7 @@ export class CriRuntime implements ContainerRuntime {
     const { podCidr, node } = this.#config;
     const { address, cluster } = this.#parts;
     const { runtime_name: name, runtime_version: version } = await this.#client.call("Version", {}).catch((error) => {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       const message =
         `No container runtime answers at ${address}: ${reason}. Start containerd or CRI-O, or name its socket`;
       throw new RuntimeError("failed", message, { cause: error });

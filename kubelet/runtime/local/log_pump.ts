@@ -1,4 +1,5 @@
 import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { Clock, Disk, DiskFile, Log, Timer, Timers } from "../../../platform/mod.ts";
 import { formatLog, type LogStream } from "../../core/cri_log.ts";
 import * as limits from "../../limits.ts";
@@ -40,7 +41,7 @@ export class LogPump {
   #generation = 0;
   #state: DiskFile | null = null;
   #timer: Timer | null = null;
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #closed = false;
   #quietMs: number = limits.logPollBusyMs;
 
@@ -137,11 +138,9 @@ export class LogPump {
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
-    const result = this.#tail.then(async () => {
+    return this.#mutex.run(async () => {
       if (!this.#closed) await work();
     });
-    this.#tail = result.catch(() => {});
-    return result;
   }
 
   #schedule(): void {

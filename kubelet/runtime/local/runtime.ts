@@ -1,10 +1,11 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { KeyedMutex, Mutex } from "../../../platform/async/mod.ts";
 import type { Clock, Disk, Log, Random, Timer, Timers } from "../../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
 import { readEnd } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import { createTurns } from "../../turns.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -64,7 +65,7 @@ interface Live {
   /** Of those who follow its log: each resolves when one has done. */
   readonly readers: Set<Promise<void>>;
   /** The last write of container.json. */
-  saving: Promise<void>;
+  readonly saves: Mutex;
 }
 
 /** 128 + SIGKILL: what a shell reports of a killed program. */
@@ -92,7 +93,7 @@ export class LocalRuntime implements ContainerRuntime {
   readonly #meter: DiskMeter;
   readonly #logs: PodLogs;
   /** By sandbox: two that stop it at once would both free its address. */
-  readonly #turn = createTurns();
+  readonly #mutex = new KeyedMutex();
   readonly #sandboxes = new Map<string, Mutable<SandboxRecord>>();
   readonly #containers = new Map<string, Live>();
   /** Ends being written down. */
@@ -177,14 +178,14 @@ export class LocalRuntime implements ContainerRuntime {
       await disk.remove(`${podDirectory(root, config.podUid)}/sandbox-${config.attempt}.json`).catch(() => {});
       if (!config.hostNetwork) this.#addresses.free(ip);
       if (error instanceof RuntimeError) throw error;
-      throw new RuntimeError("failed", error instanceof Error ? error.message : String(error), { cause: error });
+      throw new RuntimeError("failed", errorMessage(error), { cause: error });
     }
     this.#sandboxes.set(sandbox.id, { ...record });
     return { ...sandbox, ip: record.ip };
   }
 
   stopPodSandbox(id: string): Promise<void> {
-    return this.#turn(id, () => this.#stopSandbox(id));
+    return this.#mutex.run(id, () => this.#stopSandbox(id));
   }
 
   async #stopSandbox(id: string): Promise<void> {
@@ -276,7 +277,7 @@ export class LocalRuntime implements ContainerRuntime {
         await handle.signal("SIGKILL");
         throw error;
       }
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       await live.pump.stop();
       Object.assign(live.container, {
         state: "exited",
@@ -484,7 +485,7 @@ export class LocalRuntime implements ContainerRuntime {
       ended: Promise.withResolvers(),
       sessions: new Set(),
       readers: new Set(),
-      saving: Promise.resolve(),
+      saves: new Mutex(),
     };
     this.#containers.set(container.id, live);
     return live;
@@ -493,9 +494,7 @@ export class LocalRuntime implements ContainerRuntime {
   /** One at a time: a start that is still being written down must not meet the end of a short program half-way. */
   #save(live: Live): Promise<void> {
     const { directory, config } = live.place;
-    const save = () => saveContainer(this.#deps.disk, directory, { container: live.container, config });
-    live.saving = live.saving.then(save, save);
-    return live.saving;
+    return live.saves.run(() => saveContainer(this.#deps.disk, directory, { container: live.container, config }));
   }
 
   /** After a reboot the address is another's to take, and the namespaces have gone: the pod gets a sandbox anew. */

@@ -1,4 +1,5 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import type { ChildProcess, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { ProcessError } from "../../../platform/mod.ts";
 import { innerPath, readIfPresent } from "../../files.ts";
@@ -123,7 +124,7 @@ class ProcessDriver implements Driver {
         stdin: place.config.stdin ? "piped" : "null",
       });
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       throw new RuntimeError(error instanceof ProcessError ? "start" : "failed", message, { cause: error });
     }
     this.#used.add(place.sandbox.id);
@@ -236,7 +237,7 @@ class ProcessDriver implements Driver {
         kill: () => child.kill("SIGKILL"),
       };
     } catch (error) {
-      throw new RuntimeError("start", error instanceof Error ? error.message : String(error), { cause: error });
+      throw new RuntimeError("start", errorMessage(error), { cause: error });
     }
   }
 }

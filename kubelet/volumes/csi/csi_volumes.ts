@@ -2,10 +2,10 @@ import { uniqueVolumeName } from "../../../api/csi.ts";
 import type { CSIDriver, Node, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import { csiDrivers, nodes, volumeAttachments } from "../../../api/resources.ts";
 import type { RestClient } from "../../../client/mod.ts";
+import { KeyedMutex } from "../../../platform/async/mod.ts";
 import { attachmentName, describeFailure } from "../../../platform/csi/mod.ts";
 import type { Clock, Disk, Log, Timers } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
-import { createTurns } from "../../turns.ts";
 import { giveToPod } from "../ownership.ts";
 import { find } from "../sources.ts";
 import { VolumeError } from "../types.ts";
@@ -36,7 +36,7 @@ export interface CsiVolumesDeps {
  */
 export class CsiVolumes {
   readonly #deps: CsiVolumesDeps;
-  readonly #turn = createTurns();
+  readonly #mutex = new KeyedMutex();
   /** Unique names. */
   readonly #staged = new Set<string>();
   /** By the id of the record. */
@@ -60,7 +60,7 @@ export class CsiVolumes {
       isAttached: false,
     });
     if (!this.#published.has(idOf(publication))) {
-      await this.#turn(uniqueVolumeName(publication), () => this.#bring(wanted, publication)).catch(
+      await this.#mutex.run(uniqueVolumeName(publication), () => this.#bring(wanted, publication)).catch(
         failing(name, "SetUp"),
       );
     }
@@ -71,7 +71,7 @@ export class CsiVolumes {
   async release(podUid: string): Promise<void> {
     const own = this.#deps.records.all().filter((each) => each.podUid === podUid);
     const outcomes = await Promise.allSettled(
-      own.map((each) => this.#turn(uniqueVolumeName(each), () => this.#takeBack(each))),
+      own.map((each) => this.#mutex.run(uniqueVolumeName(each), () => this.#takeBack(each))),
     );
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
@@ -86,7 +86,7 @@ export class CsiVolumes {
       const id = idOf(publication);
       if (this.#busy.has(id)) continue;
       this.#busy.add(id);
-      void this.#turn(
+      void this.#mutex.run(
         uniqueVolumeName(publication),
         () => hasPod(publication.podUid) ? this.#tend(id) : this.#takeBack(publication),
       )
@@ -222,9 +222,9 @@ export class CsiVolumes {
     return [...new Set(this.#deps.records.all().filter(({ isAttached }) => isAttached).map(uniqueVolumeName))].sort();
   }
 
-  /** In turns, so that an older list never replaces a newer one. */
+  /** Updates are serialised, so that an older list never replaces a newer one. */
   #reportInUse(): Promise<Node> {
-    return this.#turn("", () => {
+    return this.#mutex.run("", () => {
       const inUse = this.#inUse();
       const status = { volumesInUse: inUse.length === 0 ? null : inUse };
       return this.#deps.client.patch<Node>(nodes, { name: this.#deps.nodeName, subresource: "status" }, "merge", {
