@@ -2,6 +2,7 @@
  * What names, label keys and values, ports and environment variables may look like. Every function returns what is
  * wrong in Kubernetes's own words, an empty list when nothing is.
  */
+import { parseIpMixed, parseIpv4 } from "../base/ip.ts";
 import { byteLength } from "./go_text.ts";
 
 const labelPattern = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -218,30 +219,11 @@ export function isIpAddress(value: string): boolean {
 }
 
 export function isIpv4(value: string): boolean {
-  const parts = value.split(".");
-  return parts.length === 4 && parts.every((part) => /^(0|[1-9][0-9]{0,2})$/.test(part) && Number(part) <= 255);
+  return parseIpv4(value) !== undefined;
 }
 
 export function isIpv6(value: string): boolean {
-  if (value.length > 45 || !/^[0-9a-fA-F:.]+$/.test(value) || !value.includes(":")) return false;
-  const halves = value.split("::");
-  if (halves.length > 2) return false;
-  let groups = 0;
-  for (const [which, half] of halves.entries()) {
-    if (half === "") continue;
-    const parts = half.split(":");
-    for (const [i, part] of parts.entries()) {
-      const last = which === halves.length - 1 && i === parts.length - 1;
-      if (last && part.includes(".")) {
-        if (!isIpv4(part)) return false;
-        groups += 2;
-      } else {
-        if (!/^[0-9a-fA-F]{1,4}$/.test(part)) return false;
-        groups++;
-      }
-    }
-  }
-  return halves.length === 2 ? groups < 8 : groups === 8;
+  return parseIpMixed(value)?.width === 128;
 }
 
 /** `generateName` plus five characters from upstream's alphabet. @param pick a random integer in [0, bound) */

@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from "../api/gen/types.ts";
-import { isIn, parseIp } from "../api/ip.ts";
 import { endpointSlices, services } from "../api/resources.ts";
+import { isIn, parseIp } from "../base/ip.ts";
 import type { Random } from "../platform/mod.ts";
 import type { ServerConfig } from "./config.ts";
 import type { Objects } from "./registry/context.ts";

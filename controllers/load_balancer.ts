@@ -1,6 +1,6 @@
 import type { Service } from "../api/gen/types.ts";
-import { parseCidr } from "../api/ip.ts";
 import { must } from "../base/assert.ts";
+import { parseCidr } from "../base/ip.ts";
 import { keyOf } from "../client/mod.ts";
 import { byCreation } from "./core/action.ts";
 import {

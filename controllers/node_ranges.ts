@@ -1,6 +1,6 @@
 import type { Node } from "../api/gen/types.ts";
-import { parseCidr } from "../api/ip.ts";
 import { must } from "../base/assert.ts";
+import { parseCidr } from "../base/ip.ts";
 import { decide } from "./core/action.ts";
 import { allocateRanges, rangesOf } from "./core/node_ranges.ts";
 import { inBatches } from "./execute.ts";

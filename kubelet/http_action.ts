@@ -1,5 +1,6 @@
 import type { Container, HTTPGetAction, IntOrString } from "../api/gen/types.ts";
 import { errorMessage } from "../base/errors.ts";
+import { joinHostPort } from "../base/ip.ts";
 import type { CallHttps } from "../platform/mod.ts";
 
 /** As Go's client. */
@@ -62,7 +63,7 @@ function urlOf(action: HTTPGetAction, { spec, podIP }: HttpTarget): URL {
   const scheme = (action.scheme || "HTTP").toLowerCase();
   const host = action.host || podIP;
   const path = action.path || "/";
-  const authority = `${host.includes(":") ? `[${host}]` : host}:${portOf(action.port, spec)}`;
+  const authority = joinHostPort(host, portOf(action.port, spec));
   return new URL(`${scheme}://${authority}${path.startsWith("/") ? path : `/${path}`}`);
 }
 

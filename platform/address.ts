@@ -1,3 +1,4 @@
+import { joinHostPort } from "../base/ip.ts";
 import { type Address, NetworkError } from "./mod.ts";
 
 export type ParsedAddress =
@@ -14,11 +15,6 @@ export function parseAddress(address: Address): ParsedAddress {
   return { kind: "tcp", host, port };
 }
 
-/** The host as a URL wants it: IPv6 in brackets. */
-export function urlHost(host: string): string {
-  return host.includes(":") ? `[${host}]` : host;
-}
-
 export function tcpAddress(host: string, port: number): Address {
-  return `tcp:${urlHost(host)}:${port}`;
+  return `tcp:${joinHostPort(host, port)}`;
 }

@@ -1,8 +1,8 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import * as kinds from "../../api/resources.ts";
 import { hollowNodeLabel } from "../../api/simulated.ts";
+import { urlHost } from "../../base/ip.ts";
 import { createEventRecorder, createInformer, referenceTo, type RestClient } from "../../client/mod.ts";
-import { urlHost } from "../../platform/address.ts";
 import type { Address, Component, HttpListener, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { type ExtensionOptions, serveExtension } from "../common/extension_server.ts";
 import { History } from "./core/history.ts";

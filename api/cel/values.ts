@@ -1,4 +1,4 @@
-import { CidrValue, IpValue } from "../ip.ts";
+import { CidrValue, IpValue } from "../../base/ip.ts";
 import { type Quantity } from "../quantity.ts";
 
 /** CEL's uint. */

@@ -1,8 +1,8 @@
 /** Where Services' addresses come from, and who has which. */
+import { ipText, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid, required } from "../field_errors.ts";
 import type { IPAddress, ParentReference, ServiceCIDR } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
-import { ipText, parseIp } from "../ip.ts";
 import { dig, record, text, texts } from "../json_value.ts";
 import { ipAddresses, serviceCidrs } from "../resources.ts";
 import { eachItem, ifSet, requiredAt, subdomainAt } from "../rules/common.ts";

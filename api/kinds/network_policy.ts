@@ -1,6 +1,6 @@
+import { containsIp, parseCidr } from "../../base/ip.ts";
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from "../gen/types.ts";
-import { containsIp, parseCidr } from "../ip.ts";
 import { dig } from "../json_value.ts";
 import { validateLabelSelector } from "../labels.ts";
 import { networkPolicies } from "../resources.ts";

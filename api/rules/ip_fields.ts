@@ -1,7 +1,7 @@
 /** Addresses and ranges in fields, by the strict rules of KEP-4858. */
+import { cidrText, ipText, type IpValue, isIn, masked, parseCidr, parseIp } from "../../base/ip.ts";
 import { type FieldError, invalid } from "../field_errors.ts";
 import { quote } from "../go_text.ts";
-import { cidrText, ipText, type IpValue, isIn, masked, parseCidr, parseIp } from "../ip.ts";
 
 /** What Go's lenient parser makes of an address, and what the strict rules have against its spelling. */
 function readIp(text: string): { ip: IpValue; flaw?: "zeros" | "mapped" } | undefined {

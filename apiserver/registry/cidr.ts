@@ -1,4 +1,5 @@
 import { invariant } from "../../base/assert.ts";
+import { formatIpv4, parseIpv4Sloppy } from "../../base/ip.ts";
 
 /** An IPv4 range. Addresses are unsigned 32-bit numbers. */
 export interface Cidr {
@@ -7,24 +8,9 @@ export interface Cidr {
   readonly size: number;
 }
 
-export function parseIpv4(text: string): number | undefined {
-  const parts = text.split(".");
-  if (parts.length !== 4) return undefined;
-  let value = 0;
-  for (const part of parts) {
-    if (!/^\d{1,3}$/.test(part) || Number(part) > 255) return undefined;
-    value = value * 256 + Number(part);
-  }
-  return value;
-}
-
-export function formatIpv4(value: number): string {
-  return [value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255].join(".");
-}
-
 export function parseCidr(text: string): Cidr {
   const [address = "", length = ""] = text.split("/");
-  const base = parseIpv4(address);
+  const base = parseIpv4Sloppy(address);
   const bits = Number(length);
   invariant(base !== undefined && /^\d+$/.test(length) && bits >= 8 && bits <= 30, `not an IPv4 range: ${text}`);
   const size = 2 ** (32 - bits);
@@ -37,7 +23,7 @@ export function addressAt(cidr: Cidr, n: number): string {
 }
 
 export function contains(cidr: Cidr, address: string): boolean {
-  const value = parseIpv4(address);
+  const value = parseIpv4Sloppy(address);
   // Neither the network's nor the broadcast address.
   return value !== undefined && value > cidr.first && value < cidr.first + cidr.size - 1;
 }

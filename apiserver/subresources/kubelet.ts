@@ -1,6 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { ApiError, badRequest, failure, internal, notFound, serviceUnavailable } from "../../api/status.ts";
+import { joinHostPort } from "../../base/ip.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import { dig, items, record, text, texts, whole } from "../../api/json_value.ts";
 import type { Objects } from "../registry/context.ts";
@@ -77,7 +78,7 @@ export async function findKubelet(registry: Objects, node: string): Promise<Kube
   const port = whole(dig(object, "status", "daemonEndpoints", "kubeletEndpoint", "Port"));
   if (address === "" || port === 0) throw noAddress(node);
   return {
-    address: address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`,
+    address: joinHostPort(address, port),
     needsApiNames: dig(object, "status", "nodeInfo", "kubeletVersion") === "v1.36.0",
   };
 }

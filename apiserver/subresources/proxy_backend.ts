@@ -1,6 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { endpointSlices, nodes, pods, services } from "../../api/resources.ts";
 import { ApiError, badRequest, failure, notFound } from "../../api/status.ts";
+import { urlHost } from "../../base/ip.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import type { ServerDeps } from "../config.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
@@ -77,7 +78,7 @@ async function podAddress(registry: ServiceLookup, namespace: string, { name, po
   if (ip === "") throw badRequest(`address not allowed`);
   if (isSimulated(registry, ip)) throw unavailable(`pod "${name}" is simulated: nothing answers at its address`);
   const number = port === "" ? firstPort(pod) : numberOf(port);
-  const host = ip.includes(":") ? `[${ip}]` : ip;
+  const host = urlHost(ip);
   return number === null ? host : `${host}:${number}`;
 }
 

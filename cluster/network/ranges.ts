@@ -1,5 +1,5 @@
 /** The address ranges of pods and Services: `--pod-cidr` and `--service-cidr`, or ranges that the host does not route. */
-import { cidrText, containsIp, masked, parseCidr } from "../../api/ip.ts";
+import { cidrText, containsIp, masked, parseCidr } from "../../base/ip.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { clusterCidr, serviceCidr } from "../model/plan.ts";
 import type { ClusterSpec } from "../spec.ts";

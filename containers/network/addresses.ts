@@ -1,10 +1,10 @@
+import { ipBytes, parseIp } from "../../base/ip.ts";
+
 /** The four bytes of an IPv4 address. @throws {RangeError} for anything else */
 export function ipv4Bytes(address: string): Uint8Array<ArrayBuffer> {
-  const parts = address.split(".");
-  if (parts.length !== 4 || !parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255)) {
-    throw new RangeError(`Not an IPv4 address: ${address}`);
-  }
-  return Uint8Array.from(parts, Number);
+  const ip = parseIp(address);
+  if (ip?.width !== 32) throw new RangeError(`Not an IPv4 address: ${address}`);
+  return ipBytes(ip);
 }
 
 /** An IPv4 range: `10.64.1.0/24`. */

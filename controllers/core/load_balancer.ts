@@ -1,7 +1,7 @@
+import { cidrText, CidrValue, ipText, IpValue, isHostOf, masked } from "../../base/ip.ts";
 import * as limits from "../limits.ts";
 import type { Service } from "../../api/gen/types.ts";
 import { compareStrings, quote } from "../../api/go_text.ts";
-import { cidrText, CidrValue, ipText, IpValue, isHostOf, masked } from "../../api/ip.ts";
 import { services } from "../../api/resources.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 

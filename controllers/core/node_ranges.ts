@@ -1,6 +1,6 @@
 import type { Node } from "../../api/gen/types.ts";
-import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../api/ip.ts";
 import { nodes } from "../../api/resources.ts";
+import { cidrText, CidrValue, IpValue, masked, parseCidr } from "../../base/ip.ts";
 import { type Action, byCreation, eventsFor } from "./action.ts";
 
 /** Of each node's range (--node-cidr-mask-size). */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { parseCidr } from "../../api/ip.ts";
 import { dig } from "../../api/json_value.ts";
 import { must } from "../../base/assert.ts";
+import { parseCidr } from "../../base/ip.ts";
 import { allocateRanges } from "./node_ranges.ts";
 
 Deno.test("allocateRanges() passes over every block that a range touches, and tells the nodes for which none is left", () => {

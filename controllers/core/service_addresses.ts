@@ -1,10 +1,10 @@
 /** ServiceCIDRs, and the IPAddresses that say which Service has which address (KEP-1880). */
 import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
-import { isIn, parseIp } from "../../api/ip.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
 import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
 import { parseTime } from "../../api/time.ts";
+import { isIn, parseIp } from "../../base/ip.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
 import { withVerdicts } from "./conditions.ts";
 

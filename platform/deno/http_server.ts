@@ -1,4 +1,5 @@
-import { parseAddress, tcpAddress, urlHost } from "../address.ts";
+import { urlHost } from "../../base/ip.ts";
+import { parseAddress, tcpAddress } from "../address.ts";
 import { drainMs, lingerMs } from "../limits.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
 import type { Behind, Caller, Front } from "./front.ts";

@@ -1,4 +1,5 @@
-import { parseAddress, urlHost } from "../address.ts";
+import { urlHost } from "../../base/ip.ts";
+import { parseAddress } from "../address.ts";
 import { type HttpListener, type HttpServeOptions, type Log, NetworkError, type RequestContext } from "../mod.ts";
 import { Exchange } from "./http_body.ts";
 import type { HttpMessage } from "./http_messages.ts";

@@ -1,27 +1,14 @@
-/** IPv4 addresses as numbers, which can be ordered. Without `api/ip.ts` and its bigints: each connection and endpoint comes by here. */
+/** IPv4 addresses as numbers, and ranges of them. Every connection and endpoint passes through here. */
+import { type Ipv4Range, parseIpv4, parseIpv4Range, parseIpv4Sloppy } from "../../base/ip.ts";
 
-/** Both ends belong to it. */
-export interface Span {
-  readonly first: number;
-  readonly last: number;
-}
-
-/** NaN, which is in no span, for what is no IPv4 address. */
+/** Returns the number of an IPv4 address. Any other text gives NaN, which is in no range. */
 export function addressNumber(address: string): number {
-  if (!/^\d+\.\d+\.\d+\.\d+$/.test(address)) return NaN;
-  let value = 0;
-  let byte = 0;
-  for (let i = 0; i < address.length && byte <= 255; i++) {
-    const isDot = address[i] === ".";
-    if (isDot) value = value * 256 + byte;
-    byte = isDot ? 0 : byte * 10 + address.charCodeAt(i) - 0x30;
-  }
-  return byte > 255 ? NaN : value * 256 + byte;
+  return parseIpv4Sloppy(address) ?? NaN;
 }
 
-/** An IPv4 address that a host can have, in its one spelling: to the kernel 10.064.0.1 is another object's 10.64.0.1. */
+/** Whether a host can have this IPv4 address. Leading zeros are refused: 10.064.0.1 would alias another object's 10.64.0.1. */
 export function isHostAddress(address: string | undefined): address is string {
-  return address !== undefined && !/^0|\.0\d/.test(address) && !Number.isNaN(addressNumber(address));
+  return address !== undefined && !address.startsWith("0") && parseIpv4(address) !== undefined;
 }
 
 /** The kernel would take the low 16 bits of any other number, which may be another object's port. */
@@ -29,15 +16,12 @@ export function isPort(port: number | undefined): port is number {
   return port !== undefined && Number.isInteger(port) && port >= 1 && port <= 0xffff;
 }
 
-/** Of `10.64.0.0/16`; null for what is no IPv4 range. */
-export function spanOf(cidr: string): Span | null {
-  const [, address = "", bits] = /^(.*)\/(\d{1,2})$/.exec(cidr) ?? [];
-  const size = 2 ** (32 - Number(bits));
-  const first = Math.floor(addressNumber(address) / size) * size;
-  return Number.isNaN(first) || size < 1 ? null : { first, last: first + size - 1 };
+/** Parses an IPv4 CIDR. Any other text gives null. */
+export function spanOf(cidr: string): Ipv4Range | null {
+  return parseIpv4Range(cidr) ?? null;
 }
 
-export function isInSpan(value: number, { first, last }: Span): boolean {
+export function isInSpan(value: number, { first, last }: Ipv4Range): boolean {
   return value >= first && value <= last;
 }
 
@@ -48,8 +32,8 @@ export function inRanges(cidrs: readonly string[]): (address: string) => boolean
 }
 
 /** What is left of `whole`, in ascending order. Holes may overlap. */
-export function spansWithout(whole: Span, holes: readonly Span[]): Span[] {
-  const left: Span[] = [];
+export function spansWithout(whole: Ipv4Range, holes: readonly Ipv4Range[]): Ipv4Range[] {
+  const left: Ipv4Range[] = [];
   let first = whole.first;
   for (const hole of holes.toSorted((a, b) => a.first - b.first)) {
     left.push({ first, last: Math.min(hole.first - 1, whole.last) });

@@ -1,5 +1,6 @@
+import type { Ipv4Range } from "../../base/ip.ts";
 import type { Connection, LocalNode, Machine, PodRanges } from "../types.ts";
-import { addressNumber, inRanges, isInSpan, type Span } from "./addresses.ts";
+import { addressNumber, inRanges, isInSpan } from "./addresses.ts";
 import type { Direction, Policies, Ports } from "./policies.ts";
 
 export type Permits = (connection: Connection) => boolean;
@@ -43,7 +44,7 @@ export function permitsBy(policies: Policies, machine: Machine, ranges: PodRange
 }
 
 /** The addresses that a node gives to pods. */
-export function podSpanOf({ podCidr }: LocalNode): Span {
+export function podSpanOf({ podCidr }: LocalNode): Ipv4Range {
   const block = addressNumber(podCidr.split("/")[0] ?? "");
   return { first: block + 2, last: block + 254 };
 }

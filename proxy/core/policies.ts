@@ -8,8 +8,9 @@ import type {
 } from "../../api/gen/types.ts";
 import { type Labels, matchesSelector, selectorFromObject } from "../../api/labels.ts";
 import { isPodTerminal, isSidecar } from "../../api/pods.ts";
+import type { Ipv4Range } from "../../base/ip.ts";
 import type { Protocol } from "../types.ts";
-import { addressNumber, isPort, type Span, spanOf, spansWithout } from "./addresses.ts";
+import { addressNumber, isPort, spanOf, spansWithout } from "./addresses.ts";
 import { protocolOf } from "./table.ts";
 
 export interface PolicyObjects {
@@ -44,11 +45,11 @@ export interface Policy {
 
 /** Any of the peers with any of the ports; null: all. */
 export interface Allowance {
-  readonly peers: readonly (Span | { readonly group: number })[] | null;
+  readonly peers: readonly (Ipv4Range | { readonly group: number })[] | null;
   readonly ports: readonly Ports[] | null;
 }
 
-export type Ports = { readonly protocol: Protocol } & (Span | { readonly named: number });
+export type Ports = { readonly protocol: Protocol } & (Ipv4Range | { readonly named: number });
 
 /** Null: there are none. @see https://kubernetes.io/docs/concepts/services-networking/network-policies/ */
 export function compilePolicies(objects: PolicyObjects): Policies | null {

@@ -37,7 +37,6 @@ import { Budget } from "../../api/cel/budget.ts";
 import { compile } from "../../api/cel/compile.ts";
 import { dyn } from "../../api/cel/types.ts";
 import { evaluate, scopeOf } from "../../api/cel/evaluate.ts";
-import { parseIp } from "../../api/ip.ts";
 import { parseDuration, parseTimestamp } from "../../api/cel/functions/conversions.ts";
 import { loadParser } from "../../api/cel/parse.ts";
 import { CelError, fromJson } from "../../api/cel/values.ts";
@@ -50,6 +49,7 @@ import { ProtobufError as ObjectProtobufError } from "../../apiserver/protobuf/w
 import { decodeContinue, encodeContinue } from "../../apiserver/registry/continue_token.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { parseImage } from "../../base/image_name.ts";
+import { parseCidr, parseIp, parseIpMixed, parseIpv4Range } from "../../base/ip.ts";
 import { peekText } from "../../base/json_peek.ts";
 import { prng } from "../../base/prng.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
@@ -354,7 +354,13 @@ const texts: readonly Target[] = [
     (input) => {
       void parseDuration(input);
       void parseTimestamp(input);
-      void parseIp(input);
+    },
+  ),
+  target(
+    "an IP address or range",
+    textOf(["0", "1", "10", "255", "256", "ffff", ".", ":", "::", "/", "%", "10.0.0.1"]),
+    (input) => {
+      for (const parse of [parseIp, parseIpMixed, parseCidr, parseIpv4Range]) parse(input);
     },
   ),
   target(

@@ -1,4 +1,5 @@
 import type { Pod } from "../../../api/gen/types.ts";
+import { joinHostPort } from "../../../base/ip.ts";
 import { podSeriesMax } from "../limits.ts";
 import type { Sample } from "./exposition.ts";
 
@@ -21,7 +22,7 @@ export function metricsUrlOf({ metadata, spec, status }: Readonly<Pod>): string 
   if (!Number.isInteger(port) || port < 1 || port > 65535) return null;
   // The slash is ours: nothing in an annotation can name another host.
   const path = (said("path") ?? "metrics").replace(/^\//, "");
-  return `http://${address.includes(":") ? `[${address}]` : address}:${port}/${path}`;
+  return `http://${joinHostPort(address, port)}/${path}`;
 }
 
 export function readSeries(samples: readonly Sample[], before: PodSeries | undefined, nowMs: number): PodSeries {

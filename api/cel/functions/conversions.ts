@@ -1,3 +1,4 @@
+import { cidrText, ipText } from "../../../base/ip.ts";
 import type { Functions } from "../functions.ts";
 import {
   CelError,
@@ -17,7 +18,6 @@ import {
   UrlValue,
   type Value,
 } from "../values.ts";
-import { cidrText, ipText } from "../../ip.ts";
 import { goDurationNanos } from "../../string_formats.ts";
 import { instanceAt, listAt, noOverload } from "./arguments.ts";
 

@@ -1,3 +1,4 @@
+import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../../base/ip.ts";
 import {
   addQuantities,
   compareQuantities,
@@ -7,7 +8,6 @@ import {
 } from "../../quantity.ts";
 import type { Functions } from "../functions.ts";
 import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, UrlValue, type Value } from "../values.ts";
-import { containsIp, ipText, isIn, masked, parseCidr, parseIp } from "../../ip.ts";
 import { instanceAt, noOverload, textAt } from "./arguments.ts";
 import { compareSemvers } from "./semver.ts";
 

@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { isIP } from "node:net";
+import fc from "fast-check";
+import {
+  cidrText,
+  formatIpv4,
+  ipBytes,
+  ipText,
+  IpValue,
+  joinHostPort,
+  masked,
+  parseCidr,
+  parseIp,
+  parseIpMixed,
+  parseIpv4,
+  parseIpv4Range,
+  parseIpv4Sloppy,
+} from "./ip.ts";
+
+const options = { seed: 1, numRuns: 1000 };
+
+/** A valid address with a few characters replaced, so that most cases are near the edge of the grammar. */
+const nearlyIp = fc.tuple(
+  fc.oneof(fc.ipV4(), fc.ipV6()),
+  fc.nat(45),
+  fc.nat(2),
+  fc.constantFrom("", "0", "9", "f", "g", ".", ":", "::", " ", "\n", "-"),
+).map(([ip, at, removed, inserted]) => ip.slice(0, at) + inserted + ip.slice(at + removed));
+
+Deno.test("parseIpMixed accepts what node:net accepts, and parseIp the same without mixed notation", () => {
+  fc.assert(
+    fc.property(nearlyIp, (text) => {
+      assert.equal(parseIpMixed(text)?.width, [32, 128][[4, 6].indexOf(isIP(text))]);
+      assert.deepEqual(parseIp(text), text.includes(":") && text.includes(".") ? undefined : parseIpMixed(text));
+    }),
+    options,
+  );
+  assert.equal(parseIpMixed("fe80::1%eth0"), undefined);
+});
+
+Deno.test("ipText writes IPv6 as the URL standard does", () => {
+  fc.assert(
+    fc.property(fc.ipV6(), (text) => {
+      const ip = parseIpMixed(text);
+      assert.ok(ip !== undefined);
+      assert.equal(joinHostPort(ipText(ip), 8), new URL(`http://[${text}]:8`).host);
+    }),
+    options,
+  );
+});
+
+Deno.test("the IPv4 functions agree with those for both families", () => {
+  fc.assert(
+    fc.property(fc.ipV4(), fc.nat(32), (text, prefix) => {
+      const value = parseIpv4(text) ?? NaN;
+      assert.equal(formatIpv4(value), text);
+      assert.equal(ipBytes(new IpValue(BigInt(value), 32)).join("."), text);
+      const [cidr, range] = [parseCidr(`${text}/${prefix}`), parseIpv4Range(`${text}/${prefix}`)];
+      assert.ok(cidr !== undefined && range !== undefined);
+      assert.equal(`${formatIpv4(range.first)}/${prefix}`, cidrText(masked(cidr)));
+      assert.equal(range.last - range.first + 1, 2 ** (32 - prefix));
+    }),
+    options,
+  );
+});
+
+Deno.test("only the sloppy parser accepts leading zeros, and reads them as decimal", () => {
+  assert.deepEqual([parseIpv4("0.0.0.010"), parseIpv4Sloppy("0.0.0.010")], [undefined, 10]);
+  for (const text of ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/0"]) assert.equal(parseIpv4Range(text), undefined);
+});
