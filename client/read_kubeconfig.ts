@@ -1,70 +1,68 @@
-import { parseYaml } from "../api/codec/yaml.ts";
+/** Kubeconfigs as options for `createTransport`. This is a module of its own because components read no YAML. */
+import { text } from "../api/json_value.ts";
+import type { KubeconfigHost } from "../platform/kubeconfig_host.ts";
+import {
+  type Entry,
+  inlinePem,
+  KubeconfigError,
+  parseKubeconfig,
+  refuseFields,
+  selectContext,
+} from "./config/context.ts";
+import { type Credentials, openContext } from "./config/credentials.ts";
 import type { TransportOptions } from "./transport.ts";
 
+export { CredentialPluginError, KubeconfigError } from "./config/mod.ts";
+
+type Access = Pick<TransportOptions, "endpoints" | "tls" | "token">;
+
 /**
- * How to reach the cluster of a kubeconfig's current context, or of `context`, for {@linkcode createTransport}. A module of
- * its own: components read no YAML.
- * @throws {Error} for what is missing or not supported, and for files that it only names: `kubectl config view --raw --flatten` holds all
+ * Finds the cluster as kubectl does: it merges the files of `KUBECONFIG`, reads the files that they name, and runs
+ * `exec` plug-ins. A token is renewed when it expires; a client certificate is read once.
+ *
+ * @example
+ * ```ts ignore
+ * const transport = createTransport(await openKubeconfig(kubeconfigHost), createNodePlatform({ component: "mine" }));
+ * ```
+ * @throws {KubeconfigError | CredentialPluginError}
  */
-export function readKubeconfig(
-  text: string,
-  context?: string,
-): Pick<TransportOptions, "endpoints" | "tls" | "token"> {
-  const config = fieldsOf(parseYaml(text).value);
-  const wanted = context ?? stringOf(config, "current-context");
-  if (wanted === undefined) throw new Error("The kubeconfig has no current context");
-  const names = entry(config, "contexts", "context", wanted);
-  const cluster = entry(config, "clusters", "cluster", stringOf(names, "cluster") ?? "");
-  const user = entry(config, "users", "user", stringOf(names, "user") ?? "");
-  const server = stringOf(cluster, "server");
-  if (server === undefined) throw new Error(`The kubeconfig's context "${wanted}" has a cluster without a server`);
-  const ca = pem(cluster, "certificate-authority");
-  const cert = pem(user, "client-certificate");
-  const key = pem(user, "client-key");
-  const token = stringOf(user, "token");
-  const unsupported = ["exec", "auth-provider", "tokenFile"].find((name) => user[name]);
-  if (unsupported !== undefined && token === undefined && (cert === undefined || key === undefined)) {
-    throw new Error(
-      `The kubeconfig's user has ${unsupported}, which is not supported: use a token or a client certificate`,
-    );
-  }
-  const serverName = stringOf(cluster, "tls-server-name");
-  if (serverName !== undefined && serverName !== URL.parse(server)?.hostname) {
-    throw new Error(
-      "The kubeconfig's cluster has a tls-server-name, which is not supported: put that name into its server",
-    );
-  }
+export async function openKubeconfig(
+  host: KubeconfigHost,
+  { paths = host.defaultPaths(), context }: { readonly paths?: readonly string[]; readonly context?: string } = {},
+): Promise<TransportOptions & { readonly namespace: string }> {
+  const { server, ca, namespace, credentials } = await openContext(host, paths, context);
   return {
-    endpoints: [server.replace(/\/$/, "")],
-    tls: { ...ca === undefined ? {} : { ca }, ...cert === undefined || key === undefined ? {} : { cert, key } },
-    ...token === undefined ? {} : { token },
+    ...accessOf(server, ca, await credentials()),
+    currentToken: async () => (await credentials()).token || undefined,
+    namespace: namespace || "default",
   };
 }
 
-type Fields = Record<string, unknown>;
-
-function entry(config: Fields, list: string, field: string, name: string): Fields {
-  const entries = config[list];
-  const found = Array.isArray(entries) ? entries.map(fieldsOf).find((each) => each["name"] === name) : undefined;
-  if (found === undefined) throw new Error(`The kubeconfig has no "${name}" among its ${list}`);
-  return fieldsOf(found[field]);
+/**
+ * The same from the text of one self-contained kubeconfig, such as `kubectl config view --raw --flatten` prints.
+ * @param context by default the current one @throws {KubeconfigError}
+ */
+export function readKubeconfig(content: string, context?: string): Access {
+  const selected = selectContext([parseKubeconfig(content, "the kubeconfig")], context);
+  const { server, cluster, user } = selected;
+  const ca = pem(cluster, "certificate-authority");
+  const [cert, key, token] = [pem(user, "client-certificate"), pem(user, "client-key"), text(user.fields.token)];
+  refuseFields(selected, token !== "" || (cert !== "" && key !== "") ? [] : ["exec", "auth-provider", "tokenFile"]);
+  return accessOf(server, ca, { cert, key, token });
 }
 
-function pem(fields: Fields, name: string): string | undefined {
-  const data = stringOf(fields, `${name}-data`);
-  if (data !== undefined) return atob(data);
-  if (stringOf(fields, name) === undefined) return undefined;
-  throw new Error(
-    `The kubeconfig names a file as its ${name}: kubectl config view --raw --flatten writes what is in it`,
+function accessOf(server: string, ca: string, { cert, key, token }: Credentials): Access {
+  return {
+    endpoints: [server],
+    tls: { ...ca ? { ca } : {}, ...cert && key ? { cert, key } : {} },
+    ...token ? { token } : {},
+  };
+}
+
+function pem(entry: Entry, field: string): string {
+  const data = inlinePem(entry, field);
+  if (data !== "" || !entry.fields[field]) return data;
+  throw new KubeconfigError(
+    `The kubeconfig names a file as its ${field}: use openKubeconfig(), or kubectl config view --raw --flatten`,
   );
-}
-
-function stringOf(fields: Fields, name: string): string | undefined {
-  const value = fields[name];
-  return typeof value === "string" && value !== "" ? value : undefined;
-}
-
-function fieldsOf(value: unknown): Fields {
-  // Narrowed by the check: an object that is no array has string keys.
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? value as Fields : {};
 }

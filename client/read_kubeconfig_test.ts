@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { mergeContext } from "./kubeconfig.ts";
-import { readKubeconfig } from "./read_kubeconfig.ts";
+import { createNodePlatform } from "../platform/node/mod.ts";
+import { openKubeconfig, readKubeconfig } from "./read_kubeconfig.ts";
+import { createTransport } from "./transport.ts";
 
 const one = { name: "one", server: "https://127.0.0.1:1", ca: "CA", cert: "CERT", key: "KEY" };
 const two = { ...one, name: "two", server: "https://127.0.0.1:2/" };
@@ -15,7 +17,7 @@ Deno.test("readKubeconfig() finds the current context, or the one asked for, as 
 
 Deno.test("readKubeconfig() says what is missing, and how to get what is in other files", () => {
   assert.throws(() => readKubeconfig("{}"), /no current context/);
-  assert.throws(() => readKubeconfig(JSON.stringify(config), "three"), /no "three" among its contexts/);
+  assert.throws(() => readKubeconfig(JSON.stringify(config), "three"), /no context "three"/);
   const elsewhere = {
     ...config,
     clusters: [{ name: "two", cluster: { server: "https://a", "certificate-authority": "ca.crt" } }],
@@ -29,4 +31,29 @@ Deno.test("readKubeconfig() refuses credentials that it cannot use, rather than 
   }
   const clusters = [{ name: "two", cluster: { server: "https://a", "tls-server-name": "b" } }];
   assert.throws(() => readKubeconfig(JSON.stringify({ ...config, clusters })), /tls-server-name/);
+});
+
+Deno.test("a transport from openKubeconfig() sends the token that the plug-in gave last", async () => {
+  let [now, runs] = [0, 0];
+  const file = { ...config, users: [{ name: "two", user: { exec: { command: "plugin" } } }] };
+  const access = await openKubeconfig({
+    defaultPaths: () => ["config"],
+    readFile: () => Promise.resolve(JSON.stringify(file)),
+    resolve: (_, path) => path,
+    run: () => Promise.resolve(JSON.stringify({ status: { token: `token-${++runs}` } })),
+    now: () => now,
+  });
+  const sent: (string | null)[] = [];
+  function fetch(_: string, init?: RequestInit): Promise<Response> {
+    sent.push(new Headers(init?.headers).get("authorization"));
+    return Promise.resolve(new Response("{}"));
+  }
+  const client = () => ({ fetch, webSocket: () => Promise.reject(new Error("unused")), close() {} });
+  const transport = createTransport(access, {
+    ...createNodePlatform({ component: "test" }),
+    network: { http: { client } },
+  });
+  for (now of [0, 1_000, 100_000]) await (await transport("/api", { method: "GET", headers: {} })).text();
+  transport.close();
+  assert.deepEqual(sent, ["Bearer token-1", "Bearer token-1", "Bearer token-2"]);
 });

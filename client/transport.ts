@@ -15,6 +15,8 @@ export interface TransportOptions {
   readonly tls?: Partial<TlsIdentity>;
   /** Sent as a bearer token. */
   readonly token?: string;
+  /** Is called for every request, and takes the place of `token`. */
+  readonly currentToken?: () => Promise<string | undefined>;
   /** Offer HTTP/2 (default true). `only` is cheaper, where every endpoint speaks it and is reached without a proxy. */
   readonly http2?: boolean | "only";
   /** Milliseconds for a unary request; default `limits.requestTimeoutMs`. */
@@ -193,7 +195,8 @@ class EndpointPool {
     const seconds = () => stream ? null : (this.#deps.clock.monotonic() - startedAt) / 1000;
     let streaming = false;
     try {
-      const response = await client.fetch(endpoint.url + path, this.#init(init, controller.signal));
+      const token = this.#options.currentToken === undefined ? this.#options.token : await this.#options.currentToken();
+      const response = await client.fetch(endpoint.url + path, this.#init(init, controller.signal, token));
       this.#noteInstance(endpoint, response, controller);
       if (stream && response.ok && response.body !== null) {
         streaming = true;
@@ -214,10 +217,10 @@ class EndpointPool {
     }
   }
 
-  #init(init: RequestParts, signal: AbortSignal): RequestInit {
+  #init(init: RequestParts, signal: AbortSignal, token = this.#options.token): RequestInit {
     // On one machine a compressor costs more than the bytes that it saves; fetch() would ask for it by itself.
     const headers: Record<string, string> = { "accept-encoding": "identity", ...init.headers };
-    if (this.#options.token !== undefined) headers["authorization"] = `Bearer ${this.#options.token}`;
+    if (token !== undefined) headers["authorization"] = `Bearer ${token}`;
     const base: RequestInit = { method: init.method, headers, signal };
     return init.body === undefined ? base : { ...base, body: unshared(init.body) };
   }

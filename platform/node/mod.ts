@@ -18,6 +18,8 @@ import {
   type TlsIdentity,
 } from "../mod.ts";
 
+export { kubeconfigHost } from "./kubeconfig_host.ts";
+
 /** What a client of the API needs of the world, on Node: no disk, no server, no process. */
 export interface NodePlatform {
   readonly clock: Clock;

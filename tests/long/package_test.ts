@@ -7,12 +7,11 @@ import { serveDashboard } from "./browser.ts";
 const hasTools = (await run("sh", ["-c", "command -v npm && git rev-parse HEAD"])).code === 0;
 
 const onNode = `
-import { readFileSync } from "node:fs";
 import { createRestClient, createTransport } from "sauropod/client";
-import { readKubeconfig } from "sauropod/kubeconfig";
-import { createNodePlatform } from "sauropod/node";
+import { openKubeconfig } from "sauropod/kubeconfig";
+import { createNodePlatform, kubeconfigHost } from "sauropod/node";
 import { pods } from "sauropod/resources";
-const access = readKubeconfig(readFileSync(process.env.KUBECONFIG, "utf8"));
+const access = await openKubeconfig(kubeconfigHost);
 const transport = createTransport(access, createNodePlatform({ component: "mine" }));
 const client = createRestClient(transport, { encoding: "json", userAgent: "mine" });
 console.log((await client.get(pods, "first", "default")).status.phase);

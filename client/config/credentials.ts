@@ -1,0 +1,120 @@
+import { dig, items, record, text, texts } from "../../api/json_value.ts";
+import { errorMessage } from "../../base/errors.ts";
+import type { KubeconfigHost } from "../../platform/kubeconfig_host.ts";
+import {
+  type Context,
+  type Entry,
+  inlinePem,
+  KubeconfigError,
+  parseKubeconfig,
+  refuseFields,
+  selectContext,
+} from "./context.ts";
+
+/** Each is "" if the user has none. */
+export interface Credentials {
+  readonly cert: string;
+  readonly key: string;
+  readonly token: string;
+}
+
+export interface OpenContext extends Pick<Context, "name" | "namespace" | "server"> {
+  /** PEM, or "" for the system's CAs. */
+  readonly ca: string;
+  /** Reads the files again, or runs the credential plug-in again, when the last result has expired. */
+  credentials(): Promise<Credentials>;
+}
+
+export class CredentialPluginError extends Error {
+  override readonly name = "CredentialPluginError";
+}
+
+const unsupported = ["insecure-skip-tls-verify", "proxy-url", "auth-provider", "as", "username"];
+/** The lifetime of credentials that name no expiry. */
+const rereadMs = 60_000;
+const expiryMarginMs = 10_000;
+
+/** @param paths of kubeconfigs; missing ones are skipped @throws {KubeconfigError} */
+export async function openContext(
+  host: KubeconfigHost,
+  paths: readonly string[],
+  wanted: string | undefined,
+): Promise<OpenContext> {
+  const files: Entry[] = [];
+  for (const path of paths) {
+    const content = await host.readFile(path);
+    if (content !== null) files.push(parseKubeconfig(content, path));
+  }
+  if (files.length === 0) throw new KubeconfigError(`There is no kubeconfig at ${paths.join(", ")}`);
+  const context = selectContext(files, wanted);
+  refuseFields(context, unsupported);
+  const { name, namespace, server, cluster, user } = context;
+  const ca = await pem(host, cluster, "certificate-authority");
+
+  let current: Promise<Credentials> | undefined;
+  let renewAt = Infinity;
+  async function renew(): Promise<Credentials> {
+    // Concurrent requests share this renewal.
+    renewAt = Infinity;
+    const pending = user.fields.exec ? runPlugin(host, user, { server, ca }) : readFiles(host, user);
+    const { expiresAt, ...credentials } = await pending.finally(() => renewAt = 0);
+    renewAt = Number.isNaN(expiresAt) ? host.now() + rereadMs : expiresAt - expiryMarginMs;
+    return credentials;
+  }
+  const credentials = () => current = current === undefined || host.now() >= renewAt ? renew() : current;
+  return { name, namespace, server, ca, credentials };
+}
+
+/** `expiresAt` is in milliseconds since the epoch, or NaN. */
+type Expiring = Credentials & { readonly expiresAt: number };
+
+async function namedFile(host: KubeconfigHost, { fields, file }: Entry, field: string): Promise<string> {
+  if (!fields[field]) return "";
+  const path = host.resolve(file, text(fields[field]));
+  const content = await host.readFile(path);
+  if (content === null) throw new KubeconfigError(`Cannot read the kubeconfig's ${field}: there is no ${path}`);
+  return content;
+}
+
+async function pem(host: KubeconfigHost, entry: Entry, field: string): Promise<string> {
+  return inlinePem(entry, field) || await namedFile(host, entry, field);
+}
+
+async function readFiles(host: KubeconfigHost, user: Entry): Promise<Expiring> {
+  return {
+    cert: await pem(host, user, "client-certificate"),
+    key: await pem(host, user, "client-key"),
+    token: (await namedFile(host, user, "tokenFile")).trim() || text(user.fields.token),
+    expiresAt: NaN,
+  };
+}
+
+/** Runs a credential plug-in (client.authentication.k8s.io), not interactively. */
+async function runPlugin(
+  host: KubeconfigHost,
+  { fields, file }: Entry,
+  { server, ca }: { server: string; ca: string },
+): Promise<Expiring> {
+  const { command, args, env, apiVersion, provideClusterInfo, installHint } = record(fields.exec);
+  const cluster = provideClusterInfo ? { server, "certificate-authority-data": btoa(ca) } : undefined;
+  const info = { apiVersion, kind: "ExecCredential", spec: { interactive: false, cluster } };
+  const variables = items(env).map((each) => [text(dig(each, "name")), text(dig(each, "value"))]);
+  const program = text(command);
+  try {
+    const output = await host.run(program.includes("/") ? host.resolve(file, program) : program, texts(args), {
+      ...Object.fromEntries(variables),
+      KUBERNETES_EXEC_INFO: JSON.stringify(info),
+    });
+    const status = record(dig(JSON.parse(output), "status"));
+    return {
+      cert: text(status.clientCertificateData),
+      key: text(status.clientKeyData),
+      token: text(status.token),
+      expiresAt: Date.parse(text(status.expirationTimestamp)),
+    };
+  } catch (error) {
+    // A SyntaxError quotes the output, which may be a secret.
+    const reason = error instanceof SyntaxError ? "it printed no JSON" : errorMessage(error);
+    throw new CredentialPluginError(`The credential plugin ${program} failed: ${reason}\n${text(installHint)}`.trim());
+  }
+}
