@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { isReview } from "../api/resources.ts";
 import { kinds } from "../api/kinds/mod.ts";
 import { batchPath } from "../api/batch.ts";
@@ -205,7 +206,7 @@ function reviewer({ authenticateToken, tokens, log }: Parts): TokenReviewer {
       return (await authenticateToken(token, audiences))?.user ?? null;
     } catch (error) {
       // The client hears 401 and no more.
-      log.debug("A bearer token was refused", { error: error instanceof Error ? error.message : String(error) });
+      log.debug("A bearer token was refused", { error: errorMessage(error) });
       return null;
     }
   };

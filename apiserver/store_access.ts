@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { equalBytes, fromUtf8 } from "../base/bytes.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Clock, Histogram, Metrics, Random, Timers } from "../platform/mod.ts";
@@ -226,7 +227,7 @@ export class StoreAccess {
       if ("revision" in done.answer) span.set("revision", done.answer.revision);
       return done;
     } catch (error) {
-      span.fail(error instanceof Error ? error.message : String(error));
+      span.fail(errorMessage(error));
       throw error;
     } finally {
       span.set("attempts", attempts);

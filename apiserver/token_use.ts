@@ -22,5 +22,7 @@ export async function noteTokenUse(registry: Needs, { metadata }: Readonly<KubeO
       const metadata = { ...object.metadata, labels: { ...object.metadata.labels, [lastUsedLabel]: today } };
       return { kind: "put", object: { ...object, metadata } };
     },
-  }).catch((error) => registry.log.debug("cannot note the use of a token", { namespace, name, error: String(error) }));
+  }).catch((error) =>
+    registry.log.debug("cannot record the use of a token", { namespace, name, error: String(error) })
+  );
 }

@@ -1,3 +1,5 @@
+import { readUpTo } from "../platform/async/mod.ts";
+import { errorMessage } from "../base/errors.ts";
 import { decodeBase64 } from "../api/base64.ts";
 import { parseExact } from "../api/codec/json.ts";
 import { fromUtf8 } from "../base/bytes.ts";
@@ -66,9 +68,7 @@ export async function askWebhook(
   } catch (error) {
     if (error instanceof UnreachableError) throw error;
     if (abort.signal.aborted) throw fail("context deadline exceeded");
-    throw error instanceof SyntaxError
-      ? new UnreachableError("the response is not JSON")
-      : fail(error instanceof Error ? error.message : String(error));
+    throw error instanceof SyntaxError ? new UnreachableError("the response is not JSON") : fail(errorMessage(error));
   } finally {
     timer.cancel();
   }
@@ -83,13 +83,7 @@ function withCleanPath(url: string): string {
 }
 
 async function readBounded(response: Response): Promise<string> {
-  const chunks: string[] = [];
-  const decoder = new TextDecoder();
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > limits.webhookAnswerBytes) throw new UnreachableError("the response is too large");
-    chunks.push(decoder.decode(chunk, { stream: true }));
-  }
-  return chunks.join("") + decoder.decode();
+  const body = await readUpTo(response.body, limits.webhookAnswerBytes);
+  if (body === null) throw new UnreachableError("the response is too large");
+  return new TextDecoder().decode(body);
 }

@@ -91,7 +91,7 @@ export function createDelegatedAuth(
         if (await mayThey(user, attributes)) return { allowed: true };
         return { allowed: false, status: 403, message: `forbidden: User "${user.user}" cannot ${what}` };
       } catch (error) {
-        log.warn("cannot ask the API server who may what", { error: String(error) });
+        log.warn("TokenReview or SubjectAccessReview failed", { error: String(error) });
         return { allowed: false, status: 500, message: "Internal Server Error" };
       } finally {
         asking--;

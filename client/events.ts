@@ -196,7 +196,7 @@ class Recorder implements EventRecorder {
         const final = error instanceof ApiError && error.code !== 429 && error.code < 500;
         if (final || tries >= limits.maxEventTries) {
           this.#dropped++;
-          log.debug("event not written", { reason: pending.reason, error: String(error) });
+          log.debug("cannot write an Event", { reason: pending.reason, error: String(error) });
           return;
         }
         await timers.sleep(limits.eventRetryMs * (0.5 + random.next()), this.#stop.signal).catch(() => {});

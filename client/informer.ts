@@ -1,3 +1,4 @@
+import { backoffMs, withJitter } from "../base/backoff.ts";
 import { invariant } from "../base/assert.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
@@ -200,8 +201,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       this.#watchList = false;
       return 0;
     }
-    const backoff = Math.min(limits.reflectorBackoffBaseMs * 2 ** (this.#failures - 1), limits.reflectorBackoffMaxMs);
-    return backoff * (0.5 + this.#deps.random.next());
+    const backoff = { initialMs: limits.reflectorBackoffBaseMs, maxMs: limits.reflectorBackoffMaxMs };
+    return withJitter(backoffMs(backoff, this.#failures - 1), this.#deps.random.next());
   }
 
   async #list(): Promise<void> {

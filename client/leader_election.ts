@@ -208,7 +208,7 @@ class Election implements LeaderElection {
       this.#saw(await client.update<LeaseObject>(leases, { ...known, spec: this.#spec(known, clock.now()) }));
       return this.#observed?.spec?.holderIdentity === identity;
     } catch (error) {
-      log.debug("lease not taken", { lease: name, error: String(error) });
+      log.debug("cannot acquire the Lease", { lease: name, error: String(error) });
       // Conflict, already there, or an outcome unknown: look again before the next try.
       if (isConflict(error) || isAlreadyExists(error) || isNotFound(error)) await this.#read().catch(() => null);
       return false;

@@ -145,7 +145,7 @@ class EndpointPool {
         this.#endWatches(endpoint, new NetworkError(`${endpoint.url} did not answer a request`, { cause: error }));
         const notSent = wasNotSent(error);
         allNotSent &&= notSent;
-        this.#deps.log.debug("apiserver did not answer", { endpoint: endpoint.url, notSent, error: String(error) });
+        this.#deps.log.debug("apiserver did not respond", { endpoint: endpoint.url, notSent, error: String(error) });
         if (!notSent && !repeatable) break;
       }
     }
@@ -341,7 +341,7 @@ class EndpointPool {
       if (this.#closed) return;
       // A life sign on a watch meanwhile outweighs a slow probe.
       if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
-      this.#deps.log.warn("apiserver stopped answering; its watches move", {
+      this.#deps.log.warn("apiserver stopped responding; moving its watches to another", {
         endpoint: endpoint.url,
         error: String(error),
       });

@@ -1,3 +1,4 @@
+import { backoffMs } from "../base/backoff.ts";
 import { Deque } from "../base/deque.ts";
 import type { Clock, Log, Timer, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
@@ -111,7 +112,7 @@ class Queue<K> implements WorkQueue<K> {
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, failures + 1);
     if (!this.#down) this.#metrics?.retries.add();
-    this.addAfter(key, Math.min(this.#baseDelayMs * 2 ** failures, this.#maxDelayMs));
+    this.addAfter(key, backoffMs({ initialMs: this.#baseDelayMs, maxMs: this.#maxDelayMs }, failures));
   }
 
   forget(key: K): void {

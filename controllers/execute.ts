@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { ApiError } from "../api/status.ts";
 import type { Clock } from "../platform/mod.ts";
@@ -28,7 +29,7 @@ export class ActionError extends Error {
   override readonly name = "ActionError";
   readonly action: Action;
   constructor(action: Action, cause: unknown) {
-    super(cause instanceof Error ? cause.message : String(cause), { cause });
+    super(errorMessage(cause), { cause });
     this.action = action;
   }
 }
@@ -194,7 +195,7 @@ async function announced(
     if (
       action.failed !== undefined && !isNamespaceTerminating(error) && !isAlreadyExists(error) && !isConflict(error)
     ) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       announce(deps, action.failed, { name: object.metadata?.name ?? "", error: text });
     }
     throw error;

@@ -1,4 +1,5 @@
 /** Finding what an object refers to. */
+import { errorMessage } from "../base/errors.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../api/resources.ts";
 import { errorFromBody } from "../api/status.ts";
@@ -40,7 +41,7 @@ export async function readJson(client: RestClient, path: string): Promise<unknow
 }
 
 export function problemOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }
 
 /** Waits until the informers show all that has been written so far. @throws when one does not soon: try again later */

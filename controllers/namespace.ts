@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { representative } from "../api/custom_resources.ts";
 import type { CustomResourceDefinition, Namespace } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
@@ -62,7 +63,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
     } catch (error) {
       // Its definition has gone meanwhile, and took it along.
       if (isNotFound(error)) return;
-      left.failures.push(error instanceof Error ? error.message : String(error));
+      left.failures.push(errorMessage(error));
     }
   }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { configMaps } from "../api/resources.ts";
 import { ApiError, TransportError } from "../client/mod.ts";
@@ -69,5 +70,5 @@ function answerOf(cause: unknown, action: LiveAction): Answer {
     return { kind: "unknown", error: `${cause.code} ${cause.reason}` };
   }
   if (cause instanceof TransportError) return { kind: "unknown", error: `connection failed (${cause.outcome})` };
-  return { kind: "unknown", error: cause instanceof Error ? cause.message : String(cause) };
+  return { kind: "unknown", error: errorMessage(cause) };
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { must } from "../base/assert.ts";
 import { isConflict, isNotFound, isUnexpected, stackOf } from "../client/mod.ts";
 import { Binder } from "./binding/binder.ts";
@@ -12,7 +13,6 @@ import type { QueuedPod, SchedulingQueue } from "./core/queue.ts";
 import type { ClusterView } from "./core/view.ts";
 import { callExtenders } from "./extension/call_extenders.ts";
 import type { Extenders } from "./extension/extenders.ts";
-import { messageOf } from "./extension/loaded_plugin.ts";
 import type { Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { evictVictims } from "./preempt.ts";
@@ -164,10 +164,10 @@ export class Attempts {
     const { view, queue, log } = this.#deps;
     for (const pod of pods.filter(({ uid }) => queue.get(uid) !== undefined)) {
       if (isUnexpected(error)) log.error("Cannot schedule a pod", { pod: pod.key, error: stackOf(error) });
-      else log.warn("Cannot schedule a pod", { pod: pod.key, error: messageOf(error) });
+      else log.warn("Cannot schedule a pod", { pod: pod.key, error: errorMessage(error) });
       view.release(pod.uid, this.#now());
       queue.failed(pod.uid, this.#now());
-      this.#reporter.failed(pod, "SchedulerError", messageOf(error));
+      this.#reporter.failed(pod, "SchedulerError", errorMessage(error));
     }
   }
 

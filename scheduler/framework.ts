@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import { pods } from "../api/resources.ts";
 import { must } from "../base/assert.ts";
 import { createEventRecorder, type EventRecorder, referenceTo } from "../client/mod.ts";
@@ -9,7 +10,7 @@ import { Profile } from "./core/profile.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { bindPluginOf, pluginOf } from "./extension/adapter.ts";
 import { Extenders } from "./extension/extenders.ts";
-import { LoadedPlugin, messageOf } from "./extension/loaded_plugin.ts";
+import { LoadedPlugin } from "./extension/loaded_plugin.ts";
 import { hotEvaluator } from "./hot/evaluator.ts";
 import * as limits from "./limits.ts";
 import { type SchedulerMetrics, schedulerMetrics } from "./metrics.ts";
@@ -94,7 +95,7 @@ export class Framework {
       ...this.loadedPlugins.map((loadedPlugin) =>
         bindPluginOf(
           loadedPlugin,
-          (error) => log.warn("PostBind failed", { plugin: loadedPlugin.settings.name, error: messageOf(error) }),
+          (error) => log.warn("PostBind failed", { plugin: loadedPlugin.settings.name, error: errorMessage(error) }),
         )
       ),
     ];

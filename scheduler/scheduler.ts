@@ -175,7 +175,7 @@ class Shell implements Scheduler {
       await caughtUp();
     } catch (error) {
       // The API server holds a bind to nothing but the pod: as good as a scheduler that is alone and late.
-      this.#deps.log.warn("Cannot learn whether all pods are known", { error: String(error) });
+      this.#deps.log.warn("Cannot confirm that the pod cache is current", { error: String(error) });
     }
     if (leadership.aborted || !this.#leading) return;
     this.#current = leadership;

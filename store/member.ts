@@ -179,7 +179,7 @@ export async function startMember(
       else hashCheck.heard(from, kind, fields);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      platform.log.warn("a note that cannot be read", { member: from });
+      platform.log.warn("cannot decode a peer's message", { member: from });
     }
   });
   onLeader(replica.status().leaderId);

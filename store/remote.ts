@@ -1,3 +1,4 @@
+import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
 import type { Address, Clock, Log, Network, Random, Timer, Timers, TlsIdentity } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
@@ -138,7 +139,7 @@ class RemoteStore implements Store {
       }
     };
     start().catch((error) => {
-      const message = `Cannot watch: ${error instanceof Error ? error.message : String(error)}`;
+      const message = `Cannot watch: ${errorMessage(error)}`;
       guarded.onClose(new StoreError("Unavailable", message, { cause: error }));
     });
     return {
@@ -320,7 +321,7 @@ class RemoteStore implements Store {
         this.#connect(clientAddress);
       }
     } catch (error) {
-      this.#deps.log.info("cannot ask for the store's members", { error: String(error) });
+      this.#deps.log.info("cannot list the store's members", { error: String(error) });
     }
     this.#searching = null;
     this.#searchLeader();

@@ -35,7 +35,7 @@ export class ClientServer {
       encode: (events) => this.#encode(events),
       ended: (error) => {
         this.#sessions.delete(session);
-        if (error instanceof WireError) this.#log.warn("cut off a client that broke the protocol", { error });
+        if (error instanceof WireError) this.#log.warn("disconnected a client after a protocol error", { error });
         else if (error !== undefined) this.#log.error("a client's request failed", { error });
       },
     });

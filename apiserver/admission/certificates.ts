@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { decodeBase64 } from "../../api/base64.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -83,7 +84,7 @@ async function readRequest(
   try {
     return await certificates.readRequest(fromUtf8(decodeBase64(encoded) ?? new Uint8Array(0)));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     const problem = invalidField("spec.request", encoded, why);
     throw invalid(certificateSigningRequests, object.metadata?.name ?? "", [problem]);
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { APIServiceCondition, EndpointSlice, Service } from "../../api/gen/types.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { limits } from "../limits.ts";
@@ -82,7 +83,7 @@ async function checkDiscovery(
       if (response.status >= 200 && response.status < 300) return null;
       failure = `bad status from ${url}: ${response.status}`;
     } catch (error) {
-      failure = `Get ${JSON.stringify(url)}: ${error instanceof Error ? error.message : String(error)}`;
+      failure = `Get ${JSON.stringify(url)}: ${errorMessage(error)}`;
     } finally {
       timer.cancel();
     }

@@ -1,3 +1,4 @@
+import { readUpTo } from "../../platform/async/mod.ts";
 import { decodeBase64 } from "../../api/base64.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { CallHttps, Timers, UpgradeAnswer, UpgradeHttps } from "../../platform/mod.ts";
@@ -93,13 +94,7 @@ export function identityLines(user: Pick<User, "name" | "uid" | "groups" | "extr
 
 /** A bounded body, as JSON. @throws Error when it is too large, SyntaxError when it is none */
 export async function readJson(response: Response): Promise<unknown> {
-  const decoder = new TextDecoder();
-  let body = "";
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > limits.remoteDocumentBytes) throw new Error("the answer is too large");
-    body += decoder.decode(chunk, { stream: true });
-  }
-  return JSON.parse(body + decoder.decode());
+  const body = await readUpTo(response.body, limits.remoteDocumentBytes);
+  if (body === null) throw new Error("the response is too large");
+  return JSON.parse(new TextDecoder().decode(body));
 }

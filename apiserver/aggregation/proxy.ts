@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { APIService } from "../../api/gen/types.ts";
 import { apiServices } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
@@ -52,7 +53,7 @@ export async function proxyToRemote(registry: Needs, exchange: Exchange, remote:
       });
       return unavailable("service unavailable");
     }
-    return unavailable(`error trying to reach service: ${error instanceof Error ? error.message : String(error)}`);
+    return unavailable(`error trying to reach service: ${errorMessage(error)}`);
   }
 }
 

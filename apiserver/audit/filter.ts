@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { ApiError } from "../../api/status.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { attributesOf } from "../authz/attributes.ts";
@@ -50,7 +51,7 @@ export function audit({ policy, log, clock }: AuditDeps): Filter {
 }
 
 function panicStatus(error: unknown): Json {
-  const message = `APIServer panic'd: ${error instanceof Error ? error.message : String(error)}`;
+  const message = `APIServer panic'd: ${errorMessage(error)}`;
   return { metadata: {}, status: "Failure", message, reason: "InternalError", code: 500 };
 }
 

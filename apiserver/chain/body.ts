@@ -1,5 +1,5 @@
+import { readUpTo } from "../../platform/async/mod.ts";
 import { requestEntityTooLarge, timeout } from "../../api/status.ts";
-import { concatBytes } from "../../base/bytes.ts";
 import { BytesRequest } from "../../platform/bytes_response.ts";
 import type { Timers } from "../../platform/mod.ts";
 import type { Filter } from "../exchange.ts";
@@ -46,15 +46,9 @@ async function readWhole(request: Request): Promise<Uint8Array<ArrayBuffer>> {
 }
 
 async function readAll(stream: ReadableStream<Uint8Array>): Promise<Uint8Array<ArrayBuffer>> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  for await (const part of stream) {
-    length += part.length;
-    // Leaving the loop cancels the stream.
-    if (length > limits.requestBodyBytes) throw tooLarge();
-    parts.push(part);
-  }
-  return concatBytes(parts);
+  const body = await readUpTo(stream, limits.requestBodyBytes);
+  if (body === null) throw tooLarge();
+  return body;
 }
 
 function tooLarge() {

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { emptyBytes, fromUtf8 } from "../../base/bytes.ts";
 import { internal } from "../../api/status.ts";
 import type { Ciphers, Log, Random } from "../../platform/mod.ts";
@@ -59,7 +60,7 @@ export function encryptStore(
       else stale.delete(key);
       return { ...kv, value: opened.plain };
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       if (strict) throw internal(`unable to transform key ${JSON.stringify(key)}: ${why}`);
       deps.log.error("A value at rest cannot be read", { key, error: why });
       return null;

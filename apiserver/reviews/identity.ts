@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { badRequest } from "../../api/status.ts";
 import { type User, userInfo } from "../authn/user.ts";
@@ -22,7 +23,7 @@ export async function reviewToken(registry: Needs, review: KubeObject): Promise<
   try {
     proof = await registry.authenticateToken(token, audiences);
   } catch (error) {
-    return { user: {}, error: error instanceof Error ? error.message : String(error) };
+    return { user: {}, error: errorMessage(error) };
   }
   if (proof === null) return { user: {}, error: "invalid bearer token" };
   return { authenticated: true, user: userInfo(proof.user), audiences: [...proof.audiences] };

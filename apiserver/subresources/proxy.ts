@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { ApiError, failure, internal } from "../../api/status.ts";
 import type { ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
@@ -52,7 +53,7 @@ export async function handleProxy(
   } catch (error) {
     hold.release();
     if (error instanceof ApiError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new ApiError(failure("ServiceUnavailable", `error trying to reach service: ${why}`));
   }
 }

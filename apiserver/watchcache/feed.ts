@@ -260,7 +260,7 @@ export class StoreFeed {
     this.#watch = null;
     if (this.#stopped) return;
     if (error?.code === "Compacted") {
-      this.#log.warn("The store has compacted past the watch cache: loading anew", { revision: this.#revision });
+      this.#log.warn("The store has compacted past the watch cache: reloading", { revision: this.#revision });
       this.#reload();
       return;
     }

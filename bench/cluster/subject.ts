@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import type { ClusterStatus } from "../../cli/status.ts";
@@ -96,7 +97,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
     await client.raw("/version");
     return { transport, client, openWatch: bareWatches(options, stack) };
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     throw new CliError(exitCode.usage, `Cannot use ${kubeconfig}: ${reason}`, { cause });
   }
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { pods } from "../../api/resources.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { ApiError, isNotFound, type RestClient, wasNotSent } from "../../client/mod.ts";
@@ -142,7 +143,7 @@ export class Binder {
         return pod.metadata?.uid === info.uid && pod.spec?.nodeName === nodeName ? null : failure;
       } catch (error) {
         if (isNotFound(error)) return failure;
-        this.#deps.log.debug("Cannot learn whether a pod was bound", { pod: info.key, error: String(error) });
+        this.#deps.log.debug("Cannot determine whether a pod was bound", { pod: info.key, error: String(error) });
       }
       try {
         await this.#deps.timers.sleep(delayMs, this.#deps.stop);
@@ -163,6 +164,6 @@ function requireStanding({ stands }: BindOrder): void {
 }
 
 function failure(point: string, plugin: string, cause: unknown): Error {
-  const text = `running ${point} plugin "${plugin}": ${cause instanceof Error ? cause.message : cause}`;
+  const text = `running ${point} plugin "${plugin}": ${errorMessage(cause)}`;
   return new Error(point === "Bind" ? `binding rejected: ${text}` : text, { cause });
 }

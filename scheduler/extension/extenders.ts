@@ -1,9 +1,9 @@
+import { errorMessage } from "../../base/errors.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
 import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
 import type { BindPlugin } from "../binding/plugin.ts";
 import type { ExtenderResult, NodeInfo, PodInfo } from "../core/node_info.ts";
 import type { ExtenderSettings } from "../plugins/settings.ts";
-import { messageOf } from "./loaded_plugin.ts";
 
 export interface ExtenderDeps {
   readonly http: Pick<Http, "client">;
@@ -130,10 +130,10 @@ export class Extenders {
       if (field(answer, "error")) throw new Error(text(field(answer, "error")));
       return answer;
     } catch (cause) {
-      const why = late.signal.aborted ? `no answer within ${timeoutMs} ms` : messageOf(cause);
+      const why = late.signal.aborted ? `no answer within ${timeoutMs} ms` : errorMessage(cause);
       const error = new Error(`failed ${extender[verb]} with extender at URL ${url}, ${why}`, { cause });
       if (!mayFail) throw error;
-      return void this.#deps.log.warn("An extender is passed over", { error: error.message });
+      return void this.#deps.log.warn("An ignorable extender failed and is skipped", { error: error.message });
     } finally {
       timer.cancel();
     }

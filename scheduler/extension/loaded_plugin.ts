@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import type { Clock, UserModules } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
@@ -55,7 +56,7 @@ export class LoadedPlugin {
       this.#cost = { ms: 0, nodes: 0 };
       return this.#failure = null;
     } catch (error) {
-      return this.#failure = `plugin "${name}" cannot be loaded from ${module}: ${messageOf(error)}`;
+      return this.#failure = `plugin "${name}" cannot be loaded from ${module}: ${errorMessage(error)}`;
     }
   }
 
@@ -74,7 +75,7 @@ export class LoadedPlugin {
     } catch (error) {
       this.#plugin = {};
       this.#failure = `plugin "${this.settings.name}" is off until its file is saved again: ${point}: ${
-        messageOf(error)
+        errorMessage(error)
       }`;
       onFailure(this.#failure, pod);
       return undefined;
@@ -85,8 +86,4 @@ export class LoadedPlugin {
 function isPlugin(value: unknown): value is SchedulerPlugin {
   return typeof value === "object" && value !== null &&
     points.some((point) => typeof Reflect.get(value, point) === "function");
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

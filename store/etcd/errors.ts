@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { StoreError, type StoreErrorCode } from "../types.ts";
@@ -107,7 +108,7 @@ const invalid: ReadonlySet<string> = new Set(
 export function fromEtcd(error: unknown): StoreError {
   if (error instanceof StoreError) return error;
   if (!(error instanceof GrpcError)) {
-    return new StoreError("Unavailable", error instanceof Error ? error.message : String(error), { cause: error });
+    return new StoreError("Unavailable", errorMessage(error), { cause: error });
   }
   const options = { cause: error };
   if (error.notSent) return new StoreError("NoLeader", `etcd was not reached: ${error.message}`, options);

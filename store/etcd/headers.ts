@@ -53,7 +53,7 @@ export class Headers {
     try {
       this.saw(await this.#own.status());
     } catch (error) {
-      this.#log.debug("this gateway's member does not answer", { error: String(error) });
+      this.#log.debug("this gateway's member does not respond", { error: String(error) });
     }
     if (this.#closed) return;
     const delayMs = this.#term === 0 ? etcdLimits.firstStatusIntervalMs : etcdLimits.statusIntervalMs;

@@ -242,7 +242,7 @@ export class Transport {
         peer.sender?.acknowledge(frame.point, frame.received);
         return this.#moveTransfer(from, peer);
       default:
-        this.#log.warn("closed a connection: a frame that cannot be read", { member: from });
+        this.#log.warn("closed a connection: cannot decode a frame", { member: from });
         return connection.close();
     }
   }

@@ -39,7 +39,9 @@ export async function startReplica<R>(
     identity: { clusterId: config.clusterId, memberId: config.id },
     segmentBytes: config.segmentBytes ?? defaultSegmentBytes,
   }, config.watermark === undefined ? 0 : await readWatermark(deps.disk, config.watermark));
-  if (storage.tornBytes > 0) deps.log.info("cut off a write that a crash tore", { bytes: storage.tornBytes });
+  if (storage.tornBytes > 0) {
+    deps.log.info("truncated a torn write at the end of the WAL", { bytes: storage.tornBytes });
+  }
   const replica = new RunningReplica(config, machine, deps, testing, storage);
   full = () => replica.diskFull();
   await replica.start();
@@ -164,7 +166,7 @@ class RunningReplica<R> implements Replica<R> {
     this.#timer = deps.timers.schedule(tickMs, () => {
       if (this.#state.phase === "stopped") return;
       const lateMs = Math.round(deps.clock.monotonic() - dueAt);
-      if (lateMs > tickMs * electionTicks / 2) deps.log.warn("this member stood still", { lateMs });
+      if (lateMs > tickMs * electionTicks / 2) deps.log.warn("this member's event loop stalled", { lateMs });
       this.#schedule();
       input(this.#state, () => this.#onTick());
     });
@@ -275,7 +277,7 @@ class RunningReplica<R> implements Replica<R> {
   #fail(cause: unknown): void {
     if (this.#state.phase === "stopped") return;
     const error = cause instanceof Error ? cause : new Error(String(cause));
-    this.#state.deps.log.error("the member stops", { error: error.message });
+    this.#state.deps.log.error("the member is stopping", { error: error.message });
     const isLost = error instanceof LostLogError && this.#watermark !== null;
     const released = this.#release(error.message, isLost);
     if (!isLost) return this.#settleFailed(error);

@@ -27,7 +27,7 @@ export interface ReplicaState {
 
   /** There may be something to do: runs the Ready loop once, after all that this turn brings. */
   readonly wake: () => void;
-  /** The disk failed or a bug showed: nothing that is known can be trusted any more, so the member stops. */
+  /** The disk failed or a bug showed: nothing that is known can be trusted any more, so the member is stopping. */
   readonly fail: (error: unknown) => void;
 }
 

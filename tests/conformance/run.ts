@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Api } from "./api.ts";
 import { behaviours } from "./behaviours.ts";
 import { checks } from "./checks.ts";
@@ -52,7 +53,7 @@ async function runOne(api: Api, around: Surroundings, key: string, check: Check,
     await check(api, namespace, around);
     return "";
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   } finally {
     await api.call("DELETE", `/api/v1/namespaces/${namespace}`);
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { admin, start, type StartOptions, type TestServer } from "../../apiserver/testing.ts";
 import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import { type Ran, run } from "../e2e/harness.ts";
@@ -8,7 +9,7 @@ async function kubectlPath(): Promise<string | null> {
   try {
     return await fetchedTool(kubectlTool);
   } catch (error) {
-    console.log(`skipped: no kubectl (${error instanceof Error ? error.message : error})`);
+    console.log(`skipped: no kubectl (${errorMessage(error)})`);
     return null;
   }
 }

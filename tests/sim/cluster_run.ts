@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Deployment, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments, pods } from "../../api/resources.ts";
@@ -213,7 +214,7 @@ export async function runClusterSeed(
   try {
     await converge(cluster);
   } catch (cause) {
-    throw new ClusterFailure(seed, `${cause instanceof Error ? cause.message : cause}${await stateOf(cluster)}`, {
+    throw new ClusterFailure(seed, `${errorMessage(cause)}${await stateOf(cluster)}`, {
       cause,
     });
   }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { explore } from "../../store/raft/_explore.ts";
 import type { RaftRule } from "../../store/raft/mod.ts";
 import { type MutantName, mutantNames } from "./mutants.ts";
@@ -57,7 +58,7 @@ export function catchInCore([rule, bound]: (typeof coreRules)[number]): Catch {
     try {
       explore({ seed, initial: seed % 4 === 1 ? 5 : 3, joiners: seed % 2 === 0 ? 3 : 0, without: rule });
     } catch (error) {
-      const [saying = ""] = (error instanceof Error ? error.message : String(error)).split("\n");
+      const [saying = ""] = (errorMessage(error)).split("\n");
       return { mutant, by: `exploration seed ${seed}`, seeds: seed, bound, saying };
     }
   }

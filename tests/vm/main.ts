@@ -1,5 +1,6 @@
 /** `deno task test:vm`: Sauropod on a stock Debian under qemu. docs/requirements.md says what it covers. */
 import { parseArgs } from "node:util";
+import { errorMessage } from "../../base/errors.ts";
 import { findOnPath } from "../../cluster/host/find_program.ts";
 import { baseImage, user } from "./base_image.ts";
 import { step } from "./commands.ts";
@@ -31,7 +32,7 @@ function readFlags() {
   try {
     return parseArgs({ args: Deno.args, options }).values;
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return refuse(errorMessage(error));
   }
 }
 
