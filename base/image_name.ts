@@ -36,7 +36,7 @@ export function parseImage(image: string): ImageName | null {
 }
 
 /** Where a repository is. */
-export interface RepositoryPlace {
+export interface RepositoryLocation {
   /** `docker.io`, `localhost:5000` */
   readonly registry: string;
   /** In that registry: `library/nginx`. */
@@ -44,7 +44,7 @@ export interface RepositoryPlace {
 }
 
 /** What stands before the first slash is a registry if it looks like a host; everything else is Docker Hub's. */
-export function placeOf({ repository }: Pick<ImageName, "repository">): RepositoryPlace {
+export function repositoryLocation({ repository }: Pick<ImageName, "repository">): RepositoryLocation {
   const slash = repository.indexOf("/");
   const first = repository.slice(0, Math.max(0, slash));
   const isHost = /[.:]/.test(first) || first === "localhost" || first !== first.toLowerCase();
@@ -55,7 +55,7 @@ export function placeOf({ repository }: Pick<ImageName, "repository">): Reposito
 
 /** The one way to write a repository: `docker.io/library/nginx`. */
 export function fullRepository(name: Pick<ImageName, "repository">): string {
-  const { registry, path } = placeOf(name);
+  const { registry, path } = repositoryLocation(name);
   return `${registry}/${path}`;
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { fullName, fullRepository, parseImage, placeOf } from "./image_name.ts";
+import { fullName, fullRepository, parseImage, repositoryLocation } from "./image_name.ts";
 
 function full(image: string): string | null {
   const name = parseImage(image);
@@ -41,7 +41,7 @@ Deno.test("a full name is its own full name", () => {
       const name = parseImage(input);
       assert.ok(name !== null, input);
       assert.equal(full(fullName(name)), fullName(name));
-      assert.equal(`${placeOf(name).registry}/${placeOf(name).path}`, fullRepository(name));
+      assert.equal(`${repositoryLocation(name).registry}/${repositoryLocation(name).path}`, fullRepository(name));
     }),
     { seed: 11 },
   );

@@ -32,7 +32,7 @@ interface Part {
 }
 
 /** Bytes in an overflow. */
-export class Place {
+export class OverflowRef {
   readonly length: number;
   /** Null: nobody needs it any more. */
   #part: Part | null;
@@ -101,7 +101,7 @@ export class Overflow {
   }
 
   /** Null: the disk does not take it. */
-  put(bytes: Uint8Array): Place | null {
+  put(bytes: Uint8Array): OverflowRef | null {
     try {
       const part = this.#partFor(bytes.length);
       const offset = part.written + part.buffered;
@@ -112,7 +112,7 @@ export class Overflow {
         part.buffer.set(bytes, part.buffered);
         part.buffered += bytes.length;
       }
-      return new Place(part, offset, bytes.length);
+      return new OverflowRef(part, offset, bytes.length);
     } catch {
       return null;
     }

@@ -30,7 +30,7 @@ interface SizeClass {
 }
 
 /** Bytes in a slab. */
-export class SlabPlace {
+export class SlabRef {
   readonly length: number;
   readonly #sizeClass: SizeClass;
   /** Null: nobody needs it any more. */
@@ -93,14 +93,14 @@ export class Slabs {
   }
 
   /** Copies. */
-  put(bytes: Uint8Array): SlabPlace {
+  put(bytes: Uint8Array): SlabRef {
     const sizeClass = this.#classFor(bytes.length);
     const slab = slabWithRoom(sizeClass);
     const cell = slab.free.pop() ?? slab.fresh++;
     slab.used++;
     if (slab.used === slab.cells) sizeClass.open.delete(slab);
     slab.bytes.set(bytes, cell * sizeClass.cellBytes);
-    return new SlabPlace(sizeClass, slab, cell, bytes.length);
+    return new SlabRef(sizeClass, slab, cell, bytes.length);
   }
 
   /** What was put is still there for those who hold a place. */

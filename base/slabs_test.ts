@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { prng } from "./prng.ts";
-import { type SlabPlace, Slabs } from "./slabs.ts";
+import { type SlabRef, Slabs } from "./slabs.ts";
 
 Deno.test("Slabs gives back what was put, whatever was put and released meanwhile, and reads are copies", () => {
   const random = prng(7);
   const slabs = new Slabs();
-  const held: { place: SlabPlace; bytes: Uint8Array }[] = [];
+  const held: { place: SlabRef; bytes: Uint8Array }[] = [];
   const copies: { read: Uint8Array; bytes: Uint8Array }[] = [];
   const lengths = [0, 1, 15, 16, 17, 127, 128, 129, 1_000, 2_048, 2_049, 32_768, 32_769, 100_000];
   for (let i = 0; i < 5_000; i++) {

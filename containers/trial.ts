@@ -6,12 +6,12 @@ import { fromUtf8 } from "../base/bytes.ts";
 import type { Processes } from "../platform/mod.ts";
 import { bytesOfMountAttr } from "./launch/files.ts";
 import { Lists, type ListsPlatform } from "./launch/lists.ts";
-import { carryOutCalls, openSockets } from "./launch/network.ts";
+import { addNetworkCalls, openSockets } from "./launch/network.ts";
 import { beginList } from "./launch/state.ts";
 import { type LaunchError, type NetworkCall, sandboxNetworkFd } from "./launch/types.ts";
 import { ipv4Bytes } from "./network/addresses.ts";
 import { routeCall, tableCall } from "./network/cluster_network.ts";
-import { bridgeMessage, cableMessage } from "./network/links.ts";
+import { bridgeMessage, vethMessage } from "./network/links.ts";
 import { serviceRulesProbe } from "./network/nftables/probe.ts";
 import { ownLink } from "./network/own_links.ts";
 import { AT_FDCWD, CLONE, MOUNT_ATTR, MS, O } from "./syscalls/constants.ts";
@@ -113,12 +113,12 @@ function tryNetwork(steps: Steps): void {
   const link = (address: string) => ownLink(ipv4Bytes(address));
   const calls: NetworkCall[] = [
     routeCall(trialSteps.bridge, bridgeMessage(link("10.64.1.1"))),
-    routeCall(trialSteps.veth, cableMessage(link("10.64.1.2"), link("10.64.1.3"))),
+    routeCall(trialSteps.veth, vethMessage(link("10.64.1.2"), link("10.64.1.3"))),
   ];
   const network = steps.must(trialSteps.proc, "openat", AT_FDCWD, "lower/self/ns/net", O.RDONLY, 0);
   steps.must(trialSteps.veth, "dup3", network, sandboxNetworkFd, 0);
-  carryOutCalls(steps, calls, openSockets(steps, calls, "machine"));
+  addNetworkCalls(steps, calls, openSockets(steps, calls, "host"));
   // Last, and with its own socket: a kernel without netfilter still runs containers.
   const rules = [tableCall(trialSteps.nftables, serviceRulesProbe())];
-  carryOutCalls(steps, rules, openSockets(steps, rules, "machine"));
+  addNetworkCalls(steps, rules, openSockets(steps, rules, "host"));
 }

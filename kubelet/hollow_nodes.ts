@@ -8,10 +8,10 @@ import { parseThresholds, simulatedThresholds } from "./core/eviction/thresholds
 import { allocatableOf, readHostFacts } from "./host_facts.ts";
 import {
   defaultAllowedPeers,
-  keeperTimersOf,
   type KubeletDeps,
   type KubeletTimers,
   podHandlers,
+  statusTimersOf,
   timingsOf,
 } from "./kubelet.ts";
 import * as limits from "./limits.ts";
@@ -113,7 +113,10 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
             podCidr,
             info: { ...facts.info, containerRuntimeVersion: `${runtime.name}://${runtime.version}` },
           },
-          keeper: { ...keeperTimersOf(config.timers), firstBeatMs: config.timers.heartbeatMs * i / config.count },
+          statusManager: {
+            ...statusTimersOf(config.timers),
+            firstBeatMs: config.timers.heartbeatMs * i / config.count,
+          },
           eventSeries: Math.max(eventSeriesMin, Math.ceil(sharedEventSeries / config.count)),
           timings: timingsOf(config.timers),
           clusterDomain: "cluster.local",

@@ -13,7 +13,7 @@ import * as limits from "./limits.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { ContainerRuntime, ImageInfo, RegistryCredentials } from "./runtime/types.ts";
 
-export type Say = (type: "Normal" | "Warning", reason: string, message: string) => void;
+export type RecordEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
 
 export type ImageResult =
   | { readonly ok: true; readonly image: ImageInfo }
@@ -57,42 +57,50 @@ export async function ensureImage(
   node: NodeContext,
   pod: Readonly<Pod>,
   wanted: { readonly image: string; readonly policy: string | undefined },
-  say: Say,
+  recordEvent: RecordEvent,
 ): Promise<ImageResult> {
   const { image } = wanted;
   function failed(reason: string, message: string): ImageResult {
-    say("Warning", "Failed", `Error: ${reason}`);
+    recordEvent("Warning", "Failed", `Error: ${reason}`);
     return { ok: false, failure: { kind: "image", reason, message } };
   }
   const name = parseImage(image);
   if (name === null) {
     const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ` +
       "invalid reference format";
-    say("Warning", "InspectFailed", message);
+    recordEvent("Warning", "InspectFailed", message);
     return failed("InvalidImageName", message);
   }
   const policy = pullPolicyOf(name, wanted.policy);
   const present = await node.runtime.imageStatus(name.reference).catch(() => null);
   if (!shouldPull(policy, present !== null)) {
     if (present !== null) {
-      say("Normal", "Pulled", `Container image "${image}" already present on machine and can be accessed by the pod`);
+      recordEvent(
+        "Normal",
+        "Pulled",
+        `Container image "${image}" already present on machine and can be accessed by the pod`,
+      );
       return { ok: true, image: present };
     }
     const message = `Container image "${image}" is not present with pull policy of Never`;
-    say("Warning", "ErrImageNeverPull", message);
+    recordEvent("Warning", "ErrImageNeverPull", message);
     return failed("ErrImageNeverPull", message);
   }
   const credentials = credentialsFor(image, await pullLogins(node, pod));
-  say("Normal", "Pulling", `Pulling image "${image}"`);
+  recordEvent("Normal", "Pulling", `Pulling image "${image}"`);
   try {
     const pulled = await node.puller.pull(name.reference, credentials);
     const [took, waited] = [pulled.pullMs, pulled.totalMs].map((ms) => goDuration(Math.max(1, Math.round(ms))));
     const size = `Image size: ${pulled.image.sizeBytes} bytes.`;
-    say("Normal", "Pulled", `Successfully pulled image "${image}" in ${took} (${waited} including waiting). ${size}`);
+    recordEvent(
+      "Normal",
+      "Pulled",
+      `Successfully pulled image "${image}" in ${took} (${waited} including waiting). ${size}`,
+    );
     return { ok: true, image: pulled.image };
   } catch (error) {
     const message = errorMessage(error);
-    say("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
+    recordEvent("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
     return failed("ErrImagePull", message);
   }
 }

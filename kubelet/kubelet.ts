@@ -98,7 +98,7 @@ export function timingsOf(timers: KubeletTimers): LifecycleTimings {
   };
 }
 
-export function keeperTimersOf(timers: KubeletTimers): { heartbeatMs: number; leaseDurationMs: number } {
+export function statusTimersOf(timers: KubeletTimers): { heartbeatMs: number; leaseDurationMs: number } {
   return { heartbeatMs: timers.heartbeatMs, leaseDurationMs: timers.monitorGraceMs * 0.8 };
 }
 
@@ -138,10 +138,11 @@ class Kubelet {
       hasOwners,
       connect: connectCsi,
       warn: (reason, message) => agents[0]?.warn(reason, message),
-      say: (...event) => agents[0]?.say(...event),
+      recordEvent: (...event) => agents[0]?.recordEvent(...event),
     });
     this.#closers.push(() => csi?.stop());
-    const warn = (pod: Readonly<Pod>, reason: string, text: string) => agents[0]?.say(pod, "Warning", reason, text);
+    const warn = (pod: Readonly<Pod>, reason: string, text: string) =>
+      agents[0]?.recordEvent(pod, "Warning", reason, text);
     const podCertificates = certificates &&
       new PodCertificates({ client, clock, timers, certificates, warn });
     const nodeRoot = this.#config.hasOwnRoot === true ? `${dataDirectory}/root` : undefined;
@@ -182,7 +183,7 @@ class Kubelet {
     this.#closers.push(() => server.close());
     const agent = new NodeAgent({
       node: await this.#describe(runtime, Number(new URL(server.url).port || 443)),
-      keeper: keeperTimersOf(this.#config.timers),
+      statusManager: statusTimersOf(this.#config.timers),
       timings: timingsOf(this.#config.timers),
       clusterDomain,
       seccompDirectory: `${dataDirectory}/seccomp`,

@@ -14,12 +14,12 @@ import { refuseResize } from "./core/resize.ts";
 import type { PodOnNode } from "./core/usage.ts";
 import type { LifecycleTimings, ObservedPod } from "./core/types.ts";
 import type { HandlerDeps } from "./handlers.ts";
-import { ImageKeeper } from "./image_keeper.ts";
+import { ImageGcManager } from "./image_gc.ts";
 import { createImagePuller } from "./image_puller.ts";
 import * as limits from "./limits.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
-import { NodeKeeper, type NodeKeeperTimers } from "./node_keeper.ts";
+import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
 import { receivePod } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
 import { PodWorker } from "./pod_worker.ts";
@@ -35,7 +35,7 @@ export type PodObject = Pod & KubeObject;
 
 export interface NodeAgentConfig {
   readonly node: NodeDescription;
-  readonly keeper: NodeKeeperTimers;
+  readonly statusManager: NodeStatusTimers;
   /** Series of Events that are remembered, and Events that may wait, where many agents share a process. */
   readonly eventSeries?: number;
   readonly timings: LifecycleTimings;
@@ -78,11 +78,11 @@ export class NodeAgent {
   readonly runtime: ContainerRuntime;
   readonly registered: Promise<void>;
   readonly #context: NodeContext;
-  readonly #keeper: NodeKeeper;
+  readonly #statusManager: NodeStatusManager;
   readonly #workers = new Map<string, PodWorker>();
   readonly #refreshing = new Set<string>();
   readonly #events: EventRecorder;
-  readonly #images: ImageKeeper | null;
+  readonly #images: ImageGcManager | null;
   readonly #static: StaticPods;
   readonly #eviction: EvictionManager | null;
 
@@ -126,30 +126,30 @@ export class NodeAgent {
       services: deps.services,
       refuseResize: (pod) => {
         const others = this.#admitted().filter((each) => each.metadata?.uid !== pod.metadata?.uid);
-        return refuseResize(pod, others, this.#keeper.node);
+        return refuseResize(pod, others, this.#statusManager.node);
       },
     };
     runtime.onChange = (podUid) => this.#workers.get(podUid)?.poke();
-    this.#keeper = new NodeKeeper(node, config.keeper, { client, clock, timers, random, log });
-    this.registered = this.#keeper.registered;
+    this.#statusManager = new NodeStatusManager(node, config.statusManager, { client, clock, timers, random, log });
+    this.registered = this.#statusManager.registered;
     this.#static = new StaticPods({
       client,
       timers,
       random,
       log,
-      node: () => this.#keeper.registeredNode,
+      node: () => this.#statusManager.registeredNode,
       run: (pod) => this.#run(pod),
     });
     void this.registered.then(() => this.#static.nodeChanged());
     const { space } = deps;
-    this.#images = space === null ? null : new ImageKeeper({
+    this.#images = space === null ? null : new ImageGcManager({
       runtime,
       clock,
       timers,
       log,
       space,
       wanted: () => this.#wantedImages(),
-      onImages: (images) => this.#keeper.changed({ images }),
+      onImages: (images) => this.#statusManager.changed({ images }),
       warn: (reason, message) => this.warn(reason, message),
     });
     this.#eviction = config.eviction === null ? null : new EvictionManager(config.eviction, {
@@ -168,13 +168,13 @@ export class NodeAgent {
 
   start(): void {
     void this.#eviction?.start();
-    this.#keeper.start();
+    this.#statusManager.start();
     void this.registered.then(() => this.#images?.start());
   }
 
   /** Containers go on. */
   stop(): void {
-    this.#keeper.stop();
+    this.#statusManager.stop();
     this.#images?.stop();
     this.#static.stop();
     this.#eviction?.stop();
@@ -183,13 +183,13 @@ export class NodeAgent {
   }
 
   nodeChanged(node: Readonly<Node & KubeObject>): void {
-    const before = this.#keeper.registeredNode?.metadata?.uid;
-    this.#keeper.nodeChanged(node);
+    const before = this.#statusManager.registeredNode?.metadata?.uid;
+    this.#statusManager.nodeChanged(node);
     if (before !== node.metadata?.uid) this.#static.nodeChanged();
   }
 
   nodeDeleted(): void {
-    this.#keeper.nodeDeleted();
+    this.#statusManager.nodeDeleted();
   }
 
   podChanged(pod: Readonly<PodObject>): void {
@@ -206,7 +206,7 @@ export class NodeAgent {
 
   /** Says of the node what no pod can be told of. */
   warn(reason: string, message: string): void {
-    this.#events.event(referenceTo(nodes, this.#keeper.node), "Warning", reason, message);
+    this.#events.event(referenceTo(nodes, this.#statusManager.node), "Warning", reason, message);
   }
 
   #run(pod: Readonly<PodObject>): PodWorker {
@@ -218,7 +218,9 @@ export class NodeAgent {
     this.#workers.set(worker.uid, worker);
     const unreadable = whyUnreadable(pod);
     if (rejection !== null) worker.reject(rejection.reason, rejection.message);
-    else if (unreadable !== null) this.say(pod, "Warning", "FailedValidation", `cannot read the pod: ${unreadable}`);
+    else if (unreadable !== null) {
+      this.recordEvent(pod, "Warning", "FailedValidation", `cannot read the pod: ${unreadable}`);
+    }
     worker.poke();
     return worker;
   }
@@ -257,10 +259,10 @@ export class NodeAgent {
   }
 
   get node(): Readonly<Node> {
-    return this.#keeper.node;
+    return this.#statusManager.node;
   }
 
-  say(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
+  recordEvent(pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string): void {
     this.#events.event(referenceTo(pods, pod), type, reason, message);
   }
 
@@ -272,7 +274,7 @@ export class NodeAgent {
     if (whyUnreadable(pod) !== null) return unexpected(whyUnreadable(pod));
     try {
       return receivePod(pod, {
-        node: this.#keeper.node,
+        node: this.#statusManager.node,
         pressures: this.#eviction?.pressures ?? [],
         others: this.#admitted(),
         evict: (victim, failure) => void this.#workers.get(victim.metadata?.uid ?? "")?.evict(failure),
@@ -310,10 +312,10 @@ export class NodeAgent {
   }
 
   #pressuresChanged(pressures: readonly Pressure[], before: readonly Pressure[]): void {
-    this.#keeper.changed({ pressures });
+    this.#statusManager.changed({ pressures });
     for (const reason of pressureEvents(before, pressures)) {
       const message = `Node ${this.name} status is now: ${reason}`;
-      this.#events.event(referenceTo(nodes, this.#keeper.node), "Normal", reason, message);
+      this.#events.event(referenceTo(nodes, this.#statusManager.node), "Normal", reason, message);
     }
   }
 

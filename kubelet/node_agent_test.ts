@@ -48,7 +48,7 @@ function setUp() {
       podCidr: "",
       info,
     },
-    keeper: { heartbeatMs: 10_000, leaseDurationMs: 40_000 },
+    statusManager: { heartbeatMs: 10_000, leaseDurationMs: 40_000 },
     timings: timingsOf({ heartbeatMs: 10_000, monitorGraceMs: 50_000 }),
     clusterDomain: "cluster.local",
     seccompDirectory: "",

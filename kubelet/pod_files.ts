@@ -20,9 +20,9 @@ export interface PodFiles {
   /** Writes the pod's /etc/hosts. @return where it lies */
   hosts(pod: Readonly<Pod>, podIP: string): Promise<string>;
   /** Makes the empty file in which a container leaves its last words. @return where it lies */
-  lastWords(podUid: string, container: string, attempt: number): Promise<string>;
+  terminationMessages(podUid: string, container: string, attempt: number): Promise<string>;
   /** The end of what it left; "" when there is nothing. */
-  readLastWords(podUid: string, container: string, attempt: number): Promise<string>;
+  readTerminationMessage(podUid: string, container: string, attempt: number): Promise<string>;
 }
 
 /** All below `pods/UID` of the kubelet's directory, which goes with the pod. */
@@ -71,7 +71,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
       return path;
     },
-    async lastWords(podUid, container, attempt) {
+    async terminationMessages(podUid, container, attempt) {
       const path = wordsPath(podUid, container, attempt);
       // Any user of the container may write to it.
       await write(path, "", 0o666);
@@ -79,7 +79,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       await disk.remove(wordsPath(podUid, container, attempt - 2));
       return path;
     },
-    async readLastWords(podUid, container, attempt) {
+    async readTerminationMessage(podUid, container, attempt) {
       const path = wordsPath(podUid, container, attempt);
       return fromUtf8(await readEnd(disk, path, limits.maxTerminationMessageBytes));
     },

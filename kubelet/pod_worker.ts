@@ -20,7 +20,7 @@ import {
   type StepInput,
 } from "./core/types.ts";
 import { runHook } from "./handlers.ts";
-import { LastWords } from "./last_words.ts";
+import { TerminationMessages } from "./termination_messages.ts";
 import * as limits from "./limits.ts";
 import type { SyncType } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
@@ -65,7 +65,7 @@ export class PodWorker {
   /** When it was first seen; null once it runs, or when it did so before. Monotonic. */
   #startingSince: number | null;
   readonly #abort = new AbortController();
-  readonly #lastWords: LastWords;
+  readonly #terminationMessages: TerminationMessages;
   /** Containers being started, by name. */
   readonly #starting = new Map<string, { readonly attempt: number; readonly abort: AbortController }>();
 
@@ -76,12 +76,12 @@ export class PodWorker {
     this.uid = pod.metadata?.uid ?? "";
     this.#apiUid = isStaticPod(pod) ? null : this.uid;
     this.#memory = createPodMemory(node.clock.now());
-    this.#lastWords = new LastWords(node);
+    this.#terminationMessages = new TerminationMessages(node);
     this.#status = new StatusWriter(node, this);
     const isNew = (pod.status?.phase ?? "Pending") === "Pending";
     this.#startingSince = isNew ? node.clock.monotonic() : null;
     this.#prober = new Prober(node.prober, () => this.poke(), (container, kind, output) => {
-      this.#say(container, "Warning", "Unhealthy", `${probeNames[kind]} probe failed: ${output}`);
+      this.#recordEvent(container, "Warning", "Unhealthy", `${probeNames[kind]} probe failed: ${output}`);
     });
   }
 
@@ -216,7 +216,7 @@ export class PodWorker {
       runtime.listContainers(this.uid),
     ]);
     if (this.#stopped) return;
-    this.#observed = { sandboxes, containers: await this.#lastWords.addTo(this.#pod, containers) };
+    this.#observed = { sandboxes, containers: await this.#terminationMessages.addTo(this.#pod, containers) };
     for (const [name, start] of this.#starting) {
       const latest = latestOf(this.#observed, name);
       if (latest?.attempt === start.attempt && latest.state === "exited") start.abort.abort(new Error("it ended"));
@@ -228,7 +228,7 @@ export class PodWorker {
     const { status, effects, wakeAtMs } = step(this.#input(), this.#memory);
     if (status !== null) {
       this.#noteRunning(status);
-      this.#status.say(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
+      this.#status.recordEvent(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
     }
     for (const effect of effects) this.#begin(effect);
     // The volumes of a pod that has ended are free for pods elsewhere, though its object stays.
@@ -309,7 +309,7 @@ export class PodWorker {
     this.#retry = timers.schedule(pauseMs, () => this.poke());
   }
 
-  #say(container: string, type: "Normal" | "Warning", reason: string, message: string): void {
+  #recordEvent(container: string, type: "Normal" | "Warning", reason: string, message: string): void {
     const reference = referenceTo(pods, this.#pod, fieldPathOf(this.#pod, container));
     this.#node.events.event(reference, type, reason, message);
   }
@@ -352,16 +352,16 @@ export class PodWorker {
 
   async #resize(containers: readonly ResizedContainer[]): Promise<void> {
     const [after, sandboxId] = [this.#pod, currentSandbox(this.#observed)?.id ?? ""];
-    const say = (type: "Normal" | "Warning", reason: string, message: string) =>
+    const recordEvent = (type: "Normal" | "Warning", reason: string, message: string) =>
       this.#node.events.event(referenceTo(pods, after), type, reason, message);
     try {
       await resizeContainers(this.#node, { before: allocatedPod(after, this.#memory), after }, sandboxId, containers);
       resizeEnded(this.#input(), this.#memory, containers, null);
-      say("Normal", "ResizeCompleted", resizeMessage("Pod resize completed", after));
+      recordEvent("Normal", "ResizeCompleted", resizeMessage("Pod resize completed", after));
     } catch (error) {
       const message = errorMessage(error);
       resizeEnded(this.#input(), this.#memory, containers, message);
-      say("Warning", "ResizeError", resizeMessage("Pod resize error", after, message));
+      recordEvent("Warning", "ResizeError", resizeMessage("Pod resize error", after, message));
     }
   }
 
@@ -370,7 +370,7 @@ export class PodWorker {
     const { clock, runtime } = this.#node;
     const deadline = clock.monotonic() + graceSeconds * 1000;
     try {
-      if (message !== null) await this.#sayEnd({ ...effect, message });
+      if (message !== null) await this.#announceStop({ ...effect, message });
       // Even after a hook that took all the time, SIGTERM gets a moment.
       await runtime.stopContainer(id, Math.max(minimumGraceSeconds * 1000, deadline - clock.monotonic()));
     } catch (error) {
@@ -380,15 +380,15 @@ export class PodWorker {
   }
 
   async #prepareStop(effect: Extract<Effect, { kind: "prepareStop" }>): Promise<void> {
-    await this.#sayEnd(effect);
+    await this.#announceStop(effect);
     this.#memory.prepared.set(effect.id, true);
   }
 
   /** Tells everybody, the container by its preStop hook. */
-  async #sayEnd(
+  async #announceStop(
     { id, name, graceSeconds, message }: { id: string; name: string; graceSeconds: number; message: string },
   ): Promise<void> {
-    this.#say(name, "Normal", "Killing", message);
+    this.#recordEvent(name, "Normal", "Killing", message);
     this.#starting.get(name)?.abort.abort(new Error("the container is to end"));
     const container = this.#containerSpec(name);
     const hook = container?.lifecycle?.preStop;
@@ -398,7 +398,7 @@ export class PodWorker {
       const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, {
         timeoutMs: graceSeconds * 1000,
       }, handlers);
-      if (!outcome.ok) this.#say(name, "Warning", "FailedPreStopHook", "PreStopHook failed");
+      if (!outcome.ok) this.#recordEvent(name, "Warning", "FailedPreStopHook", "PreStopHook failed");
     }
   }
 

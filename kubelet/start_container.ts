@@ -10,7 +10,7 @@ import { containerIsolation } from "./core/isolation.ts";
 import { rootRefusal } from "./core/security.ts";
 import type { StartFailure } from "./core/types.ts";
 import { runHook } from "./handlers.ts";
-import { ensureImage, type Say } from "./image_puller.ts";
+import { ensureImage, type RecordEvent } from "./image_puller.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { ContainerConfig, ContainerIsolation } from "./runtime/types.ts";
 import { type ReadyVolume, VolumeError } from "./volumes/types.ts";
@@ -36,24 +36,24 @@ export interface StartRequest {
 export async function startContainer(node: NodeContext, request: StartRequest): Promise<StartResult> {
   const { pod, container } = request;
   const reference = referenceTo(pods, pod, fieldPathOf(pod, container.name));
-  const say: Say = (type, reason, message) => node.events.event(reference, type, reason, message);
+  const recordEvent: RecordEvent = (type, reason, message) => node.events.event(reference, type, reason, message);
   const wanted = { image: container.image ?? "", policy: container.imagePullPolicy };
-  const found = await ensureImage(node, pod, wanted, say);
+  const found = await ensureImage(node, pod, wanted, recordEvent);
   if (!found.ok) return found;
   const volumes = node.volumes.recent(pod) ?? await setUpVolumes(node, pod, request.podIP);
   if (volumes === null) return { ok: false, failure: { kind: "config", reason: "ContainerCreating", message: "" } };
   for (const { name } of container.volumeMounts ?? []) {
     const volume = volumes.get(name);
     if (volume?.kind !== "image") continue;
-    const result = await ensureImage(node, pod, { image: volume.reference, policy: volume.pullPolicy }, say);
+    const result = await ensureImage(node, pod, { image: volume.reference, policy: volume.pullPolicy }, recordEvent);
     if (!result.ok) return { ok: false, failure: { ...result.failure, image: volume.reference } };
   }
   const config = await configOf(node, request, volumes, found.image.user);
   if (typeof config === "string") {
-    say("Warning", "Failed", `Error: ${config}`);
+    recordEvent("Warning", "Failed", `Error: ${config}`);
     return { ok: false, failure: { kind: "config", reason: "CreateContainerConfigError", message: config } };
   }
-  return await createAndStart(node, request, config, say);
+  return await createAndStart(node, request, config, recordEvent);
 }
 
 /** `spec.containers{name}`, `spec.initContainers{name}`, ... */
@@ -130,24 +130,24 @@ async function createAndStart(
   node: NodeContext,
   request: StartRequest,
   config: ContainerConfig,
-  say: Say,
+  recordEvent: RecordEvent,
 ): Promise<StartResult> {
   let id: string;
   try {
     id = await node.runtime.createContainer(request.sandboxId, config);
   } catch (error) {
     const message = errorMessage(error);
-    say("Warning", "Failed", `Error: ${message}`);
+    recordEvent("Warning", "Failed", `Error: ${message}`);
     return { ok: false, failure: { kind: "create", reason: "CreateContainerError", message } };
   }
-  say("Normal", "Created", "Container created");
+  recordEvent("Normal", "Created", "Container created");
   try {
     await node.runtime.startContainer(id);
   } catch (error) {
-    say("Warning", "Failed", `Error: ${errorMessage(error)}`);
+    recordEvent("Warning", "Failed", `Error: ${errorMessage(error)}`);
     return { ok: false, failure: null };
   }
-  say("Normal", "Started", "Container started");
+  recordEvent("Normal", "Started", "Container started");
   const { pod, container, podIP, signal } = request;
   const hook = container.lifecycle?.postStart;
   const { handlers } = node.prober;
@@ -155,8 +155,8 @@ async function createAndStart(
   const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, { signal }, handlers);
   if (!outcome.ok && !signal.aborted) {
     // Not its output, in which secrets may be.
-    say("Warning", "FailedPostStartHook", "PostStartHook failed");
-    say("Normal", "Killing", "FailedPostStartHook");
+    recordEvent("Warning", "FailedPostStartHook", "PostStartHook failed");
+    recordEvent("Normal", "Killing", "FailedPostStartHook");
     await node.runtime.stopContainer(id, (pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000);
   }
   return { ok: true };

@@ -9,7 +9,7 @@ import { usageSummary } from "./core/usage_summary.ts";
 import type { MeasuredStorage } from "./eviction/pod_storage.ts";
 import { readIfPresent } from "./files.ts";
 import * as limits from "./limits.ts";
-import type { RuntimeStats } from "./runtime/machine_types.ts";
+import type { RuntimeStats } from "./runtime/host_types.ts";
 
 export interface UsageDeps {
   readonly nodeName: string;

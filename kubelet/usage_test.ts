@@ -4,7 +4,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { checkMetrics } from "../platform/deno/metrics_testing.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import type { ObservedContainer } from "./core/types.ts";
-import type { RuntimeStats } from "./runtime/machine_types.ts";
+import type { RuntimeStats } from "./runtime/host_types.ts";
 import { createUsage, type Usage } from "./usage.ts";
 
 const pod: Pod = { metadata: { name: "web", namespace: "shop", uid: "u" }, spec: { containers: [{ name: "c" }] } };

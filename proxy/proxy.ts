@@ -12,7 +12,7 @@ import { hostPortRoutes } from "./core/host_ports.ts";
 import { loopbackNetwork, type NodeNetwork } from "./core/listeners.ts";
 import { type Permits, permitsBy } from "./core/permits.ts";
 import type { Policies } from "./core/policies.ts";
-import { type Place, type Route, routesOf, tableOf } from "./core/table.ts";
+import { type Route, type RouteContext, routesOf, tableOf } from "./core/table.ts";
 import { sharing } from "./core/targets.ts";
 import { createDatagramDataplane, type DatagramDataplane } from "./dataplane/datagrams.ts";
 import { createUserspaceDataplane, type Dataplane } from "./dataplane/userspace.ts";
@@ -79,7 +79,7 @@ class ServiceProxy {
   readonly #checks = new Map<string, HealthCheck>();
   readonly #stale = { carried: true, checks: false };
   #hostPorts: [string, Route][] = [];
-  #place: Place;
+  #routeContext: RouteContext;
   #machine: Machine = { nodes: [], others: [] };
   #enforced: Policies | null = null;
   #permits: Permits | null = null;
@@ -95,7 +95,7 @@ class ServiceProxy {
     const isSimulated = inRanges(simulatedCidr === undefined ? [] : [simulatedCidr]);
     this.#config = config;
     this.#deps = deps;
-    this.#place = { zones: new Map(), isSimulated, isGivenOut: (ip) => node.listenPort(ip, 0) !== null };
+    this.#routeContext = { zones: new Map(), isSimulated, isGivenOut: (ip) => node.listenPort(ip, 0) !== null };
     this.#shown = proxyMetrics(metrics, deps.clock);
     this.#services = new ServiceView(changed, this.#shown, deps);
     this.#policies = kernel === undefined ? null : new PolicyView(isSimulated, changed, deps);
@@ -182,8 +182,9 @@ class ServiceProxy {
     const names = [this.#config.nodeName, ...this.#machine.nodes.map(({ name }) => name)];
     const zones = new Map(names.map((name) => [name, this.#services.zoneOf(name)]));
     const [before, policies] = [this.#enforced, this.#policies?.current ?? null];
-    const all = String([...zones]) !== String([...this.#place.zones]) || holdsPods(before) !== holdsPods(policies);
-    this.#place = { ...this.#place, zones };
+    const all = String([...zones]) !== String([...this.#routeContext.zones]) ||
+      holdsPods(before) !== holdsPods(policies);
+    this.#routeContext = { ...this.#routeContext, zones };
     this.#enforced = policies;
     for (const change of this.#services.take({ all })) {
       try {
@@ -208,7 +209,7 @@ class ServiceProxy {
   }
 
   #take({ key, service, slices }: ServiceChange): void {
-    const routes = service === undefined ? [] : routesOf(service, slices, this.#place);
+    const routes = service === undefined ? [] : routesOf(service, slices, this.#routeContext);
     const { targets, carried } = this.#share?.(routes, this.#machine.nodes, holdsPods(this.#enforced)) ??
       { targets: [], carried: routes };
     const check = service === undefined || routes.length === 0

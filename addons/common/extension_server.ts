@@ -23,7 +23,7 @@ export interface ExtensionOptions {
 }
 
 /** What it takes to learn who asks, and whether they may. */
-export interface Gate {
+export interface RequestAuth {
   readonly auth: DelegatedAuth;
   /** Common names of those who may say in headers who asks; none: every client of the front proxies' authority. */
   readonly proxyNames: readonly string[];
@@ -32,7 +32,7 @@ export interface Gate {
 /** Listens with the authorities that the API server publishes for its users and for itself as a proxy. */
 export async function serveExtension(
   { address, serving }: ExtensionOptions,
-  handlerFor: (gate: Gate) => HttpHandler,
+  handlerFor: (requestAuth: RequestAuth) => HttpHandler,
   deps: Pick<Platform, "clock" | "network" | "log"> & { readonly client: RestClient },
 ): Promise<HttpListener> {
   const { data = {} } = await deps.client.get<ConfigMap>(
@@ -54,7 +54,7 @@ export async function serveExtension(
 
 /** @param what for the refusal: `get path "/x"` @throws ApiError unless the caller may */
 export async function demandAccess(
-  { auth, proxyNames }: Gate,
+  { auth, proxyNames }: RequestAuth,
   { request, context }: { readonly request: Request; readonly context: RequestContext },
   attributes: AccessAttributes,
   what: string,

@@ -8,7 +8,7 @@ import { type Message, recordTypes } from "./core/message.ts";
 import { nameKey, nameText } from "./core/names.ts";
 import { readServers } from "./core/resolv_conf.ts";
 import type { ForwardTarget, ServerBlock, Settings } from "./core/settings.ts";
-import { type CorefileKeeper, keepCorefile } from "./corefile_keeper.ts";
+import { type CorefileWatcher, watchCorefile } from "./corefile_watcher.ts";
 import type { DnsServer } from "./exchange.ts";
 import { Forwarder } from "./forwarder.ts";
 import * as limits from "./limits.ts";
@@ -43,7 +43,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   let reloads = 0;
   let lameduckMs = limits.lameduckMs;
   let listener: DnsListener | null = null;
-  let keeper: CorefileKeeper | null = null;
+  let watcher: CorefileWatcher | null = null;
   let stopping: Promise<void> | null = null;
 
   function tell(reason: string, message: string): void {
@@ -153,7 +153,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
   }
 
   async function start(): Promise<void> {
-    keeper = await keepCorefile(await textOf(config.corefile), {
+    watcher = await watchCorefile(await textOf(config.corefile), {
       ...deps,
       apply,
       refused(message) {
@@ -176,7 +176,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     stop() {
       stopping ??= (async () => {
         await ready.catch(() => {});
-        keeper?.stop();
+        watcher?.stop();
         // No longer ready, and still there: who sends us a question has not heard of it yet.
         await timers.sleep(lameduckMs);
         await listener?.close();

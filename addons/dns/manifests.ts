@@ -36,7 +36,7 @@ export const defaultCorefile = `.:53 {
 }
 `;
 
-export interface DnsPlace {
+export interface DnsOptions {
   /** The tenth address of the Service range. */
   readonly clusterIP: string;
   readonly replicas: number;
@@ -50,7 +50,7 @@ const labels = { "k8s-app": "kube-dns" };
 const service = "kube-dns";
 
 /** All that the cluster's DNS is, called as kubeadm calls it, in the order in which it is made. */
-export function dnsObjects(place: DnsPlace): readonly (readonly [ResourceInfo, KubeObject])[] {
+export function dnsObjects(place: DnsOptions): readonly (readonly [ResourceInfo, KubeObject])[] {
   const forward = "forward . /etc/resolv.conf {\n";
   const Corefile = place.byTcp === true
     ? defaultCorefile.replace(forward, `${forward}       force_tcp\n`)
@@ -101,7 +101,7 @@ export function dnsObjects(place: DnsPlace): readonly (readonly [ResourceInfo, K
   ];
 }
 
-function serviceObject({ clusterIP }: DnsPlace): KubeObject {
+function serviceObject({ clusterIP }: DnsOptions): KubeObject {
   const metadata = {
     name: service,
     namespace,
@@ -127,7 +127,7 @@ function object(apiVersion: string, kind: string, metadata: Fields, more: Fields
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function deployment({ replicas }: DnsPlace): KubeObject {
+function deployment({ replicas }: DnsOptions): KubeObject {
   const http = (path: string, port: number) => ({ httpGet: { path, port, scheme: "HTTP" } });
   return object("apps/v1", "Deployment", { name: "coredns", namespace, labels }, {
     spec: {

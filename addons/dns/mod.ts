@@ -1,3 +1,3 @@
 export { type DnsConfig, type DnsDeps, startDns } from "./dns.ts";
 export { lookUp, type LookupResult } from "./lookup.ts";
-export { dnsObjects, type DnsPlace } from "./manifests.ts";
+export { dnsObjects, type DnsOptions } from "./manifests.ts";

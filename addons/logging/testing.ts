@@ -3,13 +3,13 @@ import { prng } from "../../base/prng.ts";
 import { silentLog } from "../../client/testing.ts";
 import { openDatabase } from "../../platform/deno/database.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
-import type { Gate } from "../common/extension_server.ts";
+import type { RequestAuth } from "../common/extension_server.ts";
 import * as limits from "./limits.ts";
 import { createHandler } from "./store/handler.ts";
 import { LogStore, type StoreDeps, type StoreOptions } from "./store/store.ts";
 
 /** A token is the one namespace that its bearer may read. Who shows none may do everything. */
-const gate: Gate = {
+const requestAuth: RequestAuth = {
   proxyNames: [],
   auth: {
     async check({ request }, { resourceAttributes }) {
@@ -37,7 +37,7 @@ export async function testStore(options: Partial<StoreOptions> = {}, replaced: P
   let store = await open();
   const context = { peer: null, remoteAddress: "", upgradeWebSocket: () => assert.fail() };
   const fetch = async (path: string, init: RequestInit) =>
-    await createHandler(store, gate, deps)(new Request(`http://test${path}`, init), context);
+    await createHandler(store, requestAuth, deps)(new Request(`http://test${path}`, init), context);
   return {
     directory,
     time,

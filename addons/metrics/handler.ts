@@ -1,18 +1,18 @@
 import { ApiError, methodNotAllowed, pathNotFound } from "../../api/status.ts";
 import type { Clock, HttpHandler } from "../../platform/mod.ts";
-import { demandAccess, type Gate } from "../common/extension_server.ts";
+import { demandAccess, type RequestAuth } from "../common/extension_server.ts";
 import { answer, readPath } from "./core/apis.ts";
 import { answerModel, modelPath, modelScope } from "./core/model_api.ts";
 import type { MetricsView } from "./types.ts";
 
-export interface HandlerDeps extends Gate {
+export interface HandlerDeps extends RequestAuth {
   readonly view: MetricsView;
   readonly clock: Clock;
   readonly isReady: () => boolean;
 }
 
 /** Every pod can reach this server, so it asks the API server about each caller, however the request came. */
-export function createHandler({ view, clock, isReady, ...gate }: HandlerDeps): HttpHandler {
+export function createHandler({ view, clock, isReady, ...requestAuth }: HandlerDeps): HttpHandler {
   const model = createOpenModelHandler(view, clock);
   return withStatus(async (request, context) => {
     const { pathname: path, searchParams } = new URL(request.url);
@@ -20,7 +20,7 @@ export function createHandler({ view, clock, isReady, ...gate }: HandlerDeps): H
     if (path === "/readyz") return isReady() ? new Response("ok") : new Response("no metrics yet", { status: 503 });
     if (path.startsWith(modelPath)) {
       const resourceAttributes = { verb: "list", group: "metrics.k8s.io", ...modelScope(path) };
-      await demandAccess(gate, { request, context }, { resourceAttributes }, `get path "${path}"`);
+      await demandAccess(requestAuth, { request, context }, { resourceAttributes }, `get path "${path}"`);
       return await model(request, context);
     }
     const parts = readPath(path);
@@ -28,7 +28,7 @@ export function createHandler({ view, clock, isReady, ...gate }: HandlerDeps): H
     const isDiscovery = parts.resource === "";
     const verb = isDiscovery || parts.name !== "" ? "get" : "list";
     await demandAccess(
-      gate,
+      requestAuth,
       { request, context },
       isDiscovery ? { nonResourceAttributes: { verb, path } } : { resourceAttributes: { verb, ...parts } },
       `${verb} path "${path}"`,

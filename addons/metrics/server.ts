@@ -109,7 +109,9 @@ export function startMetrics(config: MetricsConfig, deps: MetricsDeps): Componen
     nodes.subscribe({ added: onNode, updated: (_, node) => onNode(node) });
     pods.subscribe({ added: onPod, updated: (_, pod) => onPod(pod) });
     const isReady = () => kubelets.states.values().some(({ node }) => node.usage !== undefined);
-    listeners.push(await serveExtension(config, (gate) => createHandler({ ...gate, view, clock, isReady }), deps));
+    listeners.push(
+      await serveExtension(config, (requestAuth) => createHandler({ ...requestAuth, view, clock, isReady }), deps),
+    );
     const address = config.heapsterAddress;
     if (address !== undefined) {
       listeners.push(await http.serve({ address, handler: createOpenModelHandler(view, clock) }));

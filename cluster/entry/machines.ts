@@ -25,17 +25,17 @@ export function machines(entry: Entry): Component {
 function waysOf({ spec, plan, platform, dataDirectory }: Entry): Ways {
   const directory = `${dataDirectory}/data/${plan.name}/network`;
   const parts = async () => {
-    const [{ closeWay, LaunchError, openWay }, launcher] = await Promise.all([
+    const [{ removePeerRoute, LaunchError, addPeerRoute }, launcher] = await Promise.all([
       import("../../containers/mod.ts"),
       createNetworkLauncher(directory, platform),
     ]);
-    return { closeWay, LaunchError, openWay, launcher };
+    return { removePeerRoute, LaunchError, addPeerRoute, launcher };
   };
   return {
     async open(neighbour) {
-      const { LaunchError, openWay, launcher } = await parts();
+      const { LaunchError, addPeerRoute, launcher } = await parts();
       try {
-        await openWay(neighbour, { launcher });
+        await addPeerRoute(neighbour, { launcher });
         return null;
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
@@ -43,8 +43,8 @@ function waysOf({ spec, plan, platform, dataDirectory }: Entry): Ways {
       }
     },
     async close(neighbour) {
-      const { closeWay, launcher } = await parts();
-      await closeWay(neighbour, { launcher });
+      const { removePeerRoute, launcher } = await parts();
+      await removePeerRoute(neighbour, { launcher });
     },
     async admit(peers) {
       await writeTextAtomic(layout.peers, JSON.stringify(peers));

@@ -19,7 +19,7 @@ const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "supervisor" });
 await writeTextAtomic(layout.supervisorPid, JSON.stringify(identify(Deno.pid)) + "\n");
 // Before anything could dial an address of the cluster.
-await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.fence();
+await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.addUnreachableRoutes();
 
 void keepRelay(spec, Deno.cwd(), platform);
 

@@ -322,7 +322,7 @@ async function networkOf(name: string, platform: Platform): Promise<ClusterNetwo
 
 /** The routes that keep packets for a stopped cluster's addresses on this machine. Idempotent. */
 export async function removeRoutes(name: string, platform: Platform): Promise<void> {
-  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeFence(), platform);
+  await cleanUp("the route to pods", (await networkOf(name, platform))?.removeUnreachableRoutes(), platform);
 }
 
 /** Removes everything the cluster has on disk and frees its addresses. Its processes have ended. Idempotent. */

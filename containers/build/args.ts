@@ -1,4 +1,4 @@
-import type { MachinePlatform } from "../images/machine_platform.ts";
+import type { HostPlatform } from "../images/host_platform.ts";
 import type { Dockerfile } from "./dockerfile/types.ts";
 import { expand, WordError } from "./dockerfile/words.ts";
 import { BuildError } from "./errors.ts";
@@ -8,7 +8,7 @@ export const automaticArgs: ReadonlySet<string> = new Set(["TARGET", "BUILD"].fl
   return ["PLATFORM", "OS", "ARCH", "VARIANT"].map((what) => side + what);
 }));
 
-export function platformArgs({ os, architecture }: MachinePlatform): [string, string][] {
+export function platformArgs({ os, architecture }: HostPlatform): [string, string][] {
   return ["TARGET", "BUILD"].flatMap((side): [string, string][] => [
     [`${side}PLATFORM`, `${os}/${architecture}`],
     [`${side}OS`, os],

@@ -1,7 +1,7 @@
 import { fullName, parseImage } from "../../base/image_name.ts";
 import type { Archives, Disk } from "../../platform/mod.ts";
 import type { FileTree } from "../../platform/archives.ts";
-import type { MachinePlatform } from "../images/machine_platform.ts";
+import type { HostPlatform } from "../images/host_platform.ts";
 import type { ImageMaker, ImagePlan } from "../images/maker.ts";
 import { isRecord, textsOf } from "../images/documents.ts";
 import { ImageError, type ImageStore, type StoredImage } from "../images/types.ts";
@@ -15,8 +15,8 @@ import { Ignored, without } from "./files/ignore.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 import { ownedByRoot } from "./layers/copy.ts";
-import { type Machine, runStep } from "./run_step.ts";
-import { proxyArgs, StageState, type Workshop } from "./stage.ts";
+import { type BuildHost, runStep } from "./run_step.ts";
+import { type BuildContext, proxyArgs, StageState } from "./stage.ts";
 import { openStepCache } from "./steps.ts";
 
 export interface BuildRequest {
@@ -42,11 +42,11 @@ export interface BuildParts {
   readonly disk: Disk;
   readonly archives: Archives;
   readonly images: ImageStore & ImageMaker;
-  readonly platform: MachinePlatform;
+  readonly platform: HostPlatform;
   /** Its own, beside the images. */
   readonly directory: string;
   /** Null: no container can run here, and no RUN. */
-  readonly machine: Omit<Machine, "onOutput" | "directory" | "disk"> | null;
+  readonly machine: Omit<BuildHost, "onOutput" | "directory" | "disk"> | null;
   readonly report: BuildReport;
 }
 
@@ -80,7 +80,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
   try {
     return await parts.images.make(async (made) => {
       const args = new Map([...platformArgs(parts.platform), ...request.args]);
-      const workshop: Workshop = {
+      const buildContext: BuildContext = {
         archives: parts.archives,
         parts: made,
         cache: openStepCache(parts.disk, `${parts.directory}/steps.json`, made),
@@ -93,7 +93,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
         openLayer,
       };
       const context = without(ignored, ownedByRoot(openLayer(request.directory)));
-      return await new Build(parts, request, dockerfile, workshop, context).run(names);
+      return await new Build(parts, request, dockerfile, buildContext, context).run(names);
     });
   } finally {
     for (const tree of trees.values()) tree.close();
@@ -104,7 +104,7 @@ class Build {
   readonly #parts: BuildParts;
   readonly #request: BuildRequest;
   readonly #dockerfile: Dockerfile;
-  readonly #workshop: Workshop;
+  readonly #workshop: BuildContext;
   readonly #context: SourceFiles;
   readonly #done = new Map<Stage, StageState>();
   /** Declared so far, wherever. */
@@ -117,13 +117,13 @@ class Build {
     parts: BuildParts,
     request: BuildRequest,
     dockerfile: Dockerfile,
-    workshop: Workshop,
+    buildContext: BuildContext,
     context: SourceFiles,
   ) {
     this.#parts = parts;
     this.#request = request;
     this.#dockerfile = dockerfile;
-    this.#workshop = workshop;
+    this.#workshop = buildContext;
     this.#context = context;
     const { args, stages } = dockerfile;
     const all = [...args, ...stages.flatMap(({ instructions }) => instructions.flatMap(argsIn))];

@@ -14,7 +14,7 @@ import { CopyError, copyItems, type CopyPlan, type CopySource, sourcesOf } from 
 import { encodeItems, hashItems } from "./layers/item.ts";
 import { type ModeChange, parseMode } from "./layers/mode.ts";
 import { isRemote, remoteFilesOf } from "./remote_files.ts";
-import type { StageState, Workshop } from "./stage.ts";
+import type { BuildContext, StageState } from "./stage.ts";
 
 type Copy = Instruction & CopyInstruction;
 
@@ -25,7 +25,7 @@ interface Archive {
 
 /** COPY and ADD. @param files what `--from` names, or the directory that is built */
 export async function copyStep(
-  workshop: Workshop,
+  buildContext: BuildContext,
   stage: StageState,
   instruction: Copy,
   files: SourceFiles,
@@ -33,10 +33,10 @@ export async function copyStep(
 ): Promise<"cached" | "made"> {
   const { line, text, kind, unpack } = instruction;
   try {
-    const { archives, parts, latest } = workshop;
+    const { archives, parts, latest } = buildContext;
     const plan = planOf(stage, instruction);
     const found = sourcesIn(stage, instruction, files);
-    const remote = await remoteFilesOf(workshop, stage, instruction, signal);
+    const remote = await remoteFilesOf(buildContext, stage, instruction, signal);
     const local = await sorted(archives, found, unpack ?? kind === "add");
     if (found.length + remote.length === 0) return await stage.step(text, ["nothing"], () => Promise.resolve(null));
     const isDirectory = plan.target.endsWith("/") || resolve(plan.below, plan.target)?.entry?.kind === "directory";
@@ -75,7 +75,7 @@ export async function copyStep(
 
 /** What is unpacked, and what is copied as it is. */
 async function sorted(
-  archives: Workshop["archives"],
+  archives: BuildContext["archives"],
   sources: readonly CopySource[],
   unpack: boolean,
 ): Promise<{ readonly packed: readonly Archive[]; readonly plain: readonly CopySource[] }> {

@@ -4,7 +4,7 @@ import { tarText } from "../images/tar/writer.ts";
 import type { CopyInstruction, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { type CopySource, ownedByRoot } from "./layers/copy.ts";
-import type { StageState, Workshop } from "./stage.ts";
+import type { BuildContext, StageState } from "./stage.ts";
 
 /** A file that ADD fetches. */
 export interface RemoteFile {
@@ -22,7 +22,7 @@ export function isRemote(source: string): boolean {
  * without one at once, for only so is it known whether it is what it was. @throws {BuildError | ImageError}
  */
 export async function remoteFilesOf(
-  { parts, openLayer }: Workshop,
+  { parts, openLayer }: BuildContext,
   stage: StageState,
   { line, kind, sources, checksum }: Instruction & CopyInstruction,
   signal: AbortSignal | undefined,

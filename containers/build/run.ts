@@ -9,7 +9,7 @@ import {
   seccompFilter,
   UserError,
 } from "../confinement/mod.ts";
-import { readMachineFacts } from "../launch/machine.ts";
+import { readHostInfo } from "../launch/host.ts";
 import { type Launcher, LaunchError, type MountSpec } from "../launch/types.ts";
 import { BuildError } from "./errors.ts";
 import { resolveMountPoints } from "./files/mount_points.ts";
@@ -49,7 +49,7 @@ export interface CommandSpec {
 const hostname = "build";
 
 /** Files of the machine that a command needs to find its way. Copies: it may write to them. */
-async function machineFiles({ disk }: CommandParts, directory: string): Promise<MountSpec[]> {
+async function hostFiles({ disk }: CommandParts, directory: string): Promise<MountSpec[]> {
   const texts = { "hostname": `${hostname}\n`, "hosts": await textAt(disk, "/etc/hosts"), "resolv.conf": "" };
   texts.hosts = `${texts.hosts || "127.0.0.1 localhost\n"}${
     texts.hosts.endsWith("\n") ? "" : "\n"
@@ -115,7 +115,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
       root: { kind: "layers", lower: spec.layers.map((layer) => layer.directory) },
       readOnlyRoot: false,
       mounts: resolveMountPoints(
-        [...await machineFiles(parts, directory), ...spec.mounts.map(mountOf)],
+        [...await hostFiles(parts, directory), ...spec.mounts.map(mountOf)],
         spec.layers.map(({ tree }) => tree),
       ),
       sandboxPid: sandbox.pid,
@@ -154,7 +154,7 @@ export async function runCommand(parts: CommandParts, spec: CommandSpec): Promis
 
 /** For the allow-list of devices. Null when rootless: no device node can be created then. */
 async function cgroupFor({ disk, timers, launcher }: CommandParts, sandboxPid: number) {
-  if (!(await readMachineFacts(disk)).isMachineRoot) return null;
+  if (!(await readHostInfo(disk)).isHostRoot) return null;
   const cgroups = await openCgroups({ disk, timers, signal: (pids, name) => launcher.signal(pids, name) });
   const path = `sauropod/build.${sandboxPid}`;
   return { group: await cgroups.create(path, {}), remove: () => cgroups.removeTree(path) };

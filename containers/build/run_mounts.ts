@@ -12,7 +12,7 @@ import { cleaned, resolve, type SourceFiles } from "./files/source.ts";
 import { CopyError, copyItems } from "./layers/copy.ts";
 import { encodeItems, hashItems, itemOf, type LayerItem } from "./layers/item.ts";
 import type { CommandSpec } from "./run.ts";
-import type { StageState, Workshop } from "./stage.ts";
+import type { BuildContext, StageState } from "./stage.ts";
 
 /** One `RUN --mount`, with its variables replaced. Nothing is on the disk before `create`. */
 export interface PreparedMount {
@@ -26,7 +26,7 @@ export interface PreparedMount {
 }
 
 export interface MountContext {
-  readonly workshop: Workshop;
+  readonly buildContext: BuildContext;
   readonly stage: StageState;
   readonly line: number;
   readonly disk: Disk;
@@ -63,7 +63,7 @@ export async function prepareMount({ kind, options }: RunMount, context: MountCo
 function bindMount(
   values: Options,
   files: SourceFiles,
-  { workshop: { archives }, disk, line }: MountContext,
+  { buildContext: { archives }, disk, line }: MountContext,
 ): PreparedMount {
   const named = values.text("source");
   const { path = "", entry = null } = resolve(files, cleaned(tarText(named)).join("/")) ?? {};
@@ -104,14 +104,14 @@ function bindMount(
   };
 }
 
-function cacheMount(values: Options, { workshop, disk, cachesDirectory, line }: MountContext): PreparedMount {
+function cacheMount(values: Options, { buildContext, disk, cachesDirectory, line }: MountContext): PreparedMount {
   const mount = { target: values.target(), isFile: false, readOnly: values.isReadOnly(false) };
   const attributes = values.attributes(0o755);
   const sharing = values.text("sharing") || "shared";
   if (!["shared", "locked", "private"].includes(sharing)) {
     throw new BuildError(line, `RUN --mount: sharing=${sharing} is not one of shared, locked and private`);
   }
-  const hash = workshop.archives.sha256();
+  const hash = buildContext.archives.sha256();
   hash.update(utf8(values.text("id") || mount.target));
   const name = digestOf(hash).slice(7, 31);
   return {
@@ -126,12 +126,12 @@ function cacheMount(values: Options, { workshop, disk, cachesDirectory, line }: 
   };
 }
 
-function secretMount(values: Options, { workshop, disk, line }: MountContext): PreparedMount {
+function secretMount(values: Options, { buildContext, disk, line }: MountContext): PreparedMount {
   const [named, variable] = [values.text("target"), values.text("env")];
   const id = values.text("id") || values.text("source") || named.slice(named.lastIndexOf("/") + 1);
   const attributes = values.attributes(0o400);
   const key = ["secret", id, named, variable, attributes];
-  const content = workshop.secrets.get(id);
+  const content = buildContext.secrets.get(id);
   if (content === undefined) {
     if (values.flag("required") !== true) return { key };
     throw new BuildError(line, `RUN --mount: the secret ${id} is required: build with --secret id=${id},src=FILE`);

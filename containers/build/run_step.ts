@@ -11,13 +11,13 @@ import { changesOf } from "./layers/changes.ts";
 import { encodeItems } from "./layers/item.ts";
 import { type CommandSpec, runCommand } from "./run.ts";
 import { type MountContext, type PreparedMount, prepareMount } from "./run_mounts.ts";
-import type { StageState, Workshop } from "./stage.ts";
+import type { BuildContext, StageState } from "./stage.ts";
 import { systemPaths } from "./written.ts";
 
 type Run = Instruction & { readonly kind: "run" };
 
 /** What containers need. */
-export interface Machine {
+export interface BuildHost {
   readonly disk: Disk;
   readonly timers: Timers;
   readonly launcher: Launcher;
@@ -31,16 +31,16 @@ export interface Machine {
 const scriptPath = "/dev/script";
 
 export async function runStep(
-  workshop: Workshop,
+  buildContext: BuildContext,
   stage: StageState,
   instruction: Run,
-  machine: Machine,
+  machine: BuildHost,
   filesOf: MountContext["filesOf"],
   signal: AbortSignal | undefined,
 ): Promise<"cached" | "made"> {
   const { line, text, isAlone } = instruction;
   const { disk } = machine;
-  const context = { workshop, stage, line, disk, cachesDirectory: `${machine.directory}/caches`, filesOf };
+  const context = { buildContext, stage, line, disk, cachesDirectory: `${machine.directory}/caches`, filesOf };
   const mounts: PreparedMount[] = [];
   for (const mount of instruction.mounts) mounts.push(await prepareMount(mount, context));
   const { command, script } = commandOf(instruction);
@@ -49,7 +49,7 @@ export async function runStep(
   const cwd = workingDirectoryOf(stage.config);
   const key = ["run", argv, script, stage.keyOfEnvironment(), user, cwd, mounts.map(({ key }) => key), isAlone];
   return await stage.step(text, key, async () => {
-    const directory = `${workshop.parts.scratch}/run-${line}-${stage.plan.layers.length}`;
+    const directory = `${buildContext.parts.scratch}/run-${line}-${stage.plan.layers.length}`;
     await disk.mkdir(directory);
     const extra: CommandSpec["mounts"][number][] = [];
     for (const [i, { create }] of mounts.entries()) if (create) extra.push(await create(`${directory}/mount-${i}`));
@@ -67,30 +67,30 @@ export async function runStep(
       env: Object.assign(stage.environment(), ...mounts.map(({ env }) => env)),
       cwd,
       user,
-      layers: await layersOf(workshop, stage, disk),
+      layers: await layersOf(buildContext, stage, disk),
       mounts: extra,
       isAlone,
       signal,
     };
     const code = await withLocks(
-      workshop,
+      buildContext,
       mounts.flatMap(({ lock }) => lock ?? []),
       () => runCommand(machine, spec),
       signal,
     );
     if (code !== 0) throw new BuildError(line, `${text.split("\n")[0]}: exited with ${code}`);
     const mounted = new Set([...systemPaths, ...extra.map(({ target }) => target)].map((path) => placeOf(files, path)));
-    const upper = workshop.archives.openTree(`${directory}/upper`);
+    const upper = buildContext.archives.openTree(`${directory}/upper`);
     try {
       const changes = changesOf(upper, files, mounted);
       const first = changes.next();
       if (first.done) return null;
       const pieces = function* () {
-        yield* encodeItems([first.value], workshop.latest);
-        yield* encodeItems(changes, workshop.latest);
+        yield* encodeItems([first.value], buildContext.latest);
+        yield* encodeItems(changes, buildContext.latest);
         yield tarEnd;
       };
-      return await workshop.parts.addLayer(pieces(), stage.plan.layers);
+      return await buildContext.parts.addLayer(pieces(), stage.plan.layers);
     } finally {
       upper.close();
       await disk.remove(directory, { recursive: true });
@@ -99,17 +99,17 @@ export async function runStep(
 }
 
 /** An overlay lies over something. */
-async function layersOf(workshop: Workshop, stage: StageState, disk: Disk): Promise<CommandSpec["layers"]> {
+async function layersOf(buildContext: BuildContext, stage: StageState, disk: Disk): Promise<CommandSpec["layers"]> {
   const layers = stage.layers();
   if (layers.length > 0) return layers;
-  const directory = `${workshop.parts.scratch}/nothing`;
+  const directory = `${buildContext.parts.scratch}/nothing`;
   await disk.mkdir(directory);
-  return [{ directory, tree: workshop.openLayer(directory) }];
+  return [{ directory, tree: buildContext.openLayer(directory) }];
 }
 
 /** Locks are taken in the order of their names, so that two builds never wait for each other. */
 function withLocks<T>(
-  { parts }: Workshop,
+  { parts }: BuildContext,
   names: readonly string[],
   work: () => Promise<T>,
   signal?: AbortSignal,

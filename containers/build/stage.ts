@@ -16,7 +16,7 @@ import { directoryItem, encodeItems } from "./layers/item.ts";
 import type { StepCache } from "./steps.ts";
 
 /** What all stages of a build have in common. */
-export interface Workshop {
+export interface BuildContext {
   readonly archives: Archives;
   readonly parts: ImageParts;
   readonly cache: StepCache;
@@ -40,16 +40,16 @@ export const proxyArgs = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", 
 
 /** An image in the making: its configuration and its layers so far. */
 export class StageState {
-  readonly #workshop: Workshop;
+  readonly #workshop: BuildContext;
   readonly #args: Map<string, string>;
   #document: Readonly<Record<string, unknown>>;
   #layers: readonly MadeLayer[];
   #hasOwnCommand = false;
 
   /** @param args those of the stage that this one is based on */
-  constructor(workshop: Workshop, plan: ImagePlan, args: Iterable<[string, string]> = []) {
+  constructor(buildContext: BuildContext, plan: ImagePlan, args: Iterable<[string, string]> = []) {
     this.#args = new Map(args);
-    this.#workshop = workshop;
+    this.#workshop = buildContext;
     this.#document = plan.document;
     this.#layers = plan.layers;
   }

@@ -18,7 +18,7 @@ export const defaultCapabilities: readonly string[] = [
   "SYS_CHROOT",
 ];
 
-export interface CapabilityWishes {
+export interface CapabilityRequest {
   readonly privileged: boolean;
   readonly add: readonly string[];
   readonly drop: readonly string[];
@@ -30,7 +30,7 @@ export interface CapabilityWishes {
  * @param held those that can be given at all: a machine may have fewer than its kernel knows
  * @throws {RangeError} for a name that the kernel does not know
  */
-export function containerCapabilities({ privileged, add, drop }: CapabilityWishes, held: readonly string[]): string[] {
+export function containerCapabilities({ privileged, add, drop }: CapabilityRequest, held: readonly string[]): string[] {
   if (privileged) return [...held];
   const [added, dropped] = [add.map(checkedName), drop.map(checkedName)];
   const kept = new Set(dropped.includes("ALL") ? [] : added.includes("ALL") ? capabilityNames : defaultCapabilities);

@@ -1,4 +1,9 @@
-export { type CapabilityWishes, containerCapabilities, defaultCapabilities, heldCapabilities } from "./capabilities.ts";
+export {
+  type CapabilityRequest,
+  containerCapabilities,
+  defaultCapabilities,
+  heldCapabilities,
+} from "./capabilities.ts";
 export * from "./cgroups/mod.ts";
 export * from "./seccomp/mod.ts";
 export * from "./users/mod.ts";

@@ -2,7 +2,7 @@ import type { Disk } from "../../platform/mod.ts";
 import type { Catalog, Hold, ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
 import type { Locks } from "./locks.ts";
-import { type Shelf, storedImage } from "./shelf.ts";
+import { type ImageStorage, storedImage } from "./storage.ts";
 import type { Collected, CollectOptions } from "./types.ts";
 
 /** What images take of the disk, parts that they share counted once. */
@@ -18,16 +18,16 @@ export function diskBytes(images: readonly ImageRecord[]): number {
 
 /** Removes images nobody uses, the longest unused first, until the rest fits. */
 export async function collectImages(
-  shelf: Shelf,
+  storage: ImageStorage,
   { disk, locks }: { readonly disk: Disk; readonly locks: Locks },
   { maxBytes, minAgeMs, inUse }: CollectOptions,
 ): Promise<Collected> {
-  const now = shelf.clock.now();
-  const living = [...await livingHolds(disk, await shelf.catalog.read()), ...await shelf.holds.living()];
+  const now = storage.clock.now();
+  const living = [...await livingHolds(disk, await storage.catalog.read()), ...await storage.holds.living()];
   const held = new Set(living.map(({ image }) => image));
   const removed: ImageRecord[] = [];
   let freedBytes = 0;
-  await shelf.catalog.update(({ images, holds }) => {
+  await storage.catalog.update(({ images, holds }) => {
     const isUsed = ({ id }: ImageRecord) => inUse.has(id) || held.has(id);
     let left = images.map((image) => isUsed(image) ? { ...image, lastUsedAtMs: now } : image);
     const before = diskBytes(left);
@@ -41,13 +41,13 @@ export async function collectImages(
     freedBytes = before - diskBytes(left);
     return { images: left, holds };
   });
-  await sweep(shelf, { disk, locks });
-  return { removed: removed.map((record) => storedImage(shelf.content, record)), freedBytes };
+  await sweep(storage, { disk, locks });
+  return { removed: removed.map((record) => storedImage(storage.content, record)), freedBytes };
 }
 
 /** Removes the parts of images that are no more; leaves it to the next one when somebody adds images just now. */
 export async function sweep(
-  { catalog, content, holds: holders }: Shelf,
+  { catalog, content, holds: holders }: ImageStorage,
   { disk, locks }: { readonly disk: Disk; readonly locks: Locks },
 ): Promise<void> {
   await locks.ifFree("content", async () => {

@@ -1,6 +1,6 @@
 import type { ImageRecord } from "./catalog.ts";
 import type { Content } from "./content.ts";
-import { readImage } from "./shelf.ts";
+import { readImage } from "./storage.ts";
 import type { HistoryStep } from "./types.ts";
 
 /** Steps that made no layer have none: the others take the layers in their order. */

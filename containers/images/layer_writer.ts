@@ -20,7 +20,7 @@ interface Made {
   readonly children: Map<string, Made>;
 }
 
-interface Place {
+interface EntryLocation {
   readonly path: string;
   readonly name: string;
   readonly parent: Made;
@@ -108,7 +108,7 @@ export class LayerWriter implements TarSink {
   }
 
   /** Makes the directories on the way that are not there yet. */
-  #placeOf(parents: readonly string[], name: string): Place {
+  #placeOf(parents: readonly string[], name: string): EntryLocation {
     let [parent, parentPath] = [this.#root, ""];
     for (const part of parents) {
       const path = parentPath === "" ? part : `${parentPath}/${part}`;
@@ -118,7 +118,7 @@ export class LayerWriter implements TarSink {
     return { path: parentPath === "" ? name : `${parentPath}/${name}`, name, parent, parentPath };
   }
 
-  #directoryAt({ path, name, parent }: Place): Made {
+  #directoryAt({ path, name, parent }: EntryLocation): Made {
     const before = parent.children.get(name);
     if (before?.kind === "directory") return before;
     if (before !== undefined) this.#tree.remove(path);
@@ -129,7 +129,7 @@ export class LayerWriter implements TarSink {
     return made;
   }
 
-  #make({ path, name, parent }: Place, entry: TarEntry): void {
+  #make({ path, name, parent }: EntryLocation, entry: TarEntry): void {
     const existing = entry.kind === "name" ? this.#existing(entry) : "";
     if (existing === path) return;
     if (parent.children.delete(name)) this.#tree.remove(path);
@@ -158,7 +158,7 @@ export class LayerWriter implements TarSink {
   }
 
   /** Of the layers below alone: what this one has at the same path stays. */
-  #hide({ parent, parentPath }: Place, name: string): void {
+  #hide({ parent, parentPath }: EntryLocation, name: string): void {
     if (name === "" || name === "." || name === "..") throw refused(`it hides ${JSON.stringify(name)}`);
     const path = parentPath === "" ? name : `${parentPath}/${name}`;
     const kind = parent.children.get(name)?.kind;

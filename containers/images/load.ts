@@ -15,8 +15,8 @@ import {
   textsOf,
 } from "./documents.ts";
 import { maxDocumentBytes } from "./limits.ts";
-import { chooseManifest, fits } from "./machine_platform.ts";
-import { admit, type Shelf } from "./shelf.ts";
+import { chooseManifest, fits } from "./host_platform.ts";
+import { admit, type ImageStorage } from "./storage.ts";
 import { TarReader } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";
 import { ImageError, type StoredImage } from "./types.ts";
@@ -34,15 +34,15 @@ export type LoadSource = ReadableStream<Uint8Array> | { readonly directory: stri
 
 /** What `docker save`, `skopeo copy`, `buildah push` and this store write. @throws {ImageError} */
 export async function loadImages(
-  shelf: Shelf,
+  storage: ImageStorage,
   { disk, archives }: { readonly disk: Disk; readonly archives: Archives },
   source: LoadSource,
 ): Promise<StoredImage[]> {
   const archive = source instanceof ReadableStream
-    ? await readStream(shelf.content, archives, source)
-    : await readDirectory(shelf.content, disk, source.directory);
-  if (archive.documents.has("index.json")) return await loadLayout(shelf, archive);
-  if (archive.documents.has("manifest.json")) return await loadDockerArchive(shelf, archive);
+    ? await readStream(storage.content, archives, source)
+    : await readDirectory(storage.content, disk, source.directory);
+  if (archive.documents.has("index.json")) return await loadLayout(storage, archive);
+  if (archive.documents.has("manifest.json")) return await loadDockerArchive(storage, archive);
   throw new ImageError(
     "invalid",
     "this is no container image: neither an archive of docker save (manifest.json) nor an OCI layout (index.json)",
@@ -173,31 +173,34 @@ function tagsByConfig({ documents, blobs }: Archive): Map<Digest, string[]> {
   return tags;
 }
 
-async function loadLayout(shelf: Shelf, archive: Archive): Promise<StoredImage[]> {
+async function loadLayout(storage: ImageStorage, archive: Archive): Promise<StoredImage[]> {
   const index = parseManifest(archive.documents.get("index.json") ?? new Uint8Array(0), "index.json");
   if (index.kind !== "index" || index.manifests.length === 0) {
     throw new ImageError("invalid", "the OCI layout holds no image: its index.json names none");
   }
   const tags = tagsByConfig(archive);
-  const ours = index.manifests.filter(({ platform }) => platform === null || fits(platform, shelf.machine));
-  const chosen = ours.length === 0 ? [chooseManifest(index.manifests, shelf.machine, "the archive")] : ours;
+  const ours = index.manifests.filter(({ platform }) => platform === null || fits(platform, storage.machine));
+  const chosen = ours.length === 0 ? [chooseManifest(index.manifests, storage.machine, "the archive")] : ours;
   const loaded: StoredImage[] = [];
   for (const descriptor of chosen) {
-    const manifest = await imageManifest(shelf, descriptor);
+    const manifest = await imageManifest(storage, descriptor);
     const { config } = manifest;
     const names = namesOf(descriptor) ?? tags.get(config) ?? [];
-    loaded.push(await admit(shelf, { manifest: manifest.digest, names, what: names[0] ?? "the archive's image" }));
+    loaded.push(await admit(storage, { manifest: manifest.digest, names, what: names[0] ?? "the archive's image" }));
   }
   return loaded;
 }
 
 /** Goes through a list of images for several platforms, which need not all be there. */
-async function imageManifest(shelf: Shelf, { digest }: Descriptor): Promise<{ digest: Digest; config: Digest }> {
+async function imageManifest(
+  storage: ImageStorage,
+  { digest }: Descriptor,
+): Promise<{ digest: Digest; config: Digest }> {
   const what = "the archive's image";
-  const parsed = parseManifest(await shelf.content.readDocument(digest), `the manifest of ${what}`);
+  const parsed = parseManifest(await storage.content.readDocument(digest), `the manifest of ${what}`);
   if (parsed.kind === "image") return { digest, config: parsed.config.digest };
-  const chosen = chooseManifest(parsed.manifests, shelf.machine, what);
-  const inner = parseManifest(await shelf.content.readDocument(chosen.digest), `the manifest of ${what}`);
+  const chosen = chooseManifest(parsed.manifests, storage.machine, what);
+  const inner = parseManifest(await storage.content.readDocument(chosen.digest), `the manifest of ${what}`);
   if (inner.kind === "index") throw new ImageError("invalid", `${what} is a list within a list of images`);
   return { digest: chosen.digest, config: inner.config.digest };
 }
@@ -222,7 +225,7 @@ function dockerEntries(document: Uint8Array | undefined): { config: string; laye
 }
 
 /** Archives of docker before 25 have no manifest of the registry's kind: one is written for them. */
-async function loadDockerArchive(shelf: Shelf, { documents, blobs }: Archive): Promise<StoredImage[]> {
+async function loadDockerArchive(storage: ImageStorage, { documents, blobs }: Archive): Promise<StoredImage[]> {
   const loaded: StoredImage[] = [];
   for (const { config, layers, names } of dockerEntries(documents.get("manifest.json"))) {
     const partOf = (path: string) => {
@@ -233,15 +236,15 @@ async function loadDockerArchive(shelf: Shelf, { documents, blobs }: Archive): P
       return { digest: blob.digest, size: blob.sizeBytes };
     };
     const configPart = partOf(config);
-    parseConfig(await shelf.content.readDocument(configPart.digest), config);
+    parseConfig(await storage.content.readDocument(configPart.digest), config);
     const manifest = {
       schemaVersion: 2,
       mediaType: mediaTypes.ociManifest,
       config: { mediaType: mediaTypes.ociConfig, ...configPart },
       layers: layers.map((path) => ({ mediaType: mediaTypes.ociLayer, ...partOf(path) })),
     };
-    const digest = await shelf.content.putDocument(utf8(JSON.stringify(manifest)));
-    loaded.push(await admit(shelf, { manifest: digest, names, what: names[0] ?? config }));
+    const digest = await storage.content.putDocument(utf8(JSON.stringify(manifest)));
+    loaded.push(await admit(storage, { manifest: digest, names, what: names[0] ?? config }));
   }
   if (loaded.length === 0) throw new ImageError("invalid", "the archive holds no image: its manifest.json names none");
   return loaded;

@@ -6,7 +6,7 @@ import type { Content } from "./content.ts";
 import type { Digest } from "./digest.ts";
 import { mediaTypes, parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
-import { admit, readImage, type Shelf } from "./shelf.ts";
+import { admit, type ImageStorage, readImage } from "./storage.ts";
 import type { StoredImage } from "./types.ts";
 import type { Unpackers } from "./unpacker.ts";
 
@@ -60,8 +60,8 @@ interface MakerParts extends Omit<FetchParts, "roots"> {
   readonly roots: () => Promise<string>;
 }
 
-export function createImageMaker(shelf: Shelf, parts: MakerParts): ImageMaker {
-  const { content } = shelf;
+export function createImageMaker(storage: ImageStorage, parts: MakerParts): ImageMaker {
+  const { content } = storage;
   const { disk, random, locks, directory } = parts;
   return {
     make: (work) =>
@@ -70,7 +70,7 @@ export function createImageMaker(shelf: Shelf, parts: MakerParts): ImageMaker {
         const unpackers = content.newUnpackers();
         await disk.mkdir(scratch);
         try {
-          return await work({ scratch, ...partsOf(shelf, unpackers, scratch, parts) });
+          return await work({ scratch, ...partsOf(storage, unpackers, scratch, parts) });
         } finally {
           await unpackers.close();
           await disk.remove(scratch, { recursive: true });
@@ -80,12 +80,12 @@ export function createImageMaker(shelf: Shelf, parts: MakerParts): ImageMaker {
 }
 
 function partsOf(
-  shelf: Shelf,
+  storage: ImageStorage,
   unpackers: Unpackers,
   scratch: string,
   { existing, roots, disk, random, locks, ...fetching }: MakerParts,
 ): Omit<ImageParts, "scratch"> {
-  const { content } = shelf;
+  const { content } = storage;
   return {
     async planOf(nameOrId) {
       const { manifest, id } = await existing(nameOrId);
@@ -133,7 +133,7 @@ function partsOf(
         }))),
       };
       const digest = await content.putDocument(utf8(JSON.stringify(manifest)));
-      return await admit(shelf, { manifest: digest, names, what: names[0] ?? "the image" });
+      return await admit(storage, { manifest: digest, names, what: names[0] ?? "the image" });
     },
   };
 }

@@ -1,6 +1,6 @@
 export * from "./types.ts";
 export type { ImageMaker, ImageParts, ImagePlan, MadeLayer } from "./maker.ts";
-export type { MachinePlatform } from "./machine_platform.ts";
+export type { HostPlatform } from "./host_platform.ts";
 export type { RegistrySettings } from "./remote/open.ts";
 export { createImageStore, type ImageStoreOptions, type ImageStoreParts } from "./store.ts";
 export { unpackerMain, type UnpackerProgram } from "./unpacker.ts";

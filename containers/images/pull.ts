@@ -6,12 +6,12 @@ import { asImageError } from "./content.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./documents.ts";
 import { maxDocumentBytes, maxDownloads } from "./limits.ts";
-import { chooseManifest, requireFit } from "./machine_platform.ts";
+import { chooseManifest, requireFit } from "./host_platform.ts";
 import { download } from "./remote/download.ts";
 import { readText } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { RemoteRequest, Repository } from "./remote/repository.ts";
-import { admit, type Shelf } from "./shelf.ts";
+import { admit, type ImageStorage } from "./storage.ts";
 import { ImageError, type PullOptions, type StoredImage } from "./types.ts";
 
 export interface PullParts {
@@ -28,7 +28,7 @@ const accepted = [mediaTypes.ociIndex, mediaTypes.dockerList, mediaTypes.ociMani
 
 /** @throws {ImageError} in the words of containerd */
 export async function pullImage(
-  shelf: Shelf,
+  storage: ImageStorage,
   parts: PullParts,
   settings: RegistrySettings,
   asked: string,
@@ -38,7 +38,7 @@ export async function pullImage(
   if (name === null) {
     throw new ImageError("invalidName", `couldn't parse image name ${JSON.stringify(asked)}: invalid reference format`);
   }
-  const pull = new Pull(shelf, parts, name, options);
+  const pull = new Pull(storage, parts, name, options);
   try {
     await pull.open(settings);
     return await pull.run();
@@ -55,7 +55,7 @@ export async function pullImage(
 }
 
 class Pull {
-  readonly #shelf: Shelf;
+  readonly #shelf: ImageStorage;
   readonly #parts: PullParts;
   readonly #name: ImageName;
   readonly #options: PullOptions;
@@ -63,8 +63,8 @@ class Pull {
   #servers: readonly Repository[] = [];
   #opened: readonly Repository[] = [];
 
-  constructor(shelf: Shelf, parts: PullParts, name: ImageName, options: PullOptions) {
-    this.#shelf = shelf;
+  constructor(storage: ImageStorage, parts: PullParts, name: ImageName, options: PullOptions) {
+    this.#shelf = storage;
     this.#parts = parts;
     this.#name = name;
     this.#options = options;

@@ -8,13 +8,13 @@ import { attemptsPerRequest, maxDownloads } from "./limits.ts";
 import type { PullParts } from "./pull.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { Repository } from "./remote/repository.ts";
-import type { Shelf } from "./shelf.ts";
+import type { ImageStorage } from "./storage.ts";
 import { ImageError, type PushOptions } from "./types.ts";
 import { readPieces } from "./unpack.ts";
 
 /** What the registry does not have yet, then the manifest. @return the manifest's digest @throws {ImageError} */
 export async function pushImage(
-  { content }: Pick<Shelf, "content">,
+  { content }: Pick<ImageStorage, "content">,
   parts: PullParts,
   settings: RegistrySettings,
   { record, name, options }: {

@@ -11,12 +11,12 @@ import { useNoteMs } from "./limits.ts";
 import { loadImages, type LoadSource } from "./load.ts";
 import { Locks } from "./locks.ts";
 import { createImageMaker, type ImageMaker } from "./maker.ts";
-import type { MachinePlatform } from "./machine_platform.ts";
+import type { HostPlatform } from "./host_platform.ts";
 import { pullImage } from "./pull.ts";
 import { pushImage } from "./push.ts";
 import type { RegistrySettings } from "./remote/open.ts";
 import { archiveOf, type SavedImage } from "./save.ts";
-import { admit, findRecord, type Shelf, storedImage } from "./shelf.ts";
+import { admit, findRecord, type ImageStorage, storedImage } from "./storage.ts";
 import { ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
@@ -33,7 +33,7 @@ export interface ImageStoreParts {
 export interface ImageStoreOptions {
   /** Its own; shared by all processes of a machine's user. */
   readonly directory: string;
-  readonly machine: MachinePlatform;
+  readonly machine: HostPlatform;
   readonly unpacker: UnpackerProgram;
   readonly registries: RegistrySettings;
   /**
@@ -57,7 +57,7 @@ export async function createImageStore(
   const catalog = new CatalogFile(disk, locks, directory);
   const holds = new Holds(disk, parts.archives, `${directory}/holds`);
   await holds.prepare();
-  const shelf: Shelf = { content, catalog, holds, clock, machine };
+  const storage: ImageStorage = { content, catalog, holds, clock, machine };
   /** Uses being written down, by image. */
   const noting = new Map<string, Promise<void>>();
 
@@ -70,7 +70,7 @@ export async function createImageStore(
     for (const { diffId } of record.layers) {
       if (await content.hasLayer(diffId)) continue;
       const image = { manifest: record.manifest, names: [], what: record.names[0] ?? record.id };
-      await locks.shared("content", () => admit(shelf, image));
+      await locks.shared("content", () => admit(storage, image));
       break;
     }
     return record;
@@ -121,26 +121,26 @@ export async function createImageStore(
   }
 
   return {
-    ...createImageMaker(shelf, { ...parts, http: parts.network.http, locks, directory, existing, roots }),
+    ...createImageMaker(storage, { ...parts, http: parts.network.http, locks, directory, existing, roots }),
     async find(name) {
       const record = lookUp(await catalog.read(), name);
       return record === null ? null : storedImage(content, await unpacked(record));
     },
     list: async () => (await catalog.read()).images.map((record) => storedImage(content, record)),
-    load: async (source: LoadSource) => await locks.shared("content", () => loadImages(shelf, parts, source)),
+    load: async (source: LoadSource) => await locks.shared("content", () => loadImages(storage, parts, source)),
     pull: async (name, pullOptions = {}) =>
-      await locks.shared("content", () => pullImage(shelf, parts, registries, name, pullOptions), pullOptions.signal),
+      await locks.shared("content", () => pullImage(storage, parts, registries, name, pullOptions), pullOptions.signal),
     async push(asked, options = {}) {
       const name = parseImage(asked);
       if (name === null || name.digest !== "") invalidName(asked);
       const record = await existing(asked);
-      return await locks.shared("content", () => pushImage(shelf, parts, registries, { record, name, options }));
+      return await locks.shared("content", () => pushImage(storage, parts, registries, { record, name, options }));
     },
     async remove(...namesOrIds) {
       const known = await catalog.read();
       for (const each of namesOrIds) if (lookUp(known, each) === null) missing(each);
       for (const each of new Set(namesOrIds)) await change(each, (image) => withoutName(image, nameInFull(each)));
-      await sweep(shelf, { disk, locks });
+      await sweep(storage, { disk, locks });
     },
     async tag(nameOrId, name) {
       const added = nameInFull(name) ?? invalidName(name);
@@ -166,7 +166,7 @@ export async function createImageStore(
       }
       if (clock.now() - held.lastUsedAtMs > useNoteMs) await noteUse(image);
     },
-    collect: async (collectOptions) => await collectImages(shelf, { disk, locks }, collectOptions),
+    collect: async (collectOptions) => await collectImages(storage, { disk, locks }, collectOptions),
   };
 }
 

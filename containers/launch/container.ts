@@ -9,76 +9,76 @@ import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { restrictDevices } from "./device_cgroup.ts";
 import { closeFrom, openFile } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { becomeProgram, bytesOf } from "./program.ts";
-import { makeRootDirectories, mountMappedLayers } from "./root.ts";
-import { takeSharedMemory } from "./sandbox.ts";
+import type { HostInfo } from "./host.ts";
+import { bytesOf, execProgram } from "./program.ts";
+import { makeRootDirectories, mountMappedLayers } from "./root_mount.ts";
+import { openSharedMemoryTree } from "./sandbox.ts";
 import { restartSealed } from "./sealed_program.ts";
-import { beginList, note, stateFd } from "./state.ts";
+import { beginList, recordState, stateFd } from "./state.ts";
 import { openStreams } from "./streams.ts";
 import type { ContainerSpec } from "./types.ts";
-import { holdUsers, letUsersGo, type Owners } from "./users.ts";
-import { buildWorld, takeForWorld } from "./world.ts";
+import { closeUserNamespace, type IdMapping, openUserNamespace } from "./user_namespace.ts";
+import { openBindMounts, prepareRootfs } from "./rootfs.ts";
 
 const launcherFd = stateFd + 1;
 
 /** @param owners what ids of the sandbox are on the machine */
 export function containerList(
   spec: ContainerSpec,
-  machine: MachineFacts,
-  owners: Owners,
+  host: HostInfo,
+  idMapping: IdMapping,
   processor: Processor,
 ): Call[] {
   const steps = beginList((steps) => restartSealed(steps, processor, spec.marks));
   setOomScore(steps, spec.oomScoreAdj);
   // The launcher's pipe ends when the program runs: until then somebody holds it, through all that may fail.
   steps.must("keep the launcher's pipe", "dup3", 1, launcherFd, O.CLOEXEC);
-  const streams = openStreams(steps, spec, owners);
+  const streams = openStreams(steps, spec, idMapping);
   const cgroupDirectories = spec.cgroups.map(({ directory }) => directory);
   // The process has one thread. To move a thread, the kernel needs no lock that waits for an RCU grace period.
   const members = spec.cgroupVersion === 1 ? "tasks" : "cgroup.procs";
   const cgroups = cgroupDirectories.map((directory) => openFile(steps, `${directory}/${members}`, O.WRONLY));
   // Programs size heaps and thread pools by these files, whichever user they run as.
   for (const directory of cgroupDirectories) steps.may("fchmodat", AT_FDCWD, directory, 0o755);
-  if (machine.isMachineRoot && !spec.privileged) restrictDevices(steps, spec);
+  if (host.isHostRoot && !spec.privileged) restrictDevices(steps, spec);
   if (spec.endsWithLauncher) watchLauncher(steps);
-  makeRootDirectories(steps, spec, owners);
-  const isMapped = spec.hasOwnUsers && machine.isMachineRoot;
-  if (isMapped) holdUsers(steps, spec.sandboxPid);
+  makeRootDirectories(steps, spec, idMapping);
+  const isMapped = spec.hasOwnUsers && host.isHostRoot;
+  if (isMapped) openUserNamespace(steps, spec.sandboxPid);
   const layers = isMapped ? mountMappedLayers(steps, spec) : null;
   // Who is not root may take files only where the container's process is root.
-  const taken = machine.isRoot ? takeForWorld(steps, spec, machine) : null;
-  const shm = takeSharedMemory(steps, spec, machine);
+  const detached = host.isRoot ? openBindMounts(steps, spec, host) : null;
+  const shm = openSharedMemoryTree(steps, spec, host);
   const sandbox = openNamespaces(steps, spec);
 
-  const pid = steps.aside("start the helper", () => {
+  const pid = steps.inHelper("start the helper", () => {
     for (const { kind, file } of sandbox) steps.must(`join the sandbox's ${kind} namespace`, "setns", file, 0);
     const own = CLONE.NEWNS | (spec.pidNamespace === "own" ? CLONE.NEWPID : 0);
     return steps.fork("start the container's process", CLONE.PARENT | own, () => {
       steps.may("setsid");
       for (const cgroup of cgroups) steps.must("join the cgroup", "write", cgroup, "0", 1);
       steps.must("make a cgroup namespace", "unshare", CLONE.NEWCGROUP);
-      buildWorld(steps, spec, {
-        machine,
+      prepareRootfs(steps, spec, {
+        host,
         layers,
         shm,
-        taken: taken ?? takeForWorld(steps, spec, machine),
+        detached: detached ?? openBindMounts(steps, spec, host),
         connectStreams: () => streams.connect(steps),
       });
       closeFrom(steps, launcherFd + 1);
       // Its descriptors are not for the other processes of a shared PID namespace.
-      if (spec.pidNamespace !== "own" && !machine.hasOneId) steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
-      becomeProgram(steps, spec, { machine });
+      if (spec.pidNamespace !== "own" && !host.hasSingleId) steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
+      execProgram(steps, spec, { host });
     });
   });
 
   // From here on this is the shim: it outlives the launcher, and keeps nothing but the container's streams and state.
-  note(steps, "pid", pid);
-  const trees = Object.values(taken ?? {}).flat().map(({ tree }) => tree);
+  recordState(steps, "pid", pid);
+  const trees = Object.values(detached ?? {}).flat().map(({ tree }) => tree);
   const namespaces = sandbox.map(({ file }) => file);
   const files = [0, 1, 2, launcherFd, shm, ...namespaces, ...cgroups, ...trees, ...(layers === null ? [] : [layers])];
   for (const file of files) steps.may("close", file);
-  if (isMapped) letUsersGo(steps);
+  if (isMapped) closeUserNamespace(steps);
   steps.may("chdir", "/");
   streams.copy(steps);
   if (spec.endsWithLauncher) killWithLauncher(steps, pid);
@@ -90,7 +90,7 @@ export function containerList(
   for (const directory of spec.endsWithLauncher ? cgroupDirectories : []) {
     steps.may("unlinkat", AT_FDCWD, directory, AT_REMOVEDIR);
   }
-  note(steps, "waitStatus", waitStatus);
+  recordState(steps, "waitStatus", waitStatus);
   return steps.finish();
 }
 

@@ -5,8 +5,8 @@
 import { AT_FDCWD, F, MOUNT_ATTR, MS, O, RESOLVE, S } from "../syscalls/constants.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { openHow } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import type { MachineFile } from "./machine_files.ts";
+import type { HostInfo } from "./host.ts";
+import type { BindMount } from "./bind_mounts.ts";
 import type { ContainerSpec } from "./types.ts";
 
 /** Character devices that every program may expect: major and minor number. */
@@ -20,20 +20,20 @@ export const standardDevices = {
 } as const;
 
 /** A rootless container could open none of the others, and may not bind a directory without the mounts below it. */
-export function seesAllDevices({ privileged }: ContainerSpec, { isMachineRoot }: MachineFacts): boolean {
-  return privileged && isMachineRoot;
+export function seesAllDevices({ privileged }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
+  return privileged && isHostRoot;
 }
 
 /** The kernel refuses mknod in a user namespace. */
-function canCreateNodes({ hasOwnUsers }: ContainerSpec, { isMachineRoot }: MachineFacts): boolean {
-  return isMachineRoot && !hasOwnUsers;
+function canCreateNodes({ hasOwnUsers }: ContainerSpec, { isHostRoot }: HostInfo): boolean {
+  return isHostRoot && !hasOwnUsers;
 }
 
 /** What is mounted from the host at or below /dev. */
-export function hostDevices(steps: Steps, spec: ContainerSpec, machine: MachineFacts): MachineFile[] {
+export function hostDevices(steps: Steps, spec: ContainerSpec, host: HostInfo): BindMount[] {
   const common = { below: "left", propagation: "private", mapped: false } as const;
   const attributes = MOUNT_ATTR.NOSUID | MOUNT_ATTR.NOEXEC;
-  if (seesAllDevices(spec, machine)) {
+  if (seesAllDevices(spec, host)) {
     // An overlay: the container sees every device, and what it changes or creates does not reach the host's /dev.
     const directory = `${spec.directory}/dev`;
     for (const name of ["", "/upper", "/work", "/merged"]) {
@@ -44,7 +44,7 @@ export function hostDevices(steps: Steps, spec: ContainerSpec, machine: MachineF
     const within = { ...overlay, label: "mount an overlay of /dev" };
     return [{ ...common, source: "", target: "/dev", isFile: false, attributes, within }];
   }
-  if (canCreateNodes(spec, machine)) return [];
+  if (canCreateNodes(spec, host)) return [];
   // A read-only mount keeps mode, owner and times from being changed; the device can still be written to.
   return Object.keys(standardDevices).map((name) => ({
     ...common,
@@ -56,10 +56,10 @@ export function hostDevices(steps: Steps, spec: ContainerSpec, machine: MachineF
 }
 
 /** A tmpfs, with the standard devices if they can be created. */
-export function mountDev(steps: Steps, spec: ContainerSpec, machine: MachineFacts): void {
+export function mountDev(steps: Steps, spec: ContainerSpec, host: HostInfo): void {
   const flags = MS.NOSUID | MS.STRICTATIME;
   steps.must("mount /dev", "mount", "tmpfs", "/dev", "tmpfs", flags, "mode=755,size=65536k,nr_inodes=16384");
-  for (const [name, [major, minor]] of canCreateNodes(spec, machine) ? Object.entries(standardDevices) : []) {
+  for (const [name, [major, minor]] of canCreateNodes(spec, host) ? Object.entries(standardDevices) : []) {
     const path = `/dev/${name}`;
     steps.must(`make ${path}`, "mknodat", AT_FDCWD, path, S.IFCHR | 0o666, major << 8 | minor);
     // A bind mount keeps the flags that /dev has now.

@@ -5,17 +5,17 @@ import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { reopenNullInput } from "./devices.ts";
 import { closeFrom, openFile } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { becomeProgram } from "./program.ts";
+import type { HostInfo } from "./host.ts";
+import { execProgram } from "./program.ts";
 import { restartSealed } from "./sealed_program.ts";
-import { beginList, note, stateFd } from "./state.ts";
+import { beginList, recordState, stateFd } from "./state.ts";
 import { lastOutputSeconds } from "./streams.ts";
-import { openTerminal, resizeTerminal, takeTerminal, terminalFd } from "./terminal.ts";
+import { openTerminal, resizeTerminal, setControllingTerminal, terminalFd } from "./terminal.ts";
 import type { ExecSpec } from "./types.ts";
-import type { Owners } from "./users.ts";
+import type { IdMapping } from "./user_namespace.ts";
 
 /** @param owners what ids of the container are on the machine */
-export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, processor: Processor): Call[] {
+export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, processor: Processor): Call[] {
   const steps = beginList((steps) => restartSealed(steps, processor, {}));
   // A container that an earlier release started is in fewer hierarchies of cgroup v1.
   const cgroups = spec.cgroups.map(({ directory }) => {
@@ -25,10 +25,10 @@ export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, 
   });
   // Who is not root opens /dev/stdout, too. Without input, what is there is the host's /dev/null, whose owner must stay.
   for (const fd of spec.stdin ? [0, 1, 2] : [1, 2]) {
-    steps.may("fchown", fd, owners.uid(spec.uid) ?? 0, owners.gid(spec.gid) ?? 0);
+    steps.may("fchown", fd, idMapping.uid(spec.uid) ?? 0, idMapping.gid(spec.gid) ?? 0);
   }
   const container = openNamespaces(steps, spec);
-  const { terminal, pid } = steps.aside("start the helper", () => {
+  const { terminal, pid } = steps.inHelper("start the helper", () => {
     for (const { kind, file } of container) steps.must(`join the container's ${kind} namespace`, "setns", file, 0);
     const terminal = spec.terminal === null ? null : openTerminal(steps);
     if (spec.terminal !== null) resizeTerminal(steps, terminalFd, spec.terminal);
@@ -41,14 +41,14 @@ export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, 
         steps.unless("EBADF");
       }
       if (!spec.stdin) reopenNullInput(steps);
-      if (terminal !== null) takeTerminal(steps, terminal);
+      if (terminal !== null) setControllingTerminal(steps, terminal);
       closeFrom(steps, stateFd + 1);
-      becomeProgram(steps, spec, { machine, beforeExec: () => steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0) });
+      execProgram(steps, spec, { host, beforeExec: () => steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0) });
     });
     return { terminal, pid };
   });
 
-  note(steps, "pid", pid);
+  recordState(steps, "pid", pid);
   const waitStatus = new Uint8Array(8);
   if (terminal === null) {
     for (const fd of [0, 1, 2]) steps.may("close", fd);
@@ -60,7 +60,7 @@ export function execList(spec: ExecSpec, machine: MachineFacts, owners: Owners, 
     steps.may("wait4", pid, waitStatus, 0, 0);
     steps.join(output, lastOutputSeconds);
   }
-  note(steps, "waitStatus", waitStatus);
+  recordState(steps, "waitStatus", waitStatus);
   return steps.finish();
 }
 

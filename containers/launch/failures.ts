@@ -7,13 +7,15 @@ export const layersStep = "mount the layers";
 export const procStep = "mount /proc";
 
 export function launchError(step: string, code: string): LaunchError {
-  if (step.startsWith(execStep)) return new LaunchError(step, code, whyNotStarted(step.slice(execStep.length), code));
-  const way = wayOut(step, code);
-  return way === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${way}`);
+  if (step.startsWith(execStep)) {
+    return new LaunchError(step, code, execFailureMessage(step.slice(execStep.length), code));
+  }
+  const hint = hintFor(step, code);
+  return hint === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${hint}`);
 }
 
 /** In the words of runc, which people look for, and other tools, too. */
-function whyNotStarted(program: string, code: string): string {
+function execFailureMessage(program: string, code: string): string {
   const quoted = `exec: ${JSON.stringify(program)}`;
   if (!program.includes("/") && ["ENOENT", "ENOTDIR", "EACCES"].includes(code)) {
     return `${quoted}: executable file not found in $PATH`;
@@ -30,7 +32,7 @@ function whyNotStarted(program: string, code: string): string {
   }
 }
 
-function wayOut(step: string, code: string): string | null {
+function hintFor(step: string, code: string): string | null {
   if (code === "ENOSYS") return "this kernel does not know it; Linux 5.12 and later do";
   if (step === layersStep && code === "EINVAL") {
     return "the directory lies on an overlay itself, as the files of a container do; give it a volume or another disk";

@@ -4,10 +4,10 @@ import type { Processor } from "../syscalls/numbers.ts";
 import { containerList } from "./container.ts";
 import { execList } from "./exec.ts";
 import { Lists, type ListsPlatform } from "./lists.ts";
-import { createMachineMounter, type MachineMounter } from "./machine_mounts.ts";
-import { gatherPrograms, type MachinePrograms } from "./machine_programs.ts";
-import { type MachineFacts, readMachineFacts } from "./machine.ts";
-import { carryOutCalls, openSockets } from "./network.ts";
+import { createHostMounter, type HostMounter } from "./host_mounts.ts";
+import { type HostRootfs, prepareHostRootfs } from "./host_rootfs.ts";
+import { type HostInfo, readHostInfo } from "./host.ts";
+import { addNetworkCalls, openSockets } from "./network.ts";
 import { sandboxList } from "./sandbox.ts";
 import { createRelayStarter, type RelayStarter } from "./relay.ts";
 import { signalList } from "./signal.ts";
@@ -15,7 +15,7 @@ import { openInput, startCommand } from "./sessions.ts";
 import { beginList } from "./state.ts";
 import { openFirstTerminal, resizeTerminal } from "./terminal.ts";
 import { type ContainerSpec, type ContainerState, type Launcher, LaunchError } from "./types.ts";
-import { type Owners, readOwners, sameOwners } from "./users.ts";
+import { identityMapping, type IdMapping, parseIdMapping } from "./user_namespace.ts";
 
 export interface LauncherOptions {
   /** Absolute, its own, on a file system that programs may be run from. */
@@ -30,29 +30,29 @@ export interface LauncherOptions {
 export function createLauncher(
   platform: ListsPlatform,
   { directory, processor }: LauncherOptions,
-): Launcher & MachineMounter & RelayStarter {
+): Launcher & HostMounter & RelayStarter {
   const lists = new Lists(platform, directory, processor);
-  let facts: Promise<MachineFacts> | null = null;
-  let programs: Promise<MachinePrograms> | null = null;
-  const machine = () => facts ??= readMachineFacts(platform.disk);
+  let facts: Promise<HostInfo> | null = null;
+  let programs: Promise<HostRootfs> | null = null;
+  const host = () => facts ??= readHostInfo(platform.disk);
 
   return {
-    ...createMachineMounter(lists, platform.disk),
+    ...createHostMounter(lists, platform.disk),
     ...createRelayStarter(lists),
     async runSandbox(spec) {
-      const child = await lists.start(sandboxList(spec, await machine(), processor), spec.directory, {
+      const child = await lists.start(sandboxList(spec, await host(), processor), spec.directory, {
         env: spec.marks,
       });
-      const { pid } = await begun(child, spec.directory);
+      const { pid } = await waitUntilStarted(child, spec.directory);
       return { pid, ended: child.exited.then(() => {}) };
     },
     async start(asked) {
       const spec = await withRoot(asked);
-      const owners = await ownersOf(spec.hasOwnUsers, spec.sandboxPid);
-      const child = await lists.start(containerList(spec, await machine(), owners, processor), spec.directory, {
+      const idMapping = await idMappingOf(spec.hasOwnUsers, spec.sandboxPid);
+      const child = await lists.start(containerList(spec, await host(), idMapping, processor), spec.directory, {
         env: spec.marks,
       });
-      const { pid } = await begun(child, spec.directory);
+      const { pid } = await waitUntilStarted(child, spec.directory);
       return { pid, shimPid: child.pid, ended: child.exited.then(() => {}) };
     },
     async state(directory) {
@@ -60,41 +60,41 @@ export function createLauncher(
       return { pid, exitCode };
     },
     async signal(pids, signal) {
-      await lists.carryOut(signalList(pids, signal));
+      await lists.run(signalList(pids, signal));
     },
     async exec(spec) {
-      const list = execList(spec, await machine(), await ownersOf(spec.hasOwnUsers, spec.pid), processor);
+      const list = execList(spec, await host(), await idMappingOf(spec.hasOwnUsers, spec.pid), processor);
       return startCommand(lists, list, spec);
     },
     attachStdin: (directory) => openInput(lists, directory),
     async resizeTerminal(pid, rows, columns) {
       const steps = beginList();
       resizeTerminal(steps, openFirstTerminal(steps, pid), { rows, columns });
-      await lists.carryOut(steps.finish());
+      await lists.run(steps.finish());
     },
     async changeNetwork(calls) {
       const steps = beginList();
-      carryOutCalls(steps, calls, openSockets(steps, calls, "machine"));
-      await lists.carryOut(steps.finish());
+      addNetworkCalls(steps, calls, openSockets(steps, calls, "host"));
+      await lists.run(steps.finish());
     },
   };
 
   async function withRoot(spec: ContainerSpec): Promise<ContainerSpec> {
     if (spec.root.kind === "layers") return spec;
-    const { root, mounts } = await (programs ??= gatherPrograms(platform.disk, `${directory}/machine`));
+    const { root, mounts } = await (programs ??= prepareHostRootfs(platform.disk, `${directory}/machine`));
     return { ...spec, root, mounts: [...mounts, ...spec.mounts] };
   }
 
-  async function ownersOf(hasOwnUsers: boolean, pid: number): Promise<Owners> {
-    if (!hasOwnUsers) return sameOwners;
+  async function idMappingOf(hasOwnUsers: boolean, pid: number): Promise<IdMapping> {
+    if (!hasOwnUsers) return identityMapping;
     const [uids, gids] = await Promise.all(
       ["uid_map", "gid_map"].map((name) => platform.disk.readFile(`/proc/${pid}/${name}`)),
     );
-    return readOwners({ uids: fromUtf8(uids ?? emptyBytes), gids: fromUtf8(gids ?? emptyBytes) });
+    return parseIdMapping({ uids: fromUtf8(uids ?? emptyBytes), gids: fromUtf8(gids ?? emptyBytes) });
   }
 
   /** Both pipes end when the list has come to where nothing can fail any more, or has failed. */
-  async function begun(child: ChildProcess, directory: string): Promise<ContainerState> {
+  async function waitUntilStarted(child: ChildProcess, directory: string): Promise<ContainerState> {
     await Promise.all([drained(child.stdout), drained(child.stderr)]);
     await platform.disk.remove(`${directory}/list`); // it holds the environment, where people keep their secrets
     const state = await lists.state(directory);

@@ -60,17 +60,17 @@ export class Lists {
   }
 
   /** Carries the list out to its end, in a directory that goes with it. @throws {LaunchError} */
-  async carryOut(list: readonly Call[]): Promise<void> {
+  async run(list: readonly Call[]): Promise<void> {
     try {
-      await this.#carryOutIn(list, this.newDirectory());
+      await this.#runIn(list, this.newDirectory());
     } catch (error) {
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
       // The container that has filled the disk must still be killed, and its network and mounts removed.
-      await this.#carryOutIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
+      await this.#runIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
     }
   }
 
-  async #carryOutIn(list: readonly Call[], directory: string): Promise<void> {
+  async #runIn(list: readonly Call[], directory: string): Promise<void> {
     try {
       const child = await this.start(list, directory);
       const [{ code }] = await Promise.all([child.exited, child.stdout.cancel(), child.stderr.cancel()]);
@@ -138,13 +138,13 @@ export class Lists {
       } catch (error) {
         const isBusy = error instanceof ProcessError && /text file busy/i.test(error.message);
         if (isBusy && retries < busyFileRetries) await this.#platform.timers.sleep(busyFileDelayMs);
-        else throw explained(error, program);
+        else throw withNoexecHint(error, program);
       }
     }
   }
 }
 
-function explained(error: unknown, program: string): unknown {
+function withNoexecHint(error: unknown, program: string): unknown {
   if (!(error instanceof ProcessError) || error.kind !== "permission") return error;
   const message = `Cannot run ${program}: its file system may be mounted noexec, or a security module forbids it. ` +
     "Keep the cluster's files elsewhere";

@@ -5,9 +5,9 @@ import type { Steps } from "../syscalls/steps.ts";
 import type { NetworkCall } from "./types.ts";
 
 /** An acknowledgement comes at once; a message that asks for none must not hold everything up for ever. */
-const answerTimeoutSeconds = 5;
+const ackTimeoutSeconds = 5;
 /** Long enough for TCP to ask a second time, after a second. */
-const reachTimeoutSeconds = 3;
+const connectTimeoutSeconds = 3;
 
 type Sockets = ReadonlyMap<string, Call>;
 
@@ -21,14 +21,14 @@ export function openSockets(steps: Steps, calls: readonly NetworkCall[], side: N
       : [AF.INET, call.kind === "reach" ? SOCK.STREAM : SOCK.DGRAM, 0];
     const label = `open a socket in the ${side}'s network`;
     const socket = steps.must(label, "socket", family, type | SOCK.CLOEXEC, protocol);
-    steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_RCVTIMEO, words(answerTimeoutSeconds, 0), 16);
-    steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_SNDTIMEO, words(reachTimeoutSeconds, 0), 16);
+    steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_RCVTIMEO, words(ackTimeoutSeconds, 0), 16);
+    steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_SNDTIMEO, words(connectTimeoutSeconds, 0), 16);
     sockets.set(kindOf(call), socket);
   }
   return sockets;
 }
 
-export function carryOutCalls(steps: Steps, calls: readonly NetworkCall[], sockets: Sockets): void {
+export function addNetworkCalls(steps: Steps, calls: readonly NetworkCall[], sockets: Sockets): void {
   for (const call of calls) {
     const socket = sockets.get(kindOf(call));
     if (socket === undefined) throw new RangeError(`${call.label}: there is no ${call.side} here`);

@@ -4,7 +4,7 @@ import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { bytesOfMountAttr } from "./files.ts";
 import { LaunchError } from "./types.ts";
-import { mapOwners } from "./users.ts";
+import { idmapAttr } from "./user_namespace.ts";
 
 /** The kernel takes no more for the options of a mount. */
 const maxOptionBytes = 4095;
@@ -32,7 +32,7 @@ export interface Overlay {
 /** @param from where the directories are found that the layers have in common; absent: where they lie */
 export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): void {
   const { lower, directory, isWritable, flags, label, isRoot } = overlay;
-  const { shared, names } = sharedBy(lower);
+  const { shared, names } = commonParent(lower);
   const own = escaped(directory);
   const options = `lowerdir=${names.map(escaped).join(":")}` +
     (isWritable ? `,upperdir=${own}/upper,workdir=${own}/work` : "") + (isRoot ? "" : ",userxattr");
@@ -48,10 +48,10 @@ export function mergedOf({ directory }: Pick<Overlay, "directory">): string {
 }
 
 /** Mounts it in a mount namespace that goes with a helper. @param take of what is there, a descriptor, which stays */
-export function takeOverlay(steps: Steps, overlay: Overlay, take: () => Call): Call {
+export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => Call): Call {
   const label = "map the owners of the layers";
   const from = overlay.isMapped ? `${overlay.directory}/lower` : undefined;
-  return steps.aside("start a helper for the layers", () => {
+  return steps.inHelper("start a helper for the layers", () => {
     steps.must("make a place for the layers", "unshare", CLONE.NEWNS);
     steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
     if (from !== undefined) {
@@ -61,20 +61,20 @@ export function takeOverlay(steps: Steps, overlay: Overlay, take: () => Call): C
         label,
         "open_tree",
         AT_FDCWD,
-        sharedBy(overlay.lower).shared,
+        commonParent(overlay.lower).shared,
         OPEN_TREE_CLONE | O.CLOEXEC,
       );
-      steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH, mapOwners, bytesOfMountAttr);
+      steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH, idmapAttr, bytesOfMountAttr);
       steps.must(label, "move_mount", tree, "", AT_FDCWD, from, MOVE_MOUNT.F_EMPTY_PATH);
       steps.may("close", tree);
     }
     mountOverlay(steps, overlay, from);
-    return take();
+    return openTree();
   });
 }
 
 /** Named from the directory that they have in common, 127 layers find room in the options of a mount. */
-function sharedBy(lower: readonly string[]): { readonly shared: string; readonly names: readonly string[] } {
+function commonParent(lower: readonly string[]): { readonly shared: string; readonly names: readonly string[] } {
   let [shared = "/"] = lower.map((path) => path.slice(0, path.lastIndexOf("/") + 1));
   while (!lower.every((path) => path.startsWith(shared))) {
     shared = shared.slice(0, shared.lastIndexOf("/", shared.length - 2) + 1);

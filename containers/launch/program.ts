@@ -11,18 +11,18 @@ import { words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { execStep } from "./failures.ts";
 import { makeDirectories, openHow } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { liveWithOneId } from "./one_id.ts";
+import type { HostInfo } from "./host.ts";
+import { emulateMultipleIds } from "./single_id.ts";
 import type { ProgramSpec } from "./types.ts";
 
 const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-interface Becoming {
-  readonly machine: MachineFacts;
+interface ExecOptions {
+  readonly host: HostInfo;
   readonly beforeExec?: () => void;
 }
 
-export function becomeProgram(steps: Steps, spec: ProgramSpec, { machine, beforeExec }: Becoming): void {
+export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec }: ExecOptions): void {
   for (const { resource, soft, hard } of spec.rlimits ?? []) {
     steps.must(`limit resource ${resource}`, "prlimit64", 0, resource, words(soft, hard), 0);
   }
@@ -32,7 +32,7 @@ export function becomeProgram(steps: Steps, spec: ProgramSpec, { machine, before
   const joinSessionKeyring = 1;
   steps.may("keyctl", joinSessionKeyring, 0);
 
-  if (machine.hasOneId) liveWithOneId(steps, spec, (filter) => loadFilter(steps, filter));
+  if (host.hasSingleId) emulateMultipleIds(steps, spec, (filter) => loadFilter(steps, filter));
   // Without no_new_privs only who may administer the system may load a filter, which ends with the next lines.
   if (!spec.noNewPrivileges) loadFilter(steps, spec.seccomp);
   const kept = new Set(spec.capabilities.map((name) => capabilityNumber(name)));
@@ -41,7 +41,7 @@ export function becomeProgram(steps: Steps, spec: ProgramSpec, { machine, before
     steps.must(`drop CAP_${name}`, "prctl", PR.CAPBSET_DROP, number, 0, 0, 0);
     steps.unless("EINVAL"); // a kernel that does not know it yet
   }
-  if (!machine.hasOneId) steps.must("set groups", "setgroups", spec.groups.length, bytesOf(spec.groups));
+  if (!host.hasSingleId) steps.must("set groups", "setgroups", spec.groups.length, bytesOf(spec.groups));
   steps.must(`become group ${spec.gid}`, "setresgid", spec.gid, spec.gid, spec.gid);
   steps.must(`become user ${spec.uid}`, "setresuid", spec.uid, spec.uid, spec.uid);
   // Whoever is not root now has none left, and would lose them with the exec.
@@ -92,14 +92,14 @@ function capabilityNumber(name: string): number {
 
 function exec(steps: Steps, { argv, env }: ProgramSpec): void {
   const [program = ""] = argv;
-  const places = program.includes("/")
+  const candidates = program.includes("/")
     ? [program]
     : (env.PATH ?? usualPath).split(":").map((directory) => `${directory || "."}/${program}`);
   const args = words(...argv, 0);
   const environment = words(...Object.entries(env).map(([name, value]) => `${name}=${value}`), 0);
-  for (const [index, place] of places.entries()) {
-    steps.must(`${execStep}${program}`, "execve", place, args, environment);
-    if (index < places.length - 1) steps.unless("ENOENT", "ENOTDIR", "EACCES");
+  for (const [index, candidate] of candidates.entries()) {
+    steps.must(`${execStep}${program}`, "execve", candidate, args, environment);
+    if (index < candidates.length - 1) steps.unless("ENOENT", "ENOTDIR", "EACCES");
   }
 }
 

@@ -16,7 +16,7 @@ import { type Call, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Lists } from "./lists.ts";
-import { beginList, note } from "./state.ts";
+import { beginList, recordState } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
 export interface RelaySpec {
@@ -53,13 +53,13 @@ export function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">):
   steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_REUSEADDR, Uint8Array.of(1, 0, 0, 0), 4);
   steps.must(label, "bind", socket, everywhere, bytesOfAddress);
   steps.must(label, "listen", socket, waitingConnections);
-  note(steps, "pid", steps.may("getpid"));
+  recordState(steps, "pid", steps.may("getpid"));
   for (const fd of [0, 1, 2]) steps.may("close", fd);
 
   const client = steps.may("accept4", socket, 0, 0, SOCK.CLOEXEC);
   const process = steps.may("clone", SIGCHLD, 0, 0, 0, 0);
   steps.may("close", socket);
-  passOn(steps, client, outlet);
+  relayConnection(steps, client, outlet);
   const done = steps.may("close", client);
   done.next.failed = done.next.zero = client;
   process.next.failed = process.next.more = done;
@@ -70,7 +70,7 @@ export function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">):
   return steps.finish();
 }
 
-function passOn(steps: Steps, client: Call, outlet: string): void {
+function relayConnection(steps: Steps, client: Call, outlet: string): void {
   const receiver = new Uint8Array(bytesOfAddress);
   const asked = steps.may(
     "getsockopt",

@@ -9,27 +9,27 @@ import type { Processor } from "../syscalls/numbers.ts";
 import { type Argument, type Call, words } from "../syscalls/program.ts";
 import { Steps } from "../syscalls/steps.ts";
 import { openFile, socketPair, writeFile } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { carryOutCalls, openSockets } from "./network.ts";
+import type { HostInfo } from "./host.ts";
+import { addNetworkCalls, openSockets } from "./network.ts";
 import { setCapabilities } from "./program.ts";
-import { enterRoot } from "./root.ts";
+import { enterRoot } from "./root_mount.ts";
 import { execSealed } from "./sealed_program.ts";
-import { beginList, note } from "./state.ts";
+import { beginList, recordState } from "./state.ts";
 import { mountSharedMemory } from "./system_files.ts";
 import { type ContainerSpec, LaunchError, sandboxNetworkFd, type SandboxSpec, type UserMapping } from "./types.ts";
-import { becomeRoot } from "./users.ts";
+import { becomeRoot } from "./user_namespace.ts";
 
-export function sandboxList(spec: SandboxSpec, machine: MachineFacts, processor: Processor): Call[] {
+export function sandboxList(spec: SandboxSpec, host: HostInfo, processor: Processor): Call[] {
   const steps = beginList();
   for (const path of spec.cgroups) writeFile(steps, path, "0");
   const self = openFile(steps, "/proc/self", O.PATH);
   const [here, there] = socketPair(steps);
   const helper = steps.fork("start the helper", 0, () => {
     steps.may("close", here);
-    waitForWord(steps, there);
-    if (spec.users !== null) mapUsers(steps, self, spec.users, machine);
-    arrangeNetwork(steps, self, spec);
-    sayWord(steps, there);
+    waitForPeer(steps, there);
+    if (spec.users !== null) mapUsers(steps, self, spec.users, host);
+    configureNetwork(steps, self, spec);
+    notifyPeer(steps, there);
     steps.may("exit_group", 0);
   });
   steps.may("close", there);
@@ -41,8 +41,8 @@ export function sandboxList(spec: SandboxSpec, machine: MachineFacts, processor:
   const users = spec.users === null ? 0 : CLONE.NEWUSER;
   const shared = CLONE.NEWUTS | (spec.hostIpc ? 0 : CLONE.NEWIPC) | (spec.hostNetwork ? 0 : CLONE.NEWNET);
   steps.must("make the sandbox's namespaces", "unshare", users | shared);
-  sayWord(steps, here);
-  waitForWord(steps, here);
+  notifyPeer(steps, here);
+  waitForPeer(steps, here);
   steps.may("wait4", helper, 0, 0, 0);
 
   const root = mountRoot(steps, spec.directory);
@@ -51,32 +51,32 @@ export function sandboxList(spec: SandboxSpec, machine: MachineFacts, processor:
   if (!spec.hostNetwork) openPortsAndPing(steps);
   for (const [name, value] of Object.entries(spec.sysctls)) writeFile(steps, sysctlPath(name), value);
   steps.must("enter the root", "fchdir", root);
-  enterRoot(steps, machine).leaveMachine();
+  enterRoot(steps, host).detachOldRoot();
   if (spec.endsWithLauncher) steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   if (spec.sharePid) {
-    const pid = steps.fork("make a pid namespace", CLONE.NEWPID, () => becomePause(steps, spec, processor));
-    note(steps, "pid", pid);
+    const pid = steps.fork("make a pid namespace", CLONE.NEWPID, () => execPause(steps, spec, processor));
+    recordState(steps, "pid", pid);
     steps.may("close_range", 0, 0xffff_ffff, 0);
     steps.may("wait4", pid, 0, 0, 0);
   } else {
-    note(steps, "pid", steps.may("getpid"));
-    rest(steps);
+    recordState(steps, "pid", steps.may("getpid"));
+    sleepForever(steps);
   }
   return steps.finish();
 }
 
 /** Two processes wait for each other, and each gives up when the other one has. */
-function sayWord(steps: Steps, end: Argument): void {
+function notifyPeer(steps: Steps, end: Argument): void {
   steps.may("write", end, "!", 1);
 }
 
-function waitForWord(steps: Steps, end: Argument): void {
+function waitForPeer(steps: Steps, end: Argument): void {
   const read = steps.may("read", end, new Uint8Array(1), 1);
-  read.next.failed = read.next.zero = steps.giveUp;
+  read.next.failed = read.next.zero = steps.abort;
 }
 
 /** Of the process whose directory in /proc `self` is. */
-function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoot }: MachineFacts): void {
+function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoot }: HostInfo): void {
   const text = (ranges: UserMapping["uids"]) => ranges.map((range) => range.join(" ")).join("\n");
   writeFile(steps, "uid_map", text(uids), self);
   // Who could leave a group could read what is closed to it: the kernel trusts root alone with that.
@@ -84,13 +84,13 @@ function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoo
   writeFile(steps, "gid_map", text(gids), self);
 }
 
-function arrangeNetwork(steps: Steps, self: Call, { network }: SandboxSpec): void {
+function configureNetwork(steps: Steps, self: Call, { network }: SandboxSpec): void {
   if (network.length === 0) return;
-  const outside = openSockets(steps, network, "machine");
+  const outside = openSockets(steps, network, "host");
   const namespace = openFile(steps, "ns/net", O.RDONLY, self);
   steps.must("hold the sandbox's network", "dup3", namespace, sandboxNetworkFd, O.CLOEXEC);
   steps.must("enter the sandbox's network", "setns", sandboxNetworkFd, CLONE.NEWNET);
-  carryOutCalls(steps, network, new Map([...outside, ...openSockets(steps, network, "sandbox")]));
+  addNetworkCalls(steps, network, new Map([...outside, ...openSockets(steps, network, "sandbox")]));
 }
 
 function sysctlPath(name: string): string {
@@ -112,10 +112,10 @@ function mountRoot(steps: Steps, directory: string): Call {
 }
 
 /** @return a detached mount of it; no descriptor for a sandbox of an earlier release, whose root is read-only */
-export function takeSharedMemory(steps: Steps, spec: ContainerSpec, { isRoot }: MachineFacts): Call {
+export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot }: HostInfo): Call {
   const kinds = isRoot ? ["mnt"] : ["user", "mnt"];
   const namespaces = kinds.map((kind) => openFile(steps, `/proc/${spec.sandboxPid}/ns/${kind}`, O.RDONLY));
-  const tree = steps.aside("start a helper for /dev/shm", () => {
+  const tree = steps.inHelper("start a helper for /dev/shm", () => {
     for (const file of namespaces) steps.must("enter the sandbox for its /dev/shm", "setns", file, 0);
     const mayWrite = 2; // W_OK
     const check = steps.may("faccessat", AT_FDCWD, "/", mayWrite);
@@ -142,19 +142,19 @@ function openPortsAndPing(steps: Steps): void {
 }
 
 /** Process 1 of containers that share a PID namespace. With SYS_PTRACE they may trace it, so it keeps no privilege. */
-function becomePause(steps: Steps, { marks }: SandboxSpec, processor: Processor): void {
+function execPause(steps: Steps, { marks }: SandboxSpec, processor: Processor): void {
   steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   setCapabilities(steps, new Set());
   const pause = new Steps(-1);
   pause.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0); // it is outside their cgroups and seccomp filters
   pause.may("prctl", PR.SET_NAME, "pause", 0, 0, 0);
-  rest(pause);
+  sleepForever(pause);
   execSealed(steps, { name: "/pause", program: executable(pause.finish(), processor), env: marks });
-  rest(steps);
+  sleepForever(steps);
 }
 
 /** Does nothing, for ever. Whoever is orphaned in its pid namespace goes without a trace. */
-function rest(steps: Steps): void {
+function sleepForever(steps: Steps): void {
   const [ignore, bytesOfSignalSet] = [1, 8];
   steps.may("rt_sigaction", SIGCHLD, words(ignore, 0, 0, 0), 0, bytesOfSignalSet);
   steps.may("close_range", 0, 0xffff_ffff, 0);

@@ -37,7 +37,7 @@ export async function startCommand(lists: Lists, list: readonly Call[], { stdin 
 async function killCommand(lists: Lists, child: ChildProcess, directory: string): Promise<void> {
   const { pid } = await lists.state(directory);
   if (pid === 0) child.kill("SIGKILL");
-  else await lists.carryOut(signalList([pid], "SIGKILL"));
+  else await lists.run(signalList([pid], "SIGKILL"));
 }
 
 /** By the outer side of its terminal, which the process has that waits for the command. */
@@ -46,7 +46,7 @@ async function resizeCommand(lists: Lists, { pid }: ChildProcess, size: { rows: 
   const process = steps.must("find the command", "pidfd_open", pid, 0);
   const terminal = steps.must("find its terminal", "pidfd_getfd", process, terminalFd, 0);
   resizeTerminal(steps, terminal, size);
-  await lists.carryOut(steps.finish());
+  await lists.run(steps.finish());
 }
 
 /**
@@ -91,7 +91,7 @@ export function openInput(lists: Lists, directory: string): WritableStream<Uint8
       }
       const steps = beginList();
       steps.may("openat", AT_FDCWD, `${directory}/stdin-end`, O.WRONLY | O.NONBLOCK, 0);
-      await lists.carryOut(steps.finish());
+      await lists.run(steps.finish());
     },
     async abort() {
       if (copier === null) return;

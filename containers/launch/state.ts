@@ -11,7 +11,7 @@ import { launchError } from "./failures.ts";
 import type { ContainerState, LaunchError } from "./types.ts";
 
 /** Where in the file is what. The wait status is that of wait(2); the failure is the last, because its length varies. */
-const places = { shimPid: 0, pid: 8, waitStatus: 16, failure: 24 } as const;
+const offsets = { shimPid: 0, pid: 8, waitStatus: 16, failure: 24 } as const;
 
 /** Of the file, in every process of a list: whatever was open is closed before, so it gets the lowest number. */
 export const stateFd = 3;
@@ -24,15 +24,15 @@ export function beginList(first?: (steps: Steps) => void): Steps {
   steps.may("umask", 0);
   steps.may("close_range", stateFd, 0xffff_ffff, 0);
   const open = steps.may("openat", AT_FDCWD, "state", O.WRONLY | O.CREAT | O.TRUNC | O.CLOEXEC, 0o600);
-  open.next.failed = steps.giveUp;
-  steps.may("lseek", stateFd, places.failure, 0);
-  note(steps, "shimPid", steps.may("getpid"));
+  open.next.failed = steps.abort;
+  steps.may("lseek", stateFd, offsets.failure, 0);
+  recordState(steps, "shimPid", steps.may("getpid"));
   return steps;
 }
 
 /** Writes down a pid, or how one ended. */
-export function note(steps: Steps, what: "shimPid" | "pid" | "waitStatus", value: Call | Uint8Array): void {
-  steps.may("pwrite64", stateFd, addressOf(value), what === "waitStatus" ? 4 : 8, places[what]);
+export function recordState(steps: Steps, what: "shimPid" | "pid" | "waitStatus", value: Call | Uint8Array): void {
+  steps.may("pwrite64", stateFd, addressOf(value), what === "waitStatus" ? 4 : 8, offsets[what]);
 }
 
 export interface ListState extends ContainerState {
@@ -43,14 +43,14 @@ export interface ListState extends ContainerState {
 }
 
 export function readState(bytes: Uint8Array): ListState {
-  const padded = new Uint8Array(Math.max(bytes.length, places.failure + 4));
+  const padded = new Uint8Array(Math.max(bytes.length, offsets.failure + 4));
   padded.set(bytes);
   const view = new DataView(padded.buffer);
   return {
-    shimPid: view.getUint32(places.shimPid, true),
-    pid: view.getUint32(places.pid, true),
-    exitCode: bytes.length < places.waitStatus + 4 ? null : exitCode(view.getUint32(places.waitStatus, true)),
-    failure: bytes.length <= places.failure ? null : readFailure(padded.subarray(places.failure)),
+    shimPid: view.getUint32(offsets.shimPid, true),
+    pid: view.getUint32(offsets.pid, true),
+    exitCode: bytes.length < offsets.waitStatus + 4 ? null : exitCode(view.getUint32(offsets.waitStatus, true)),
+    failure: bytes.length <= offsets.failure ? null : readFailure(padded.subarray(offsets.failure)),
   };
 }
 

@@ -8,9 +8,16 @@ import { type Call, valueAt } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { socketPair } from "./files.ts";
 import { OutputLimit } from "./output_limit.ts";
-import { openTerminal, receiveTerminal, sendTerminal, showConsole, takeTerminal, terminalFd } from "./terminal.ts";
+import {
+  mountConsole,
+  openTerminal,
+  receiveTerminal,
+  sendTerminal,
+  setControllingTerminal,
+  terminalFd,
+} from "./terminal.ts";
 import type { ContainerSpec } from "./types.ts";
-import type { Owners } from "./users.ts";
+import type { IdMapping } from "./user_namespace.ts";
 
 /** Something of the container's may hold its output open after its end; the shim does not wait for it for ever. */
 export const lastOutputSeconds = 2;
@@ -24,9 +31,9 @@ export interface Streams {
   finish(steps: Steps): void;
 }
 
-export function openStreams(steps: Steps, spec: ContainerSpec, owners: Owners): Streams {
+export function openStreams(steps: Steps, spec: ContainerSpec, idMapping: IdMapping): Streams {
   const input = spec.stdin ? openInput(steps, spec) : null;
-  return spec.terminal ? terminalStreams(steps, spec, input) : pipeStreams(steps, spec, owners, input);
+  return spec.terminal ? terminalStreams(steps, spec, input) : pipeStreams(steps, spec, idMapping, input);
 }
 
 interface Input {
@@ -51,8 +58,8 @@ function openOutput(steps: Steps, name: string): Call {
   return steps.must(`open ${name}`, "openat", AT_FDCWD, name, O.RDWR | O.CREAT | O.APPEND | O.CLOEXEC, 0o600);
 }
 
-function pipeStreams(steps: Steps, spec: ContainerSpec, owners: Owners, input: Input | null): Streams {
-  const [uid, gid] = [owners.uid(spec.uid) ?? 0, owners.gid(spec.gid) ?? 0];
+function pipeStreams(steps: Steps, spec: ContainerSpec, idMapping: IdMapping, input: Input | null): Streams {
+  const [uid, gid] = [idMapping.uid(spec.uid) ?? 0, idMapping.gid(spec.gid) ?? 0];
   if (input !== null) steps.may("fchown", input.reader, uid, gid);
   const outputs = ["stdout", "stderr"].map((name, index) => {
     const ends = new Uint8Array(16);
@@ -97,8 +104,8 @@ function terminalStreams(steps: Steps, { uid, maxOutputBytes }: ContainerSpec, i
       const inner = openTerminal(steps);
       steps.may("fchown", inner, uid, -1);
       sendTerminal(steps, there);
-      takeTerminal(steps, inner);
-      showConsole(steps);
+      setControllingTerminal(steps, inner);
+      mountConsole(steps);
     },
     copy(steps) {
       steps.may("close", there);

@@ -6,7 +6,7 @@ import { procStep } from "./failures.ts";
 import { openHow } from "./files.ts";
 import type { ContainerSpec } from "./types.ts";
 
-const closed = MS.NOSUID | MS.NODEV | MS.NOEXEC;
+const restrictedFlags = MS.NOSUID | MS.NODEV | MS.NOEXEC;
 
 /** What containerd gives to a container that asks for nothing. */
 export const maskedPaths: readonly string[] = [
@@ -40,11 +40,11 @@ export function makeSystemDirectories(steps: Steps): void {
 }
 
 export function mountProc(steps: Steps, atime: number): void {
-  steps.must(procStep, "mount", "proc", "/proc", "proc", closed | atime, 0);
+  steps.must(procStep, "mount", "proc", "/proc", "proc", restrictedFlags | atime, 0);
 }
 
 export function mountSys(steps: Steps, { writable, atime }: { writable: boolean; atime: number }): void {
-  steps.must("mount /sys", "mount", "sysfs", "/sys", "sysfs", closed | atime | (writable ? 0 : MS.RDONLY), 0);
+  steps.must("mount /sys", "mount", "sysfs", "/sys", "sysfs", restrictedFlags | atime | (writable ? 0 : MS.RDONLY), 0);
 }
 
 /**
@@ -54,19 +54,27 @@ export function mountSys(steps: Steps, { writable, atime }: { writable: boolean;
 export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () => void): void {
   if (spec.cgroups.length === 0 || spec.cgroupVersion === 2) return fill();
   const directory = "/sys/fs/cgroup";
-  steps.must(`mount ${directory}`, "mount", "tmpfs", directory, "tmpfs", closed, "mode=755,size=64k");
+  steps.must(`mount ${directory}`, "mount", "tmpfs", directory, "tmpfs", restrictedFlags, "mode=755,size=64k");
   fill();
   for (const { controllers } of spec.cgroups) {
     for (const name of controllers.length > 1 ? controllers : []) {
       steps.must(`make ${directory}/${name}`, "symlinkat", controllers.join(","), AT_FDCWD, `${directory}/${name}`);
     }
   }
-  steps.must(`protect ${directory}`, "mount", 0, directory, 0, MS.REMOUNT | MS.RDONLY | closed, "mode=755,size=64k");
+  steps.must(
+    `protect ${directory}`,
+    "mount",
+    0,
+    directory,
+    0,
+    MS.REMOUNT | MS.RDONLY | restrictedFlags,
+    "mode=755,size=64k",
+  );
 }
 
 export function mountSharedMemory(steps: Steps, path: string): void {
   const options = "mode=1777,uid=0,gid=0,size=65536k,nr_inodes=65536";
-  steps.must("mount /dev/shm", "mount", "shm", path, "tmpfs", closed, options);
+  steps.must("mount /dev/shm", "mount", "shm", path, "tmpfs", restrictedFlags, options);
 }
 
 export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; shm: Call }): void {
@@ -76,7 +84,7 @@ export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; sh
   steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);
   const shared = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
   mountSharedMemory(steps, "/dev/shm"); // in a sandbox of an earlier release, which has none
-  shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", closed, 0);
+  shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", restrictedFlags, 0);
   steps.unless("ENODEV"); // a kernel without message queues
   for (const [name, target] of Object.entries(links)) {
     steps.must(`make /dev/${name}`, "symlinkat", target, AT_FDCWD, `/dev/${name}`);
@@ -92,13 +100,13 @@ const links = {
   stderr: "/proc/self/fd/2",
 } as const;
 
-export function hideAndProtect(steps: Steps): void {
-  for (const path of maskedPaths) hide(steps, path);
-  for (const path of readOnlyPaths) protect(steps, path);
+export function applyMaskedAndReadOnlyPaths(steps: Steps): void {
+  for (const path of maskedPaths) maskPath(steps, path);
+  for (const path of readOnlyPaths) makePathReadOnly(steps, path);
 }
 
 /** A file by /dev/null, a directory by an empty one. Not every kernel has every path. */
-function hide(steps: Steps, path: string): void {
+function maskPath(steps: Steps, path: string): void {
   const file = steps.must(`hide ${path}`, "mount", "/dev/null", path, 0, MS.BIND, 0);
   steps.unless("ENOTDIR", "ENOENT");
   steps.must(`hide ${path}`, "mount", "tmpfs", path, "tmpfs", MS.RDONLY, 0);
@@ -106,9 +114,9 @@ function hide(steps: Steps, path: string): void {
   file.next.zero = steps.add(new Call("getpid"));
 }
 
-function protect(steps: Steps, path: string): void {
+function makePathReadOnly(steps: Steps, path: string): void {
   steps.must(`protect ${path}`, "mount", path, path, 0, MS.BIND | MS.REC, 0);
   steps.unless("ENOENT");
-  steps.must(`protect ${path}`, "mount", 0, path, 0, MS.BIND | MS.REMOUNT | MS.RDONLY | closed, 0);
+  steps.must(`protect ${path}`, "mount", 0, path, 0, MS.BIND | MS.REMOUNT | MS.RDONLY | restrictedFlags, 0);
   steps.unless("ENOENT");
 }

@@ -35,7 +35,7 @@ export function openFirstTerminal(steps: Steps, pid: number): Call {
 }
 
 /** The process must lead a session that has no terminal yet. */
-export function takeTerminal(steps: Steps, inner: Call): void {
+export function setControllingTerminal(steps: Steps, inner: Call): void {
   steps.must("take the terminal", "ioctl", inner, TIOC.SCTTY, 0);
   for (const fd of [0, 1, 2]) steps.must("use the terminal", "dup3", inner, fd, 0);
 }
@@ -71,7 +71,7 @@ function message(control: Uint8Array): Words {
 }
 
 /** /dev/console, which some programs write to instead of their output. */
-export function showConsole(steps: Steps): void {
+export function mountConsole(steps: Steps): void {
   const console = steps.may("openat", AT_FDCWD, "/dev/console", O.CREAT | O.NOCTTY | O.CLOEXEC, 0o600);
   steps.may("close", console);
   steps.must("mount /dev/console", "mount", "/dev/pts/0", "/dev/console", 0, 4096, 0);

@@ -3,10 +3,10 @@ import { equal, ok, rejects } from "node:assert/strict";
 import {
   addressMessage,
   bridgeMessage,
-  cableMessage,
   deleteLinkMessage,
   type Link,
   linkUpMessage,
+  vethMessage,
 } from "../network/links.ts";
 import { sandboxSpec, withWorld } from "./testing.ts";
 import type { NetworkCall } from "./types.ts";
@@ -26,17 +26,17 @@ function address(last: number) {
 if (import.meta.main) {
   const [bridge, outside, inside] = [link(50, "bridge0"), link(51, "outside0"), link(52, "eth0")];
   const cable = [
-    call("machine", "connect eth0", cableMessage(outside, inside, bridge.index)),
-    call("machine", "switch outside0 on", linkUpMessage(outside.index)),
+    call("host", "connect eth0", vethMessage(outside, inside, bridge.index)),
+    call("host", "switch outside0 on", linkUpMessage(outside.index)),
     call("sandbox", "give eth0 10.64.1.7", addressMessage(inside.index, address(7))),
     call("sandbox", "switch eth0 on", linkUpMessage(inside.index)),
   ];
   await withWorld(async (world) => {
     const { launcher, directory } = world;
     await launcher.changeNetwork([
-      call("machine", "make bridge0", bridgeMessage(bridge)),
-      call("machine", "give bridge0 10.64.1.1", addressMessage(bridge.index, address(1))),
-      call("machine", "switch bridge0 on", linkUpMessage(bridge.index)),
+      call("host", "make bridge0", bridgeMessage(bridge)),
+      call("host", "give bridge0 10.64.1.1", addressMessage(bridge.index, address(1))),
+      call("host", "switch bridge0 on", linkUpMessage(bridge.index)),
     ]);
     const sandbox = await launcher.runSandbox(sandboxSpec(`${directory}/pod`, { network: cable }));
     const ping = ["ping", "-c", "1", "-w", "5", "10.64.1.1"];
@@ -46,8 +46,8 @@ if (import.meta.main) {
     const second = launcher.runSandbox(sandboxSpec(`${directory}/second`, { network: cable }));
     await rejects(second, { name: "LaunchError", step: "connect eth0", code: "EEXIST" });
 
-    await launcher.changeNetwork([call("machine", "remove outside0", deleteLinkMessage(outside.index))]);
-    const removal = call("machine", "remove outside0", deleteLinkMessage(outside.index));
+    await launcher.changeNetwork([call("host", "remove outside0", deleteLinkMessage(outside.index))]);
+    const removal = call("host", "remove outside0", deleteLinkMessage(outside.index));
     await rejects(launcher.changeNetwork([removal]), { step: "remove outside0", code: "ENODEV" });
     await launcher.changeNetwork([{ ...removal, unless: ["ENODEV"] }]);
     await launcher.signal([sandbox.pid], "SIGKILL");

@@ -24,7 +24,7 @@ if (import.meta.main) {
     await showLayers(world, change);
     await world.run("echo shared >/dev/shm/file", change);
     equal((await world.run("httpd -p 80 && cat /dev/shm/file", { ...change, uid: 7, gid: 8 })).stdout, "shared\n");
-    const ofMachine = { ...change, root: { kind: "machine" } } as const;
+    const ofMachine = { ...change, root: { kind: "host" } } as const;
     deepEqual(await world.run(["/bin/sh", "-c", "echo ran >/tmp-x; cat /tmp-x; ls /home"], ofMachine), {
       exitCode: 2,
       stdout: "ran\n",

@@ -7,7 +7,7 @@ import { createTimers } from "../../platform/deno/clock.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { readableCopy } from "../testing/readable_copy.ts";
 import { createLauncher } from "./launcher.ts";
-import type { MachineMounter } from "./machine_mounts.ts";
+import type { HostMounter } from "./host_mounts.ts";
 import type { RelayStarter } from "./relay.ts";
 import type { ContainerSpec, Launcher, MountSpec, SandboxSpec } from "./types.ts";
 
@@ -33,12 +33,12 @@ export interface Ended {
 
 /** A sandbox, and the root of a container that has busybox and nothing else. */
 export class TestWorld {
-  readonly launcher: Launcher & MachineMounter & RelayStarter;
+  readonly launcher: Launcher & HostMounter & RelayStarter;
   readonly directory: string;
   readonly sandboxPid: number;
   #containers = 0;
 
-  constructor(launcher: Launcher & MachineMounter & RelayStarter, directory: string, sandboxPid: number) {
+  constructor(launcher: Launcher & HostMounter & RelayStarter, directory: string, sandboxPid: number) {
     this.launcher = launcher;
     this.directory = directory;
     this.sandboxPid = sandboxPid;
@@ -141,7 +141,7 @@ export function containerTest(
 export function openLauncher(
   directory: string,
   changed: (disk: Disk) => Disk = (disk) => disk,
-): Launcher & MachineMounter & RelayStarter {
+): Launcher & HostMounter & RelayStarter {
   const platform = { disk: changed(createDisk()), processes: createProcesses(), timers: createTimers() };
   return createLauncher(platform, { directory: `${directory}/launcher`, processor: Deno.build.arch });
 }

@@ -27,7 +27,7 @@ export type NetworkCall =
     /** What it is for, in an error: `make eth0`. */
     readonly label: string;
     /** Whose network the socket is opened in. */
-    readonly side: "machine" | "sandbox";
+    readonly side: "host" | "sandbox";
     /** Errors after which the next call is made all the same: `EEXIST`. */
     readonly unless?: readonly string[];
   }
@@ -112,7 +112,7 @@ export type RootSpec =
   /** An overlay over directories, the uppermost first. What is written goes to `upper/` of the container's directory. */
   | { readonly kind: "layers"; readonly lower: readonly string[] }
   /** The host's installed programs, read-only, and none of its other files. */
-  | { readonly kind: "machine" };
+  | { readonly kind: "host" };
 
 export interface ContainerSpec extends ProgramSpec {
   /** Absolute, its own: state, output, the layer that it writes to. */
@@ -130,7 +130,7 @@ export interface ContainerSpec extends ProgramSpec {
    */
   readonly keepsNetwork?: boolean;
   /** `of`: that of another container's process. */
-  readonly pidNamespace: "own" | "sandbox" | "machine" | { readonly of: number };
+  readonly pidNamespace: "own" | "sandbox" | "host" | { readonly of: number };
   readonly hasOwnUsers: boolean;
   readonly cgroups: readonly CgroupDirectory[];
   readonly cgroupVersion: 1 | 2;

@@ -15,7 +15,7 @@ import {
   type ProcFiles,
   readGatewayRoutes,
   readLinkNames,
-} from "./machine.ts";
+} from "./host.ts";
 import { linkPrefix, networkName, ownLinkIndex } from "./own_links.ts";
 import {
   accept,
@@ -73,11 +73,11 @@ export interface ClusterNetwork {
    * From here on no packet for the cluster's range leaves the machine, also when the pod or the bridge that it is for has
    * gone. Comes before anything that dials such an address, and goes last.
    */
-  fence(): Promise<void>;
+  addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkFacts>;
   /** Takes everything but the fence away, also what is left of pods. */
   tearDown(): Promise<void>;
-  removeFence(): Promise<void>;
+  removeUnreachableRoutes(): Promise<void>;
 }
 
 const netfilter = 12;
@@ -89,19 +89,19 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   const services = served.map(parseRange);
   const tables = tablesOf(range);
   const table = tables.shared;
-  const fenced = ownCidrs(config);
-  const fence = (cidr: string): Route => ({ kind: "unreachable", to: parseRange(cidr) });
-  const fences = fenced.map((cidr) => routeCall(`keep ${cidr} inside`, routeMessage(fence(cidr))));
+  const cidrs = ownCidrs(config);
+  const unreachable = (cidr: string): Route => ({ kind: "unreachable", to: parseRange(cidr) });
+  const unreachableRoutes = cidrs.map((cidr) => routeCall(`keep ${cidr} inside`, routeMessage(unreachable(cidr))));
   const local = (cidr: string): Route => ({ kind: "local", to: parseRange(cidr) });
   return {
-    fence: () =>
+    addUnreachableRoutes: () =>
       launcher.changeNetwork([
         routeCall("switch the loopback on", linkUpMessage(loopbackIndex)), // a network namespace begins without it
-        ...fences,
+        ...unreachableRoutes,
       ]),
     async setUp() {
       await launcher.changeNetwork([
-        ...fences,
+        ...unreachableRoutes,
         ...served.map((cidr) => routeCall(`answer for ${cidr}`, routeMessage(local(cidr)))),
       ]);
       const isRouter = await allowForwarding(disk).then((found) => found.isRouter, () => null);
@@ -131,8 +131,8 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkPrefix));
       if (!others) await endForwarding(disk).catch(() => {}); // where it cannot be written to it was never set
     },
-    removeFence: () =>
-      launcher.changeNetwork(fenced.map((cidr) => removal(`forget ${cidr}`, deleteRouteMessage(fence(cidr))))),
+    removeUnreachableRoutes: () =>
+      launcher.changeNetwork(cidrs.map((cidr) => removal(`forget ${cidr}`, deleteRouteMessage(unreachable(cidr))))),
   };
 
   /** Rules that a kernel lacks a part for are left out, the least needed first. */
@@ -146,7 +146,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
     const peers = (await config.peers?.() ?? []).map(parseRange);
     const inbound = config.podsElsewhere === true
       ? []
-      : [...peerRules(range, peers), ...inboundRules(range, fenced.map(parseRange), { isRouter })];
+      : [...peerRules(range, peers), ...inboundRules(range, cidrs.map(parseRange), { isRouter })];
     const attempts = [
       { rules: [...outbound, ...inbound, ...services.flatMap(serviceRules)], lacking: [] },
       { rules: [...outbound, ...inbound], lacking: [] },
@@ -256,10 +256,10 @@ export function removal(label: string, message: Uint8Array): NetworkCall {
   return { ...routeCall(label, message), unless: ["ENODEV", "ESRCH", "ENOENT"] };
 }
 
-export function routeCall(label: string, message: Uint8Array, side: NetworkCall["side"] = "machine"): NetworkCall {
+export function routeCall(label: string, message: Uint8Array, side: NetworkCall["side"] = "host"): NetworkCall {
   return { side, label, kind: "netlink", family: 0, message };
 }
 
 export function tableCall(label: string, message: Uint8Array): NetworkCall {
-  return { side: "machine", label, kind: "netlink", family: netfilter, message };
+  return { side: "host", label, kind: "netlink", family: netfilter, message };
 }

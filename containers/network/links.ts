@@ -52,7 +52,7 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
  * Two links that are one cable: `outer` on the machine, `inner` in the sandbox. Fails with EEXIST when either is there: then
  * the address is still somebody's.
  */
-export function cableMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
+export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
   const master: Attribute[] = bridgeIndex === undefined ? [] : [[linkAttribute.master, bridgeIndex]];
   const peer = concatBytes([
     linkHead(inner.index),

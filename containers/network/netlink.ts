@@ -35,10 +35,10 @@ export interface Message {
   readonly head: Uint8Array;
   readonly attributes: readonly Attribute[];
   /** Of numbers in attributes: netfilter takes those of the network. */
-  readonly order?: "machine" | "network";
+  readonly order?: "host" | "network";
 }
 
-export function encodeMessage({ type, flags, head, attributes, order = "machine" }: Message): Uint8Array<ArrayBuffer> {
+export function encodeMessage({ type, flags, head, attributes, order = "host" }: Message): Uint8Array<ArrayBuffer> {
   const body = encodeAttributes(attributes, order);
   const bytes = new Uint8Array(messageHeaderBytes + aligned(head.length) + body.length);
   const view = new DataView(bytes.buffer);
@@ -52,7 +52,7 @@ export function encodeMessage({ type, flags, head, attributes, order = "machine"
 
 export function encodeAttributes(
   attributes: readonly Attribute[],
-  order: "machine" | "network" = "machine",
+  order: "host" | "network" = "host",
 ): Uint8Array<ArrayBuffer> {
   // One buffer for all: one for each attribute was most of what thousands of rules cost.
   const parts: (readonly [at: number, bytes: Uint8Array])[] = [];
@@ -78,9 +78,9 @@ export function encodeAttributes(
   return bytes;
 }
 
-export function u32(value: number, order: "machine" | "network" = "machine"): Uint8Array {
+export function u32(value: number, order: "host" | "network" = "host"): Uint8Array {
   const bytes = Uint8Array.of(value, value >> 8, value >> 16, value >> 24);
-  return order === "machine" ? bytes : bytes.reverse();
+  return order === "host" ? bytes : bytes.reverse();
 }
 
 /** An answer that cannot be read, or that says no. */

@@ -8,7 +8,6 @@ import { parseRange } from "./addresses.ts";
 import { type NetworkDeps, nodeTableOf, removal, routeCall, tableCall } from "./cluster_network.ts";
 import {
   addressMessage,
-  cableMessage,
   deleteLinkMessage,
   forwardingMessage,
   linkUpMessage,
@@ -16,6 +15,7 @@ import {
   noIpv6Message,
   routeMessage,
   startSendingMessage,
+  vethMessage,
 } from "./links.ts";
 import { inSpan, port } from "./nftables/fields.ts";
 import { hardwareAddress, ownLink } from "./own_links.ts";
@@ -100,7 +100,7 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
   const inside = (label: string, message: Uint8Array) => routeCall(label, message, "sandbox");
   return {
     calls: [
-      routeCall(`connect the node's eth0 to ${link.name}`, cableMessage(link, eth0)),
+      routeCall(`connect the node's eth0 to ${link.name}`, vethMessage(link, eth0)),
       routeCall(`forward what comes by ${link.name}`, forwardingMessage(link.index)),
       { ...routeCall(`keep ${link.name} to IPv4`, noIpv6Message(link.index)), unless: ["EAFNOSUPPORT"] },
       inside("switch lo on", linkUpMessage(loopbackIndex)),

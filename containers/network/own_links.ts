@@ -25,7 +25,7 @@ export function ownLink(address: Uint8Array): Link {
   return {
     index: indexOf(address),
     name: `${linkPrefix}${networkName(address)}-${worker}${host === bridgeHost ? "" : `-${host}`}`,
-    hardwareAddress: hardwareAddress("machine", address),
+    hardwareAddress: hardwareAddress("host", address),
   };
 }
 
@@ -48,6 +48,6 @@ function indexOf([first = 0, second = 0, worker = 0, host = 0]: Uint8Array): num
  * Locally administered, and made of the IP address: an address keeps it whoever has it, so that no neighbour remembers the
  * one before.
  */
-export function hardwareAddress(side: "machine" | "sandbox", [a = 0, b = 0, c = 0, d = 0]: Uint8Array): Uint8Array {
-  return Uint8Array.of(side === "machine" ? 0x0a : 0x0e, 0x58, a, b, c, d);
+export function hardwareAddress(side: "host" | "sandbox", [a = 0, b = 0, c = 0, d = 0]: Uint8Array): Uint8Array {
+  return Uint8Array.of(side === "host" ? 0x0a : 0x0e, 0x58, a, b, c, d);
 }

@@ -14,7 +14,6 @@ import {
 import {
   addressMessage,
   bridgeMessage,
-  cableMessage,
   deleteLinkMessage,
   forwardingMessage,
   linkUpMessage,
@@ -24,6 +23,7 @@ import {
   proxyArpMessage,
   routeMessage,
   startSendingMessage,
+  vethMessage,
 } from "./links.ts";
 import type { PodPlugins } from "./cni/mod.ts";
 import { neighbourRetryMs } from "./limits.ts";
@@ -82,7 +82,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       const inner = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", address) };
       const everywhere = { address: ipv4Bytes("0.0.0.0"), bits: 0 };
       return [
-        routeCall(`connect eth0 to ${outer.name}`, cableMessage(outer, inner)),
+        routeCall(`connect eth0 to ${outer.name}`, vethMessage(outer, inner)),
         routeCall(`pass on what comes by ${outer.name}`, forwardingMessage(outer.index)),
         // Policies speak of IPv4 alone: a link-local address would be a way around them.
         { ...routeCall(`keep ${outer.name} to IPv4`, noIpv6Message(outer.index)), unless: ["EAFNOSUPPORT"] },

@@ -4,8 +4,8 @@ import { createDisk } from "../../platform/deno/disk.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";
 import { createClusterNetwork, routeCall, tableCall } from "./cluster_network.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
-import { addressMessage, bridgeMessage, cableMessage, linkUpMessage, loopbackIndex, routeMessage } from "./links.ts";
-import { readLinkNames } from "./machine.ts";
+import { addressMessage, bridgeMessage, linkUpMessage, loopbackIndex, routeMessage, vethMessage } from "./links.ts";
+import { readLinkNames } from "./host.ts";
 import { findFirewall } from "./firewall.ts";
 import { ownLink } from "./own_links.ts";
 import { createPodNetwork } from "./pod_network.ts";
@@ -29,7 +29,7 @@ async function runOutside({ launcher, directory }: TestWorld) {
     routeCall(`answer for ${range}`, routeMessage({ kind: "local", to: parseRange(range) }), "sandbox");
   const sandbox = await launcher.runSandbox(sandboxSpec(`${directory}/outside`, {
     network: [
-      routeCall("connect eth0", cableMessage(cable, inner, bridge.index)),
+      routeCall("connect eth0", vethMessage(cable, inner, bridge.index)),
       routeCall("switch cable0 on", linkUpMessage(cable.index)),
       routeCall("switch lo on", linkUpMessage(loopbackIndex), "sandbox"),
       routeCall("switch eth0 on", linkUpMessage(inner.index), "sandbox"),
@@ -92,7 +92,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
 
   // Without the fence a packet for a pod that is not there leaves the machine; with it none does, at any time.
   equal(await askFromMachine("10.64.3.4"), machine);
-  await shared.fence();
+  await shared.addUnreachableRoutes();
   await rejects(askFromMachine("10.64.3.4"));
 
   const { lacking, listenPort } = await one.setUp();
@@ -117,7 +117,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   const [port, eth0] = [link(60, "old0"), link(61, "eth0")];
   const old = await launcher.runSandbox(sandboxSpec(`${directory}/old`, {
     network: [
-      routeCall("connect eth0", cableMessage(port, eth0, ownLink(ipv4Bytes(one.nodeAddress)).index)),
+      routeCall("connect eth0", vethMessage(port, eth0, ownLink(ipv4Bytes(one.nodeAddress)).index)),
       routeCall("switch eth0 on", linkUpMessage(eth0.index), "sandbox"),
       routeCall("switch old0 on", linkUpMessage(port.index)),
       routeCall("give eth0 its address", addressMessage(eth0.index, parseRange("10.64.1.9/24")), "sandbox"),
@@ -184,8 +184,8 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await rejects(askFromMachine("10.64.1.99"));
   deepEqual((await readLinkNames(disk)).filter((name) => name.startsWith("sp-")), []);
   equal(Deno.readTextFileSync("/proc/sys/net/ipv4/conf/default/forwarding").trim(), "0");
-  await shared.removeFence();
-  await shared.removeFence();
+  await shared.removeUnreachableRoutes();
+  await shared.removeUnreachableRoutes();
   equal(await askFromMachine("10.64.3.4"), machine, "nothing is left");
 }
 

@@ -13,12 +13,12 @@ export const maxListBytes = 16 * 1024 * 1024;
  */
 export function bootProgram(processor: Processor): Uint8Array {
   const [read, write, isPrivate, isFixed] = [1, 2, 2, 16];
-  const giveUp = new Call("exit_group", 126);
+  const abort = new Call("exit_group", 126);
   const open = new Call("openat", AT_FDCWD, "list", O.RDONLY | O.CLOEXEC, 0);
   const map = new Call("mmap", listAddress, maxListBytes, read | write, isPrivate | isFixed, open, 0);
-  open.next.failed = map.next.failed = giveUp;
+  open.next.failed = map.next.failed = abort;
   map.next.more = listAddress;
-  return executable([open, map, giveUp], processor);
+  return executable([open, map, abort], processor);
 }
 
 const segmentAddresses = { code: 0x1000_0000, data: 0x2000_0000 } as const;

@@ -25,7 +25,7 @@ interface Step {
  */
 export class Steps {
   /** Ends the process without a word. */
-  readonly giveUp: Call = new Call("exit_group", failedStepCode);
+  readonly abort: Call = new Call("exit_group", failedStepCode);
   readonly #calls: Call[] = [];
   readonly #steps: Step[] = [];
   readonly #reportTo: Argument;
@@ -80,13 +80,13 @@ export class Steps {
    * Does what `work` adds in a process of its own, and waits for that: the namespaces that it enters are left with it, while
    * results and descriptors remain. What it starts with CLONE_PARENT is this process's child.
    */
-  aside<Result>(label: string, work: () => Result): Result {
+  inHelper<Result>(label: string, work: () => Result): Result {
     const waitStatus = new Uint8Array(8);
     const process = this.must(label, "clone", CLONE.VM | CLONE.FILES | CLONE.VFORK | SIGCHLD, 0, 0, 0, 0);
     const result = work();
     this.may("exit_group", 0);
     process.next.more = this.may("wait4", process, waitStatus, 0, 0);
-    this.add(compare(addressOf(waitStatus), 0)).next.failed = this.giveUp; // it has said why
+    this.add(compare(addressOf(waitStatus), 0)).next.failed = this.abort; // it has said why
     return result;
   }
 
@@ -127,13 +127,13 @@ export class Steps {
   /** The list, with what is said of each failure after its end. */
   finish(): Call[] {
     this.may("exit_group", 0);
-    return [...this.#calls, ...this.#steps.flatMap((step) => this.#report(step)), this.giveUp];
+    return [...this.#calls, ...this.#steps.flatMap((step) => this.#report(step)), this.abort];
   }
 
   #report({ call, nextIndex, label, error, tolerated }: Step): Call[] {
     const text = utf8(`${label}\0`);
     const write = new Call("writev", this.#reportTo, words(error, 4, text, text.length), 2);
-    write.next.failed = write.next.zero = write.next.more = this.giveUp;
+    write.next.failed = write.next.zero = write.next.more = this.abort;
     const comparisons = tolerated.map((name) => compare(error, -errorNumber(name)));
     const next = this.#calls[nextIndex];
     if (next !== undefined) { for (const comparison of comparisons) comparison.next.zero = next; }

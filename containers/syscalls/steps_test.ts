@@ -29,7 +29,7 @@ interface Outcome {
   readonly failure: { readonly errno: number; readonly step: string } | null;
 }
 
-async function carryOut(processor: Processor, add: (steps: Steps) => void): Promise<Outcome> {
+async function run(processor: Processor, add: (steps: Steps) => void): Promise<Outcome> {
   const directory = await Deno.makeTempDir({ prefix: "steps-" });
   try {
     const steps = new Steps(2);
@@ -59,7 +59,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
     Deno.test({ name: `${processor}: ${name}${isHere ? "" : " (skipped: no qemu-user)"}`, ignore: !isHere, fn });
 
   test("a step that fails reports its name and error, and ends the process; tolerated errors do not", async () => {
-    const outcome = await carryOut(processor, (steps) => {
+    const outcome = await run(processor, (steps) => {
       steps.must("make what is there", "mkdirat", AT_FDCWD, "/tmp", 0o755);
       steps.unless("ENOENT", "EEXIST");
       say(steps, "went on\n");
@@ -72,7 +72,7 @@ for (const processor of ["x86_64", "aarch64"] as const) {
   });
 
   test("Steps.fork() runs a child, and mustBeZero() reports what is in memory", async () => {
-    const outcome = await carryOut(processor, (steps) => {
+    const outcome = await run(processor, (steps) => {
       const child = steps.fork("start a child", 0, () => {
         say(steps, "child\n");
         steps.may("exit_group", 7);
@@ -89,9 +89,9 @@ Deno.test({
   name: "Steps.aside() shares results, thread() copies beside the rest, and join() waits for it",
   ignore: Deno.build.os !== "linux", // qemu's user mode does not know such processes
   async fn() {
-    const outcome = await carryOut(Deno.build.arch, (steps) => {
+    const outcome = await run(Deno.build.arch, (steps) => {
       const ends = new Uint8Array(16);
-      const sibling = steps.aside("start a helper", () => {
+      const sibling = steps.inHelper("start a helper", () => {
         steps.must("make a pipe", "pipe2", ends, 0);
         return steps.fork("start a sibling", CLONE.PARENT, () => {
           steps.may("write", valueAt(ends, 4), "through the pipe\n", 17);

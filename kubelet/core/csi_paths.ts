@@ -7,7 +7,7 @@ export const usualRoot = "/var/lib/kubelet";
 export const driverDirectories = ["plugins", "plugins_registry", "pods"] as const;
 
 /** Where a path that a driver's pod names lies on the machine. @param root the worker's directory for drivers */
-export function onMachine(path: string, root: string): string {
+export function hostPathOf(path: string, root: string): string {
   if (!`${path}/`.startsWith(`${usualRoot}/`)) return path;
   const rest = path.slice(usualRoot.length);
   const [, first = ""] = rest.split("/");

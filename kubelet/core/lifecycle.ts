@@ -54,7 +54,7 @@ export function step(input: StepInput, memory: PodMemory): StepResult {
   } else {
     runPod(draft);
   }
-  if (!deleted) sayCauses(draft);
+  if (!deleted) reportFailureCauses(draft);
   removeOldContainers(draft);
   const status = input.gone ? null : statusOf(input, memory);
   // A pod whose containers have all ended for good frees what it holds, though its object stays.
@@ -257,14 +257,14 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
   const { input, memory } = draft;
   const failure = memory.startFailures.get(container.name);
   if (failure !== undefined && failure.retryAtMs > input.now) {
-    sayImageBackoff(draft, container, failure);
+    reportImageBackoff(draft, container, failure);
     wakeAt(draft, failure.retryAtMs);
     return false;
   }
   if (latest === undefined) return true;
   const retryMs = crashRetryAt(input, memory, latest);
   if (retryMs > input.now) {
-    sayOnce(
+    reportOnce(
       draft,
       container.name,
       retryMs,
@@ -289,12 +289,12 @@ function mayStart(draft: Draft, container: Readonly<Container>, latest: Observed
 }
 
 /** ErrImagePull is shown for a moment before it becomes ImagePullBackOff: wake for the change. */
-function sayImageBackoff(draft: Draft, container: Readonly<Container>, failure: StartFailure): void {
+function reportImageBackoff(draft: Draft, container: Readonly<Container>, failure: StartFailure): void {
   if (failure.reason !== "ErrImagePull") return;
   const shownUntil = failure.atMs + Math.min(2000, (failure.retryAtMs - failure.atMs) / 2);
   if (draft.input.now < shownUntil) return wakeAt(draft, shownUntil);
-  const told = draft.memory.backoffSaid.get(container.name) === failure.retryAtMs;
-  sayOnce(
+  const told = draft.memory.backoffReported.get(container.name) === failure.retryAtMs;
+  reportOnce(
     draft,
     container.name,
     failure.retryAtMs,
@@ -307,7 +307,7 @@ function sayImageBackoff(draft: Draft, container: Readonly<Container>, failure: 
 }
 
 /** What of this host a container has failed for: also one that is not restarted, and so has no back-off to tell it. */
-function sayCauses({ input, memory, effects }: Draft): void {
+function reportFailureCauses({ input, memory, effects }: Draft): void {
   for (const { name, cause } of input.observed.containers) {
     if (cause === undefined || memory.causesSaid.has(name)) continue;
     memory.causesSaid.add(name);
@@ -315,9 +315,9 @@ function sayCauses({ input, memory, effects }: Draft): void {
   }
 }
 
-function sayOnce(draft: Draft, name: string, waitMs: number, type: "Normal" | "Warning", message: string): void {
-  if (draft.memory.backoffSaid.get(name) === waitMs) return;
-  draft.memory.backoffSaid.set(name, waitMs);
+function reportOnce(draft: Draft, name: string, waitMs: number, type: "Normal" | "Warning", message: string): void {
+  if (draft.memory.backoffReported.get(name) === waitMs) return;
+  draft.memory.backoffReported.set(name, waitMs);
   draft.effects.push({ kind: "event", type, reason: "BackOff", message });
 }
 

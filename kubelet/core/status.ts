@@ -82,7 +82,7 @@ function crashLoop(input: StepInput, memory: PodMemory, spec: Readonly<Container
   );
 }
 
-interface Place {
+interface ContainerRole {
   readonly kind: "init" | "ordinary" | "ephemeral";
   /** The pod has to end: nothing restarts. */
   readonly ending: boolean;
@@ -92,10 +92,10 @@ function containerStatus(
   input: StepInput,
   memory: PodMemory,
   spec: Readonly<Container>,
-  place: Place,
+  role: ContainerRole,
 ): ContainerStatus {
   const latest = latestOf(input.observed, spec.name);
-  const isInit = place.kind === "init" && !isSidecar(spec);
+  const isInit = role.kind === "init" && !isSidecar(spec);
   const status: ContainerStatus = {
     name: spec.name,
     image: latest?.image ?? spec.image ?? "",
@@ -107,7 +107,7 @@ function containerStatus(
     lastState: {},
   };
   if (latest === undefined) {
-    status.state = place.ending
+    status.state = role.ending
       ? {
         terminated: {
           exitCode: 137,
@@ -118,7 +118,7 @@ function containerStatus(
       : waitingState(input, memory, spec);
     return status;
   }
-  if (place.kind !== "ephemeral" && !isInit) Object.assign(status, resourceStatus(memory, spec.name));
+  if (role.kind !== "ephemeral" && !isInit) Object.assign(status, resourceStatus(memory, spec.name));
   status.containerID = `${input.node.runtimeName}://${latest.id}`;
   const previous = previousOf(input.observed, latest);
   if (previous !== undefined && previous.state === "exited") status.lastState = terminatedState(input, previous);
@@ -129,10 +129,10 @@ function containerStatus(
     status.state = { running: { startedAt: formatTime(latest.startedAtMs) } };
     const started = input.probes.started.get(latest.id) ?? true;
     status.started = started;
-    status.ready = place.kind !== "ephemeral" && !isInit && started && (input.probes.ready.get(latest.id) ?? true);
+    status.ready = role.kind !== "ephemeral" && !isInit && started && (input.probes.ready.get(latest.id) ?? true);
   } else if (latest.state === "created") {
     status.state = waitingState(input, memory, spec);
-  } else if (!place.ending && memory.superseded?.has(latest.id)) {
+  } else if (!role.ending && memory.superseded?.has(latest.id)) {
     status.lastState = terminatedState(input, latest);
     status.state = memory.startFailures.has(spec.name)
       ? waitingState(input, memory, spec)
@@ -140,7 +140,7 @@ function containerStatus(
   } else {
     status.state = terminatedState(input, latest);
     if (isInit) status.ready = latest.exitCode === 0;
-    const restarts = !place.ending && place.kind !== "ephemeral" && !(isInit && latest.exitCode === 0) &&
+    const restarts = !role.ending && role.kind !== "ephemeral" && !(isInit && latest.exitCode === 0) &&
       restartsAfter(input.pod.spec ?? { containers: [] }, spec, latest.exitCode);
     const failure = memory.startFailures.get(spec.name);
     if (restarts && failure !== undefined && failure.atMs >= latest.finishedAtMs) {

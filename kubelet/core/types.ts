@@ -80,7 +80,7 @@ export interface PodMemory {
   readonly imageBackoff: Map<string, CrashBackoff>;
   readonly startFailures: Map<string, StartFailure>;
   /** Back-off events already said: container name to the time of the wait it was said for. */
-  readonly backoffSaid: Map<string, number>;
+  readonly backoffReported: Map<string, number>;
   /** Names of the containers whose `cause` an event has told. */
   readonly causesSaid: Set<string>;
   /** Set when the node gives the pod up: admission, deadline. The pod ends, becomes Failed and stays so. */
@@ -182,7 +182,7 @@ export function createPodMemory(nowMs: number): PodMemory {
     crashBackoff: new Map(),
     imageBackoff: new Map(),
     startFailures: new Map(),
-    backoffSaid: new Map(),
+    backoffReported: new Map(),
     causesSaid: new Set(),
     failure: null,
     startTimeMs: nowMs,

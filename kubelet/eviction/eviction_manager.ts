@@ -146,7 +146,7 @@ export class EvictionManager {
       await reclaimDisk(isEnough);
       if (await isEnough()) return;
     }
-    await this.#inTurn(() => this.#evictOne());
+    await this.#withHostLock(() => this.#evictOne());
   }
 
   /** Ends pods that keep more on the disk than they may. @return whether there was one */
@@ -166,7 +166,7 @@ export class EvictionManager {
   }
 
   /** Somebody else's turn on this machine may be all that it takes: then the next look finds enough. */
-  async #inTurn(work: () => Promise<void>): Promise<void> {
+  async #withHostLock(work: () => Promise<void>): Promise<void> {
     const { turnFile } = this.#config;
     if (turnFile === null) return await work();
     const turn = await this.#deps.disk.tryLock(turnFile, { shared: false });

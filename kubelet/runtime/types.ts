@@ -1,7 +1,7 @@
 import type { ContainerIsolation, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 import type { ObservedContainer, ObservedSandbox } from "../core/types.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
-import type { MachineMounts, RuntimeStats } from "./machine_types.ts";
+import type { HostMounts, RuntimeStats } from "./host_types.ts";
 
 export type { ContainerIsolation, HostPort, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 
@@ -217,7 +217,7 @@ export interface ContainerRuntime {
   /** As `updateResources`, for the bounds that a sandbox's containers share. Absent: they share none. */
   updateSandboxResources?(id: string, resources: Resources): Promise<void>;
   /** Absent: volumes in memory are directories on the disk. */
-  readonly mounts?: MachineMounts;
+  readonly mounts?: HostMounts;
   /** Absent: it does not know what its containers use. */
   stats?(): Promise<RuntimeStats>;
   /** Of a pod's containers. Absent: they keep nothing. */

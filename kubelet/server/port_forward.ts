@@ -18,14 +18,14 @@ export interface ForwardTarget {
 }
 
 /** One end of a forwarded connection: the client's. */
-interface Lane {
+interface ClientStream {
   read(): Promise<Uint8Array | null>;
   write(bytes: Uint8Array): Promise<void>;
   end(): Promise<void>;
 }
 
 /** Passes bytes on between the client and a port of the pod. @returns what went wrong, in words; "" for nothing */
-async function forward(target: ForwardTarget, port: number, lane: Lane): Promise<string> {
+async function forward(target: ForwardTarget, port: number, clientStream: ClientStream): Promise<string> {
   let connection: ByteConnection;
   try {
     connection = await target.dial(port);
@@ -33,24 +33,26 @@ async function forward(target: ForwardTarget, port: number, lane: Lane): Promise
     return `error forwarding port ${port} to pod ${target.name}, uid ${target.uid}: failed to connect to ` +
       `${target.ip}:${port}: ${reasonOf(error)}`;
   }
-  const sending = copyToPod(lane, connection);
+  const sending = copyToPod(clientStream, connection);
   const buffer = new Uint8Array(limits.streamReadBytes);
   try {
     for (let n = await connection.read(buffer); n !== null; n = await connection.read(buffer)) {
-      await lane.write(buffer.slice(0, n));
+      await clientStream.write(buffer.slice(0, n));
     }
   } catch {
     // A reset by the pod ends the connection as its end does.
   }
-  await lane.end();
+  await clientStream.end();
   connection.close();
   await sending;
   return "";
 }
 
-async function copyToPod(lane: Lane, connection: ByteConnection): Promise<void> {
+async function copyToPod(clientStream: ClientStream, connection: ByteConnection): Promise<void> {
   try {
-    for (let data = await lane.read(); data !== null; data = await lane.read()) await connection.write(data);
+    for (let data = await clientStream.read(); data !== null; data = await clientStream.read()) {
+      await connection.write(data);
+    }
     await connection.closeWrite();
   } catch {
     // The pod has hung up; the other direction sees that.

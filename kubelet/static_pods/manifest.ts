@@ -15,7 +15,7 @@ export class ManifestError extends Error {
   override readonly name = "ManifestError";
 }
 
-export interface ManifestPlace {
+export interface ManifestSource {
   /** Absolute. */
   readonly path: string;
   readonly nodeName: string;
@@ -28,7 +28,7 @@ export interface ManifestPlace {
  * @throws {ManifestError}
  * @see applyDefaults and tryDecodeSinglePod of kubernetes/pkg/kubelet/config
  */
-export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: ManifestPlace): Pod & KubeObject {
+export function staticPodOf(bytes: Uint8Array, { path, nodeName, now }: ManifestSource): Pod & KubeObject {
   const pod = decodePod(bytes);
   podRules.setDefaults(pod);
   if ((pod.metadata?.name ?? "") === "") throw new ManifestError("invalid pod: name is needed for the pod");

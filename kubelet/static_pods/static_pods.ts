@@ -29,7 +29,7 @@ export interface StaticPodsDeps {
 }
 
 /** A pod's name, and who has it. */
-interface Place {
+interface StaticPodState {
   readonly name: string;
   readonly namespace: string;
   /** What the node's files say; null: nothing any more. */
@@ -40,7 +40,7 @@ interface Place {
   mirror: Readonly<PodObject> | null;
   /** There was a mirror, and is none now. */
   isMissed: boolean;
-  reflecting: boolean;
+  syncingMirror: boolean;
 }
 
 /**
@@ -49,7 +49,7 @@ interface Place {
  */
 export class StaticPods {
   readonly #deps: StaticPodsDeps;
-  readonly #places = new Map<string, Place>();
+  readonly #states = new Map<string, StaticPodState>();
   readonly #abort = new AbortController();
 
   constructor(deps: StaticPodsDeps) {
@@ -62,130 +62,130 @@ export class StaticPods {
 
   /** All that are wanted now. */
   set(wanted: readonly Readonly<PodObject>[]): void {
-    const left = new Set(this.#places.values());
+    const left = new Set(this.#states.values());
     for (const pod of wanted) {
-      const place = this.#placeOf(pod);
-      place.wanted = pod;
-      left.delete(place);
+      const state = this.#stateOf(pod);
+      state.wanted = pod;
+      left.delete(state);
     }
-    for (const place of left) place.wanted = null;
-    for (const place of [...this.#places.values()]) this.#settle(place);
+    for (const state of left) state.wanted = null;
+    for (const state of [...this.#states.values()]) this.#syncWorker(state);
   }
 
   /** A pod of a worker that has ended, with all that it held. */
   ended(uid: string): void {
-    for (const place of this.#places.values()) {
-      if (place.worker?.uid !== uid) continue;
-      place.worker = null;
-      place.ending = false;
-      return this.#settle(place);
+    for (const state of this.#states.values()) {
+      if (state.worker?.uid !== uid) continue;
+      state.worker = null;
+      state.ending = false;
+      return this.#syncWorker(state);
     }
   }
 
   /** The API has this mirror, which may be one that nobody wants any more. */
   mirrorChanged(mirror: Readonly<PodObject>): void {
-    const place = this.#placeOf(mirror);
-    place.mirror = mirror;
-    if (this.#isTrue(place)) place.worker?.mirrored(mirror);
-    this.#settle(place);
+    const state = this.#stateOf(mirror);
+    state.mirror = mirror;
+    if (this.#isMirrorCurrent(state)) state.worker?.mirrored(mirror);
+    this.#syncWorker(state);
   }
 
   mirrorDeleted(mirror: Readonly<PodObject>): void {
-    const place = this.#placeOf(mirror);
+    const state = this.#stateOf(mirror);
     // The one after it may be there already.
-    if (place.mirror?.metadata?.uid === mirror.metadata?.uid) this.#lose(place);
-    this.#settle(place);
+    if (state.mirror?.metadata?.uid === mirror.metadata?.uid) this.#forgetMirror(state);
+    this.#syncWorker(state);
   }
 
   /** The API has come to know the node, or another one of its name. */
   nodeChanged(): void {
-    for (const place of [...this.#places.values()]) this.#settle(place);
+    for (const state of [...this.#states.values()]) this.#syncWorker(state);
   }
 
-  #placeOf({ metadata: { name = "", namespace = "" } = {} }: Readonly<PodObject>): Place {
+  #stateOf({ metadata: { name = "", namespace = "" } = {} }: Readonly<PodObject>): StaticPodState {
     const key = `${namespace}/${name}`;
-    const known = this.#places.get(key);
+    const known = this.#states.get(key);
     if (known !== undefined) return known;
-    const empty = { wanted: null, worker: null, ending: false, mirror: null, isMissed: false, reflecting: false };
-    const place: Place = { name, namespace, ...empty };
-    this.#places.set(key, place);
-    return place;
+    const empty = { wanted: null, worker: null, ending: false, mirror: null, isMissed: false, syncingMirror: false };
+    const state: StaticPodState = { name, namespace, ...empty };
+    this.#states.set(key, state);
+    return state;
   }
 
-  #lose(place: Place): void {
-    place.mirror = null;
-    place.isMissed = true;
-    place.worker?.mirrored(null);
+  #forgetMirror(state: StaticPodState): void {
+    state.mirror = null;
+    state.isMissed = true;
+    state.worker?.mirrored(null);
   }
 
-  #settle(place: Place): void {
+  #syncWorker(state: StaticPodState): void {
     if (this.#abort.signal.aborted) return;
-    const { wanted, worker } = place;
+    const { wanted, worker } = state;
     if (worker === null && wanted !== null) {
-      place.worker = this.#deps.run(wanted);
-    } else if (worker !== null && worker.uid !== wanted?.metadata?.uid && !place.ending) {
-      place.ending = true;
+      state.worker = this.#deps.run(wanted);
+    } else if (worker !== null && worker.uid !== wanted?.metadata?.uid && !state.ending) {
+      state.ending = true;
       worker.remove();
     }
-    void this.#reflect(place);
-    const isEmpty = place.wanted === null && place.worker === null && place.mirror === null && !place.reflecting;
-    if (isEmpty) this.#places.delete(`${place.namespace}/${place.name}`);
+    void this.#syncMirror(state);
+    const isEmpty = state.wanted === null && state.worker === null && state.mirror === null && !state.syncingMirror;
+    if (isEmpty) this.#states.delete(`${state.namespace}/${state.name}`);
   }
 
   /** Whether the mirror is one of the pod that runs. */
-  #isTrue({ mirror, worker }: Place): boolean {
+  #isMirrorCurrent({ mirror, worker }: StaticPodState): boolean {
     return mirror !== null && mirror.metadata?.deletionTimestamp === undefined &&
       mirror.metadata?.annotations?.[mirrorAnnotation] === worker?.uid;
   }
 
   /** Until the API shows what runs. It is tried again for as long as that takes. */
-  async #reflect(place: Place): Promise<void> {
-    if (place.reflecting) return;
-    place.reflecting = true;
+  async #syncMirror(state: StaticPodState): Promise<void> {
+    if (state.syncingMirror) return;
+    state.syncingMirror = true;
     const { log, timers, random } = this.#deps;
     const { signal } = this.#abort;
     let retries = 0;
     while (!signal.aborted) {
       try {
-        if (!await this.#reflectOnce(place)) break;
+        if (!await this.#syncMirrorOnce(state)) break;
       } catch (error) {
         if (signal.aborted) break;
         const waitMs = backoffMs(limits.apiRetry, retries++);
-        log.warn("mirror pod not written, will try again", { pod: place.name, waitMs, error: String(error) });
+        log.warn("mirror pod not written, will try again", { pod: state.name, waitMs, error: String(error) });
         await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
       }
     }
-    place.reflecting = false;
+    state.syncingMirror = false;
   }
 
   /** @return whether something was done, after which it is to be looked at again */
-  async #reflectOnce(place: Place): Promise<boolean> {
+  async #syncMirrorOnce(state: StaticPodState): Promise<boolean> {
     const { client, node } = this.#deps;
-    const { mirror, worker, name, namespace } = place;
-    if (this.#isTrue(place)) return false;
+    const { mirror, worker, name, namespace } = state;
+    if (this.#isMirrorCurrent(state)) return false;
     if (mirror !== null) {
       const preconditions = { uid: mirror.metadata?.uid ?? "" };
       await client.delete(pods, name, namespace, { gracePeriodSeconds: 0, preconditions }).catch((error) => {
         if (!isNotFound(error) && !isConflict(error)) throw error;
       });
-      if (place.mirror === mirror) this.#lose(place);
+      if (state.mirror === mirror) this.#forgetMirror(state);
       return true;
     }
     const owner = node();
-    if (worker === null || place.ending || place.wanted === null || owner === null) return false;
-    if (place.isMissed) {
-      place.isMissed = false;
+    if (worker === null || state.ending || state.wanted === null || owner === null) return false;
+    if (state.isMissed) {
+      state.isMissed = false;
       // Who deleted it and waits for its end, as kubectl does, has to see that there is none.
       await this.#deps.timers.sleep(limits.mirrorPauseMs, this.#abort.signal).catch(() => {});
       return true;
     }
-    const made = await client.create<PodObject>(pods, mirrorOf(place.wanted, owner)).catch((error) => {
+    const made = await client.create<PodObject>(pods, mirrorOf(state.wanted, owner)).catch((error) => {
       if (isAlreadyExists(error)) return client.get<PodObject>(pods, name, namespace);
       throw error;
     });
     if (!isMirrorPod(made)) throw new Error(`another pod has the name ${namespace}/${name}`);
-    place.mirror = made;
-    if (this.#isTrue(place)) place.worker?.mirrored(made);
+    state.mirror = made;
+    if (this.#isMirrorCurrent(state)) state.worker?.mirrored(made);
     return true;
   }
 }

@@ -1,7 +1,7 @@
 import type { RestClient } from "../../client/mod.ts";
 import { type GroupResource, notFound } from "../../api/status.ts";
 import type { Disk } from "../../platform/mod.ts";
-import type { MachineMounts } from "../runtime/machine_types.ts";
+import type { HostMounts } from "../runtime/host_types.ts";
 
 /** A client that only reads, from objects by `RESOURCE/NAME`; they may change. */
 export function readingClient(objects: Record<string, unknown>, token: () => string = () => "token"): RestClient {
@@ -17,7 +17,7 @@ export function readingClient(objects: Record<string, unknown>, token: () => str
 }
 
 /** Mounts that hide nothing, but are remembered. */
-export function fakeMounts(disk: Disk): MachineMounts & { readonly mounted: Map<string, number | undefined> } {
+export function fakeMounts(disk: Disk): HostMounts & { readonly mounted: Map<string, number | undefined> } {
   const mounted = new Map<string, number | undefined>();
   return {
     mounted,

@@ -7,13 +7,13 @@ import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
 import { allContainers } from "../core/containers.ts";
-import { onMachine } from "../core/csi_paths.ts";
+import { hostPathOf } from "../core/csi_paths.ts";
 import type { NodeCsi } from "./csi/mod.ts";
 import { inlineVolume, type WantedVolume } from "./csi/publish.ts";
 import { createDiskMeter } from "../disk_meter.ts";
 import { resolveLinks } from "../files.ts";
 import * as limits from "../limits.ts";
-import type { MachineMounts } from "../runtime/machine_types.ts";
+import type { HostMounts } from "../runtime/host_types.ts";
 import { varLogOf } from "../runtime/pod_logs.ts";
 import { writeAtomically } from "./atomic_writer.ts";
 import { volumeOfClaim } from "./claims.ts";
@@ -31,7 +31,7 @@ export interface VolumesDeps {
   readonly disk: Disk;
   readonly clock: Clock;
   /** Absent: what should lie in memory lies on the disk. */
-  readonly mounts?: MachineMounts | undefined;
+  readonly mounts?: HostMounts | undefined;
   /** Whether containers run as users of their own: then files are theirs. Otherwise all is the kubelet's. */
   readonly hasOwners: boolean;
   /** The directory below which hostPath volumes lie; absent: they name the host's own files. */
@@ -148,7 +148,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   async function ofHost(pod: Readonly<Pod>, name: string, source: HostPathVolumeSource): Promise<ReadyVolume> {
     const logs = /^\/var\/log(\/(?:pods|containers)(?:\/.*)?)?\/?$/.exec(source.path);
     if (logs !== null) return await onHost(name, { ...source, path: varLogOf(dataDirectory) + (logs[1] ?? "") });
-    const path = csi === undefined ? source.path : onMachine(source.path, csi.root);
+    const path = csi === undefined ? source.path : hostPathOf(source.path, csi.root);
     if (csi !== undefined && path !== source.path) await mutex.run(csi.root, async () => await mounts?.share(csi.root));
     const { nodeRoot } = deps;
     if (nodeRoot === undefined || path !== source.path) return await onHost(name, { ...source, path });

@@ -5,9 +5,9 @@ import { inRanges } from "./addresses.ts";
 import { choose, createAffinityMap, endpointKey } from "./choose.ts";
 import { hostPortRoutes } from "./host_ports.ts";
 import { bindingsOf, endpointsFor, loopbackNetwork, portsFor } from "./listeners.ts";
-import { type Place, type Route, routesOf, serviceOf, tableOf } from "./table.ts";
+import { type Route, type RouteContext, routesOf, serviceOf, tableOf } from "./table.ts";
 
-function buildTable(services: Service[], slices: EndpointSlice[], node: string, place: Partial<Place> = {}) {
+function buildTable(services: Service[], slices: EndpointSlice[], node: string, place: Partial<RouteContext> = {}) {
   const whole = { zones: new Map([[node, ""]]), isSimulated: () => false, isGivenOut: () => false, ...place };
   const slicesOf = ({ metadata }: Service) => slices.filter((each) => serviceOf(each) === `ns/${metadata?.name}`);
   return tableOf(services.flatMap((each) => routesOf(each, slicesOf(each), whole)));

@@ -32,11 +32,11 @@ export interface Route {
   readonly affinityMs: number;
 }
 
-/** Has every node of {@linkcode Place.zones}. */
+/** Has every node of {@linkcode RouteContext.zones}. */
 type ByNode = ReadonlyMap<string, readonly Endpoint[]>;
 
 /** What routes are made for. */
-export interface Place {
+export interface RouteContext {
   /** The nodes of this machine, each with its zone or "". */
   readonly zones: ReadonlyMap<string, string>;
   /** Such endpoints of a node are left out: their addresses may be somebody else's on a real network. */
@@ -96,7 +96,7 @@ function isProxied(service: Readonly<Service>): boolean {
 export function routesOf(
   service: Readonly<Service>,
   slices: readonly Readonly<EndpointSlice>[],
-  place: Place,
+  context: RouteContext,
 ): Route[] {
   if (!isProxied(service)) return [];
   const spec = service.spec ?? {};
@@ -106,14 +106,14 @@ export function routesOf(
   const ingress = service.status?.loadBalancer?.ingress ?? [];
   // A balancer of `ipMode: Proxy` wants to see the connections itself.
   const balancers = ingress.flatMap(({ ip, ipMode }) => ipMode === "Proxy" ? [] : ip ?? []);
-  const given = [...spec.externalIPs?.filter((ip) => !place.isGivenOut(ip)) ?? [], ...balancers];
+  const given = [...spec.externalIPs?.filter((ip) => !context.isGivenOut(ip)) ?? [], ...balancers];
   const externalIPs = [...new Set(given.filter(isHostAddress))];
   return (spec.ports ?? []).filter(({ port }) => isPort(port)).map((port) => {
     const protocol = protocolOf(port.protocol);
     const candidates = candidatesOf(slices, port.name ?? "", protocol, spec.publishNotReadyAddresses ?? false)
-      .filter(({ ip, node }) => node === "" || !place.isSimulated(ip));
+      .filter(({ ip, node }) => node === "" || !context.isSimulated(ip));
     const endpoints = usable(candidates);
-    const hinted = hintedByNode(candidates, endpoints, place);
+    const hinted = hintedByNode(candidates, endpoints, context);
     return {
       name: `${service.metadata?.namespace}/${service.metadata?.name}:${port.name ?? port.port}`,
       protocol,
@@ -122,8 +122,8 @@ export function routesOf(
       port: port.port,
       nodePort: isPort(port.nodePort) ? port.nodePort : 0,
       endpoints,
-      internalByNode: spec.internalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
-      externalByNode: spec.externalTrafficPolicy === "Local" ? localByNode(candidates, place) : hinted,
+      internalByNode: spec.internalTrafficPolicy === "Local" ? localByNode(candidates, context) : hinted,
+      externalByNode: spec.externalTrafficPolicy === "Local" ? localByNode(candidates, context) : hinted,
       affinityMs: affinity * 1000,
     };
   });
@@ -163,7 +163,7 @@ function candidatesOf(
   return [...found.values()].sort((a, b) => a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : a.port - b.port);
 }
 
-function localByNode(candidates: readonly Candidate[], { zones }: Place): ByNode {
+function localByNode(candidates: readonly Candidate[], { zones }: RouteContext): ByNode {
   const byNode = Map.groupBy(candidates, (each) => each.node);
   return new Map([...zones.keys(), ...byNode.keys()].map((node) => [node, usable(byNode.get(node) ?? [])]));
 }
@@ -172,7 +172,11 @@ function localByNode(candidates: readonly Candidate[], { zones }: Place): ByNode
  * KEP-2433 and KEP-3015: hints of a kind count when every ready endpoint has them, and some are for this node, or else for
  * its zone. Null: none count.
  */
-function hintedByNode(candidates: readonly Candidate[], all: readonly Endpoint[], { zones }: Place): ByNode | null {
+function hintedByNode(
+  candidates: readonly Candidate[],
+  all: readonly Endpoint[],
+  { zones }: RouteContext,
+): ByNode | null {
   if (!candidates.some((each) => each.hints !== undefined)) return null;
   const ready = candidates.filter((each) => each.ready);
   const hintedFor = (kind: keyof EndpointHints, wanted: string) => {

@@ -1,5 +1,5 @@
-import type { Overflow, Place } from "../../base/overflow.ts";
-import { SlabPlace, type Slabs } from "../../base/slabs.ts";
+import type { Overflow, OverflowRef } from "../../base/overflow.ts";
+import { SlabRef, type Slabs } from "../../base/slabs.ts";
 import type { KeyValue, LeaseId, Revision } from "../types.ts";
 
 export interface MemoryOptions {
@@ -20,9 +20,9 @@ export class PlacedVersion implements KeyValue {
   readonly modRevision: Revision;
   readonly version: number;
   readonly lease: LeaseId;
-  #place: Place | SlabPlace;
+  #place: OverflowRef | SlabRef;
 
-  constructor(kv: KeyValue, place: SlabPlace) {
+  constructor(kv: KeyValue, place: SlabRef) {
     this.key = kv.key;
     this.createRevision = kv.createRevision;
     this.modRevision = kv.modRevision;
@@ -40,20 +40,20 @@ export class PlacedVersion implements KeyValue {
     return this.#place.read();
   }
 
-  /** See {@linkcode Place.move}. */
+  /** See {@linkcode OverflowRef.move}. */
   move(): number {
-    return this.#place instanceof SlabPlace ? 0 : this.#place.move();
+    return this.#place instanceof SlabRef ? 0 : this.#place.move();
   }
 
   get inMemory(): boolean {
-    return this.#place instanceof SlabPlace;
+    return this.#place instanceof SlabRef;
   }
 
   /** To the overflow; where the disk does not take it, it stays. */
   moveTo(overflow: Overflow): void {
     const from = this.#place;
     // The history may still name a version that compaction has dropped.
-    if (!(from instanceof SlabPlace) || !from.held) return;
+    if (!(from instanceof SlabRef) || !from.held) return;
     const place = overflow.put(from.view());
     if (place === null) return;
     this.#place = place;

@@ -1,6 +1,6 @@
 import { BugError, invariant } from "../../base/assert.ts";
 import { BytePool } from "../../base/byte_pool.ts";
-import type { Overflow, Place } from "../../base/overflow.ts";
+import type { Overflow, OverflowRef } from "../../base/overflow.ts";
 import type { Entry, LogIndex, SnapshotContent, SnapshotPoint, Term } from "./messages.ts";
 
 export interface LogMemory {
@@ -15,9 +15,9 @@ class OverflownEntry implements Entry {
   readonly index: LogIndex;
   readonly term: Term;
   readonly kind: Entry["kind"];
-  readonly #place: Place;
+  readonly #place: OverflowRef;
 
-  constructor({ index, term, kind }: Entry, place: Place) {
+  constructor({ index, term, kind }: Entry, place: OverflowRef) {
     this.index = index;
     this.term = term;
     this.kind = kind;

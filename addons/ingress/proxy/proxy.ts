@@ -12,7 +12,7 @@ import { Wire } from "./wire.ts";
 export type ProxyDeps = BackendDeps & Pick<Platform, "clock" | "random" | "metrics">;
 
 /** One port that is listened at. Its connections read the site at each request, so they outlive any change of it. */
-interface Door {
+interface BoundPort {
   site: Site;
   isClosed: boolean;
   listener?: StreamListener;
@@ -25,7 +25,7 @@ export class HttpProxy {
   readonly #deps: ProxyDeps;
   readonly #watchdog: Watchdog;
   readonly #forwarder: Forwarder;
-  readonly #doors = new Map<number, Door>();
+  readonly #boundPorts = new Map<number, BoundPort>();
   #connections = 0;
   #isEnding = false;
 
@@ -44,19 +44,19 @@ export class HttpProxy {
 
   /** One call at a time. @param sites by port @return false: a port could not be had; the others are served */
   async serve(sites: ReadonlyMap<number, Site>): Promise<boolean> {
-    for (const [port, door] of this.#doors) {
+    for (const [port, bound] of this.#boundPorts) {
       const site = sites.get(port);
-      door.isClosed = site?.isTls !== door.site.isTls;
-      door.site = site === undefined || door.isClosed ? { ...door.site, listeners: new Map() } : site;
-      if (door.isClosed && this.#doors.delete(port)) await door.listener?.stopAccepting();
+      bound.isClosed = site?.isTls !== bound.site.isTls;
+      bound.site = site === undefined || bound.isClosed ? { ...bound.site, listeners: new Map() } : site;
+      if (bound.isClosed && this.#boundPorts.delete(port)) await bound.listener?.stopAccepting();
     }
     for (const [port, site] of sites) {
-      if (this.#doors.has(port)) continue;
+      if (this.#boundPorts.has(port)) continue;
       await this.#open(port, site).catch((error) =>
         this.#deps.log.error("cannot listen", { port, error: String(error) })
       );
     }
-    return this.#doors.size === sites.size;
+    return this.#boundPorts.size === sites.size;
   }
 
   /** Sends clients elsewhere while it still serves them, then waits for the requests under way. */
@@ -64,7 +64,7 @@ export class HttpProxy {
     const { clock, timers } = this.#deps;
     this.#isEnding = true;
     await timers.sleep(limits.lameduckMs);
-    await Promise.all(this.#doors.values().map(({ listener }) => listener?.stopAccepting()));
+    await Promise.all(this.#boundPorts.values().map(({ listener }) => listener?.stopAccepting()));
     const deadline = clock.monotonic() + limits.drainMs;
     while (this.#forwarder.underWay > 0 && clock.monotonic() < deadline) await timers.sleep(limits.sweepMs);
   }
@@ -72,21 +72,21 @@ export class HttpProxy {
   async close(): Promise<void> {
     this.#watchdog.stop();
     for (const each of this.#watchdog.watched) each.expire();
-    await Promise.all(this.#doors.values().map(({ listener }) => listener?.close()));
+    await Promise.all(this.#boundPorts.values().map(({ listener }) => listener?.close()));
   }
 
   async #open(port: number, site: Site): Promise<void> {
     const { network, tls } = this.#deps;
-    const door: Door = { site, isClosed: false };
+    const bound: BoundPort = { site, isClosed: false };
     const address = tcpAddress(this.#host, port);
-    const accept = (connection: ByteConnection, serverName = "") => void this.#serveOne(door, connection, serverName);
-    const options = { alpn: ["h2", "http/1.1"], certificateFor: (name: string) => certificateFor(door.site, name) };
-    door.listener =
+    const accept = (connection: ByteConnection, serverName = "") => void this.#serveOne(bound, connection, serverName);
+    const options = { alpn: ["h2", "http/1.1"], certificateFor: (name: string) => certificateFor(bound.site, name) };
+    bound.listener =
       await (site.isTls ? tls.listen(address, options, accept) : network.streams.listen(address, {}, accept));
-    this.#doors.set(port, door);
+    this.#boundPorts.set(port, bound);
   }
 
-  async #serveOne(door: Door, connection: ByteConnection, serverName: string): Promise<void> {
+  async #serveOne(bound: BoundPort, connection: ByteConnection, serverName: string): Promise<void> {
     if (this.#connections >= limits.connectionsMax) return connection.close();
     this.#connections++;
     const client = { address: connection.remote.replace(/^tcp:\[?|\]?:\d+$/g, ""), serverName };
@@ -94,8 +94,8 @@ export class HttpProxy {
     try {
       await serveClient(wire, {
         watchdog: this.#watchdog,
-        isEnding: () => this.#isEnding || door.isClosed,
-        handle: (head, body, call) => this.#forwarder.handle(door.site, client, head, body, call),
+        isEnding: () => this.#isEnding || bound.isClosed,
+        handle: (head, body, call) => this.#forwarder.handle(bound.site, client, head, body, call),
       });
     } catch (error) {
       // Clients leave and bodies break off all day. Anything else is our mistake, but not one to end all others for.

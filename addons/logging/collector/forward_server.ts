@@ -39,17 +39,17 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
     }
   }
 
-  async function talk(connection: ByteConnection): Promise<void> {
+  async function serveConnection(connection: ByteConnection): Promise<void> {
     const writes = new Mutex();
     let unwritten = 0;
-    function say(reply: Reply): Promise<void> {
+    function send(reply: Reply): Promise<void> {
       if (++unwritten > limits.forwardUnreadAcksMax) connection.close();
       return writes.run(() => connection.write(encodeReply(reply))).then(() => void unwritten--, () => {});
     }
     const values = valuesOf(connection);
     if (sharedKey !== "") {
       const timer = deps.timers.schedule(limits.handshakeMs, () => connection.close());
-      const isKnown = await shakeHands({ sharedKey, nonce: deps.random.uuid() }, values, say).finally(() =>
+      const isKnown = await shakeHands({ sharedKey, nonce: deps.random.uuid() }, values, send).finally(() =>
         timer.cancel()
       );
       if (!isKnown) return;
@@ -64,14 +64,14 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
         isTrusted: sharedKey !== "",
         nowMs: deps.clock.now(),
       };
-      await deps.shipper.ship(entriesOf(eventsOf(message, deps.gunzip), sending), () => chunk && say({ ack: chunk }));
+      await deps.shipper.ship(entriesOf(eventsOf(message, deps.gunzip), sending), () => chunk && send({ ack: chunk }));
     }
   }
 
   return deps.network.streams.listen(address, {}, (connection) => {
     if (held.size >= limits.forwardConnectionsMax) return connection.close();
     held.set(connection, 0);
-    talk(connection).catch((error) => {
+    serveConnection(connection).catch((error) => {
       deps.log.warn("a forward connection ends", { from: connection.remote, error: String(error) });
     }).finally(() => {
       held.delete(connection);
@@ -84,9 +84,9 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
 async function shakeHands(
   { sharedKey, nonce }: { sharedKey: string; nonce: string },
   values: AsyncGenerator<unknown>,
-  say: (reply: Reply) => Promise<void>,
+  send: (reply: Reply) => Promise<void>,
 ): Promise<boolean> {
-  await say(["HELO", { nonce, auth: "", keepalive: true }]);
+  await send(["HELO", { nonce, auth: "", keepalive: true }]);
   const { done, value } = await values.next();
   if (done) return false;
   const [word, host, salt, shown] = items(value).filter((each) => each instanceof Uint8Array);
@@ -97,10 +97,10 @@ async function shakeHands(
     new Uint8Array(await crypto.subtle.digest("SHA-512", concatBytes([salt, name, utf8(nonce + sharedKey)]))).toHex();
   // The nonce is good for one try, so the time that this comparison takes tells nothing.
   if (fromUtf8(shown) !== await digestFor(host)) {
-    await say(["PONG", false, "shared_key mismatch", "", ""]);
+    await send(["PONG", false, "shared_key mismatch", "", ""]);
     throw new ForwardError("the sender has another shared key");
   }
-  await say(["PONG", true, "", logCollector.name, await digestFor(utf8(logCollector.name))]);
+  await send(["PONG", true, "", logCollector.name, await digestFor(utf8(logCollector.name))]);
   return true;
 }
 

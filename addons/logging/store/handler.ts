@@ -2,7 +2,7 @@ import { ApiError } from "../../../api/status.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
 import { DiskError, type HttpHandler, type Platform, type RequestContext } from "../../../platform/mod.ts";
-import { demandAccess, type Gate } from "../../common/extension_server.ts";
+import { demandAccess, type RequestAuth } from "../../common/extension_server.ts";
 import { illegal, oneOf, Refusal } from "../core/errors.ts";
 import * as limits from "../limits.ts";
 import { logsApi, logsPath } from "../names.ts";
@@ -20,7 +20,7 @@ const resources = [{ name: logsApi.resource, singularName: "", namespaced: false
 /** Elasticsearch's API: at the root for those who come directly, and below `logsPath` through the API server. */
 export function createHandler(
   store: LogStore,
-  gate: Gate,
+  requestAuth: RequestAuth,
   deps: Pick<Platform, "clock" | "timers" | "log">,
 ): HttpHandler {
   // Apart, so that long searches cannot keep lines out.
@@ -41,7 +41,7 @@ export function createHandler(
     const caller = { request: withBearer(request), context };
     const readable = await authorize(
       route.right,
-      (...asked) => demandAccess(gate, caller, ...asked),
+      (...asked) => demandAccess(requestAuth, caller, ...asked),
       () => store.namespaces(),
     );
     const kind = route.right === "write" || route.right === "manage" ? "others" : "searches";

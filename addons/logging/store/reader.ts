@@ -20,7 +20,7 @@ import { compileQuery } from "../core/query.ts";
 import { Search } from "../core/search.ts";
 import * as limits from "../limits.ts";
 import type { Field, Fields, Line, Value } from "../types.ts";
-import type { Place, Segment } from "./segment.ts";
+import type { LinePosition, Segment } from "./segment.ts";
 import type { LogStore } from "./store.ts";
 
 /** The namespaces whose lines somebody may read. */
@@ -147,7 +147,7 @@ class StoredLine implements Line {
   readonly #segment: Segment;
   #values: Map<string, Scalar[]> | undefined;
 
-  constructor({ name, fields }: Index, segment: Segment, { timeMs, arrival }: Place) {
+  constructor({ name, fields }: Index, segment: Segment, { timeMs, arrival }: LinePosition) {
     this.index = name;
     this.fields = fields;
     this.timeMs = timeMs;

@@ -30,7 +30,7 @@ export interface NewLine extends Indexed {
   readonly source: string;
 }
 
-export interface Place {
+export interface LinePosition {
   readonly timeMs: number;
   readonly arrival: number;
 }
@@ -158,7 +158,7 @@ export class Segment {
     return this.#database.rows<{ id: string }>(sql, ids).map(({ id }) => id);
   }
 
-  placeOf(id: string): Place | undefined {
+  placeOf(id: string): LinePosition | undefined {
     const sql = "SELECT time AS timeMs, slot + ? AS arrival FROM lines WHERE id = ? OR (slot = ? AND id IS NULL)";
     const first = this.firstArrival;
     return this.#database.rows<{ timeMs: number; arrival: number }>(sql, first, id, (arrivalOfId(id) ?? -1) - first)[0];
@@ -236,7 +236,7 @@ export interface Cursor {
   /** No line comes before this. */
   readonly startMs: number;
   /** Fewer than `count` are the last: the cursor is of no use afterwards. */
-  next(count: number): Place[];
+  next(count: number): LinePosition[];
   countRest(atMost: number): number;
 }
 

@@ -33,7 +33,7 @@ export function startLogStore(config: StoreOptions & ExtensionOptions, deps: Log
 
   async function start(): Promise<void> {
     const opened = store = await LogStore.open(config, { ...deps, warn });
-    listener = await serveExtension(config, (gate) => createHandler(opened, gate, deps), deps);
+    listener = await serveExtension(config, (requestAuth) => createHandler(opened, requestAuth, deps), deps);
     sweep();
   }
 

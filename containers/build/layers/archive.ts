@@ -56,7 +56,7 @@ function isTarHeader(block: Uint8Array): boolean {
   }
 }
 
-interface Place {
+interface ExtractOptions {
   /** Where the archive's root goes, without a slash before it. */
   readonly target: string;
   readonly below: SourceFiles;
@@ -69,7 +69,7 @@ export async function* unpackedInto(
   archives: Archives,
   files: SourceFiles,
   path: string,
-  { target, below, owner, latest }: Place,
+  { target, below, owner, latest }: ExtractOptions,
 ): AsyncGenerator<Uint8Array> {
   let pieces: Uint8Array[] = [];
   let [written, entry]: [number, TarEntry | null] = [0, null];

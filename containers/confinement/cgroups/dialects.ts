@@ -119,10 +119,10 @@ export const version2: Dialect = {
       read("pids", "pids.current"),
     ]);
     return {
-      cpuNanoseconds: thousandfold(fieldOf(cpu, "usage_usec")),
+      cpuNanoseconds: microsToNanos(fieldOf(cpu, "usage_usec")),
       cpuPeriods: fieldOf(cpu, "nr_periods"),
       cpuThrottledPeriods: fieldOf(cpu, "nr_throttled"),
-      cpuThrottledNanoseconds: thousandfold(fieldOf(cpu, "throttled_usec")),
+      cpuThrottledNanoseconds: microsToNanos(fieldOf(cpu, "throttled_usec")),
       memoryUsageBytes: numberIn(usage),
       memoryWorkingSetBytes: workingSet(numberIn(usage), fieldOf(memory, "inactive_file")),
       memoryRssBytes: fieldOf(memory, "anon"),
@@ -144,7 +144,7 @@ export function fieldOf(text: string | null, name: string): number | null {
   return at < 0 ? null : numberIn(text.slice(at + name.length + 1).split("\n", 1)[0] ?? "");
 }
 
-function thousandfold(micros: number | null): number | null {
+function microsToNanos(micros: number | null): number | null {
   return micros === null ? null : micros * 1000;
 }
 

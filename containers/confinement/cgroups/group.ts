@@ -51,8 +51,8 @@ export function openGroup(context: GroupContext, path: string): Cgroup {
       return [...new Set(found.flat())];
     },
     async kill() {
-      if (found.version === 2 && await killUnified(disk, directories[0] ?? "")) return;
-      await killSeparate(context, path);
+      if (found.version === 2 && await killByCgroupFile(disk, directories[0] ?? "")) return;
+      await killBySignals(context, path);
     },
     async remove() {
       const others = found.others.map((base) => `${base}/${path}`);
@@ -110,7 +110,7 @@ async function pidsBelow(disk: Disk, directory: string, depth = 0): Promise<numb
 }
 
 /** All of them at once, by the kernel. False: it cannot (before Linux 5.14), or not for this user. */
-async function killUnified(disk: Disk, directory: string): Promise<boolean> {
+async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean> {
   try {
     await write(disk, `${directory}/cgroup.kill`, "1");
     return true;
@@ -121,7 +121,7 @@ async function killUnified(disk: Disk, directory: string): Promise<boolean> {
 }
 
 /** Round by round, for what forks faster than it is killed; without new processes the first round is the last. */
-async function killSeparate(context: GroupContext, path: string): Promise<void> {
+async function killBySignals(context: GroupContext, path: string): Promise<void> {
   const { disk, timers, signal } = context;
   const limiter = directoryOf(context, path, "pids");
   if (limiter !== null) {

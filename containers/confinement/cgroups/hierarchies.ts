@@ -63,23 +63,23 @@ export async function findHierarchies(disk: Disk, name: string): Promise<Hierarc
   if (unified !== undefined) {
     const offered = controllersIn(await textOf(disk, `${unified.at}/cgroup.controllers`) ?? "");
     // The hybrid layout keeps an empty version 2 beside version 1: what limits containers is where memory and CPU are.
-    if (offered.includes("memory") || offered.includes("cpu")) return await findUnified(disk, unified.at, name);
+    if (offered.includes("memory") || offered.includes("cpu")) return await findV2(disk, unified.at, name);
   }
-  return await findSeparate(disk, mounts, name);
+  return await findV1(disk, mounts, name);
 }
 
 function none(...notes: string[]): Hierarchies {
   return { version: null, hierarchies: [], others: [], notes };
 }
 
-async function findSeparate(disk: Disk, mounts: readonly CgroupMount[], name: string): Promise<Hierarchies> {
+async function findV1(disk: Disk, mounts: readonly CgroupMount[], name: string): Promise<Hierarchies> {
   const hierarchies: Hierarchy[] = [];
   const refused: string[] = [];
   const others: string[] = [];
   for (const { version, at, options } of mounts) {
     const controllers = version === 2 ? [] : version1Controllers.filter((each) => options.includes(each));
     if (controllers.length === 0) others.push(at);
-    else if (await mayMake(disk, `${at}/${name}`)) hierarchies.push({ controllers, base: at });
+    else if (await canCreate(disk, `${at}/${name}`)) hierarchies.push({ controllers, base: at });
     else refused.push(at);
   }
   if (hierarchies.length === 0 && refused.length === 0) {
@@ -91,16 +91,16 @@ async function findSeparate(disk: Disk, mounts: readonly CgroupMount[], name: st
   return { version: 1, hierarchies, others, notes };
 }
 
-async function findUnified(disk: Disk, mount: string, name: string): Promise<Hierarchies> {
+async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarchies> {
   const own = /^0::(.*)$/m.exec(await textOf(disk, "/proc/self/cgroup") ?? "")?.[1] ?? "/";
   // From the top down: as root that is the top, as a user the first cgroup that systemd has handed down.
   const parts = own.split("/").filter((each) => each !== "" && each !== "..");
   const ancestors = [mount, ...parts.map((_, i) => [mount, ...parts.slice(0, i + 1)].join("/"))];
   for (const base of parts.at(-1) === componentsCgroup ? ancestors.slice(-2, -1) : ancestors) {
-    if (!await mayMake(disk, `${base}/${name}`)) continue;
+    if (!await canCreate(disk, `${base}/${name}`)) continue;
     const offered = controllersIn(await textOf(disk, `${base}/cgroup.controllers`) ?? "");
     const controllers = wantedControllers.filter((each) => offered.includes(each));
-    if (!await handDown(disk, base, controllers)) {
+    if (!await enableControllers(disk, base, controllers)) {
       return none(`The cgroup ${base} cannot hand its controllers down: ${limitsNeedRights}`);
     }
     // Version 2 counts CPU time everywhere.
@@ -133,7 +133,11 @@ export function missingControllers(present: readonly string[], held: readonly st
 }
 
 /** Lets cgroups below `directory` have these controllers. False: the kernel refuses. */
-export async function handDown(disk: Disk, directory: string, controllers: readonly Controller[]): Promise<boolean> {
+export async function enableControllers(
+  disk: Disk,
+  directory: string,
+  controllers: readonly Controller[],
+): Promise<boolean> {
   const words = controllers.map((each) => `+${each}`).join(" ");
   const file = `${directory}/cgroup.subtree_control`;
   if (await tryWrite(disk, file, words)) return true;
@@ -147,7 +151,7 @@ export async function handDown(disk: Disk, directory: string, controllers: reado
 }
 
 /** The directory may be there already, and another user's: root's clusters have one of the same name. */
-async function mayMake(disk: Disk, directory: string): Promise<boolean> {
+async function canCreate(disk: Disk, directory: string): Promise<boolean> {
   const open = () => disk.open(`${directory}/cgroup.procs`, {});
   return await allowed(disk.mkdir(directory).then(open).then((file) => file.close()));
 }

@@ -31,10 +31,10 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
     pageSizes: hierarchies.some(({ controllers }) => controllers.includes("hugetlb")) ? await pageSizes(deps.disk) : [],
   };
   /** Cgroups of version 2 that hand their controllers down. As many as there are pods. */
-  const handingDown = new Set<string>();
+  const controllersEnabled = new Set<string>();
 
   async function make(path: string, resources: CgroupResources): Promise<void> {
-    if (version === 2) await handDownAbove(context, path, handingDown);
+    if (version === 2) await enableControllersAbove(context, path, controllersEnabled);
     await Promise.all(hierarchies.map(async ({ base, controllers }) => {
       await deps.disk.mkdir(`${base}/${path}`);
       if (controllers.includes("cpuset")) await fillCpuset(deps.disk, base, path);
@@ -43,7 +43,9 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
   }
 
   function forget(path: string): void {
-    for (const each of handingDown) if (each === path || each.startsWith(`${path}/`)) handingDown.delete(each);
+    for (const each of controllersEnabled) {
+      if (each === path || each.startsWith(`${path}/`)) controllersEnabled.delete(each);
+    }
   }
 
   function open(path: string): Cgroup {
@@ -68,7 +70,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
       } catch (error) {
         if (!(error instanceof DiskError || error instanceof CgroupError)) throw error;
         // Somebody may have removed an empty cgroup above just now, and with it what it handed down.
-        for (const above of pathsAbove(path)) handingDown.delete(above);
+        for (const above of pathsAbove(path)) controllersEnabled.delete(above);
         await make(path, resources);
       }
       return group;
@@ -80,20 +82,24 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
       for (const above of pathsAbove(path).reverse()) {
         const emptied = await Promise.all(bases.map((base) => removeEmpty(deps.disk, `${base}/${above}`)));
         if (emptied.includes(false)) break;
-        handingDown.delete(above);
+        controllersEnabled.delete(above);
       }
     },
   };
 }
 
-async function handDownAbove(context: GroupContext, path: string, handingDown: Set<string>): Promise<void> {
+async function enableControllersAbove(
+  context: GroupContext,
+  path: string,
+  controllersEnabled: Set<string>,
+): Promise<void> {
   const { disk, found } = context;
   for (const { base, controllers } of found.hierarchies) {
     for (const above of pathsAbove(path)) {
-      if (handingDown.has(above)) continue;
+      if (controllersEnabled.has(above)) continue;
       await disk.mkdir(`${base}/${above}`);
       await write(disk, `${base}/${above}/cgroup.subtree_control`, controllers.map((each) => `+${each}`).join(" "));
-      handingDown.add(above);
+      controllersEnabled.add(above);
     }
   }
 }

@@ -5,7 +5,7 @@ import {
   SeccompError,
   type SeccompProfile,
 } from "./profile.ts";
-import { type Range, rangesOf, type SeccompContext, type Verdict } from "./resolve.ts";
+import { type Decision, type Range, rangesOf, type SeccompContext } from "./resolve.ts";
 import type { Abi } from "./system_calls.ts";
 
 /** One of classic BPF: jumps count from the instruction that follows. */
@@ -17,7 +17,7 @@ const ifEqual = 0x15;
 const ifGreater = 0x25;
 const ifAtLeast = 0x35;
 const and = 0x54;
-const give = 0x06;
+const ret = 0x06;
 
 /** Where the kernel shows a filter what the call is (struct seccomp_data). */
 const numberOffset = 0;
@@ -52,7 +52,7 @@ export function compileSeccomp(profile: SeccompProfile, context: SeccompContext)
     const part = [[load, 0, 0, numberOffset] as const, ...search(rangesOf(profile, abi, context))];
     program.push([ifEqual, 1, 0, architectures[abi]], [jump, 0, 0, part.length], ...part);
   }
-  program.push([give, 0, 0, seccompActions.killProcess]);
+  program.push([ret, 0, 0, seccompActions.killProcess]);
   if (program.length > maxInstructions) {
     throw new SeccompError(
       `The seccomp profile becomes ${program.length} instructions, and the kernel takes ${maxInstructions}: ` +
@@ -66,14 +66,14 @@ export function compileSeccomp(profile: SeccompProfile, context: SeccompContext)
 function search(ranges: readonly Range[]): Instruction[] {
   const middle = ranges.length >> 1;
   const at = ranges[middle];
-  if (at === undefined || middle === 0) return at === undefined ? [] : judge(at.verdict);
+  if (at === undefined || middle === 0) return at === undefined ? [] : compileDecision(at.decision);
   const below = search(ranges.slice(0, middle));
   const above = search(ranges.slice(middle));
   if (below.length <= maxJump) return [[ifAtLeast, below.length, 0, at.from], ...below, ...above];
   return [[ifAtLeast, 0, 1, at.from], [jump, 0, 0, below.length], ...below, ...above];
 }
 
-function judge({ cases, otherwise }: Verdict): Instruction[] {
+function compileDecision({ cases, otherwise }: Decision): Instruction[] {
   return [
     ...cases.flatMap(({ conditions, action }) => {
       const tests = conditions.map(test);
@@ -85,9 +85,9 @@ function judge({ cases, otherwise }: Verdict): Instruction[] {
         left -= steps.length;
         return result;
       });
-      return [...linked, [give, 0, 0, action] as const];
+      return [...linked, [ret, 0, 0, action] as const];
     }),
-    [give, 0, 0, otherwise],
+    [ret, 0, 0, otherwise],
   ];
 }
 

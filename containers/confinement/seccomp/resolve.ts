@@ -18,7 +18,7 @@ export interface SeccompContext {
 }
 
 /** What becomes of a call: the first case whose conditions hold, else `otherwise`. */
-export interface Verdict {
+export interface Decision {
   readonly cases: readonly { readonly conditions: readonly SeccompCondition[]; readonly action: number }[];
   readonly otherwise: number;
 }
@@ -26,7 +26,7 @@ export interface Verdict {
 /** Holds for the call `from` and those after it, up to the next range. */
 export interface Range {
   readonly from: number;
-  readonly verdict: Verdict;
+  readonly decision: Decision;
 }
 
 /** Calls of x86-64 with 32-bit pointers have this bit. Few kernels know them, and no image has been seen to need them. */
@@ -49,33 +49,33 @@ export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompCont
   }
   const numbers = [...byNumber.keys()].sort((a, b) => a - b);
   const ranges: Range[] = [];
-  const add = (from: number, verdict: Verdict): void => {
+  const add = (from: number, decision: Decision): void => {
     const last = ranges.at(-1);
     if (last?.from === from) ranges.pop();
-    if (!isSame(ranges.at(-1)?.verdict, verdict)) ranges.push({ from, verdict });
+    if (!isSame(ranges.at(-1)?.decision, decision)) ranges.push({ from, decision });
   };
   const otherwise = always(profile.defaultAction);
   add(0, otherwise);
   for (const number of numbers.filter((each) => each < armPrivate)) {
-    add(number, verdictOf(byNumber.get(number) ?? [], profile.defaultAction));
+    add(number, decisionOf(byNumber.get(number) ?? [], profile.defaultAction));
     add(number + 1, otherwise);
   }
   // A call that is newer than the profile: programs try it and go on without, but only when told that there is none.
   const newest = numbers.findLast((each) => each < armPrivate) ?? 0;
   if (!isPermissive(profile.defaultAction)) add(newest + 1, always(notImplemented));
   for (const number of numbers.filter((each) => each >= armPrivate)) {
-    add(number, verdictOf(byNumber.get(number) ?? [], profile.defaultAction));
+    add(number, decisionOf(byNumber.get(number) ?? [], profile.defaultAction));
     add(number + 1, otherwise);
   }
   if (abi === "x86_64") add(x32, always(notImplemented));
   return ranges;
 }
 
-function always(action: number): Verdict {
+function always(action: number): Decision {
   return { cases: [], otherwise: action };
 }
 
-function isSame(a: Verdict | undefined, b: Verdict): boolean {
+function isSame(a: Decision | undefined, b: Decision): boolean {
   return a !== undefined && a.cases.length + b.cases.length === 0 && a.otherwise === b.otherwise;
 }
 
@@ -84,7 +84,7 @@ function isPermissive(action: number): boolean {
 }
 
 /** As libseccomp has it, a rule without conditions wins over those with some, whichever came first. */
-function verdictOf(rules: readonly SeccompRule[], defaultAction: number): Verdict {
+function decisionOf(rules: readonly SeccompRule[], defaultAction: number): Decision {
   const whole = rules.find(({ conditions }) => conditions.length === 0);
   return whole === undefined ? { cases: rules, otherwise: defaultAction } : always(whole.action);
 }

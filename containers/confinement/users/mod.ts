@@ -7,7 +7,7 @@ export { parseGroups, parsePasswd } from "./accounts.ts";
 export { type LayerFiles, readInLayers } from "./layers.ts";
 
 /** Whom a pod wants its container to run as. */
-export interface UserWishes {
+export interface UserRequest {
   /** Absent: the image's. */
   readonly uid?: number;
   readonly gid?: number;
@@ -36,23 +36,25 @@ export class UserError extends Error {
  * @param layers what the container's root is made of, the uppermost first
  * @throws {UserError} for a name that is in no file
  */
-export function resolveUser(imageUser: string, wishes: UserWishes, layers: readonly LayerFiles[]): ContainerUser {
+export function resolveUser(imageUser: string, requested: UserRequest, layers: readonly LayerFiles[]): ContainerUser {
   const read = (path: string) => fromUtf8(readInLayers(layers, path, maxAccountsBytes) ?? new Uint8Array(0));
   const accounts = parsePasswd(read("/etc/passwd"));
   const groups = parseGroups(read("/etc/group"));
 
-  const [userPart = "", groupPart = ""] = wishes.uid === undefined ? imageUser.split(":", 2) : [String(wishes.uid)];
+  const [userPart = "", groupPart = ""] = requested.uid === undefined
+    ? imageUser.split(":", 2)
+    : [String(requested.uid)];
   const account = accountOf(userPart === "" ? "0" : userPart, accounts);
-  const gid = wishes.gid ?? (groupPart === "" ? account.gid : groupOf(groupPart, groups));
+  const gid = requested.gid ?? (groupPart === "" ? account.gid : groupOf(groupPart, groups));
   // An image that names the group means that one alone; so do those who ask for `Strict`.
   const isMember = ({ members }: Group) => members.includes(account.name);
-  const own = groupPart !== "" || wishes.groupsPolicy === "Strict" || account.name === ""
+  const own = groupPart !== "" || requested.groupsPolicy === "Strict" || account.name === ""
     ? []
     : groups.filter(isMember);
   return {
     uid: account.uid,
     gid,
-    groups: [...new Set([gid, ...own.map((each) => each.gid), ...wishes.groups])],
+    groups: [...new Set([gid, ...own.map((each) => each.gid), ...requested.groups])],
     home: account.home === "" ? "/" : account.home,
   };
 }

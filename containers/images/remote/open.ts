@@ -1,5 +1,5 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
-import { type ImageName, placeOf } from "../../../base/image_name.ts";
+import { type ImageName, repositoryLocation } from "../../../base/image_name.ts";
 import type { Disk, Network, Processes, Timers } from "../../../platform/mod.ts";
 import type { RegistryCredentials } from "../types.ts";
 import { type DockerConfig, savedCredentials } from "./credentials.ts";
@@ -31,7 +31,7 @@ export async function openRepositories(
   { actions, credentials }: { readonly actions: Actions; readonly credentials: readonly RegistryCredentials[] },
 ): Promise<Repository[]> {
   const { disk, timers, network: { http } } = parts;
-  const { registry, path } = placeOf(name);
+  const { registry, path } = repositoryLocation(name);
   const notes = new Set<string>();
   const note = (text: string) => void notes.add(text);
   const known = async () => {

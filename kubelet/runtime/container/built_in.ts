@@ -73,13 +73,13 @@ export class BuiltInRoots {
   async of(image: BuiltInImage): Promise<BuiltInRoot> {
     const module = image.entrypoint.at(-1);
     const deno = readOnlyMount(this.#config.denoPath, denoInContainer, true);
-    if (module === undefined) return { root: { kind: "machine" }, mounts: [deno] };
+    if (module === undefined) return { root: { kind: "host" }, mounts: [deno] };
     const [libraries, program] = await Promise.all([
       this.#once("", () => this.#prepareDeno()),
       this.#once(module, () => this.#prepareProgram(module, image.sources ?? [])),
     ]);
     const mounts = [deno, ...program];
-    if (image.hasHostPrograms) return { root: { kind: "machine" }, mounts };
+    if (image.hasHostPrograms) return { root: { kind: "host" }, mounts };
     return { root: { kind: "layers", lower: [`${this.#config.directory}/root`] }, mounts: [...libraries, ...mounts] };
   }
 

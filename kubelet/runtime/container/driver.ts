@@ -3,11 +3,11 @@ import {
   type Cgroup,
   type Cgroups,
   createNodeNetwork,
+  type HostMounter,
   ImageError,
   type ImageStore,
   type Launcher,
   LaunchError,
-  type MachineMounter,
   podCgroup,
   type PodNetwork,
   type PortRange,
@@ -17,7 +17,14 @@ import { utf8 } from "../../../base/bytes.ts";
 import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import type { ContainerEnd, ContainerProcess, Driver, Handle, Place, SandboxRecord } from "../local/driver.ts";
+import type {
+  ContainerEnd,
+  ContainerInstance,
+  ContainerProcess,
+  Driver,
+  Handle,
+  SandboxRecord,
+} from "../local/driver.ts";
 import { identify, isAlive, type ProcessId } from "../local/proc.ts";
 import { LocalRuntime } from "../local/runtime.ts";
 import type { ImageHost, Program } from "../process/images.ts";
@@ -37,7 +44,7 @@ import { BuiltInRoots } from "./built_in.ts";
 import { createFilterFinder } from "./filters.ts";
 import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
-import type { MachineMounts, SandboxStats } from "../machine_types.ts";
+import type { HostMounts, SandboxStats } from "../host_types.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 import { devicesOf, mountsOf, startWithMounts } from "./mounts.ts";
 import { NodeNamespace } from "./node_namespace.ts";
@@ -76,7 +83,7 @@ export interface ContainerRuntimeDeps {
   readonly disk: Disk;
   readonly log: Log;
   readonly processes: Processes;
-  readonly launcher: Launcher & MachineMounter;
+  readonly launcher: Launcher & HostMounter;
   readonly images: ImageStore;
   readonly archives: Pick<Archives, "openTree">;
   readonly cgroups: Cgroups;
@@ -96,7 +103,7 @@ class ContainerDriver implements Driver {
   readonly name = "container";
   readonly version = "1.0.0";
   readonly isolates = true;
-  readonly mounts: MachineMounts;
+  readonly mounts: HostMounts;
   readonly #config: ContainerRuntimeConfig;
   readonly #deps: ContainerRuntimeDeps;
   readonly #imageHost: ImageHost;
@@ -228,16 +235,19 @@ class ContainerDriver implements Driver {
     return image.reference;
   }
 
-  async startContainer(place: Place): Promise<Handle> {
+  async startContainer(instance: ContainerInstance): Promise<Handle> {
     const { disk, cgroups, images } = this.#deps;
-    const { config, sandbox, directory } = place;
+    const { config, sandbox, directory } = instance;
     const { isolation } = config;
     if (sandbox.holder === undefined) throw new RuntimeError("failed", "the pod's sandbox has ended");
     const image = await findImage(config.image, images, this.#imageHost);
     if (image.builtIn === null) await images.hold(image.id, directory);
     const { root, mounts } = image.builtIn === null ? { ...image, mounts: [] } : await this.#builtIn.of(image.builtIn);
-    const program = await planProgram(place, image, this.#programDeps);
-    const group = await cgroups.create(this.#cgroupOf(sandbox, sandbox.config, place.id), isolation?.resources ?? {});
+    const program = await planProgram(instance, image, this.#programDeps);
+    const group = await cgroups.create(
+      this.#cgroupOf(sandbox, sandbox.config, instance.id),
+      isolation?.resources ?? {},
+    );
     try {
       const { pid, shimPid, ended } = await startWithMounts(this.#deps, {
         ...program.spec,
@@ -248,24 +258,26 @@ class ContainerDriver implements Driver {
         writable: image.config.volumes.filter((path) => !config.mounts.some((each) => each.containerPath === path)),
         mounts: [
           ...mounts,
-          ...await mountsOf(place, sandboxDirectory(podDirectoryOf(place), sandbox), this.#deps),
+          ...await mountsOf(instance, sandboxDirectory(podDirectoryOf(instance), sandbox), this.#deps),
         ],
         sandboxPid: sandbox.holder.pid,
-        pidNamespace: place.processesOf === undefined ? pidNamespaceOf(sandbox.config) : { of: place.processesOf },
+        pidNamespace: instance.processesOf === undefined
+          ? pidNamespaceOf(sandbox.config)
+          : { of: instance.processesOf },
         hasOwnUsers: hasOwnUsers(sandbox),
         cgroups: group.directories,
         cgroupVersion: group.version ?? 2,
         oomScoreAdj: isolation?.oomScoreAdj ?? 0,
         privileged: isolation?.privileged ?? false,
         unmasked: isolation?.procMount === "Unmasked",
-        devices: await devicesOf(place, this.#deps),
+        devices: await devicesOf(instance, this.#deps),
         terminal: config.tty,
         stdin: config.stdin,
         maxOutputBytes: limits.maxRawOutputBytes,
-        marks: { ...this.#marks(sandbox.id), SAUROPOD_CONTAINER_ID: place.id },
+        marks: { ...this.#marks(sandbox.id), SAUROPOD_CONTAINER_ID: instance.id },
       });
       const process = { ...await identify(disk, shimPid), first: pid, boundsOutput: true };
-      return this.#handle(place, process, ended.then(() => killedCode), group, { ...program, image });
+      return this.#handle(instance, process, ended.then(() => killedCode), group, { ...program, image });
     } catch (error) {
       await group.kill();
       await group.remove();
@@ -273,31 +285,31 @@ class ContainerDriver implements Driver {
     }
   }
 
-  async adopt(place: Place, process: ContainerProcess): Promise<Handle> {
+  async adopt(instance: ContainerInstance, process: ContainerProcess): Promise<Handle> {
     const { cgroups, images } = this.#deps;
-    const { podUid, config } = place.sandbox;
+    const { podUid, config } = instance.sandbox;
     if (config?.isolation !== undefined) await this.#levels.set(podUid, config.isolation);
-    const group = cgroups.open(this.#cgroupOf(place.sandbox, place.sandbox.config, place.id));
-    const image = await findImage(place.config.image, images, this.#imageHost);
-    const program = await planProgram(place, image, this.#programDeps);
-    return this.#handle(place, process, null, group, { ...program, image });
+    const group = cgroups.open(this.#cgroupOf(instance.sandbox, instance.sandbox.config, instance.id));
+    const image = await findImage(instance.config.image, images, this.#imageHost);
+    const program = await planProgram(instance, image, this.#programDeps);
+    return this.#handle(instance, process, null, group, { ...program, image });
   }
 
-  async sweepUnstarted(place: Place): Promise<void> {
-    await this.#deps.cgroups.open(this.#cgroupOf(place.sandbox, place.sandbox.config, place.id)).kill();
+  async sweepUnstarted(instance: ContainerInstance): Promise<void> {
+    await this.#deps.cgroups.open(this.#cgroupOf(instance.sandbox, instance.sandbox.config, instance.id)).kill();
   }
 
-  writableDirectory({ directory }: Place): string {
+  writableDirectory({ directory }: ContainerInstance): string {
     return `${directory}/upper`;
   }
 
   /** The kubelet has it mounted there. */
-  terminationFile({ config }: Place): string | null {
+  terminationFile({ config }: ContainerInstance): string | null {
     return config.mounts.find((each) => each.containerPath === config.terminationMessagePath)?.hostPath ?? null;
   }
 
-  async removeContainer(place: Place): Promise<void> {
-    await this.#deps.cgroups.open(this.#cgroupOf(place.sandbox, place.sandbox.config, place.id)).remove();
+  async removeContainer(instance: ContainerInstance): Promise<void> {
+    await this.#deps.cgroups.open(this.#cgroupOf(instance.sandbox, instance.sandbox.config, instance.id)).remove();
   }
 
   async pullImage(image: string, credentials: readonly RegistryCredentials[]): Promise<ImageInfo> {
@@ -339,7 +351,7 @@ class ContainerDriver implements Driver {
 
   /** @param ended null: an earlier kubelet started it */
   #handle(
-    place: Place,
+    instance: ContainerInstance,
     process: ContainerProcess,
     ended: Promise<number> | null,
     group: Cgroup,
@@ -360,16 +372,18 @@ class ContainerDriver implements Driver {
         else await launcher.signal(await group.pids(), signal);
       },
       askToEnd: () => send(program.stopSignal ?? usualStopSignal),
-      exec: (options) => this.#exec(place, first, group, program.spec, options),
-      attachStdin: () => launcher.attachStdin(place.directory),
+      exec: (options) => this.#exec(instance, first, group, program.spec, options),
+      attachStdin: () => launcher.attachStdin(instance.directory),
       resizeTerminal: ({ height, width }) => launcher.resizeTerminal(first, height, width),
       async end(): Promise<ContainerEnd | null> {
-        const { exitCode } = await launcher.state(place.directory);
+        const { exitCode } = await launcher.state(instance.directory);
         if (exitCode === null) return null;
         // A program that only lost a child to it goes on, and ends as it likes.
         const isOutOfMemory = exitCode === killedCode && await group.oomKills() > 0;
         if (isOutOfMemory) return { exitCode, reason: "OOMKilled" };
-        const cause = hasOneUser && exitCode !== 0 ? await oneUserProblem(program.image, place.directory, disk) : null;
+        const cause = hasOneUser && exitCode !== 0
+          ? await oneUserProblem(program.image, instance.directory, disk)
+          : null;
         return { exitCode, ...(cause === null ? {} : { cause }) };
       },
       sweep: () => group.kill(),
@@ -384,7 +398,7 @@ class ContainerDriver implements Driver {
   }
 
   async #exec(
-    { sandbox }: Place,
+    { sandbox }: ContainerInstance,
     pid: number,
     group: Cgroup,
     program: ProgramSpec,
@@ -425,7 +439,7 @@ function argumentsOf({ id, podUid, namespace, name }: Sandbox): Record<string, s
 }
 
 /** `pods/UID` of `pods/UID/containers/NAME/ATTEMPT`. */
-function podDirectoryOf({ directory }: Place): string {
+function podDirectoryOf({ directory }: ContainerInstance): string {
   return directory.split("/").slice(0, -3).join("/");
 }
 
@@ -449,8 +463,8 @@ function hasOwnUsers({ config }: Readonly<SandboxRecord>): boolean {
   return config?.isolation?.hostUsers === false;
 }
 
-function pidNamespaceOf(config: SandboxConfig | undefined): "own" | "sandbox" | "machine" {
-  if (config?.isolation?.hostPid) return "machine";
+function pidNamespaceOf(config: SandboxConfig | undefined): "own" | "sandbox" | "host" {
+  if (config?.isolation?.hostPid) return "host";
   return config?.isolation?.sharePid ? "sandbox" : "own";
 }
 

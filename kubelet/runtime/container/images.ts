@@ -34,7 +34,7 @@ function foundBuiltIn(image: string, host: ImageHost): Found | null {
   return {
     id: found.id,
     reference: found.id,
-    root: { kind: "machine" },
+    root: { kind: "host" },
     config: { ...nothing, entrypoint, env: Object.entries(env).map(([name, value]) => `${name}=${value}`) },
     builtIn: found,
   };

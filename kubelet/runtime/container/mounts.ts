@@ -11,14 +11,14 @@ import {
 } from "../../../containers/mod.ts";
 import type { Archives, Disk } from "../../../platform/mod.ts";
 import { resolveLinks } from "../../files.ts";
-import type { Place } from "../local/driver.ts";
+import type { ContainerInstance } from "../local/driver.ts";
 import { type Mount, RuntimeError } from "../types.ts";
 
 const propagations = { None: "private", HostToContainer: "slave", Bidirectional: "shared" } as const;
 
 /** The volumes of a container, and the files that every container of its pod has. @param shared the sandbox's directory */
 export async function mountsOf(
-  { config, directory, sandbox }: Place,
+  { config, directory, sandbox }: ContainerInstance,
   shared: string,
   parts: MountParts,
 ): Promise<MountSpec[]> {
@@ -68,7 +68,7 @@ export async function startWithMounts(
 
 /** The block devices among a container's volumes, by their numbers. */
 export async function devicesOf(
-  { config }: Place,
+  { config }: ContainerInstance,
   { disk, archives }: { readonly disk: Disk; readonly archives: Pick<Archives, "openTree"> },
 ): Promise<AllowedDevice[]> {
   return await Promise.all(

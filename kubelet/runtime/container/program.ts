@@ -1,7 +1,7 @@
 import { containerCapabilities, heldCapabilities, type ProgramSpec, UserError } from "../../../containers/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk } from "../../../platform/mod.ts";
-import type { Place } from "../local/driver.ts";
+import type { ContainerInstance } from "../local/driver.ts";
 import { type ContainerConfig, type ContainerIsolation, RuntimeError } from "../types.ts";
 import { podEnvironment } from "./built_in.ts";
 import type { FilterFinder } from "./filters.ts";
@@ -43,7 +43,7 @@ export function checkProgram(config: ContainerConfig, image: Found, users: UserF
 }
 
 /** What a container runs, as whom, and what it may do: its spec over its image. @throws {RuntimeError} */
-export async function planProgram(place: Place, image: Found, deps: ProgramDeps): Promise<PlannedProgram> {
+export async function planProgram(place: ContainerInstance, image: Found, deps: ProgramDeps): Promise<PlannedProgram> {
   const { config, sandbox } = place;
   const isolation = config.isolation ?? usual;
   const argv = argvOf(config, image);

@@ -1,7 +1,7 @@
 import type { CgroupStats } from "../../../containers/mod.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { Disk } from "../../../platform/mod.ts";
-import type { InterfaceStats, UsageStats } from "../machine_types.ts";
+import type { InterfaceStats, UsageStats } from "../host_types.ts";
 
 /** What a cgroup counted; what its kernel does not count is left out. */
 export function usageOf(stats: CgroupStats): UsageStats {

@@ -1,10 +1,10 @@
-import { type ContainerUser, type LayerFiles, resolveUser, type UserWishes } from "../../../containers/mod.ts";
+import { type ContainerUser, type LayerFiles, resolveUser, type UserRequest } from "../../../containers/mod.ts";
 import type { Archives } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
 import type { Found } from "./images.ts";
 
 /** @throws {UserError} */
-export type UserFinder = (image: Found, wishes: UserWishes) => ContainerUser;
+export type UserFinder = (image: Found, wishes: UserRequest) => ContainerUser;
 
 /** Layers never change, and to open them costs more than all else that a start computes: each answer is kept. */
 export function createUserFinder(archives: Pick<Archives, "openTree">): UserFinder {

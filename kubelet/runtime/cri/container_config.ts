@@ -12,7 +12,7 @@ import { type CriInput, groupsPolicies, profileTypes, propagations, signals } fr
 import { linuxResources } from "./resources.ts";
 import { namespacesOf } from "./sandbox_config.ts";
 
-export interface ContainerPlace {
+export interface CriContainerOptions {
   readonly owner: PodOwner;
   readonly sandbox: SandboxConfig;
   /** Below the sandbox's log directory. */
@@ -23,7 +23,7 @@ export interface ContainerPlace {
 }
 
 /** A container in CRI's words. @throws {RuntimeError} for a stop signal that CRI has no number for */
-export function criContainer(config: ContainerConfig, place: ContainerPlace): CriInput<"ContainerConfig"> {
+export function criContainer(config: ContainerConfig, place: CriContainerOptions): CriInput<"ContainerConfig"> {
   const { name, attempt, image, command, args, env, workingDir, stdin, tty, isolation } = config;
   const { owner, sandbox, logPath } = place;
   return {

@@ -6,7 +6,7 @@ import type { LogChunk, LogCursor } from "../types.ts";
 const lineFeed = 10;
 
 /** Where the runtime writes a container's log, and where that is put when it has grown: `0.log`, `0.log.1`, `0.log.2`. */
-export interface LogPlace {
+export interface LogLocation {
   readonly directory: string;
   readonly name: string;
 }
@@ -14,11 +14,11 @@ export interface LogPlace {
 /** A container's log, which the runtime writes and the kubelet reads and rotates. */
 export class LogFiles {
   readonly #disk: Disk;
-  readonly #place: LogPlace;
+  readonly #place: LogLocation;
   /** Of the file that is written to; null before the directory was looked at. */
   #generation: number | null = null;
 
-  constructor(place: LogPlace, disk: Disk) {
+  constructor(place: LogLocation, disk: Disk) {
     this.#place = place;
     this.#disk = disk;
   }

@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../base/errors.ts";
 import type { DialHttp2 } from "../../../platform/grpc/mod.ts";
 import type { Address, ByteConnection, HttpClient, Platform, Timer } from "../../../platform/mod.ts";
-import type { RuntimeStats } from "../machine_types.ts";
+import type { RuntimeStats } from "../host_types.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,

@@ -3,7 +3,7 @@ import { configAnnotation, pairsOf, podLabels, type PodOwner } from "./labels.ts
 import { type CriInput, namespaceModes, profileTypes, protocols } from "./messages.ts";
 import { linuxResources } from "./resources.ts";
 
-export interface SandboxPlace {
+export interface CriSandboxOptions {
   readonly owner: PodOwner;
   /** Absolute; the logs of the pod's containers lie there. */
   readonly logDirectory: string;
@@ -12,7 +12,7 @@ export interface SandboxPlace {
 }
 
 /** A pod's sandbox in CRI's words. */
-export function criSandbox(config: SandboxConfig, place: SandboxPlace): CriInput<"PodSandboxConfig"> {
+export function criSandbox(config: SandboxConfig, place: CriSandboxOptions): CriInput<"PodSandboxConfig"> {
   const { owner, logDirectory, cgroupParent } = place;
   const { name, namespace, podUid: uid, attempt, hostname, hostNetwork, isolation } = config;
   return {

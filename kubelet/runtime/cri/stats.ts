@@ -1,5 +1,5 @@
 import { GrpcError } from "../../../platform/grpc/mod.ts";
-import type { ContainerStats, InterfaceStats, RuntimeStats, SandboxStats, UsageStats } from "../machine_types.ts";
+import type { ContainerStats, InterfaceStats, RuntimeStats, SandboxStats, UsageStats } from "../host_types.ts";
 import type { CriClient } from "./client.ts";
 import { type PodOwner, selectorOf } from "./labels.ts";
 import type { CriMessage } from "./messages.ts";

@@ -9,7 +9,7 @@ import type {
   SandboxConfig,
   TerminalSize,
 } from "../types.ts";
-import type { ContainerStats, MachineMounts, SandboxStats } from "../machine_types.ts";
+import type { ContainerStats, HostMounts, SandboxStats } from "../host_types.ts";
 import type { ProcessId } from "./proc.ts";
 
 /** A sandbox as it is written down. */
@@ -22,7 +22,7 @@ export interface SandboxRecord extends Sandbox {
 }
 
 /** A container's place on this machine, and what it was told. */
-export interface Place {
+export interface ContainerInstance {
   readonly id: string;
   /** Absolute, its own. Whoever runs it writes its output to the files `stdout` and `stderr` there. */
   readonly directory: string;
@@ -76,7 +76,7 @@ export interface Driver {
   readonly version: string;
   readonly isolates: boolean;
   /** Absent: volumes in memory are directories on the disk. */
-  readonly mounts?: MachineMounts;
+  readonly mounts?: HostMounts;
   start(): Promise<void>;
   /** Containers go on. */
   stop(): Promise<void>;
@@ -99,15 +99,15 @@ export interface Driver {
   /** The imageID of a container to be made. @throws {RuntimeError} when it cannot be: there is no such image, say */
   imageIdOf(config: ContainerConfig): Promise<string>;
   /** Starts the program. What fails leaves nothing behind. @throws {RuntimeError} */
-  startContainer(place: Place): Promise<Handle>;
-  adopt(place: Place, process: ContainerProcess): Promise<Handle>;
+  startContainer(instance: ContainerInstance): Promise<Handle>;
+  adopt(instance: ContainerInstance, process: ContainerProcess): Promise<Handle>;
   /** What a kubelet that died in the middle of a start may have left running. */
-  sweepUnstarted(place: Place): Promise<void>;
+  sweepUnstarted(instance: ContainerInstance): Promise<void>;
   /** Where what the container writes outside of its volumes lies. */
-  writableDirectory(place: Place): string;
+  writableDirectory(instance: ContainerInstance): string;
   /** The file in which the container leaves its last words, on this machine; null: it has none. */
-  terminationFile(place: Place): string | null;
-  removeContainer(place: Place): Promise<void>;
+  terminationFile(instance: ContainerInstance): string | null;
+  removeContainer(instance: ContainerInstance): Promise<void>;
 
   pullImage(image: string, credentials: readonly RegistryCredentials[]): Promise<ImageInfo>;
   imageStatus(image: string): Promise<ImageInfo | null>;

@@ -23,9 +23,9 @@ import {
   type SandboxConfig,
   type TerminalSize,
 } from "../types.ts";
-import type { MachineMounts, RuntimeStats } from "../machine_types.ts";
+import type { HostMounts, RuntimeStats } from "../host_types.ts";
 import { PodLogs } from "../pod_logs.ts";
-import type { ContainerEnd, ContainerProcess, Driver, Handle, Place, SandboxRecord } from "./driver.ts";
+import type { ContainerEnd, ContainerInstance, ContainerProcess, Driver, Handle, SandboxRecord } from "./driver.ts";
 import { LogPump } from "./log_pump.ts";
 import { isAlive } from "./proc.ts";
 import { containerDirectory, podDirectory, readPods, saveContainer, saveProcess, saveSandbox } from "./records.ts";
@@ -51,7 +51,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 /** A container and what holds it. */
 interface Live {
   readonly container: Mutable<RuntimeContainer>;
-  readonly place: Place;
+  readonly instance: ContainerInstance;
   readonly pump: LogPump;
   /** Null before its start. */
   handle: Handle | null;
@@ -82,7 +82,7 @@ export class LocalRuntime implements ContainerRuntime {
   readonly version: string;
   readonly reachable = true;
   readonly isolates: boolean;
-  readonly mounts?: MachineMounts;
+  readonly mounts?: HostMounts;
   /** Absent when the driver counts nothing. */
   readonly stats?: () => Promise<RuntimeStats>;
   onChange: (podUid: string) => void = () => {};
@@ -266,11 +266,11 @@ export class LocalRuntime implements ContainerRuntime {
     let handle: Handle | null = null;
     try {
       await live.pump.open();
-      handle = live.handle = await this.#driver.startContainer(this.#withTarget(live.place));
+      handle = live.handle = await this.#driver.startContainer(this.#withTarget(live.instance));
       live.container.state = "running";
       live.container.startedAtMs = clock.now();
       void handle.ended?.then((code) => this.#ended(live, code));
-      await saveProcess(disk, live.place.directory, handle.process);
+      await saveProcess(disk, live.instance.directory, handle.process);
       await this.#save(live);
     } catch (error) {
       if (handle !== null) {
@@ -321,8 +321,8 @@ export class LocalRuntime implements ContainerRuntime {
     await live.pump.stop();
     if (live.readers.size > 0) await this.#readersDone(live);
     this.#containers.delete(id);
-    await Promise.all([this.#driver.removeContainer(live.place), this.#logs.unlink(id), live.pump.removeLog()]);
-    await this.#deps.disk.remove(live.place.directory, { recursive: true });
+    await Promise.all([this.#driver.removeContainer(live.instance), this.#logs.unlink(id), live.pump.removeLog()]);
+    await this.#deps.disk.remove(live.instance.directory, { recursive: true });
   }
 
   async listContainers(podUid?: string): Promise<RuntimeContainer[]> {
@@ -347,7 +347,7 @@ export class LocalRuntime implements ContainerRuntime {
 
   attachStdin(id: string): WritableStream<Uint8Array> | null {
     const live = this.#find(id);
-    return live.place.config.stdin ? live.handle?.attachStdin() ?? null : null;
+    return live.instance.config.stdin ? live.handle?.attachStdin() ?? null : null;
   }
 
   async resizeTerminal(id: string, size: TerminalSize): Promise<void> {
@@ -382,12 +382,12 @@ export class LocalRuntime implements ContainerRuntime {
   }
 
   /** A container for debugging sees the processes of another one, while that runs. */
-  #withTarget(place: Place): Place {
-    const target = place.config.isolation?.processesOf;
-    if (target === undefined) return place;
+  #withTarget(instance: ContainerInstance): ContainerInstance {
+    const target = instance.config.isolation?.processesOf;
+    if (target === undefined) return instance;
     const process = this.#find(target).handle?.process;
     if (process === undefined) throw new RuntimeError("start", `its target container ${target} does not run`);
-    return { ...place, processesOf: process.first ?? process.pid };
+    return { ...instance, processesOf: process.first ?? process.pid };
   }
 
   async updateResources(id: string, resources: Resources): Promise<void> {
@@ -414,15 +414,15 @@ export class LocalRuntime implements ContainerRuntime {
 
   async containerStorage(podUid: string): Promise<ContainerStorage[]> {
     const all = [...this.#containers.values()].filter(({ container }) => container.podUid === podUid);
-    return await Promise.all(all.map(async ({ container, place, pump }) => {
-      const written = await this.#meter.measure(this.#driver.writableDirectory(place));
-      const writableBytes = written.bytes + await this.#grownFiles(place);
+    return await Promise.all(all.map(async ({ container, instance, pump }) => {
+      const written = await this.#meter.measure(this.#driver.writableDirectory(instance));
+      const writableBytes = written.bytes + await this.#grownFiles(instance);
       return { name: container.name, writableBytes, writableFiles: written.files, logBytes: await pump.size() };
     }));
   }
 
   /** The files that the kubelet mounts into a container, such as /etc/hosts, lie on its disk and can be written to. */
-  async #grownFiles({ config, sandbox }: Place): Promise<number> {
+  async #grownFiles({ config, sandbox }: ContainerInstance): Promise<number> {
     const pod = podDirectory(this.#config.dataDirectory, sandbox.podUid);
     const paths = [
       ...config.mounts.map(({ hostPath }) => hostPath).filter((path) =>
@@ -469,15 +469,15 @@ export class LocalRuntime implements ContainerRuntime {
     return [...this.#containers.values()].filter((live) => live.container.sandboxId === sandboxId);
   }
 
-  #hold(container: Mutable<RuntimeContainer>, place: Place, logPath: string): Live {
-    const { directory, config } = place;
+  #hold(container: Mutable<RuntimeContainer>, instance: ContainerInstance, logPath: string): Live {
+    const { directory, config } = instance;
     const send = async (signal: "SIGSTOP" | "SIGCONT") => {
       if (live.handle?.process.boundsOutput !== true) await live.handle?.signal(signal);
     };
     const pausing = { pause: () => send("SIGSTOP"), resume: () => send("SIGCONT") };
     const live: Live = {
       container,
-      place,
+      instance,
       pump: new LogPump({ directory, logPath, interactive: config.stdin || config.tty }, pausing, this.#deps),
       handle: null,
       poll: null,
@@ -493,7 +493,7 @@ export class LocalRuntime implements ContainerRuntime {
 
   /** One at a time: a start that is still being written down must not meet the end of a short program half-way. */
   #save(live: Live): Promise<void> {
-    const { directory, config } = live.place;
+    const { directory, config } = live.instance;
     return live.saves.run(() => saveContainer(this.#deps.disk, directory, { container: live.container, config }));
   }
 
@@ -515,14 +515,14 @@ export class LocalRuntime implements ContainerRuntime {
   /** A container of an earlier kubelet: alive, ended meanwhile, or never begun. */
   async #adopt(
     container: Mutable<RuntimeContainer>,
-    place: Place,
+    instance: ContainerInstance,
     process: ContainerProcess | null,
   ): Promise<void> {
     const { disk, log } = this.#deps;
-    const earlier = `${place.directory}/log`;
-    const logPath = await disk.stat(earlier) === null ? this.#logs.fileOf(place.sandbox, container) : earlier;
+    const earlier = `${instance.directory}/log`;
+    const logPath = await disk.stat(earlier) === null ? this.#logs.fileOf(instance.sandbox, container) : earlier;
     await disk.mkdir(logPath.slice(0, logPath.lastIndexOf("/")));
-    const live = this.#hold(container, place, logPath);
+    const live = this.#hold(container, instance, logPath);
     if (container.state === "exited") {
       live.ended.resolve();
       // Opened and closed, so that the log's place is known to readers.
@@ -531,18 +531,18 @@ export class LocalRuntime implements ContainerRuntime {
     }
     if (container.state === "created") {
       // The kubelet died between the start and its note of it, perhaps: what runs of it must not stay.
-      await this.#driver.sweepUnstarted(place);
-      await this.#driver.removeContainer(place);
+      await this.#driver.sweepUnstarted(instance);
+      await this.#driver.removeContainer(instance);
       this.#containers.delete(container.id);
       await this.#logs.unlink(container.id);
-      return await this.#deps.disk.remove(place.directory, { recursive: true });
+      return await this.#deps.disk.remove(instance.directory, { recursive: true });
     }
     try {
-      if (process !== null) live.handle = await this.#driver.adopt(place, process);
+      if (process !== null) live.handle = await this.#driver.adopt(instance, process);
     } catch (error) {
       // Its image has gone, say. Without a handle it counts as killed, and its restart policy decides.
       log.warn("cannot take over a container: killing it", { id: container.id, error: String(error) });
-      await this.#driver.sweepUnstarted(place);
+      await this.#driver.sweepUnstarted(instance);
     }
     await live.pump.open();
     void this.#watchAdopted(live);
@@ -587,7 +587,7 @@ export class LocalRuntime implements ContainerRuntime {
       await live.handle?.sweep();
       for (const session of live.sessions) session.kill();
       end = await live.handle?.end() ?? end;
-      const message = await this.#lastWords(live);
+      const message = await this.#terminationMessage(live);
       await live.pump.finish();
       Object.assign(live.container, { state: "exited", reason: "", ...end, finishedAtMs: clock.now(), message });
       await this.#save(live);
@@ -601,8 +601,8 @@ export class LocalRuntime implements ContainerRuntime {
   }
 
   /** What the container left in its termination message file. */
-  async #lastWords(live: Live): Promise<string> {
-    const path = this.#driver.terminationFile(live.place);
+  async #terminationMessage(live: Live): Promise<string> {
+    const path = this.#driver.terminationFile(live.instance);
     if (path === null) return "";
     return fromUtf8(await readEnd(this.#deps.disk, path, limits.maxTerminationMessageBytes));
   }

@@ -4,7 +4,7 @@ import type { ChildProcess, Clock, Disk, Log, Processes, Random, Timers } from "
 import { ProcessError } from "../../../platform/mod.ts";
 import { innerPath, readIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
-import type { ContainerProcess, Driver, Handle, Place } from "../local/driver.ts";
+import type { ContainerInstance, ContainerProcess, Driver, Handle } from "../local/driver.ts";
 import { identify, isAlive, processesWith, signal } from "../local/proc.ts";
 import { LocalRuntime } from "../local/runtime.ts";
 import {
@@ -112,42 +112,42 @@ class ProcessDriver implements Driver {
     return found.id;
   }
 
-  async startContainer(place: Place): Promise<Handle> {
+  async startContainer(instance: ContainerInstance): Promise<Handle> {
     const { disk, processes } = this.#deps;
-    const launch = await this.#prepare(place);
+    const launch = await this.#prepare(instance);
     let child: ChildProcess;
     try {
       child = processes.spawn("/bin/sh", {
-        args: wrapped(place.directory, launch),
+        args: wrapped(instance.directory, launch),
         env: launch.env,
         cwd: launch.cwd,
-        stdin: place.config.stdin ? "piped" : "null",
+        stdin: instance.config.stdin ? "piped" : "null",
       });
     } catch (error) {
       const message = errorMessage(error);
       throw new RuntimeError(error instanceof ProcessError ? "start" : "failed", message, { cause: error });
     }
-    this.#used.add(place.sandbox.id);
+    this.#used.add(instance.sandbox.id);
     void child.stderr.cancel();
     await saidDot(child.stdout);
-    return this.#handle(place, await identify(disk, child.pid), child, launch);
+    return this.#handle(instance, await identify(disk, child.pid), child, launch);
   }
 
-  async adopt(place: Place, process: ContainerProcess): Promise<Handle> {
-    this.#used.add(place.sandbox.id);
-    return this.#handle(place, process, null, await this.#plan(place));
+  async adopt(instance: ContainerInstance, process: ContainerProcess): Promise<Handle> {
+    this.#used.add(instance.sandbox.id);
+    return this.#handle(instance, process, null, await this.#plan(instance));
   }
 
-  async sweepUnstarted({ id }: Place): Promise<void> {
+  async sweepUnstarted({ id }: ContainerInstance): Promise<void> {
     const { disk, processes } = this.#deps;
     await signal(processes, await processesWith(disk, "SAUROPOD_CONTAINER_ID", id), "KILL");
   }
 
-  writableDirectory({ directory }: Place): string {
+  writableDirectory({ directory }: ContainerInstance): string {
     return `${directory}/root`;
   }
 
-  terminationFile({ directory, config }: Place): string | null {
+  terminationFile({ directory, config }: ContainerInstance): string | null {
     const inner = innerPath(config.terminationMessagePath);
     return inner === null || inner === "" ? null : `${directory}/root${inner}`;
   }
@@ -170,12 +170,12 @@ class ProcessDriver implements Driver {
   /** The built-in images are part of the program. */
   async removeImage(): Promise<void> {}
 
-  async #prepare(place: Place): Promise<Launch> {
-    await prepareRoot(`${place.directory}/root`, place.config, this.#deps);
-    return await this.#plan(place);
+  async #prepare(instance: ContainerInstance): Promise<Launch> {
+    await prepareRoot(`${instance.directory}/root`, instance.config, this.#deps);
+    return await this.#plan(instance);
   }
 
-  #plan({ id, directory, config, sandbox }: Place): Promise<Launch> {
+  #plan({ id, directory, config, sandbox }: ContainerInstance): Promise<Launch> {
     const image = builtInImage(config.image, this.#imageHost);
     if (image === null) throw new RuntimeError("imagePull", unknownImageText(config.image, this.#containerObstacle));
     const marks = {
@@ -187,13 +187,13 @@ class ProcessDriver implements Driver {
   }
 
   /** @param child null: an earlier kubelet's */
-  #handle(place: Place, process: ContainerProcess, child: ChildProcess | null, launch: Launch): Handle {
+  #handle(instance: ContainerInstance, process: ContainerProcess, child: ChildProcess | null, launch: Launch): Handle {
     const { disk, processes } = this.#deps;
     async function send(name: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void> {
       if (child !== null) return child.kill(name);
       if (await isAlive(disk, process)) await signal(processes, [-process.pid], name.slice(3));
     }
-    const groups = this.#groups.getOrInsert(place.sandbox.id, new Set()).add(process.pid);
+    const groups = this.#groups.getOrInsert(instance.sandbox.id, new Set()).add(process.pid);
     return {
       process,
       stats: () => this.#usage.of([process.pid]),
@@ -203,7 +203,7 @@ class ProcessDriver implements Driver {
       exec: (options) => this.#exec(launch, options),
       attachStdin: () => child?.stdin ?? null,
       async end() {
-        const exitCode = await readExitCode(disk, place.directory);
+        const exitCode = await readExitCode(disk, instance.directory);
         return exitCode === null ? null : { exitCode };
       },
       // A dead leader's number may be another's by now: of a container that was adopted, the sandbox's end finds the rest.
@@ -212,7 +212,7 @@ class ProcessDriver implements Driver {
         child?.kill("SIGKILL");
       },
       async updateResources() {
-        throw new RuntimeError("unsupported", `container ${place.id} is a plain process: it has no limits`);
+        throw new RuntimeError("unsupported", `container ${instance.id} is a plain process: it has no limits`);
       },
     };
   }

@@ -25,7 +25,7 @@ export interface CsiVolumesDeps {
   readonly log: Log;
   readonly plugins: Pick<Plugins, "named">;
   readonly records: Records;
-  readonly say: (pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string) => void;
+  readonly recordEvent: (pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string) => void;
   /** Aborts when the kubelet stops. */
   readonly signal: AbortSignal;
 }
@@ -60,7 +60,7 @@ export class CsiVolumes {
       isAttached: false,
     });
     if (!this.#published.has(idOf(publication))) {
-      await this.#mutex.run(uniqueVolumeName(publication), () => this.#bring(wanted, publication)).catch(
+      await this.#mutex.run(uniqueVolumeName(publication), () => this.#publish(wanted, publication)).catch(
         failing(name, "SetUp"),
       );
     }
@@ -71,7 +71,7 @@ export class CsiVolumes {
   async release(podUid: string): Promise<void> {
     const own = this.#deps.records.all().filter((each) => each.podUid === podUid);
     const outcomes = await Promise.allSettled(
-      own.map((each) => this.#mutex.run(uniqueVolumeName(each), () => this.#takeBack(each))),
+      own.map((each) => this.#mutex.run(uniqueVolumeName(each), () => this.#unpublish(each))),
     );
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
@@ -88,7 +88,7 @@ export class CsiVolumes {
       this.#busy.add(id);
       void this.#mutex.run(
         uniqueVolumeName(publication),
-        () => hasPod(publication.podUid) ? this.#tend(id) : this.#takeBack(publication),
+        () => hasPod(publication.podUid) ? this.#refresh(id) : this.#unpublish(publication),
       )
         .catch((error) =>
           this.#deps.log.warn("will ask the driver again", { volume: publication.name, error: describeFailure(error) })
@@ -98,7 +98,7 @@ export class CsiVolumes {
     if (inUse.join() !== this.#inUse().join()) await this.#reportInUse();
   }
 
-  async #bring(wanted: WantedVolume, planned: Publication): Promise<void> {
+  async #publish(wanted: WantedVolume, planned: Publication): Promise<void> {
     const { client, disk, plugins, records, root, hasOwners } = this.#deps;
     const { driver, isInline, name } = planned;
     const plugin = plugins.named(driver);
@@ -155,7 +155,7 @@ export class CsiVolumes {
     throw new Error(`volume is not yet attached to node ${nodeName}`);
   }
 
-  async #tend(id: string): Promise<void> {
+  async #refresh(id: string): Promise<void> {
     const use = this.#published.get(id);
     if (use === undefined) return;
     const plugin = this.#deps.plugins.named(use.publication.driver);
@@ -165,17 +165,17 @@ export class CsiVolumes {
 
   /** A volume that cannot grow is still good to use. */
   async #expand(use: Use): Promise<void> {
-    const { client, plugins, clock, say, nodeName } = this.#deps;
+    const { client, plugins, clock, recordEvent, nodeName } = this.#deps;
     try {
       if (!await expand(client, plugins.named(use.publication.driver), use, clock.now())) return;
-      say(
+      recordEvent(
         use.pod,
         "Normal",
         "FileSystemResizeSuccessful",
         `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${nodeName}`,
       );
     } catch (error) {
-      say(
+      recordEvent(
         use.pod,
         "Warning",
         "FileSystemResizeFailed",
@@ -184,7 +184,7 @@ export class CsiVolumes {
     }
   }
 
-  async #takeBack(publication: Publication): Promise<void> {
+  async #unpublish(publication: Publication): Promise<void> {
     const { plugins, records } = this.#deps;
     if (!records.all().includes(publication)) return;
     const plugin = plugins.named(publication.driver);

@@ -7,7 +7,7 @@ import {
   nodeAbility,
 } from "../../../platform/csi/mod.ts";
 import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
-import { driverDirectories, onMachine, usualRoot } from "../../core/csi_paths.ts";
+import { driverDirectories, hostPathOf, usualRoot } from "../../core/csi_paths.ts";
 import { listIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
 
@@ -67,7 +67,7 @@ export class Plugins {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
-    for (const socket of this.#sockets.values()) hangUp(socket);
+    for (const socket of this.#sockets.values()) closeConnections(socket);
   }
 
   /** @throws Error in upstream's words */
@@ -103,7 +103,7 @@ export class Plugins {
     }
     for (const [path, socket] of this.#sockets) {
       if (paths.includes(path)) continue;
-      hangUp(socket);
+      closeConnections(socket);
       this.#sockets.delete(path);
       this.#isAnnounced = false;
     }
@@ -132,7 +132,7 @@ export class Plugins {
   }
 
   async #register(path: string, socket: Socket): Promise<void> {
-    hangUp(socket);
+    closeConnections(socket);
     const found = this.#connect(path, socket);
     const info = await found.call("GetInfo", {}).catch((error) =>
       hasCode(error, "unimplemented") ? null : Promise.reject(error)
@@ -146,7 +146,7 @@ export class Plugins {
           throw new Error(`none of the versions ${JSON.stringify(info.supported_versions)} is CSI 1.x`);
         }
         const named = info.endpoint.replace(/^unix:\/\//, "") || path;
-        const endpoint = onMachine(named, this.#root);
+        const endpoint = hostPathOf(named, this.#root);
         await this.#admit(socket, this.#connect(endpoint, socket), {
           name: info.name,
           root: endpoint === named ? this.#root : usualRoot,
@@ -182,6 +182,6 @@ export class Plugins {
   }
 }
 
-function hangUp({ connections }: Socket): void {
+function closeConnections({ connections }: Socket): void {
   for (const connection of connections.splice(0)) connection.close();
 }

@@ -5,7 +5,7 @@ import { bytesToFree, sweepOrder, type SweptImage } from "./core/image_sweep.ts"
 import * as limits from "./limits.ts";
 import type { ContainerRuntime, ImageInfo } from "./runtime/types.ts";
 
-export interface ImageKeeperDeps {
+export interface ImageGcDeps {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -25,14 +25,14 @@ interface Seen {
 }
 
 /** Tells which images are on the node, and removes unused ones when its disk fills up. */
-export class ImageKeeper {
-  readonly #deps: ImageKeeperDeps;
+export class ImageGcManager {
+  readonly #deps: ImageGcDeps;
   readonly #seen = new Map<string, Seen>();
   #timer: Timer | null = null;
   #sweptAtMs: number;
   #stopped = false;
 
-  constructor(deps: ImageKeeperDeps) {
+  constructor(deps: ImageGcDeps) {
     this.#deps = deps;
     this.#sweptAtMs = deps.clock.monotonic();
   }

@@ -148,7 +148,7 @@ containerTest(
     const [own, files] = stdout.split("\n").map(Number);
     ok(own !== undefined && own > 1 && own < 10, stdout);
     equal(files, 0); // nothing of the machine, though it may trace
-    ok(Number((await world.run("ls -d /proc/[0-9]* | wc -l", { pidNamespace: "machine" })).stdout) > 5);
+    ok(Number((await world.run("ls -d /proc/[0-9]* | wc -l", { pidNamespace: "host" })).stdout) > 5);
     await world.launcher.signal([shared.pid], "SIGKILL");
     await shared.ended;
   },
@@ -180,7 +180,7 @@ containerTest("a container of the host's programs sees no other file of the host
   const script =
     `ls -d ${file} /etc/shadow /etc/ssl/private /opt /root /home; echo own >/tmp/x; cat /tmp/x; test -w /usr/bin`;
   for (const uid of [0, 1000]) {
-    const { stdout, exitCode } = await world.run(["/bin/sh", "-c", script], { root: { kind: "machine" }, uid });
+    const { stdout, exitCode } = await world.run(["/bin/sh", "-c", script], { root: { kind: "host" }, uid });
     deepEqual({ stdout, exitCode }, { stdout: "own\n", exitCode: 1 });
   }
 });

@@ -2,7 +2,7 @@ import type { DescribedPlatform, Descriptor } from "./documents.ts";
 import { ImageError } from "./types.ts";
 
 /** What this machine runs, in the words of images: `linux`, `amd64`, `arm64`. */
-export interface MachinePlatform {
+export interface HostPlatform {
   readonly os: string;
   readonly architecture: string;
 }
@@ -10,7 +10,7 @@ export interface MachinePlatform {
 /** The first that fits, as containerd takes it; of several for one architecture the one without a variant, or its baseline. */
 export function chooseManifest(
   manifests: readonly Descriptor[],
-  machine: MachinePlatform,
+  machine: HostPlatform,
   what: string,
 ): Descriptor {
   const described = manifests.filter(({ platform }) => platform === null || platform.os !== "unknown");
@@ -28,12 +28,12 @@ export function chooseManifest(
 }
 
 /** Some images say nothing about themselves; they are taken at their word. */
-export function fits({ os, architecture }: DescribedPlatform, machine: MachinePlatform): boolean {
+export function fits({ os, architecture }: DescribedPlatform, machine: HostPlatform): boolean {
   return (os === "" || os === machine.os) && (architecture === "" || architecture === machine.architecture);
 }
 
 /** @throws {ImageError} */
-export function requireFit(platform: DescribedPlatform, machine: MachinePlatform, what: string): void {
+export function requireFit(platform: DescribedPlatform, machine: HostPlatform, what: string): void {
   if (fits(platform, machine)) return;
   const [theirs, ours] = [platformText(platform), platformText({ ...machine, variant: "" })];
   throw new ImageError("noMatch", `no match for platform in manifest: ${what} is for ${theirs}, not for ${ours}`);

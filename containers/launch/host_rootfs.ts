@@ -20,7 +20,7 @@ const directories = [
 /** Copied. */
 const files = ["passwd", "group", "nsswitch.conf", "ld.so.cache", "ld.so.conf", "services", "protocols", "os-release"];
 
-export interface MachinePrograms {
+export interface HostRootfs {
   readonly root: RootSpec & { readonly kind: "layers" };
   readonly mounts: readonly MountSpec[];
 }
@@ -40,7 +40,7 @@ export async function makeSkeletonDirectory(disk: Disk, directory: string, path:
 }
 
 /** @param directory for the skeleton: absolute, its own; may be there already, under running containers */
-export async function gatherPrograms(disk: Disk, directory: string): Promise<MachinePrograms> {
+export async function prepareHostRootfs(disk: Disk, directory: string): Promise<HostRootfs> {
   const mounts: MountSpec[] = [];
   await makeSkeletonDirectory(disk, directory, "etc");
   for (const path of ["tmp", "var/tmp"]) await makeSkeletonDirectory(disk, directory, path, 0o1777);

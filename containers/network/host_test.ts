@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { overlaps, parseRange } from "./addresses.ts";
-import { allowForwarding, endForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./machine.ts";
+import { allowForwarding, endForwarding, parseGatewayRoutes, parseRoutedRanges, type ProcFiles } from "./host.ts";
 
 /** As the kernel writes it: a tree whose leaves are addresses, below each the routes that begin there. */
 const trie = `Main:

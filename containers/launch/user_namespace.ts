@@ -5,15 +5,15 @@ import type { Steps } from "../syscalls/steps.ts";
 import { openFile } from "./files.ts";
 
 /** What ids of a container are on the machine. Null for one that has none there. */
-export interface Owners {
+export interface IdMapping {
   uid(inside: number): number | null;
   gid(inside: number): number | null;
 }
 
-export const sameOwners: Owners = { uid: (id) => id, gid: (id) => id };
+export const identityMapping: IdMapping = { uid: (id) => id, gid: (id) => id };
 
 /** @param maps `/proc/PID/uid_map` and `gid_map` */
-export function readOwners(maps: { readonly uids: string; readonly gids: string }): Owners {
+export function parseIdMapping(maps: { readonly uids: string; readonly gids: string }): IdMapping {
   const [uids, gids] = [parseMap(maps.uids), parseMap(maps.gids)];
   return { uid: (id) => outside(uids, id), gid: (id) => outside(gids, id) };
 }
@@ -38,18 +38,18 @@ export function becomeRoot(steps: Steps): void {
   steps.must("become the sandbox's root", "setresuid", 0, 0, 0);
 }
 
-/** Of a sandbox's user namespace, for {@linkcode mapOwners}. */
-const usersFd = 101;
+/** Of a sandbox's user namespace, for {@linkcode idmapAttr}. */
+const userNamespaceFd = 101;
 
-export function holdUsers(steps: Steps, sandboxPid: number): void {
+export function openUserNamespace(steps: Steps, sandboxPid: number): void {
   const users = openFile(steps, `/proc/${sandboxPid}/ns/user`, O.RDONLY);
-  steps.must("hold the sandbox's users", "dup3", users, usersFd, O.CLOEXEC);
+  steps.must("hold the sandbox's users", "dup3", users, userNamespaceFd, O.CLOEXEC);
   steps.may("close", users);
 }
 
-export function letUsersGo(steps: Steps): void {
-  steps.may("close", usersFd);
+export function closeUserNamespace(steps: Steps): void {
+  steps.may("close", userNamespaceFd);
 }
 
 /** As struct mount_attr: through such a mount, files of the machine's root belong to the sandbox's, and so on. */
-export const mapOwners: Words = words(MOUNT_ATTR.IDMAP, 0, 0, usersFd);
+export const idmapAttr: Words = words(MOUNT_ATTR.IDMAP, 0, 0, userNamespaceFd);

@@ -6,7 +6,7 @@ import { MNT_DETACH, MS } from "../syscalls/constants.ts";
 import type { Lists } from "./lists.ts";
 import { beginList } from "./state.ts";
 
-export interface MachineMounter {
+export interface HostMounter {
   /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
   /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
@@ -19,13 +19,13 @@ export interface MachineMounter {
   unmount(...paths: readonly string[]): Promise<void>;
 }
 
-export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
+export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
   return {
     async mountMemory(directory, { sizeBytes, mode }) {
       const steps = beginList();
       const options = `mode=${mode.toString(8)}${sizeBytes === undefined ? "" : `,size=${sizeBytes}`}`;
       steps.must(`mount memory at ${directory}`, "mount", "tmpfs", directory, "tmpfs", MS.NOSUID | MS.NODEV, options);
-      await lists.carryOut(steps.finish());
+      await lists.run(steps.finish());
     },
     async share(directory) {
       const lines = fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n");
@@ -37,7 +37,7 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
       const steps = beginList();
       steps.must(`mount ${directory} on itself`, "mount", directory, directory, 0, MS.BIND, 0);
       steps.must(`share ${directory}`, "mount", 0, directory, 0, MS.SHARED, 0);
-      await lists.carryOut(steps.finish());
+      await lists.run(steps.finish());
     },
     async isShared(path) {
       return / (shared|master):\d/.test(
@@ -55,7 +55,7 @@ export function createMachineMounter(lists: Lists, disk: Disk): MachineMounter {
         steps.must(`unmount ${path}`, "umount2", path, MNT_DETACH);
         steps.unless("EINVAL", "ENOENT");
       }
-      await lists.carryOut(steps.finish());
+      await lists.run(steps.finish());
     },
   };
 }

@@ -17,12 +17,12 @@ import {
 import { type Call, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { bytesOfMountAttr, makeDirectories, openFile, openHow } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { mergedOf, type Overlay, takeOverlay } from "./overlay.ts";
+import type { HostInfo } from "./host.ts";
+import { mergedOf, openOverlayTree, type Overlay } from "./overlay.ts";
 import type { ContainerSpec, MountSpec } from "./types.ts";
-import { mapOwners } from "./users.ts";
+import { idmapAttr } from "./user_namespace.ts";
 
-export interface MachineFile {
+export interface BindMount {
   readonly source: string;
   readonly target: string;
   readonly isFile: boolean;
@@ -43,52 +43,52 @@ const propagations = { private: MS.PRIVATE, slave: MS.SLAVE, shared: MS.SHARED }
 const openWithoutLinks = openHow(O.PATH, RESOLVE.NO_SYMLINKS);
 const openBelow = openHow(O.PATH, RESOLVE.BENEATH);
 
-/** @return the mount, for {@linkcode hangUp} */
-export function take(steps: Steps, file: MachineFile): Call {
-  const { source, attributes, below, propagation, mapped } = file;
+/** @return the mount, for {@linkcode attachMount} */
+export function openTree(steps: Steps, bind: BindMount): Call {
+  const { source, attributes, below, propagation, mapped } = bind;
   const recursive = below === "left" ? 0 : AT_RECURSIVE;
-  const label = labelOf(file);
-  const tree = treeOf(steps, file, OPEN_TREE_CLONE | O.CLOEXEC | recursive);
+  const label = labelOf(bind);
+  const tree = treeOf(steps, bind, OPEN_TREE_CLONE | O.CLOEXEC | recursive);
   const change = (label: string, depth: number, attr: Words) =>
     steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH | depth, attr, bytesOfMountAttr);
   change(label, recursive, words(0, 0, propagations[propagation], 0));
   change(label, below === "with attributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
   if (below === "as it is") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
-  if (mapped) change(`map the owners of ${source}`, 0, mapOwners);
+  if (mapped) change(`map the owners of ${source}`, 0, idmapAttr);
   return tree;
 }
 
-function labelOf({ source, target, within }: MachineFile): string {
+function labelOf({ source, target, within }: BindMount): string {
   return `mount ${within === undefined ? source : `/${source} of an image`} on ${target}`;
 }
 
-function treeOf(steps: Steps, file: MachineFile, flags: number): Call {
-  const { source, withoutLinks = false, within } = file;
-  const label = labelOf(file);
-  const treeAt = (place: Call) => {
-    const tree = steps.must(label, "open_tree", place, "", flags | AT_EMPTY_PATH);
-    steps.may("close", place);
+function treeOf(steps: Steps, bind: BindMount, flags: number): Call {
+  const { source, withoutLinks = false, within } = bind;
+  const label = labelOf(bind);
+  const treeAt = (pathFd: Call) => {
+    const tree = steps.must(label, "open_tree", pathFd, "", flags | AT_EMPTY_PATH);
+    steps.may("close", pathFd);
     return tree;
   };
   const treeBelow = (directory: string) => {
     const top = openFile(steps, directory, O.PATH);
-    const place = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow); // no file ends so
+    const pathFd = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow); // no file ends so
     steps.may("close", top);
-    return treeAt(place);
+    return treeAt(pathFd);
   };
   if (typeof within === "string") return treeBelow(within);
-  if (within !== undefined) return takeOverlay(steps, within, () => treeBelow(mergedOf(within)));
+  if (within !== undefined) return openOverlayTree(steps, within, () => treeBelow(mergedOf(within)));
   if (!withoutLinks) return steps.must(label, "open_tree", AT_FDCWD, source, flags);
   return treeAt(steps.must(label, "openat2", AT_FDCWD, source, ...openWithoutLinks));
 }
 
 /** Makes the place where it is missing. */
-export function hangUp(steps: Steps, file: MachineFile, tree: Call): void {
-  const { target, isFile } = file;
+export function attachMount(steps: Steps, bind: BindMount, tree: Call): void {
+  const { target, isFile } = bind;
   makeDirectories(steps, isFile ? target.slice(0, target.lastIndexOf("/")) : target);
   if (isFile) makeFile(steps, target);
   const flags = MOVE_MOUNT.F_EMPTY_PATH | MOVE_MOUNT.T_SYMLINKS;
-  steps.must(labelOf(file), "move_mount", tree, "", AT_FDCWD, target, flags);
+  steps.must(labelOf(bind), "move_mount", tree, "", AT_FDCWD, target, flags);
 }
 
 /** Through a symbolic link, as images have them in the place of /etc/resolv.conf. */
@@ -98,8 +98,8 @@ function makeFile(steps: Steps, path: string): void {
 }
 
 /** Who is not the machine's root mounts /sys for a network of its own alone, and is shown the machine's with that one's. */
-export function systemOf({ keepsNetwork = false }: ContainerSpec, { isMachineRoot }: MachineFacts): MachineFile[] {
-  if (!keepsNetwork || isMachineRoot) return [];
+export function sysBindMounts({ keepsNetwork = false }: ContainerSpec, { isHostRoot }: HostInfo): BindMount[] {
+  if (!keepsNetwork || isHostRoot) return [];
   return [{
     source: "/sys",
     target: "/sys",
@@ -112,34 +112,34 @@ export function systemOf({ keepsNetwork = false }: ContainerSpec, { isMachineRoo
 }
 
 /** Without devices: making one is among the usual capabilities, and what it opens would be the machine's disk. */
-export function volumeOf(mount: MountSpec, spec: ContainerSpec, { isMachineRoot }: MachineFacts): MachineFile {
+export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostRoot }: HostInfo): BindMount {
   const { source, target, isFile, readOnly, recursiveReadOnly, propagation, withoutLinks = false, layers } = mount;
   // A device can be written to through a read-only mount; the host's node cannot be changed.
   const attributes = (readOnly || mount.isDevice ? MOUNT_ATTR.RDONLY : 0) |
     (spec.privileged || mount.isDevice ? 0 : MOUNT_ATTR.NODEV);
   const below = isFile ? "left" : recursiveReadOnly ? "with attributes" : "as it is";
-  const mapped = spec.hasOwnUsers && isMachineRoot;
+  const mapped = spec.hasOwnUsers && isHostRoot;
   const volume = { source, target, isFile, attributes, below, propagation, mapped, withoutLinks } as const;
   if (layers === undefined) return volume;
   const [only, ...others] = layers;
   if (only !== undefined && others.length === 0) return { ...volume, within: only };
   const label = `lay the layers of ${target} over each other`;
   const overlay = { lower: layers, directory: spec.directory, isWritable: false, flags: 0, label };
-  return { ...volume, mapped: false, within: { ...overlay, isRoot: isMachineRoot, isMapped: mapped } };
+  return { ...volume, mapped: false, within: { ...overlay, isRoot: isHostRoot, isMapped: mapped } };
 }
 
 /**
  * The container's own cgroups, which programs read their limits from. Version 1 has a directory for each kind of limit:
  * /sys/fs/cgroup/memory.
  */
-export function cgroupsOf(spec: ContainerSpec): MachineFile[] {
+export function cgroupBindMounts(spec: ContainerSpec): BindMount[] {
   const root = "/sys/fs/cgroup";
-  const closed = MOUNT_ATTR.NOSUID | MOUNT_ATTR.NODEV | MOUNT_ATTR.NOEXEC;
+  const restrictedFlags = MOUNT_ATTR.NOSUID | MOUNT_ATTR.NODEV | MOUNT_ATTR.NOEXEC;
   return spec.cgroups.map(({ directory, controllers }) => ({
     source: directory,
     target: spec.cgroupVersion === 2 ? root : `${root}/${controllers.join(",")}`,
     isFile: false,
-    attributes: closed | (spec.privileged ? 0 : MOUNT_ATTR.RDONLY),
+    attributes: restrictedFlags | (spec.privileged ? 0 : MOUNT_ATTR.RDONLY),
     below: "left",
     propagation: "private",
     mapped: false,

@@ -4,7 +4,7 @@ import { type NetworkDeps, removal, routeCall } from "./cluster_network.ts";
 import { deleteRouteMessage, type Route, routeMessage } from "./links.ts";
 
 /** To pods of a cluster that run on another machine of the same network. */
-export interface Way {
+export interface PeerRoute {
   /** `10.64.237.0/24` */
   readonly podCidr: string;
   /** Of the other machine. */
@@ -12,17 +12,17 @@ export interface Way {
 }
 
 /** Idempotent. @throws {LaunchError} ENETUNREACH when the other machine is behind a router: that would not know the pods */
-export async function openWay(way: Way, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
-  await launcher.changeNetwork([callFor(way, routeCall, routeMessage)]);
+export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
+  await launcher.changeNetwork([callFor(peer, routeCall, routeMessage)]);
 }
 
 /** Idempotent. */
-export async function closeWay(way: Way, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
-  await launcher.changeNetwork([callFor(way, removal, deleteRouteMessage)]);
+export async function removePeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
+  await launcher.changeNetwork([callFor(peer, removal, deleteRouteMessage)]);
 }
 
 function callFor(
-  { podCidr, machine }: Way,
+  { podCidr, machine }: PeerRoute,
   call: (label: string, message: Uint8Array) => NetworkCall,
   encode: (route: Route) => Uint8Array,
 ): NetworkCall {

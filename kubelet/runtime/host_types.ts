@@ -1,5 +1,5 @@
 /** Mounts on the machine itself, which volumes need before any container is there. */
-export interface MachineMounts {
+export interface HostMounts {
   /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
   /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */

@@ -4,18 +4,18 @@ import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { layersStep } from "./failures.ts";
 import { makeDirectories, openHow } from "./files.ts";
-import type { MachineFacts } from "./machine.ts";
-import { mergedOf, mountOverlay, type Overlay, takeOverlay } from "./overlay.ts";
+import type { HostInfo } from "./host.ts";
+import { mergedOf, mountOverlay, openOverlayTree, type Overlay } from "./overlay.ts";
 import type { ContainerSpec } from "./types.ts";
-import type { Owners } from "./users.ts";
+import type { IdMapping } from "./user_namespace.ts";
 
 /** What the container writes goes to `upper/`, and all that it sees is at `merged/`. */
-export function makeRootDirectories(steps: Steps, { directory }: ContainerSpec, owners: Owners): void {
+export function makeRootDirectories(steps: Steps, { directory }: ContainerSpec, idMapping: IdMapping): void {
   for (const name of ["upper", "work", "merged"]) {
     steps.must(`make ${directory}/${name}`, "mkdirat", AT_FDCWD, name, 0o755);
     steps.unless("EEXIST");
   }
-  steps.may("fchownat", AT_FDCWD, "upper", owners.uid(0) ?? 0, owners.gid(0) ?? 0, 0);
+  steps.may("fchownat", AT_FDCWD, "upper", idMapping.uid(0) ?? 0, idMapping.gid(0) ?? 0, 0);
 }
 
 function rootOf({ root, directory, privileged }: ContainerSpec): Omit<Overlay, "isRoot" | "isMapped"> {
@@ -23,14 +23,14 @@ function rootOf({ root, directory, privileged }: ContainerSpec): Omit<Overlay, "
   return { lower: root.lower, directory, isWritable: true, flags: deviceFlag(privileged), label: layersStep };
 }
 
-export function mountLayers(steps: Steps, spec: ContainerSpec, { isMachineRoot }: MachineFacts): void {
-  mountOverlay(steps, { ...rootOf(spec), isRoot: isMachineRoot, isMapped: false });
+export function mountLayers(steps: Steps, spec: ContainerSpec, { isHostRoot }: HostInfo): void {
+  mountOverlay(steps, { ...rootOf(spec), isRoot: isHostRoot, isMapped: false });
 }
 
 /** For a sandbox with users of its own. @return all layers as one mount, for the container's process to hang up */
 export function mountMappedLayers(steps: Steps, spec: ContainerSpec): Call {
   const overlay = { ...rootOf(spec), isRoot: true, isMapped: true };
-  return takeOverlay(steps, overlay, () => {
+  return openOverlayTree(steps, overlay, () => {
     return steps.must(layersStep, "open_tree", AT_FDCWD, mergedOf(overlay), OPEN_TREE_CLONE | O.CLOEXEC);
   });
 }
@@ -51,17 +51,17 @@ export function deviceFlag(privileged: boolean): number {
   return privileged ? 0 : MS.NODEV;
 }
 
-/** Makes the working directory the root. The old one lies over it, out of the way of absolute paths, until `leaveMachine`. */
-export function enterRoot(steps: Steps, machine: MachineFacts): { leaveMachine: () => void } {
-  if (machine.rootIsRamfs) {
+/** Makes the working directory the root. The old one lies over it, out of the way of absolute paths, until `detachOldRoot`. */
+export function enterRoot(steps: Steps, host: HostInfo): { detachOldRoot: () => void } {
+  if (host.rootIsRamfs) {
     // pivot_root refuses the first root that a kernel has: the container's is laid over it, and nothing leads below.
     steps.must("move the root", "mount", ".", "/", 0, MS.MOVE, 0);
     steps.must("enter the root", "chroot", ".");
-    return { leaveMachine: () => {} };
+    return { detachOldRoot: () => {} };
   }
   steps.must("enter the root", "pivot_root", ".", ".");
   return {
-    leaveMachine() {
+    detachOldRoot() {
       steps.must("leave the machine's files", "umount2", ".", MNT_DETACH);
       steps.must("enter the root", "chdir", "/");
     },

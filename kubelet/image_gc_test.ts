@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ContainerImage } from "../api/gen/types.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import { bytesToFree, sweepOrder } from "./core/image_sweep.ts";
-import { ImageKeeper } from "./image_keeper.ts";
+import { ImageGcManager } from "./image_gc.ts";
 import * as limits from "./limits.ts";
 import { HollowRuntime } from "./runtime/hollow.ts";
 import type { ImageInfo } from "./runtime/types.ts";
@@ -59,7 +59,7 @@ function nodeWithImages() {
   });
   const told: ContainerImage[][] = [];
   const warnings: string[] = [];
-  const keeper = new ImageKeeper({
+  const imageGc = new ImageGcManager({
     runtime,
     clock,
     timers,
@@ -72,23 +72,23 @@ function nodeWithImages() {
     onImages: (each) => void told.push(each),
     warn: (reason) => void warnings.push(reason),
   });
-  return { world, keeper, told, warnings, left: () => images.map(({ id }) => id) };
+  return { world, imageGc, told, warnings, left: () => images.map(({ id }) => id) };
 }
 
-Deno.test("ImageKeeper.reclaim() removes unused images one by one until there is room", async () => {
-  const { world, keeper, left } = nodeWithImages();
-  await world.complete(keeper.reclaim(async () => left().length <= 2));
+Deno.test("ImageGcManager.reclaim() removes unused images one by one until there is room", async () => {
+  const { world, imageGc, left } = nodeWithImages();
+  await world.complete(imageGc.reclaim(async () => left().length <= 2));
   assert.deepEqual(left(), ["sha256:a", "sha256:c"]);
-  await world.complete(keeper.reclaim(async () => false));
+  await world.complete(imageGc.reclaim(async () => false));
   assert.deepEqual(left(), ["sha256:a"], "what a pod wants stays");
 });
 
-Deno.test("ImageKeeper tells the node's largest images and removes unused ones from a full disk", async () => {
-  const { world, keeper, told, warnings, left } = nodeWithImages();
-  keeper.start();
+Deno.test("ImageGcManager tells the node's largest images and removes unused ones from a full disk", async () => {
+  const { world, imageGc, told, warnings, left } = nodeWithImages();
+  imageGc.start();
   assert.ok(await world.runUntil(() => left().length < 3, 2 * limits.imageSweepMs));
   await world.run(world.nowMs + limits.imageListMs + 1);
-  keeper.stop();
+  imageGc.stop();
   assert.deepEqual(told[0]?.map(({ sizeBytes = 0 }) => sizeBytes / gibibyte), [9, 3, 1]);
   assert.deepEqual(left(), ["sha256:a"]);
   assert.deepEqual(warnings, ["FreeDiskSpaceFailed"], "13 GiB had to go, 10 could");

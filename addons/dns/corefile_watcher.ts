@@ -8,11 +8,11 @@ import { CorefileError } from "./core/corefile.ts";
 import type { Settings } from "./core/settings.ts";
 import { defaultCorefile } from "./manifests.ts";
 
-export interface CorefileKeeper {
+export interface CorefileWatcher {
   stop(): void;
 }
 
-interface KeeperDeps extends InformerDeps {
+interface WatcherDeps extends InformerDeps {
   readonly client: RestClient;
   /** Serves by `settings` from now on. */
   readonly apply: (settings: Settings) => Promise<void>;
@@ -24,7 +24,7 @@ interface KeeperDeps extends InformerDeps {
  * Serves by `first`, and by what the ConfigMap says from then on: its mounted copy is up to a minute behind. A text that
  * cannot be served changes nothing; if there was none before, the names of the cluster are served all the same.
  */
-export async function keepCorefile(first: string, deps: KeeperDeps): Promise<CorefileKeeper> {
+export async function watchCorefile(first: string, deps: WatcherDeps): Promise<CorefileWatcher> {
   const { client, log } = deps;
   let known: string | null = null;
   let reloads = true;

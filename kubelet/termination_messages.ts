@@ -7,7 +7,7 @@ import type { RuntimeContainer } from "./runtime/types.ts";
 import { logEnd } from "./server/logs.ts";
 
 /** What the ended containers of one pod said last; each is read once. */
-export class LastWords {
+export class TerminationMessages {
   readonly #node: Pick<NodeContext, "runtime" | "files" | "log">;
   readonly #known = new Map<string, string>();
 
@@ -33,7 +33,7 @@ export class LastWords {
     const { runtime, files } = this.#node;
     if (container.message !== "") return container.message;
     const { podUid, name, attempt, exitCode } = container;
-    const left = runtime.isolates && files !== null ? await files.readLastWords(podUid, name, attempt) : "";
+    const left = runtime.isolates && files !== null ? await files.readTerminationMessage(podUid, name, attempt) : "";
     if (left !== "" || exitCode === 0 || !runtime.reachable) return left;
     const spec = allContainers(pod.spec).find((each) => each.name === name);
     return spec?.terminationMessagePolicy === "FallbackToLogsOnError" ? await this.#endOfLog(container.id) : "";

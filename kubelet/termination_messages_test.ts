@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Pod } from "../api/gen/types.ts";
 import { createWorld } from "../platform/sim/mod.ts";
-import { LastWords } from "./last_words.ts";
+import { TerminationMessages } from "./termination_messages.ts";
 import { createPodFiles } from "./pod_files.ts";
 import type { ContainerRuntime, RuntimeContainer } from "./runtime/types.ts";
 
@@ -43,19 +43,22 @@ function podOf(terminationMessagePolicy: string): Pod {
   return { metadata: { uid: "u" }, spec: { containers: [{ name: "c", terminationMessagePolicy }] } };
 }
 
-Deno.test("LastWords takes the end of the container's file, else of its log where the pod wants that, and reads once", async () => {
+Deno.test("TerminationMessages takes the end of the container's file, else of its log where the pod wants that, and reads once", async () => {
   const world = createWorld({ seed: 1 });
   const { disk, log } = world.host("node").platform;
   let reads = 0;
   const runtime = talking(() => void reads++);
   const files = createPodFiles({ dataDirectory: "/k", clusterDns: [], clusterDomain: "cluster.local" }, disk);
-  const said = async (pod: Pod, container: RuntimeContainer, words = new LastWords({ runtime, files, log })) =>
-    (await words.addTo(pod, [container]))[0]?.message;
+  const said = async (
+    pod: Pod,
+    container: RuntimeContainer,
+    words = new TerminationMessages({ runtime, files, log }),
+  ) => (await words.addTo(pod, [container]))[0]?.message;
   await world.complete((async () => {
-    const path = await files.lastWords("u", "c", 0);
+    const path = await files.terminationMessages("u", "c", 0);
     assert.equal((await disk.inspect(path))?.mode, 0o666);
     assert.equal(await said(podOf("File"), ended), "");
-    const words = new LastWords({ runtime, files, log });
+    const words = new TerminationMessages({ runtime, files, log });
     const tail = await said(podOf("FallbackToLogsOnError"), ended, words) ?? "";
     assert.deepEqual([tail.split("\n")[0], tail.split("\n").length], ["line 20", 81]);
     const before = reads;

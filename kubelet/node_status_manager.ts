@@ -21,7 +21,7 @@ type LeaseObject = Lease & KubeObject;
 
 const leaseNamespace = "kube-node-lease";
 
-export interface NodeKeeperDeps {
+export interface NodeStatusDeps {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -29,7 +29,7 @@ export interface NodeKeeperDeps {
   readonly log: Log;
 }
 
-export interface NodeKeeperTimers {
+export interface NodeStatusTimers {
   readonly heartbeatMs: number;
   /** Stated in the lease; who watches nodes has a timeout of its own. */
   readonly leaseDurationMs: number;
@@ -38,11 +38,11 @@ export interface NodeKeeperTimers {
 }
 
 /** Registers the Node, keeps its status true, and renews its Lease (KEP-589). */
-export class NodeKeeper {
+export class NodeStatusManager {
   readonly registered: Promise<void>;
   readonly #node: NodeDescription;
-  readonly #periods: NodeKeeperTimers;
-  readonly #deps: NodeKeeperDeps;
+  readonly #periods: NodeStatusTimers;
+  readonly #deps: NodeStatusDeps;
   readonly #abort = new AbortController();
   readonly #resolveRegistered: () => void;
   #current: Readonly<NodeObject> | null = null;
@@ -52,7 +52,7 @@ export class NodeKeeper {
   #reporting = false;
   #news: NodeNews = noNews;
 
-  constructor(node: NodeDescription, periods: NodeKeeperTimers, deps: NodeKeeperDeps) {
+  constructor(node: NodeDescription, periods: NodeStatusTimers, deps: NodeStatusDeps) {
     this.#node = node;
     this.#periods = periods;
     this.#deps = deps;

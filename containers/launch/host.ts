@@ -4,20 +4,20 @@ import type { Disk } from "../../platform/mod.ts";
 import { MS } from "../syscalls/constants.ts";
 
 /** What lists must know of the machine, and of who runs them. */
-export interface MachineFacts {
+export interface HostInfo {
   /** As on a machine that has just begun to start: such a root cannot be left by `pivot_root`. */
   readonly rootIsRamfs: boolean;
   /** Who is not may mount nothing before it is in a sandbox with users of its own. */
   readonly isRoot: boolean;
   /** Not only of a user namespace. */
-  readonly isMachineRoot: boolean;
+  readonly isHostRoot: boolean;
   /** An ordinary user may give a container the one id that is the user's own. */
-  readonly hasOneId: boolean;
+  readonly hasSingleId: boolean;
   /** MS flags for access times. In a user namespace a new /proc or /sys must have those of the host's. */
   readonly atime: { readonly proc: number; readonly sys: number };
 }
 
-export async function readMachineFacts(disk: Disk): Promise<MachineFacts> {
+export async function readHostInfo(disk: Disk): Promise<HostInfo> {
   const [mounts, status, ids = ""] = await Promise.all(
     ["mountinfo", "status", "uid_map"].map(async (name) => fromUtf8(await disk.readFile(`/proc/self/${name}`))),
   );
@@ -25,8 +25,8 @@ export async function readMachineFacts(disk: Disk): Promise<MachineFacts> {
   return {
     rootIsRamfs: /^\S+ \S+ \S+ \/ \/ .* - (rootfs|ramfs) /m.test(mounts ?? ""),
     isRoot,
-    isMachineRoot: isRoot && /^\s*0\s+0\s+4294967295$/m.test(ids),
-    hasOneId: !isRoot || /^\s*0\s+\d+\s+1\s*$/.test(ids),
+    isHostRoot: isRoot && /^\s*0\s+0\s+4294967295$/m.test(ids),
+    hasSingleId: !isRoot || /^\s*0\s+\d+\s+1\s*$/.test(ids),
     atime: { proc: atimeFlags(mounts ?? "", "/proc"), sys: atimeFlags(mounts ?? "", "/sys") },
   };
 }

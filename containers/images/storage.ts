@@ -6,16 +6,16 @@ import { type Digest, hexOf } from "./digest.ts";
 import { type ConfigDocument, type Manifest, parseConfig, parseManifest } from "./documents.ts";
 import type { Holds } from "./holds.ts";
 import { maxLayers, maxUnpackers } from "./limits.ts";
-import { type MachinePlatform, requireFit } from "./machine_platform.ts";
+import { type HostPlatform, requireFit } from "./host_platform.ts";
 import { ImageError, type StoredImage } from "./types.ts";
 
 /** What loading, pulling, saving and sweeping stand on. */
-export interface Shelf {
+export interface ImageStorage {
   readonly content: Content;
   readonly catalog: CatalogFile;
   readonly holds: Holds;
   readonly clock: Clock;
-  readonly machine: MachinePlatform;
+  readonly machine: HostPlatform;
 }
 
 export function storedImage(content: Content, record: ImageRecord): StoredImage {
@@ -51,7 +51,7 @@ export async function readImage(
 
 /** Unpacks an image whose parts are here, and gives it its names, which others lose. @throws {ImageError} */
 export async function admit(
-  { content, catalog, clock, machine }: Shelf,
+  { content, catalog, clock, machine }: ImageStorage,
   { manifest, names, what, signal }: {
     readonly manifest: Digest;
     readonly names: readonly string[];
