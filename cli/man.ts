@@ -60,7 +60,7 @@ function about({ name, summary, takes, flags, examples, notes }: Verb, group = "
   ];
 }
 
-function shown(name: string, { optional, many }: Argument): string {
+export function shown(name: string, { optional, many }: Argument): string {
   const word = `${dashed(name)}${many === true ? "..." : ""}`;
   return optional === true ? `[${word}]` : `<${word}>`;
 }
@@ -70,14 +70,14 @@ function flagWords(name: string, { short, value }: Flag): string {
   return `${names.join(", ")}${value === undefined ? "" : ` ${escaped(value)}`}`;
 }
 
-function helpOf({ help, choices, variable, default: usual, defaultWords, required }: Flag): string {
+export function helpOf({ help, choices, variable, default: usual, defaultWords, required }: Flag): string {
   const words = defaultWords ?? usual;
   return `${help}${offered(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
     words === undefined ? "" : ` (default: ${words})`
   }${required === true ? " (required)" : ""}`;
 }
 
-function offered(choices: readonly string[] | undefined): string {
+export function offered(choices: readonly string[] | undefined): string {
   return choices === undefined ? "" : ` (${choices.join(", ")})`;
 }
 

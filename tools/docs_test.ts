@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { dirname, join } from "node:path";
+import { repositoryRoot } from "./files.ts";
+import { referenceFile, referencePage } from "./gen_reference.ts";
+
+const root = repositoryRoot();
+
+function pagesIn(directory: string): string[] {
+  return [...Deno.readDirSync(join(root, directory))].filter(({ name }) => name.endsWith(".md"))
+    .map(({ name }) => join(root, directory, name));
+}
+
+const pages = [".", "docs", "docs/adr", "docs/development", "bench", "examples"].flatMap(pagesIn);
+
+function exists(path: string): boolean {
+  try {
+    return Deno.statSync(path) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+function anchorsOf(page: string): string[] {
+  return [...Deno.readTextFileSync(page).matchAll(/^#+ (.*)/gm)]
+    .map(([, title = ""]) => title.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-"));
+}
+
+Deno.test("docs/reference.md is what `deno task gen` makes", () => {
+  assert.equal(Deno.readTextFileSync(referenceFile), referencePage());
+});
+
+Deno.test("every link between pages leads to a file, and to a heading in it", () => {
+  const broken = pages.flatMap((page) =>
+    [...Deno.readTextFileSync(page).matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]*))?\)/g)]
+      .filter(([, file = "", anchor]) => {
+        const target = file === "" ? page : join(dirname(page), file);
+        return !exists(target) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+      })
+      .map(([link]) => `${page}: ${link}`)
+  );
+  assert.deepEqual(broken, []);
+});
+
+Deno.test("every source file that a page names by its whole path exists", () => {
+  const missing = pages.flatMap((page) =>
+    [...Deno.readTextFileSync(page).matchAll(/`(([a-z]+)\/[a-z\d_/]+\.ts)`/g)]
+      .filter(([, path = "", top = ""]) => exists(join(root, top)) && !exists(join(root, path)))
+      .map(([, path]) => `${page}: ${path}`)
+  );
+  assert.deepEqual(missing, []);
+});
