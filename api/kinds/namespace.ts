@@ -2,7 +2,7 @@ import { type FieldError, invalid } from "../field_errors.ts";
 import type { Namespace } from "../gen/types.ts";
 import { dig, text } from "../json_value.ts";
 import { namespaces } from "../resources.ts";
-import { qualifiedAt } from "../rules/common.ts";
+import { eachItem, qualifiedAt } from "../rules/common.ts";
 import { keepField, metadataRules } from "../rules/generic.ts";
 import { nameRules, validateFinalizerDomain, validateMeta, validateMetaUpdate } from "../rules/meta.ts";
 import { age, nameOf } from "../table/cells.ts";
@@ -12,11 +12,12 @@ import { defineKind } from "./kind.ts";
 const metaRule = { namespaced: false, name: nameRules.label } as const;
 const nameLabel = "kubernetes.io/metadata.name";
 /** The finalizer that keeps a namespace until its contents are gone. */
+const base = metadataRules(metaRule);
 const namespaceFinalizer = "kubernetes";
 
 export const namespace = defineKind<Namespace>(namespaces, {
   rules: {
-    ...metadataRules(metaRule),
+    ...base,
     setDefaults(object) {
       labelWithName(object);
       if (object.status !== undefined) object.status.phase ??= "Active";
@@ -37,7 +38,11 @@ export const namespace = defineKind<Namespace>(namespaces, {
     },
     validate: (object) => [
       ...validateMeta(object.metadata, metaRule),
-      ...(object.spec?.finalizers ?? []).flatMap(validateFinalizer),
+      ...(object.spec?.finalizers ?? []).flatMap((name) => validateFinalizer(name, "spec.finalizers")),
+    ],
+    validateUpdate: (next, old, context) => [
+      ...base.validateUpdate(next, old, context),
+      ...eachItem(next.spec?.finalizers, "spec.finalizers", validateFinalizer),
     ],
     validateStatusUpdate: (next, old) => [
       ...validateMetaUpdate(next.metadata, old.metadata),
@@ -56,8 +61,8 @@ function labelWithName(object: Namespace): void {
   if (name !== "") object.metadata = { ...object.metadata, labels: { ...object.metadata?.labels, [nameLabel]: name } };
 }
 
-function validateFinalizer(name: string): FieldError[] {
-  return [...qualifiedAt(name, "spec.finalizers"), ...validateFinalizerDomain(name, "spec.finalizers")];
+function validateFinalizer(name: string, path: string): FieldError[] {
+  return [...qualifiedAt(name, path), ...validateFinalizerDomain(name, path)];
 }
 
 function validatePhase(namespace: Namespace): FieldError[] {

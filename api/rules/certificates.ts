@@ -195,7 +195,7 @@ function checkConditions(conditions: readonly CertificateSigningRequestCondition
     else if (!allowed.includes(status)) errors.push(notSupported(`${path}.status`, status, allowed));
     const rival = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : "";
     if (rival !== "" && seen.has(rival)) {
-      errors.push(invalid(`${path}.type`, type, "Approved and Denied conditions are mutually exclusive"));
+      errors.push(invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive"));
     }
     if (seen.has(type)) errors.push(duplicate(`${path}.type`, type));
     seen.add(type);

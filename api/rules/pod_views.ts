@@ -62,8 +62,9 @@ function validateResize(next: Pod, old: Pod): FieldError[] {
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validatePodSpec(next.spec, "spec", next.metadata?.name ?? ""),
   ];
-  if (podQosClass(next) !== (old.status?.qosClass ?? podQosClass(old))) {
-    errors.push(invalid("spec", podQosClass(next), "Pod QOS Class may not change as a result of resizing"));
+  const qosClass = old.status?.qosClass ?? podQosClass(old);
+  if (podQosClass(next) !== qosClass) {
+    errors.push(invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing"));
   }
   for (const list of ["containers", "initContainers"] as const) {
     for (const [i, container] of (next.spec?.[list] ?? []).entries()) {

@@ -3,6 +3,10 @@ import type { KnownDifference } from "../versions.ts";
 /** Of the suite `requests`, in the order of docs/differences.md. */
 export const requestDeviations: readonly KnownDifference[] = [
   {
+    detail: /^columnDefinitions\[\d+\]\.description: /,
+    reason: "Table columns do not have upstream's descriptions.",
+  },
+  {
     cases: /^writes: POST .*application\/yaml ---/,
     detail: /^201 <there \| here> 400 .*multiple documents/,
     reason: "A YAML body of several documents: 400.",
