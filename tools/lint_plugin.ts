@@ -1,5 +1,6 @@
 /// <reference lib="deno.unstable" />
-/** Rules of this house for `deno lint` (`"lint": { "plugins": ["./tools/lint_plugin.ts"] }`). Fence 2. */
+/** This project's rules for `deno lint`; deno.json loads them. */
+import { retiredNames } from "./retired_names.ts";
 import { isCore, isPure, isTest } from "./rooms.ts";
 
 /** `Deno.` may appear there, and in tests. */
@@ -116,6 +117,18 @@ const noModuleState: Deno.lint.Rule = {
   },
 };
 
+const noRetiredName: Deno.lint.Rule = {
+  create(context) {
+    if (relative(context.filename) === "tools/retired_names.ts") return {};
+    return {
+      Identifier(node) {
+        const instead = retiredNames.get(node.name);
+        if (instead !== undefined) context.report({ node, message: `${node.name} is retired`, hint: `Use ${instead}` });
+      },
+    };
+  },
+};
+
 const plugin: Deno.lint.Plugin = {
   name: "house",
   rules: {
@@ -123,6 +136,7 @@ const plugin: Deno.lint.Plugin = {
     "no-await-in-core": noAwaitInCore,
     "no-deno-outside": noDenoOutside,
     "no-module-state": noModuleState,
+    "no-retired-name": noRetiredName,
   },
 };
 

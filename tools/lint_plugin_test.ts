@@ -42,3 +42,8 @@ Deno.test("no-module-state reports a let at the top of a module, not a const nor
   deepEqual(found("client/rest.ts", "let cache = 1;"), ["no-module-state"]);
   deepEqual(found("client/rest.ts", "const table = 1; function f() { let x = 1; }"), []);
 });
+
+Deno.test("no-retired-name reports identifiers, and leaves texts alone", () => {
+  deepEqual(found("store/a.ts", "class Patience {}"), ["no-retired-name"]);
+  deepEqual(found("store/a.ts", 'const word = "Patience"; // Patience'), []);
+});

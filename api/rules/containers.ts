@@ -18,7 +18,7 @@ import { validateMounts } from "./mounts.ts";
 import { validateRequirements } from "./resource_lists.ts";
 import { validateContainerSecurity } from "./security.ts";
 
-interface Surroundings {
+interface PodContext {
   readonly volumes: ReadonlyMap<string, Volume>;
   /** The invalid ones too. */
   readonly declaredVolumes: readonly Volume[];
@@ -32,8 +32,8 @@ const probeKinds: readonly ProbeKind[] = ["livenessProbe", "readinessProbe", "st
 const protocols = ["SCTP", "TCP", "UDP"];
 
 /** All containers of a spec. @param path of the spec */
-export function validateAllContainers(spec: PodSpec, volumes: Surroundings["volumes"], path: string): FieldError[] {
-  const around: Surroundings = {
+export function validateAllContainers(spec: PodSpec, volumes: PodContext["volumes"], path: string): FieldError[] {
+  const around: PodContext = {
     volumes,
     declaredVolumes: spec.volumes ?? [],
     hostUsers: spec.hostUsers !== false,
@@ -48,7 +48,7 @@ export function validateAllContainers(spec: PodSpec, volumes: Surroundings["volu
   ];
 }
 
-function validateContainers(containers: readonly Container[], around: Surroundings, path: string): FieldError[] {
+function validateContainers(containers: readonly Container[], around: PodContext, path: string): FieldError[] {
   if (containers.length === 0) return [required(path)];
   const errors: FieldError[] = [];
   const names = new Set<string>();
@@ -66,7 +66,7 @@ function validateContainers(containers: readonly Container[], around: Surroundin
   return [...errors, ...hostPortConflicts(containers, path)];
 }
 
-function validateInitContainers(spec: PodSpec, around: Surroundings, path: string): FieldError[] {
+function validateInitContainers(spec: PodSpec, around: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const names = new Set((spec.containers ?? []).map((container) => container.name));
   for (const [i, container] of (spec.initContainers ?? []).entries()) {
@@ -93,7 +93,7 @@ function validateInitContainers(spec: PodSpec, around: Surroundings, path: strin
   return errors;
 }
 
-function validateEphemeralContainers(spec: PodSpec, around: Surroundings, path: string): FieldError[] {
+function validateEphemeralContainers(spec: PodSpec, around: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const others = new Set([...spec.containers ?? [], ...spec.initContainers ?? []].map((container) => container.name));
   const names = new Set(others);
@@ -131,7 +131,7 @@ function validateEphemeralContainers(spec: PodSpec, around: Surroundings, path: 
   return errors;
 }
 
-function validateCommon(container: Container, around: Surroundings, path: string): FieldError[] {
+function validateCommon(container: Container, around: PodContext, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (unset(container.name)) errors.push(required(`${path}.name`));
   else errors.push(...each(dns1123Label(container.name), `${path}.name`, container.name));

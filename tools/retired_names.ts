@@ -1,0 +1,22 @@
+/** Identifiers that lint refuses, and the field's word for each. CONTRIBUTING.md has the glossary. */
+export const retiredNames: ReadonlyMap<string, string> = new Map(Object.entries({
+  announcer: "eventsFor",
+  bequeath: "writeHandover",
+  buildWorld: "prepareRootfs",
+  dispel: "resync",
+  forgive: "restart",
+  Furnishing: "ClusterExtras",
+  hasten: "shortenDeadlines",
+  Judge: "FilterRunner",
+  LastWords: "TerminationMessages",
+  openWay: "addPeerRoute",
+  openWayOut: "startUserNetworking",
+  Patience: "ElectionTimer",
+  Remedy: "PostFilterResult",
+  SecondThoughts: "Replayer",
+  SpaceWarden: "NoSpaceMonitor",
+  Surroundings: "Listers",
+  vouchingFor: "withNodeLeasesRenewed",
+  wakeAfterMs: "requeueAfterMs",
+  wishesOf: "deviceRequestsOf",
+}));
