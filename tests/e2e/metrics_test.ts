@@ -100,7 +100,9 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
   });
 }
 
-Deno.test("the example configuration is one that Prometheus takes", async () => {
+const promtool = await run("sh", ["-c", "command -v promtool"]);
+
+Deno.test("the example configuration is one that Prometheus takes", { ignore: promtool.code !== 0 }, async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-prometheus-" });
   try {
     for (const file of ["prometheus.yml", "alerts.yml"]) {
@@ -112,11 +114,8 @@ Deno.test("the example configuration is one that Prometheus takes", async () => 
     for (const file of ["secure", "plain"]) {
       await Deno.writeTextFile(`${directory}/${file}.json`, JSON.stringify([{ targets: ["127.64.0.10:10259"] }]));
     }
-    const checked = await run("promtool", ["check", "config", `${directory}/prometheus.yml`]).catch((error) => {
-      if (error instanceof Deno.errors.NotFound) return null; // no promtool here
-      throw error;
-    });
-    if (checked !== null) assert.equal(checked.code, 0, checked.stdout + checked.stderr);
+    const checked = await run("promtool", ["check", "config", `${directory}/prometheus.yml`]);
+    assert.equal(checked.code, 0, checked.stdout + checked.stderr);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

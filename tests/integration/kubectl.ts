@@ -1,18 +1,5 @@
-import { errorMessage } from "../../base/errors.ts";
 import { admin, start, type StartOptions, type TestServer } from "../../apiserver/testing.ts";
-import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
-import { type Ran, run } from "../e2e/harness.ts";
-
-async function kubectlPath(): Promise<string | null> {
-  const found = await run("sh", ["-c", "command -v kubectl"]);
-  if (found.code === 0) return found.stdout.trim();
-  try {
-    return await fetchedTool(kubectlTool);
-  } catch (error) {
-    console.log(`skipped: no kubectl (${errorMessage(error)})`);
-    return null;
-  }
-}
+import { findKubectl, type Ran, run } from "../e2e/harness.ts";
 
 export type Kubectl = (...args: string[]) => Promise<Ran>;
 
@@ -21,8 +8,7 @@ export async function withKubectl(
   test: (kubectl: Kubectl, server: TestServer, home: string) => Promise<void>,
   options: StartOptions = {},
 ): Promise<void> {
-  const program = await kubectlPath();
-  if (program === null) return;
+  const program = await findKubectl();
   await using server = await start(options);
   const home = await Deno.makeTempDir({ prefix: "sauropod-kubectl-" });
   const http = Deno.serve(

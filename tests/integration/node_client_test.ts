@@ -4,9 +4,11 @@ import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
 import { run } from "../e2e/harness.ts";
 
-Deno.test("the client's objects, leader election, informer and work queue do on Node what they do on Deno", async () => {
-  const node = await run("sh", ["-c", "command -v node"]);
-  if (node.code !== 0) return console.log("skipped: no node on this machine");
+const node = await run("sh", ["-c", "command -v node"]);
+
+Deno.test("the client's objects, leader election, informer and work queue do on Node what they do on Deno", {
+  ignore: node.code !== 0,
+}, async () => {
   const home = await Deno.makeTempDir({ prefix: "sauropod-node-client-" });
   await using server = await start();
   const authority = await createTestAuthority("test");

@@ -14,9 +14,9 @@ async function bench<T>(line: string): Promise<T> {
   return JSON.parse(stdout);
 }
 
-Deno.test("bench cluster measures somebody's cluster beside ours, and deletes what it made there", async () => {
-  const missing = upstreamMissing();
-  if (missing !== null) return console.log(`skipped: ${missing}`);
+Deno.test("bench cluster measures somebody's cluster beside ours, and deletes what it made there", {
+  ignore: upstreamMissing() !== null,
+}, async () => {
   await using upstream = await startUpstream();
   const { figures } = await bench<ClusterResult>(
     `cluster --only=create,fanout,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,

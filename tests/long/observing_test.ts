@@ -39,7 +39,7 @@ inOwnNetwork(import.meta.url, () => {
         picture.test((await test.cluster(["top", "--sort", "memory", "-n", "default"])).stdout));
     });
 
-    if (await findOnPath("prometheus") === null) return console.log("alerts are skipped: apt-get install prometheus");
-    await prometheusSteps(t, test);
+    const ignore = await findOnPath("prometheus") === null;
+    await t.step({ name: "with Prometheus", ignore, fn: (inner) => prometheusSteps(inner, test) });
   });
 });

@@ -224,7 +224,7 @@ Deno.test(onThisMachine, async (t) => {
     return Promise.resolve();
   };
   const cgroups = await openCgroups({ disk: createDisk(), timers: createTimers(), signal }, root);
-  if (cgroups.version === null) return console.log(`${t.name}: skipped: ${cgroups.notes.join(". ")}`);
+  if (cgroups.version === null) return void await t.step({ name: cgroups.notes.join(". "), ignore: true, fn() {} });
   try {
     const path = `${root}/node/burstable/pod1/main`;
     const group = await cgroups.create(path, { cpuLimitMillis: 500, memoryLimitBytes: 32 * 1024 ** 2, pidsLimit: 20 });

@@ -205,9 +205,10 @@ const confined = `
   console.log(before, c.unshare(0x4000000), c.getppid() > 0);
   Deno.exit(0);`;
 
-Deno.test("the kernel takes the filter, and refuses a real process what the profile refuses", async (t) => {
+Deno.test("the kernel takes the filter, and refuses a real process what the profile refuses", {
+  ignore: Deno.build.os !== "linux" || Deno.uid() !== 0,
+}, async () => {
   const processor = Deno.build.arch;
-  if (Deno.build.os !== "linux" || Deno.uid() !== 0) return console.log(`${t.name}: skipped: not root on Linux`);
   const filter = compileSeccomp(runtimeDefault, { ...plain, processor });
   const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["eval", "--ext=js", confined],

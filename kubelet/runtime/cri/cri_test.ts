@@ -4,21 +4,23 @@ import { createTimers } from "../../../platform/deno/clock.ts";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { containerdMissing, inOwnNamespaces } from "./testing.ts";
 
-Deno.test("the cri runtime keeps the contract, on a containerd of its own", async (t) => {
-  const missing = containerdMissing();
-  if (missing !== null) return console.log(`${t.name}: skipped: ${missing}`);
-  const directory = await Deno.makeTempDir({ prefix: "cri-" });
-  const disk = createDisk();
-  try {
-    const suite = new URL("test_containerd.ts", import.meta.url).pathname;
-    const args = ["test", "--allow-all", "--no-check", "--unstable-net", suite];
-    const env = { CRI_TEST_DIRECTORY: directory, NO_COLOR: "1" };
-    const { success, stdout, stderr } = await inOwnNamespaces(Deno.execPath(), args, env);
-    const decoder = new TextDecoder();
-    assert.ok(success, decoder.decode(stdout) + decoder.decode(stderr));
-  } finally {
-    await Deno.remove(directory, { recursive: true });
-    const cgroups = await openCgroups({ disk, timers: createTimers(), signal: () => Promise.resolve() });
-    await cgroups.removeTree(podCgroup({ cluster: "cri-test" }));
-  }
-});
+Deno.test(
+  "the cri runtime keeps the contract, on a containerd of its own",
+  { ignore: containerdMissing() !== null },
+  async () => {
+    const directory = await Deno.makeTempDir({ prefix: "cri-" });
+    const disk = createDisk();
+    try {
+      const suite = new URL("test_containerd.ts", import.meta.url).pathname;
+      const args = ["test", "--allow-all", "--no-check", "--unstable-net", suite];
+      const env = { CRI_TEST_DIRECTORY: directory, NO_COLOR: "1" };
+      const { success, stdout, stderr } = await inOwnNamespaces(Deno.execPath(), args, env);
+      const decoder = new TextDecoder();
+      assert.ok(success, decoder.decode(stdout) + decoder.decode(stderr));
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+      const cgroups = await openCgroups({ disk, timers: createTimers(), signal: () => Promise.resolve() });
+      await cgroups.removeTree(podCgroup({ cluster: "cri-test" }));
+    }
+  },
+);
