@@ -158,7 +158,7 @@ export async function inBatches<T>(
   for (let at = 0; at < items.length && !signal.aborted; at += size) await allOf(items.slice(at, at + size), work);
 }
 
-/** All are tried; when all are through a failure is thrown, one that leaves a doubt before any other. */
+/** Tries all calls, then throws one of their failures; one with an unknown outcome takes precedence. */
 async function allOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const outcomes = await Promise.allSettled(items.map(work));
   const failures: unknown[] = outcomes.flatMap((outcome) => outcome.status === "rejected" ? [outcome.reason] : []);

@@ -20,12 +20,12 @@ export class OwnWrites {
   readonly #doubts = new Map<string, Set<Informer<KubeObject>>>();
   #sweepAt = 0;
 
-  /** A write got no clear answer: it may have happened, at a version that nobody knows. */
+  /** Records a write whose outcome is unknown: it may have happened, at an unknown resourceVersion. */
   markUnknown(key: string, informer: Informer<KubeObject>): void {
     this.#doubts.set(key, new Set(this.#doubts.get(key)).add(informer));
   }
 
-  /** Has the informers of such writes brought up to date. The doubt stays when `catchUp` rejects. */
+  /** Brings the informers of writes with an unknown outcome up to date. If `catchUp` rejects, they stay unknown. */
   async resync(key: string, catchUp: (informers: Informer<KubeObject>[]) => Promise<void>): Promise<void> {
     const informers = this.#doubts.get(key);
     if (informers === undefined) return;

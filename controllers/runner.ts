@@ -22,13 +22,16 @@ import { OwnWrites } from "./own_writes.ts";
 /** Asks for `key` to be reconciled, now or later. */
 export type Enqueue = (key: string, afterMs?: number) => void;
 
-/** What a controller may use while it works on one key. */
+/** What a controller may use while it reconciles one key. */
 export interface ReconcileContext {
   /** Aborts when leadership is lost: nothing more may be written. */
   readonly signal: AbortSignal;
   /** Milliseconds since the epoch, for timestamps. */
   readonly now: number;
-  /** Carries the decision out and plans its wake-up. Rejects with `ActionError`; the key is then tried again, later. */
+  /**
+   * Executes the decision's actions and schedules its requeue. If it rejects with `ActionError`, the key is retried
+   * with back-off.
+   */
   execute(decision: Decision): Promise<void>;
 }
 
@@ -38,11 +41,13 @@ export interface Controller {
   /** What upstream calls its work queue, where that is not `name`: the label of its metrics. */
   readonly queueName?: string;
   readonly workers?: number;
-  /** Its keys share something that is given out: one at a time, and none before the writes for all others are seen. */
+  /**
+   * The keys allocate from a shared pool, so one is reconciled at a time, after the informers show all earlier writes.
+   */
   readonly serial?: boolean;
   /** The objects that its keys name: one whose `sync` throws gets an Event. */
   readonly objects?: Pick<Informer<KubeObject>, "get">;
-  /** All keys, for the beginning of a leadership. */
+  /** All keys, which are enqueued when this manager becomes the leader. */
   keys(): Iterable<string>;
   /** Called once, before the informers start. */
   subscribe(enqueue: Enqueue): void;

@@ -24,7 +24,7 @@ export interface FrameworkDeps extends SchedulerDeps {
   readonly onPluginChange: () => void;
 }
 
-/** One profile at work: all that it has of its own. */
+/** The run-time state of one profile: its plug-ins, metrics and Event recorder. */
 export class Framework {
   readonly profile: Profile;
   readonly evaluator: Evaluator;

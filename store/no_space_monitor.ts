@@ -20,12 +20,10 @@ export interface NoSpaceMonitorDeps {
 }
 
 /**
- * Gets the NoSpace alarm raised when this member's disk is full: by itself while it leads, otherwise by whoever does. Then
- * nothing is put any more, and the rest of the log's segment is left for the deletes and compactions that make room. Says
- * it again a few times, for a note may get lost and a leader be missing; a disk that stays full is noticed anew.
- *
- * Once there is room, the alarm ends by itself. Whoever raised one for the quota ends it, as with etcd; but one that is on
- * when the member starts may be a full disk's, and is looked at, too.
+ * Raises the NoSpace alarm when this member's disk is full, through the leader. The alarm stops puts, which keeps the
+ * rest of the WAL segment for the deletes and compactions that free space. The report is repeated, because it may be
+ * lost or there may be no leader. The alarm is cleared once there is space. A quota alarm must be cleared by hand, as
+ * in etcd, unless it is on at start-up, when its cause is unknown.
  */
 export class NoSpaceMonitor {
   readonly #parts: NoSpaceMonitorDeps;

@@ -2,9 +2,9 @@ import type { Timers } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Those who have been in each other's way at one object change it one after another: tried all at once, each round of `n`
- * writers has one winner, and `n * n` attempts are made. A turn is a courtesy, no lock. Whoever has waited for long
- * enough goes ahead, and finds out by a conflict: someone may be waiting for a webhook that itself writes the object.
+ * Queues the writers of one object after they have conflicted; `n` concurrent writers would otherwise need `n * n`
+ * attempts. It is not a mutex: a writer that has waited long enough goes ahead, because the one before it may be
+ * waiting for a webhook that writes the same object.
  */
 export class Turns {
   readonly #timers: Timers;

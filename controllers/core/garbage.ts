@@ -26,7 +26,7 @@ export interface GarbageView {
   readonly dependents: readonly Dependent[];
 }
 
-/** One object's turn in garbage collection. Pure; who owns whom was looked up before. */
+/** Decides the garbage collection of one object, whose owners and dependents have been looked up. */
 export function reconcileGarbage(view: GarbageView): Decision {
   const { info, object, owners, dependents } = view;
   const finalizers = object.metadata?.finalizers ?? [];

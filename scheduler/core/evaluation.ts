@@ -13,7 +13,7 @@ export interface Evaluation {
   scoresOf(node: NodeInfo): Readonly<Record<string, number>>;
   /** Index of the `tie`-th of the nodes that have the best score, in order of index. */
   pick(tie: number): number;
-  /** A code, which a judge puts in words. */
+  /** A status code, which a `FilterRunner` turns into messages. */
   reason(index: number): number;
   /** Total score; -1 when not feasible. */
   score(index: number): number;

@@ -3,15 +3,15 @@ import type { Check } from "./plugin.ts";
 import { type ListedFilter, outsideCode, type Preselected, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** What one plugin has against a node. */
+/** Why one filter plug-in rejects a node. */
 export interface FilterFailure {
   readonly plugin: string;
   readonly reasons: readonly string[];
 }
 
 /**
- * Asks a profile's filters about one pod, node by node, for one cycle; also while pods are only supposed to have come or gone.
- * Room that is being made for pods of the same or a higher priority counts as taken.
+ * Runs a profile's filter plug-ins for one pod during one cycle, also while preemption adds and removes pods on trial.
+ * Nominated pods of the same or a higher priority count as running.
  */
 export class FilterRunner {
   readonly profile: Profile;
@@ -28,13 +28,16 @@ export class FilterRunner {
     this.preselected = profile.preselect(pod, snapshot);
   }
 
-  /** The node's code: 0 when the pod fits. It must without the nominated pods too, for they may never come. */
+  /**
+   * The node's status code, 0 if the pod fits. It must fit without the nominated pods too, because they may never
+   * arrive.
+   */
   code(node: NodeInfo): number {
     if (this.preselected.nodes?.has(node.name) === false) return outsideCode;
     return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
   }
 
-  /** The texts behind a node's code. */
+  /** The messages for a node's status code. */
   texts(code: number, node: NodeInfo): readonly string[] {
     const { reason, plugins } = this.preselected;
     if (code === outsideCode) return [reason ?? `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`];
@@ -46,7 +49,7 @@ export class FilterRunner {
     return this.profile.filterOf(code)?.preemptible(this.pod, node, () => this.texts(code, node)) ?? false;
   }
 
-  /** Of every filter, not of the first alone. */
+  /** The failures of all filters, not only of the first. */
   objections(node: NodeInfo): FilterFailure[] {
     const found = this.profile.filters.map((filter) => ({ plugin: filter.name, reasons: this.#reasons(filter, node) }))
       .filter(({ reasons }) => reasons.length > 0);

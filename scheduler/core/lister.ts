@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
 
-/** The objects of one kind, as of now. Keys are `namespace/name` or `name`. An informer is one. */
+/** Read access to the cached objects of one kind; an informer is one. Keys are `namespace/name` or `name`. */
 export interface Lister<T extends KubeObject> {
   get(key: string): Readonly<T> | undefined;
   list(): readonly Readonly<T>[];

@@ -6,7 +6,7 @@ import type { PodInfo } from "./node_info.ts";
 import { emptyLister } from "./lister.ts";
 import { noVolumes, type VolumeSources } from "./volumes.ts";
 
-/** What plugins read beside nodes and pods, as of now. */
+/** The objects other than nodes and pods that plug-ins read. */
 export interface Listers {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   /** What selects the pods of the same Services and the same controller; empty: it has neither. */

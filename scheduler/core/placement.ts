@@ -7,7 +7,10 @@ import type { PodInfo } from "./node_info.ts";
 import type { Release } from "./plugin.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A pod's turn. Where it found a node, it is assumed there, and plugins keep what it needs until `release`. */
+/**
+ * The result of one scheduling attempt. If it found a node, the pod is assumed there and has its reservations until
+ * `release`.
+ */
 export interface Placement {
   /** With what was looked up for it. */
   readonly pod: PodInfo;

@@ -64,7 +64,10 @@ export const passes: readonly string[] = [];
 
 /** A filter that looks beyond the node: PreFilter and Filter, with what lies between them in a closure. */
 export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible"> {
-  /** Null: it has nothing to say. The check is asked again when pods are supposed away: it reads the census, and copies nothing. */
+  /**
+   * Null if the filter does not apply. The check runs again after preemption removes pods, so it must read the
+   * topology counts, not copy them.
+   */
   prepare(pod: PodInfo, cluster: Snapshot): Check | null;
 }
 

@@ -17,8 +17,8 @@ export interface Outcome {
 }
 
 /**
- * Is told what became of pods, and decides about each again at the moment at which it was bound. From then on it counts
- * where it would be, for as long as it really lived.
+ * Replays a history of pods, and schedules each again at the moment at which it was bound. The pod then occupies the
+ * node that the replay chose, for as long as it really lived.
  */
 export class Replayer {
   /** By uid, in the order of the decisions. */
@@ -56,7 +56,7 @@ export class Replayer {
     this.#snapshot.removePod(uid);
   }
 
-  /** Those that have no node in the end get one more turn. */
+  /** Gives the pods that are still unscheduled a last attempt. */
   finish(): void {
     this.#hasEnded = true;
     const tried = new Set<PodInfo>();

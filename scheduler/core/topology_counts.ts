@@ -1,7 +1,7 @@
 import { labelOf, type NodeInfo, type PodInfo } from "./node_info.ts";
 import type { Term } from "./terms.ts";
 
-/** What is to be counted. */
+/** Which pods to count, and by which topology key. */
 export interface CountQuery {
   /** Equal for questions that mean the same. */
   readonly id: string;
@@ -19,7 +19,7 @@ export interface Topology {
   readonly size: number;
 }
 
-/** The answer to a {@linkcode CountQuery}. It follows the pods until the next cycle begins. */
+/** The counts per domain for a {@linkcode CountQuery}. They follow the pods until the next cycle begins. */
 export class DomainCounts {
   readonly topology: Topology;
   /** How many domains have a node that is included. */
@@ -51,7 +51,7 @@ export class DomainCounts {
     return this.#least ??= Math.min(...this.#levels.keys());
   }
 
-  /** For the census alone. @param times pods like this one have come to the node; negative: gone */
+  /** Only `TopologyCounts` calls this. @param times how many such pods came to the node; negative if they left */
   add(pod: PodInfo, node: NodeInfo, times: number): void {
     const domain = this.topology.domains[node.index] ?? -1;
     const change = domain < 0 ? 0 : times * this.#question.counts(pod);

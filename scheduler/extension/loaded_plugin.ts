@@ -20,7 +20,9 @@ export interface LoadedPluginState {
   readonly microsecondsPerNode: number | null;
 }
 
-/** A user's plugin in our process. One that throws or does not return is switched off until it is loaded again. */
+/**
+ * A user's plug-in, loaded into the scheduler. If it throws or does not return, it is disabled until it is reloaded.
+ */
 export class LoadedPlugin {
   readonly settings: UserPluginSettings;
   readonly #deps: LoadedPluginDeps;

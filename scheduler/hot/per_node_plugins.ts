@@ -51,7 +51,7 @@ export class PerNodePlugins {
       for (const node of nodes) {
         if (reasons[node.index] !== 0) continue;
         const before = nominations.before(pod, node.name);
-        // In a wave of preemptions most nodes are spoken for, and adding up tells so for a tenth of the judge's price.
+        // In a wave of preemptions most nodes are taken by nominated pods; a sum shows that at a tenth of the filters' cost.
         if (before.length > 0) {
           reasons[node.index] = (isFitFirst && bitsAmong(before, pod, node)) || filterRunner.code(node);
         }

@@ -10,7 +10,7 @@ import {
 } from "../../asm/mod.ts";
 import { leastRequested } from "../plugins/node_resources_fit.ts";
 
-/** The calls that the WASM engine answers and the twin too. */
+/** The calls that both the WASM kernel and the scalar one implement. */
 export type Kernel = Pick<ScoreEngine, "filter" | "score" | "pick">;
 
 /**

@@ -30,7 +30,7 @@ export function campaign(state: RaftState): void {
   startVoting(state, "preVote", state.term + 1, false);
 }
 
-/** @param transfer the leader asks for it, so nobody's patience with it counts (thesis §3.10) */
+/** @param transfer the leader asked for this election, so voters ignore their election timers (thesis §3.10) */
 export function campaignAfterPreVote(state: RaftState, transfer: boolean): void {
   reset(state, state.term + 1);
   state.role = "candidate";

@@ -1,15 +1,14 @@
 import { electionTimeoutCeiling, electionTimeoutGaps, silenceWindowTicks } from "./limits.ts";
 
 /**
- * How long another member may be silent before it counts as gone: the shortest election timeout, or longer where longer
- * silences that ended have been seen lately. A machine whose members are kept waiting by others' work so teaches them to
- * wait, and one that is quiet is quick. In ticks of this member's own event loop, which does not tick while it stands
- * still: what it slept through itself is nobody's silence.
+ * An adaptive election timeout. It is the configured minimum, or longer if the peer has recently come back after a
+ * longer silence, so that an overloaded machine holds no needless elections. It counts ticks of this member's event
+ * loop, so a stall of this member is not held against the peer.
  */
 export class ElectionTimer {
   readonly #floor: number;
   #silentTicks = 0;
-  /** Since it was heard last, whatever was done about it meanwhile. */
+  /** Ticks since the peer's last message, regardless of restarts. */
   #unheardTicks = 0;
   /** The longest silences that ended in this window and in the one before. */
   #longest = 0;
@@ -21,7 +20,7 @@ export class ElectionTimer {
     this.#floor = floor;
   }
 
-  /** Since it was heard last, or since {@linkcode restart}. */
+  /** Ticks since the peer's last message, or since {@linkcode restart}. */
   get silentTicks(): number {
     return this.#silentTicks;
   }
@@ -31,7 +30,7 @@ export class ElectionTimer {
     return Math.min(Math.max(this.#floor, learned), electionTimeoutCeiling * this.#floor);
   }
 
-  /** It has been silent for longer than the shortest election timeout. */
+  /** Whether the peer has been silent for longer than the minimum timeout. */
   get missing(): boolean {
     return this.#silentTicks >= this.#floor;
   }
@@ -49,7 +48,7 @@ export class ElectionTimer {
     this.#longest = 0;
   }
 
-  /** As if a silence of so many ticks had ended. */
+  /** Raises the timeout as if a silence of that many ticks had ended. */
   expect(ticks: number): void {
     if (ticks > this.#longest) this.#longest = ticks;
   }
@@ -60,12 +59,12 @@ export class ElectionTimer {
     this.#unheardTicks = 0;
   }
 
-  /** Waits anew. Should the one that was given up be heard after all, all of its silence is a lesson. */
+  /** Starts the wait again. If the peer is heard after all, its whole silence raises the timeout. */
   restart(): void {
     this.#silentTicks = 0;
   }
 
-  /** From now on it is about somebody else. */
+  /** Starts timing another peer. */
   begin(): void {
     this.#silentTicks = 0;
     this.#unheardTicks = 0;

@@ -3,7 +3,7 @@ import { leaderTransferElections } from "./limits.ts";
 import type { MemberId } from "./messages.ts";
 import { envelope, type RaftState } from "./state.ts";
 
-/** Leadership that moves on purpose (thesis §3.10): the target campaigns as soon as it has every entry. */
+/** Leader transfer (thesis §3.10): the target campaigns as soon as it has every entry. */
 
 /** No effect unless leader. */
 export function transferLeadership(state: RaftState, target: MemberId): void {
@@ -14,7 +14,7 @@ export function transferLeadership(state: RaftState, target: MemberId): void {
   if (progress.match === state.log.lastIndex) sendTimeoutNow(state, target);
 }
 
-/** A handover that took so long has failed. */
+/** Aborts a transfer that has taken too long. */
 export function tickLeaderTransfer(state: RaftState): void {
   if (++state.handoverTicks >= leaderTransferElections * state.config.electionTicks) state.transferTarget = null;
 }

@@ -43,7 +43,7 @@ export const silencePerSave = 3;
 export const stalledDiskTicks = 4_800;
 /** Patience grows to this many of the shortest election timeouts at most. */
 export const electionTimeoutCeiling = 8;
-/** A leader's patience with its followers, in shortest election timeouts. */
+/** How long a leader waits for its followers, in minimum election timeouts. */
 export const followerTimeoutFactor = 1.5;
 /** Ticks for which an ended silence is remembered at least; at most twice as many. */
 export const silenceWindowTicks = 400;

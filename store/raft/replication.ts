@@ -12,7 +12,7 @@ import { envelope, type RaftState } from "./state.ts";
 /** Begins to replicate to `peer`, of which nothing is known yet. */
 export function addProgress(state: RaftState, peer: MemberId): void {
   const { limits, electionTicks } = state.config;
-  // An answer waits for a disk as well: more patience than followers have with their leader.
+  // A response also waits for a disk, so the leader's timeout is longer than the followers'.
   const electionTimer = state.patienceWith.get(peer) ??
     new ElectionTimer(Math.ceil(electionTicks * followerTimeoutFactor));
   electionTimer.begin();

@@ -47,7 +47,9 @@ export class RaftState {
   // When to campaign: campaign.ts, tick.ts, connections.ts
   /** With the leader; its silence begins anew with every campaign. */
   readonly electionTimer: ElectionTimer;
-  /** Ticks of silence beyond patience, drawn anew for every campaign, so that members do not meet again and again. */
+  /**
+   * The random ticks added to the election timeout. They are drawn for every campaign, to avoid repeated split votes.
+   */
   jitterTicks = 0;
   /** A campaign is due at this many ticks of silence already. */
   soonTicks: number | null = null;
@@ -86,7 +88,7 @@ export class RaftState {
   saving: Save | null = null;
   /** For how long. */
   savingTicks = 0;
-  /** Left of the utmost patience that a stalled disk has taught. */
+  /** The remaining ticks of the longest timeout, which applies after a disk stall. */
   waryTicks = 0;
 
   constructor(config: RaftConfig) {

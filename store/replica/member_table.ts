@@ -7,7 +7,7 @@ import type { Storage } from "../wal/open.ts";
 import type { ReplicaState } from "./state.ts";
 import type { ReplicaConfig } from "./types.ts";
 
-/** Who belongs to the cluster as far as the log was applied here, and where they are: the transport's peers follow it. */
+/** The members and their addresses, as of the applied log. The transport's peers follow it. */
 export class MemberTable {
   readonly #id: string;
   readonly #directory: Directory;

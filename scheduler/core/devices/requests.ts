@@ -13,7 +13,7 @@ export interface DeviceSources {
   readonly selects: Selects | null;
 }
 
-/** One way to serve a request: the only one, or one of its `firstAvailable`. */
+/** A request's `exactly`, or one entry of its `firstAvailable`. */
 export interface Subrequest extends Readonly<ExactDeviceRequest> {
   readonly claim: Claim;
   readonly request: string;
@@ -48,7 +48,7 @@ export function claimsOf({ metadata, spec, status }: Readonly<Pod>, { claims }: 
   return [...found];
 }
 
-/** For each request of the claims its ways, the preferred one first; or what is wrong with one. */
+/** The subrequests of each request of the claims, in order of preference; or an error message. */
 export function deviceRequestsOf(claims: readonly Claim[], { classes }: DeviceSources): Subrequest[][] | string {
   const deviceRequests: Subrequest[][] = [];
   for (const claim of claims) {
@@ -70,7 +70,7 @@ export function deviceRequestsOf(claims: readonly Claim[], { classes }: DeviceSo
   return deviceRequests;
 }
 
-/** Whether a constraint or a configuration that names these requests is meant for this way. */
+/** Whether a constraint or a configuration that names these requests applies to the subrequest. */
 export function concerns(
   { requests = [] }: { readonly requests?: readonly string[] },
   subrequest: Subrequest,
