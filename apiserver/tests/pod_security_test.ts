@@ -108,3 +108,18 @@ Deno.test("labels of a namespace must be levels and versions; a stricter level w
     /existing pods in namespace \\"ns\\" violate the new PodSecurity enforce level \\"baseline:latest\\"", 299 - "p: host namespaces/,
   );
 });
+
+Deno.test("an ephemeral container is held to the enforced level", async () => {
+  await using server = await start();
+  await namespace(server, "ns", { enforce: "baseline" });
+  await pod(server, "ns", {});
+  const debug = (securityContext: Record<string, unknown>) =>
+    server.patch("/api/v1/namespaces/ns/pods/p/ephemeralcontainers", {
+      spec: { ephemeralContainers: [{ name: "d", image: "i", securityContext }] },
+    });
+  assert.match(
+    (await debug({ privileged: true })).body.message ?? "",
+    /violates PodSecurity .* privileged \(container "d"/,
+  );
+  assert.equal((await debug({})).code, 200);
+});

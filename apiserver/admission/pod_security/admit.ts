@@ -35,7 +35,8 @@ export const podSecurity: AdmissionPluginDefinition = {
   takesPart: "by default",
   make: (objects) => ({
     validate({ info, subresource, object, old }, context) {
-      if (subresource === "" && object !== null) admitPodSecurity(objects, context, info, object, old);
+      const mayAddContainers = subresource === "" || subresource === "ephemeralcontainers";
+      if (mayAddContainers && object !== null) admitPodSecurity(objects, context, info, object, old);
     },
   }),
 };
