@@ -3,9 +3,9 @@ import type { WriteContext } from "../registry/context.ts";
 
 /** Whom the registry asks about every write. All functions throw ApiError 403, 404 or 422. */
 export interface Admitter {
-  /** Lets plug-ins change `write.object`, then those judge it that need no valid object. */
+  /** Mutating admission: plug-ins change `write.object`, or refuse the write. */
   admit(write: Admission, context: WriteContext): Promise<void>;
-  /** About an object that the kind's own rules have let through. */
+  /** Validating admission, of an object that has passed the kind's own validation. */
   review(write: Admission, context: WriteContext): Promise<void>;
   /** The same for one request that reaches the store and webhooks in a way of its own: as part of a trace. */
   through(way: Pick<AdmissionNeeds, "store" | "postHttps">): Admitter;

@@ -22,9 +22,11 @@ export const limitRanger: AdmissionPluginDefinition = {
       setDefaultLimits(objects, namespace, object);
     },
     validate({ operation, info, subresource, namespace, object }) {
-      // What a pod asks for is judged once, what a claim asks for each time: it may grow.
-      const isJudged = info === persistentVolumeClaims || (info === pods && operation === "CREATE");
-      if (isJudged && subresource === "" && object !== null) checkLimits(objects, info, namespace, object);
+      // A pod's resources change only by a resize; a claim may grow in any update.
+      const isChecked = info === pods
+        ? subresource === "resize" || (subresource === "" && operation === "CREATE")
+        : info === persistentVolumeClaims && subresource === "";
+      if (isChecked && object !== null) checkLimits(objects, info, namespace, object);
     },
   }),
 };

@@ -61,6 +61,19 @@ Deno.test("LimitRanger gives containers their defaults, says so, and holds pods 
   assert.equal(await refused({}, two), "maximum cpu usage per Pod is 1500m, but limit is 2");
 });
 
+Deno.test("LimitRanger holds a resize to the maximum", async () => {
+  await using server = await withAccount();
+  const limits = [{ type: "Container", max: { cpu: "1" } }];
+  await server.post(`${core}/limitranges`, { metadata: { name: "l" }, spec: { limits } });
+  const { spec } = (await pod(server)).body;
+  const resize = (cpu: string) =>
+    server.patch(`${core}/pods/p/resize`, {
+      spec: { containers: [{ ...spec.containers[0], resources: { requests: { cpu }, limits: { cpu } } }] },
+    });
+  assert.match((await resize("2")).body.message ?? "", /maximum cpu usage per Container is 1, but limit is 2/);
+  assert.equal((await resize("500m")).code, 200);
+});
+
 Deno.test("a LimitRange for claims bounds their storage; one that contradicts itself is 422", async () => {
   await using server = await withAccount();
   await server.post(`${core}/limitranges`, {
