@@ -199,6 +199,12 @@ Deno.test("wrong pods are refused in upstream's words", () => {
   for (const [spec, want] of cases) deepEqual(refusals(resources.pods, pod(spec)), want, JSON.stringify(spec));
 });
 
+Deno.test("a resource named like a property of every object is refused beside pod-level resources", () => {
+  const containers = [box({ resources: { limits: { constructor: "1" } } })];
+  const errors = refusals(resources.pods, pod({ containers, resources: { limits: { cpu: "1" } } }));
+  equal(errors.some((error) => error.includes("must be a standard resource for containers")), true);
+});
+
 Deno.test("a pod's spec changes in images, deadline and added tolerations only", () => {
   const old = made(resources.pods, pod({ containers: [box()], tolerations: [{ key: "a", operator: "Exists" }] }));
   const [image, none] = updated(resources.pods, old, (next) => {

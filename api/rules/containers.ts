@@ -21,7 +21,7 @@ import { validateContainerSecurity } from "./security.ts";
 interface PodContext {
   readonly volumes: ReadonlyMap<string, Volume>;
   /** The invalid ones too. */
-  readonly declaredVolumes: readonly Volume[];
+  readonly declaredVolumes: ReadonlyMap<string, Volume>;
   readonly hostUsers: boolean;
   readonly claimNames: ReadonlySet<string>;
   readonly graceSeconds: number | undefined;
@@ -35,7 +35,7 @@ const protocols = ["SCTP", "TCP", "UDP"];
 export function validateAllContainers(spec: PodSpec, volumes: PodContext["volumes"], path: string): FieldError[] {
   const around: PodContext = {
     volumes,
-    declaredVolumes: spec.volumes ?? [],
+    declaredVolumes: new Map(spec.volumes?.toReversed().map((volume) => [volume.name, volume])),
     hostUsers: spec.hostUsers !== false,
     claimNames: new Set((spec.resourceClaims ?? []).flatMap((claim) => claim.name || [])),
     graceSeconds: spec.terminationGracePeriodSeconds,

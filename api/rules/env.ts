@@ -51,7 +51,11 @@ const resourcePaths = [
 ];
 const sizeDivisors = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-export function validateEnv(variables: readonly EnvVar[], volumes: readonly Volume[], path: string): FieldError[] {
+export function validateEnv(
+  variables: readonly EnvVar[],
+  volumes: ReadonlyMap<string, Volume>,
+  path: string,
+): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, variable] of variables.entries()) {
     const at = `${path}[${i}]`;
@@ -96,14 +100,18 @@ function validateValueFrom(from: EnvVarSource, value: string, path: string): Fie
   return errors;
 }
 
-function validateFileKeyRef(reference: FileKeySelector, volumes: readonly Volume[], path: string): FieldError[] {
+function validateFileKeyRef(
+  reference: FileKeySelector,
+  volumes: ReadonlyMap<string, Volume>,
+  path: string,
+): FieldError[] {
   const { key, volumeName } = reference;
   const errors = [
     ...requiredAt(key, `${path}.key`, (name, at) => each(envVarName(name), at, name)),
     ...requiredAt(volumeName, `${path}.volumeName`, labelAt),
     ...requiredAt(reference.path, `${path}.path`, noBacksteps),
   ];
-  const volume = volumes.find(({ name }) => name === volumeName);
+  const volume = volumes.get(volumeName);
   if (volume === undefined) return [...errors, notFound(`${path}.volumeName`, volumeName)];
   if (volume.emptyDir !== undefined) return errors;
   return [...errors, invalid(`${path}.volumeName`, volumeName, "referenced volume must be of type emptyDir")];

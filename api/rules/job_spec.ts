@@ -38,7 +38,8 @@ const counts = [
 ] as const;
 
 export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
-  const { managedBy, podFailurePolicy: failure } = spec;
+  const { managedBy, podFailurePolicy: failure, template: { spec: pod } } = spec;
+  const containerNames = new Set([...pod?.containers ?? [], ...pod?.initContainers ?? []].map(({ name }) => name));
   const errors = [
     ...counts.flatMap((name) => nonNegative(spec[name], `${path}.${name}`)),
     ...optionalOneOf(spec.completionMode, `${path}.completionMode`, ["NonIndexed", "Indexed"]),
@@ -46,7 +47,11 @@ export function validateJobSpec(spec: JobSpec, path: string): FieldError[] {
     ...managedBy === undefined ? [] : requiredAt(managedBy, `${path}.managedBy`, domainPrefixedPathAt),
     ...maxBytes(managedBy, 63, `${path}.managedBy`),
     ...maxItems(failure?.rules, rulesMax, `${path}.podFailurePolicy.rules`),
-    ...eachItem(failure?.rules, `${path}.podFailurePolicy.rules`, (rule, at) => validateFailureRule(rule, spec, at)),
+    ...eachItem(
+      failure?.rules,
+      `${path}.podFailurePolicy.rules`,
+      (rule, at) => validateFailureRule(rule, spec, containerNames, at),
+    ),
     ...optionalOneOf(
       spec.podReplacementPolicy,
       `${path}.podReplacementPolicy`,
@@ -138,11 +143,16 @@ function listedValue(value: string | undefined, path: string, values: readonly s
     : [required(path, `valid values: [${values.map(quote).join(" ")}]`)];
 }
 
-function validateFailureRule(rule: PodFailurePolicyRule, spec: JobSpec, path: string): FieldError[] {
+function validateFailureRule(
+  rule: PodFailurePolicyRule,
+  spec: JobSpec,
+  containerNames: ReadonlySet<string>,
+  path: string,
+): FieldError[] {
   const { action, onExitCodes, onPodConditions } = rule;
   const errors = [
     ...listedValue(action, `${path}.action`, ["Count", "FailIndex", "FailJob", "Ignore"]),
-    ...onExitCodes === undefined ? [] : validateExitCodes(onExitCodes, spec, `${path}.onExitCodes`),
+    ...onExitCodes === undefined ? [] : validateExitCodes(onExitCodes, containerNames, `${path}.onExitCodes`),
     ...maxItems(onPodConditions, rulesMax, `${path}.onPodConditions`),
     ...eachItem(onPodConditions, `${path}.onPodConditions`, ({ type, status }, at) => [
       ...qualifiedAt(type, `${at}.type`),
@@ -162,11 +172,10 @@ function validateFailureRule(rule: PodFailurePolicyRule, spec: JobSpec, path: st
 
 function validateExitCodes(
   codes: PodFailurePolicyOnExitCodesRequirement,
-  { template }: JobSpec,
+  containerNames: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
   const { containerName, operator, values } = codes;
-  const containers = [...template.spec?.containers ?? [], ...template.spec?.initContainers ?? []];
   const isRepeat = repeats();
   const errors = [
     ...listedValue(operator, `${path}.operator`, ["In", "NotIn"]),
@@ -176,7 +185,7 @@ function validateExitCodes(
       ...isRepeat(value) ? [duplicate(at, value)] : [],
     ]),
   ];
-  if (containerName !== undefined && !containers.some(({ name }) => name === containerName)) {
+  if (containerName !== undefined && !containerNames.has(containerName)) {
     const text = "must be one of the container or initContainer names in the pod template";
     errors.push(invalid(`${path}.containerName`, containerName, text));
   }

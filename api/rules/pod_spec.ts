@@ -153,15 +153,17 @@ function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
   if (resources.claims !== undefined) {
     errors.push(forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level"));
   }
+  const requests = new Map(Object.entries(resources.requests ?? {}));
+  const limits = new Map(Object.entries(resources.limits ?? {}));
   for (const [name, sum] of podRequests({ spec: bare })) {
-    const text = resources.requests?.[name];
+    const text = requests.get(name);
     if (text === undefined || compareQuantities(sum, parseQuantity(text)) <= 0) continue;
     const detail = `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`;
     errors.push(invalid(`${path}.requests[${name}]`, text, detail));
   }
   for (const [i, container] of spec.containers.entries()) {
     for (const [name, text] of Object.entries(container.resources?.limits ?? {})) {
-      const limit = resources.limits?.[name];
+      const limit = limits.get(name);
       if (limit === undefined || compareQuantities(parseQuantity(text), parseQuantity(limit)) <= 0) continue;
       const detail = `must be less than or equal to pod limits of ${limit}`;
       errors.push(invalid(`${path}.containers[${i}][${name}].limits`, text, detail));

@@ -172,12 +172,13 @@ function validateTransitions(
   podPolicy: string | undefined,
   path: string,
 ): FieldError[] {
+  const notTerminated = new Set(next.filter(({ state }) => state?.terminated === undefined).map(({ name }) => name));
   return eachItem(old, path, ({ name, state }, at) => {
     if (state?.terminated === undefined) return [];
     const { restartPolicy = podPolicy, restartPolicyRules } = containers.get(name) ?? {};
     const mayRestart = restartPolicy === "Always" || restartPolicyRules !== undefined ||
       (restartPolicy === "OnFailure" && state.terminated.exitCode !== 0);
-    if (mayRestart || !next.some((now) => now.name === name && now.state?.terminated === undefined)) return [];
+    if (mayRestart || !notTerminated.has(name)) return [];
     return [forbidden(`${at}.state`, "may not be transitioned to non-terminated state")];
   });
 }

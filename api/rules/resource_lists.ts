@@ -148,6 +148,8 @@ function wholePages(list: ResourceList, path: string): FieldError[] {
   });
 }
 
+const claimNamesShownMax = 64;
+
 function validateClaims(
   claims: readonly CoreV1ResourceClaim[],
   declared: ReadonlySet<string>,
@@ -164,7 +166,8 @@ function validateClaims(
     used.set(name, requests.add(request));
     if (declared.has(name)) return errors;
     const error = notFound(at, name);
-    const known = declared.size === 0 ? " which is empty" : `: ${[...declared].sort().slice(0, 64).join(", ")}`;
+    const names = declared.values().take(claimNamesShownMax).toArray().sort();
+    const known = names.length === 0 ? " which is empty" : `: ${names.join(", ")}`;
     return [...errors, {
       ...error,
       message: `${error.message}: must be one of the names in pod.spec.resourceClaims${known}`,
