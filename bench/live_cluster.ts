@@ -6,11 +6,10 @@ import {
   removeCluster,
   toolPlatform,
 } from "../cluster/mod.ts";
-import { createRestClient, createTransport } from "../client/mod.ts";
-import type { ClosableTransport, RestClient } from "../client/mod.ts";
+import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
 import { askComponent } from "../cluster/components/component_socket.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
-import { apiServerUrls } from "../cluster/model/plan.ts";
+import { apiServerUrls } from "../cluster/model/addresses.ts";
 import { exitCode } from "../cluster/errors.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { cpuSeconds } from "./machine.ts";

@@ -9,7 +9,8 @@ import { adminClient } from "../cluster/api_access.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { type AddOn, addOns, changeSpec, type ClusterSpec } from "../cluster/spec.ts";
+import { type AddOn, addOns, type ClusterSpec } from "../cluster/model/spec.ts";
+import { changeSpec } from "../cluster/spec_file.ts";
 import { note, ok, print, progress, table } from "./output.ts";
 
 const pollMs = 250;

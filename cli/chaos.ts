@@ -4,7 +4,7 @@ import { dataDirectory } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { isStopped, pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
 import { signalProcess } from "../cluster/host/processes.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { ok } from "./output.ts";
 import { componentStatuses } from "./status.ts";
 

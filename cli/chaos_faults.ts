@@ -5,9 +5,10 @@ import { CliError, exitCode } from "../cluster/errors.ts";
 import { describeFaults, describeLinks, resolveNames, resolveSides, rulesBetween } from "../cluster/faults/names.ts";
 import type { FaultChange } from "../cluster/faults/table.ts";
 import { askFaults, askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { planOf } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok } from "./output.ts";
+import { definitionOf } from "../cluster/model/components.ts";
 
 /** Who broke it: `heal` takes away these and everyone else's. */
 const owner = "user";
@@ -22,7 +23,7 @@ export interface LinkFaultOptions {
 /** Cuts, slows or makes lossy every link between the sides, until `heal`. */
 export async function chaosLinks(spec: ClusterSpec, options: LinkFaultOptions): Promise<void> {
   const platform = toolPlatform();
-  const plans = planOf(spec);
+  const plans = processesOf(spec);
   const sides = resolveSides(options.groups, plans, await storeLeader(spec, options.groups, platform));
   const condition = { cut: false, delayMs: 0, jitterMs: 0, lossRate: 0, ...options.condition };
   const links = rulesBetween(sides, condition, { oneWay: options.oneWay, owner });
@@ -34,7 +35,7 @@ export async function chaosLinks(spec: ClusterSpec, options: LinkFaultOptions): 
 /** Makes disks look full, until `heal`. */
 export async function chaosDiskFull(spec: ClusterSpec, target: string): Promise<void> {
   const platform = toolPlatform();
-  const chosen = resolveNames(target, planOf(spec), await storeLeader(spec, [target], platform));
+  const chosen = resolveNames(target, processesOf(spec), await storeLeader(spec, [target], platform));
   const disks = chosen.map(({ name }) => ({ component: name, full: true, owner }));
   await change(spec, { kind: "add", links: [], disks }, platform);
   for (const { component } of disks) ok(`${component}: its disk is full`);
@@ -72,5 +73,5 @@ async function storeLeader(spec: ClusterSpec, groups: readonly string[], platfor
   if (!groups.some((each) => /(^|[|,\s])leader($|[|,\s])/.test(each))) return null;
   const status = await askStatus(spec.name, platform);
   if (status === null) throw new CliError(exitCode.notReady, `Cluster "${spec.name}" does not run`);
-  return status.components.find((each) => each.kind === "store" && each.role === "leader")?.name ?? null;
+  return status.components.find((each) => definitionOf(each).isRaftMember && each.role === "leader")?.name ?? null;
 }

@@ -2,7 +2,7 @@ import { nemesisText, progressLine } from "../experiments/nemesis/report_text.ts
 import { runNemesis } from "../experiments/nemesis/run.ts";
 import { exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { StoreBug } from "../cluster/spec.ts";
+import type { StoreBug } from "../cluster/model/spec.ts";
 import type { TimerProfile } from "../cluster/model/timers.ts";
 import { absolute, borrowCluster, interruptible } from "./chaos_run.ts";
 import { note, print } from "./output.ts";

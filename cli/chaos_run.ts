@@ -12,7 +12,8 @@ import type { Platform } from "../platform/mod.ts";
 import { createCluster, removeCluster } from "../cluster/lifecycle/bring_up.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { checkName, type ClusterSpec, readSpec, type StoreBug } from "../cluster/spec.ts";
+import { checkName, readSpec } from "../cluster/spec_file.ts";
+import type { ClusterSpec, StoreBug } from "../cluster/model/spec.ts";
 import { type TimerProfile, timersOf } from "../cluster/model/timers.ts";
 import { note, ok, print, progress } from "./output.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CliError, exitCode } from "../cluster/errors.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { checkMadeFor } from "./chaos_run.ts";
 
 const spec: ClusterSpec = {

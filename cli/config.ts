@@ -1,14 +1,14 @@
 import { readConfiguration } from "../cluster/config/read.ts";
 import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
 import { schemaOf } from "../cluster/config/schema.ts";
-import type { Configuration, Fields, Furnishing } from "../cluster/config/types.ts";
-import { noFurnishing } from "../cluster/config/types.ts";
+import { type Configuration, type Fields, type Furnishing, noFurnishing } from "../cluster/config/types.ts";
 import { type ConfigurationRecord, shownValues, viewOf } from "../cluster/config/view.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
-import { type ClusterSpec, requireSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { requireSpec } from "../cluster/spec_file.ts";
 import { readBounded, readUserBytes } from "../cluster/user_file.ts";
 import { note, print } from "./output.ts";
-import type { Sources } from "./verb.ts";
+import type { Sources } from "./flag_types.ts";
 
 /** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */
 

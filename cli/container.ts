@@ -10,10 +10,11 @@ import { adminClient } from "../cluster/api_access.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { withImages } from "./image.ts";
 import { ok, print } from "./output.ts";
 import { printable } from "./printable.ts";
+import { runtimeOf } from "../cluster/model/runtimes.ts";
 
 /** `cluster container`: the read-write layer of a pod's container. */
 
@@ -45,7 +46,7 @@ export async function commit(
 }
 
 async function find(spec: ClusterSpec, { pod: name, namespace, container }: Asked): Promise<Written> {
-  if (spec.runtime !== "container") {
+  if (!runtimeOf(spec).managesContainers) {
     throw new CliError(exitCode.usage, `Containers of the ${spec.runtime} runtime have no layer of their own`);
   }
   const platform = toolPlatform();

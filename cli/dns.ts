@@ -3,8 +3,8 @@ import { NetworkError } from "../platform/mod.ts";
 import { hasDns } from "../cluster/addons.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { dnsServiceAddress } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { dnsServiceAddress } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, print } from "./output.ts";
 import { printable } from "./printable.ts";
 

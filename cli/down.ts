@@ -3,8 +3,9 @@ import { DeadlineError } from "../cluster/deadlines.ts";
 import { clusterDirectories, directoryState } from "../cluster/directory.ts";
 import { homeDirectory } from "../cluster/home.ts";
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { balancerUrl } from "../cluster/model/plan.ts";
-import { checkName, clusterNames, type ClusterSpec, readSpec } from "../cluster/spec.ts";
+import { balancerUrl } from "../cluster/model/addresses.ts";
+import { checkName, clusterNames, readSpec } from "../cluster/spec_file.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { bad, note, ok, print, progress, table } from "./output.ts";
 
 /** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */

@@ -8,8 +8,8 @@ import { readEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { planOf } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { linesAfter } from "./logs.ts";
 import { note, print, table } from "./output.ts";
 import { printable } from "./printable.ts";
@@ -78,7 +78,7 @@ function followLogs(spec: ClusterSpec): { next(): Promise<Happening[]> } {
   return {
     async next() {
       const found: Happening[] = [];
-      for (const name of ["supervisor", ...planOf(spec).map((plan) => plan.name)]) {
+      for (const name of ["supervisor", ...processesOf(spec).map((plan) => plan.name)]) {
         const path = `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
         const { lines, offset } = await linesAfter(path, offsets.get(name) ?? 0);
         offsets.set(name, offset);

@@ -2,7 +2,7 @@ import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
 import { defaultWaitMs } from "../cluster/deadlines.ts";
 import type { StoreRequest } from "../cluster/components/store_options.ts";
 import { duration, path } from "../cluster/value_types.ts";
-import type { Flag, Flags } from "./verb.ts";
+import type { Flag, Flags } from "./flag_types.ts";
 
 /** What several verbs take: values in the words that people write, and flags of one meaning. */
 

@@ -6,7 +6,8 @@ import { CliError, exitCode, isSystemError, systemFailure } from "../cluster/err
 import { readValue } from "../cluster/value_types.ts";
 import { bad, note, print, progress } from "./output.ts";
 import { said } from "./flags.ts";
-import type { Argument, ExitStatus, Flag, Flags, Sources, Verb, VerbGroup } from "./verb.ts";
+import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
+import type { Flag, Flags, Sources } from "./flag_types.ts";
 import { ownWord } from "./own_name.ts";
 
 const cluster = {

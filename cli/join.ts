@@ -2,7 +2,7 @@ import { joinCluster } from "../cluster/lifecycle/bring_up.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { parseToken } from "../cluster/machines/token.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { down } from "./down.ts";
 import { note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";

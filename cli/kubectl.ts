@@ -1,6 +1,6 @@
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { findOnPath } from "../cluster/host/find_program.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { fetchedTool, kubectlTool } from "./npm_tools.ts";
 
 /** Runs kubectl against this cluster, the machine's own when it has one; resolves to its exit code. */

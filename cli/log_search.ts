@@ -5,7 +5,7 @@ import type { Transport } from "../client/mod.ts";
 import { adminTransport } from "../cluster/api_access.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
 import { note, print } from "./output.ts";
 import { printable } from "./printable.ts";

@@ -1,7 +1,7 @@
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
-import { planOf } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { print } from "./output.ts";
 
 const followPollMs = 200;
@@ -11,7 +11,7 @@ export async function logs(
   spec: ClusterSpec,
   options: { component: string | undefined; tail: number; follow: boolean },
 ): Promise<void> {
-  const names = ["supervisor", ...planOf(spec).map((plan) => plan.name)];
+  const names = ["supervisor", ...processesOf(spec).map((plan) => plan.name)];
   if (options.component !== undefined && !names.includes(options.component)) {
     throw new CliError(exitCode.notReady, `No component "${options.component}"`, {
       hint: `there are: ${names.join(", ")}`,

@@ -1,7 +1,7 @@
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { addMember, listMembers, promoteMember, removeMember, replaceMember } from "../cluster/reshape/members.ts";
 import { reshape } from "../cluster/reshape/reshaping.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { ok, print, table } from "./output.ts";
 
 /** `cluster member`: who belongs to the store. */

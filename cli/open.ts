@@ -5,7 +5,7 @@ import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { findOnPath } from "../cluster/host/find_program.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
 import { fetchedTool, kubectlTool } from "./npm_tools.ts";
 import { note, print } from "./output.ts";

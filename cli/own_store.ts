@@ -1,8 +1,8 @@
 import type { Platform } from "../platform/mod.ts";
 import { connectStore, type Store } from "../store/mod.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { storeClientAddresses } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { storeClientAddresses } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 
 /** Hands `work` a client of the cluster's store. Its sockets are named relative to the cluster's directory: this process is there meanwhile. */
 export async function withStore<T>(

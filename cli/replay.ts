@@ -9,7 +9,7 @@ import { readManifests } from "../cluster/config/bootstrap.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { schedulingOf } from "../cluster/components/scheduling.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, print, table } from "./output.ts";
 import { readProfiles } from "./scheduler_config.ts";
 

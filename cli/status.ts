@@ -7,11 +7,12 @@ import { externalStorePki } from "../cluster/components/external_store.ts";
 import { describeFaults } from "../cluster/faults/names.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
-import { electionLeases } from "../cluster/supervisor/lease_release.ts";
+import { electionLeases } from "../cluster/model/components.ts";
 import { memberProblems } from "../cluster/components/member_problems.ts";
-import { balancerUrl, componentsOf, etcdUrl, metricsUrl, planOf, storeMembers } from "../cluster/model/plan.ts";
+import { balancerUrl, etcdUrl, storeMembers } from "../cluster/model/addresses.ts";
+import { type Instance, instancesOf, processesOf } from "../cluster/model/topology.ts";
 import { residentBytes } from "../cluster/host/processes.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { megabytes, table } from "./output.ts";
 
 export interface ComponentRow {
@@ -49,7 +50,7 @@ const apiTimeoutMs = 2_000;
 /** The supervisor's view, with the leaders of the lease-elected components filled in from the API when it answers. */
 export async function componentStatuses(spec: ClusterSpec, platform: Platform): Promise<readonly ComponentStatus[]> {
   const status = await askStatus(spec.name, platform);
-  if (status === null) return planOf(spec).map(stoppedStatus);
+  if (status === null) return processesOf(spec).map(stoppedStatus);
   const holders = await leaseHolders(spec, platform);
   return status.components.map((each) => {
     const holder = holders.get(each.kind);
@@ -58,8 +59,9 @@ export async function componentStatuses(spec: ClusterSpec, platform: Platform): 
   });
 }
 
-function stoppedStatus(plan: ReturnType<typeof planOf>[number]): ComponentStatus {
-  return { ...plan, pid: null, role: "", detail: "", ready: false, state: "stopped", restarts: 0, readyAfterMs: null };
+function stoppedStatus({ name, kind, worker, address }: Instance): ComponentStatus {
+  const fixed = { name, kind, node: worker?.node ?? null, address };
+  return { ...fixed, pid: null, role: "", detail: "", ready: false, state: "stopped", restarts: 0, readyAfterMs: null };
 }
 
 /** Component kind -> identity of the leader. */
@@ -68,7 +70,7 @@ async function leaseHolders(spec: ClusterSpec, platform: Platform): Promise<Map<
   const read = async () => {
     const client = adminClient(spec, platform);
     await Promise.all(
-      Object.entries(electionLeases).map(async ([kind, name]) => {
+      electionLeases.map(async ([kind, name]) => {
         const lease = await client.get<Lease>(leases, name, "kube-system").catch(() => null);
         const holder = lease?.spec?.holderIdentity;
         if (holder !== undefined && holder !== "") holders.set(kind, holder);
@@ -96,8 +98,8 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
       role,
       ready,
     })),
-    metrics: componentsOf(spec).flatMap((plan) => {
-      const url = metricsUrl(spec, plan);
+    metrics: instancesOf(spec).flatMap((plan) => {
+      const url = plan.metricsUrl;
       return url === null ? [] : [{ component: plan.name, url }];
     }),
   };

@@ -11,8 +11,8 @@ import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { authorityHash } from "../cluster/machines/authority_hash.ts";
 import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
 import { sharedSpec, welcomeObjects } from "../cluster/machines/join_objects.ts";
-import { hasOtherMachines } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { hasOtherMachines } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok, print, table } from "./output.ts";
 
 /** `cluster token`: who may join from another machine. */

@@ -3,7 +3,7 @@ import { parseInteger, parseMilli } from "../api/quantity.ts";
 import type { RestClient } from "../client/types.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { bar, sparkline } from "./charts.ts";
 import { runningApi } from "./addons.ts";
 import { print, redraw, table } from "./output.ts";

@@ -1,8 +1,8 @@
 import type { OtlpSpan } from "../platform/tracing/mod.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
-import { componentsOf } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { instancesOf } from "../cluster/model/topology.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { print, table } from "./output.ts";
 
 /** A span and the process that wrote it. */
@@ -24,7 +24,7 @@ export async function trace(spec: ClusterSpec, traceId: string | undefined): Pro
 
 async function readSpans(spec: ClusterSpec): Promise<ReadSpan[]> {
   const spans: ReadSpan[] = [];
-  for (const { name } of componentsOf(spec)) {
+  for (const { name } of instancesOf(spec)) {
     const path = `${dataDirectory(spec.name)}/${layout.logs}/traces-${name}.jsonl`;
     for (const file of [`${path}.1`, path]) spans.push(...spansIn(name, await readTextIfPresent(file) ?? ""));
   }

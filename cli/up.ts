@@ -10,9 +10,11 @@ import { type Furnishing, type ImageSource, noFurnishing } from "../cluster/conf
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { balancerUrl, hasOtherMachines, hasPodNetwork } from "../cluster/model/plan.ts";
+import { balancerUrl, hasOtherMachines } from "../cluster/model/addresses.ts";
+import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import type { UpRequest } from "../cluster/lifecycle/provision.ts";
-import { checkName, type ClusterSpec, readSpec } from "../cluster/spec.ts";
+import { checkName, readSpec } from "../cluster/spec_file.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { bad, note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
 

@@ -1,7 +1,9 @@
 import { CliError, exitCode } from "../cluster/errors.ts";
-import { type ClusterSpec, requireSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { requireSpec } from "../cluster/spec_file.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
+import type { Flags, Sources } from "./flag_types.ts";
 
 /**
  * What a verb of the CLI is: data, from which parsing, help and completion follow (`frame.ts`), and an action. The file of
@@ -23,9 +25,6 @@ export interface Verb {
   run(given: Readonly<Record<string, unknown>>, sources: Sources): Promise<ExitStatus>;
 }
 
-/** Of the flags that have no default value now: who said so. */
-export type Sources = ReadonlyMap<string, "flag" | "environment">;
-
 /** Verbs under a name of their own: `cluster member add`. */
 export interface VerbGroup {
   readonly name: string;
@@ -34,27 +33,6 @@ export interface VerbGroup {
   /** Runs the whole command line where its verbs may do their work. @return its exit code; null: that is here */
   readonly elsewhere?: (args: readonly string[]) => Promise<number | null>;
 }
-
-/** `controlPlanes: { value: "<n>", ... }` is `--control-planes <n>`. */
-export interface Flag {
-  readonly help: string;
-  /** What its value is called; absent: a switch. */
-  readonly value?: string;
-  /** One letter with its dash. */
-  readonly short?: string;
-  readonly choices?: readonly string[];
-  /** @throws {ValueError} for what it cannot take, with the right form */
-  readonly parse?: (text: string) => unknown;
-  /** The upper limit of a count. Help and the JSON schema state it, and it is checked wherever the value is read. */
-  readonly max?: number;
-  /** Of the environment, which counts where the flag is not given. */
-  readonly variable?: string;
-  readonly default?: string | number;
-  /** What help says in the place of the default. */
-  readonly defaultWords?: string;
-  readonly required?: true;
-}
-export type Flags = Readonly<Record<string, Flag>>;
 
 export interface Argument {
   readonly help: string;

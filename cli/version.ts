@@ -1,5 +1,5 @@
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { clusterNames } from "../cluster/spec.ts";
+import { clusterNames } from "../cluster/spec_file.ts";
 import { ownVersions, type Versions } from "../cluster/supervisor/versions.ts";
 import { print, table } from "./output.ts";
 

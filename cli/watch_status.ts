@@ -4,8 +4,8 @@ import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { storeClientAddress, storeMembers, storeName } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { storeClientAddress, storeMembers, storeName } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
 

@@ -7,7 +7,7 @@ import { adminClient } from "../cluster/api_access.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { askWhy } from "../cluster/components/scheduling.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { print, table } from "./output.ts";
 import { printable } from "./printable.ts";
 

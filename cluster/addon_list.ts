@@ -3,8 +3,9 @@ import type { StorageClass } from "../api/gen/types.ts";
 import { storageClasses } from "../api/resources.ts";
 import { localProvisioner } from "../api/volume_binding.ts";
 import type { KeyPair } from "../platform/mod.ts";
-import { dnsServiceAddress } from "./model/plan.ts";
-import type { AddOn, ClusterSpec, WorkerRuntime } from "./spec.ts";
+import { dnsServiceAddress } from "./model/addresses.ts";
+import type { AddOn, ClusterSpec } from "./model/spec.ts";
+import { runtimesWhere, type WorkerRuntime } from "./model/runtimes.ts";
 
 /** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */
 export interface AddOnDefinition {
@@ -41,12 +42,15 @@ const defaultClass: StorageClass = {
   allowVolumeExpansion: true,
 };
 
+const withRealPods = runtimesWhere(({ images }) => images !== "none");
+const withPodNetwork = runtimesWhere(({ podNetwork }) => podNetwork !== "loopback");
+
 export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   dns: {
     summary: "names of Services and pods",
     isUsual: true,
     program: {
-      runtimes: ["container", "cri"],
+      runtimes: withPodNetwork,
       // It holds names, not objects to compute with: collected early it stays small.
       v8Flags: "--max-old-space-size=128,--optimize-for-size",
       hint: "other pods find Services by their variables, such as WEB_SERVICE_HOST",
@@ -72,7 +76,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "Ingress and the Gateway API",
     isUsual: false,
     program: {
-      runtimes: ["container", "cri", "process"],
+      runtimes: withRealPods,
       v8Flags: "--enable-experimental-regexp-engine,--max-semi-space-size=4",
     },
     async objects(_spec, certificateFor) {
@@ -83,7 +87,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   metrics: {
     summary: "kubectl top, and what autoscalers go by",
     isUsual: false,
-    program: { runtimes: ["container", "cri", "process"], v8Flags: "--optimize-for-size" },
+    program: { runtimes: withRealPods, v8Flags: "--optimize-for-size" },
     async objects(_spec, certificateFor) {
       const { metricsObjects, metricsServer } = await import("../addons/metrics/mod.ts");
       return metricsObjects(await certificateFor(metricsServer));
@@ -93,7 +97,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "pods' logs, kept and searchable",
     isUsual: false,
     program: {
-      runtimes: ["container", "cri", "process"],
+      runtimes: withRealPods,
       v8Flags: "--optimize-for-size",
       writes: true,
     },
@@ -111,7 +115,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     summary: "the dashboard, for everybody with a token",
     isUsual: false,
     program: {
-      runtimes: ["container", "cri", "process"],
+      runtimes: withRealPods,
       v8Flags: "--optimize-for-size",
       hint: "deno task cluster dashboard needs no pod",
     },

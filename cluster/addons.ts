@@ -9,8 +9,8 @@ import { addOnList } from "./addon_list.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { authorityDays } from "./model/limits.ts";
 import { ownProgram } from "./program.ts";
-import type { UpRequest } from "./lifecycle/provision.ts";
-import { type AddOn, addOns, type ClusterSpec, type WorkerRuntime } from "./spec.ts";
+import { type AddOn, addOns, type ClusterSpec } from "./model/spec.ts";
+import type { WorkerRuntime } from "./model/runtimes.ts";
 
 /** What `up` puts into a cluster beside its components: objects like any others, which are their users' from then on. */
 
@@ -50,8 +50,14 @@ export function requireRunnable(name: AddOn, cluster: Workers, asked: string): v
   });
 }
 
+interface AddOnRequest extends Omit<Workers, "runtime"> {
+  readonly hollowNodes: number;
+  /** Absent: the default add-ons. */
+  readonly addOns?: readonly AddOn[] | undefined;
+}
+
 /** @throws {CliError} when pods of that runtime could not use what was asked for */
-export function chooseAddOns(request: UpRequest, runtime: WorkerRuntime): readonly AddOn[] {
+export function chooseAddOns(request: AddOnRequest, runtime: WorkerRuntime): readonly AddOn[] {
   const { addOns: wanted, storeOnly = false, workers, hollowNodes } = request;
   const cluster = { runtime, workers, storeOnly };
   for (const name of wanted ?? []) requireRunnable(name, cluster, "--addons");

@@ -3,8 +3,8 @@ import type { RestClient, Transport } from "../client/types.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { stretched } from "./deadlines.ts";
 import { dataDirectory, layout } from "./home.ts";
-import { balancerUrl } from "./model/plan.ts";
-import type { ClusterSpec } from "./spec.ts";
+import { balancerUrl } from "./model/addresses.ts";
+import type { ClusterSpec } from "./model/spec.ts";
 
 const responseMs = 10_000;
 

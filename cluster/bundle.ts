@@ -8,11 +8,12 @@ import { utf8 } from "../base/bytes.ts";
 import { isCompiled } from "../platform/program/mod.ts";
 import { downloadMs, outputWithin } from "./deadlines.ts";
 import type { Program } from "./program.ts";
+import { type ComponentDefinition, componentKinds, components, entryOf } from "./model/components.ts";
 
-/** Each is bundled by itself: beside `all_in_one`, which imports them, the others would be chunks and start nothing. */
-const groups = [
-  "supervisor store etcd apiserver balancer controller_manager scheduler kubelet proxy hollow_nodes",
-  "all_in_one",
+/** A host is bundled separately: it imports the other entries, which would become chunks that start nothing. */
+const groups: readonly (readonly string[])[] = [
+  ["supervisor", ...bundledEntries(({ per }) => per !== "host")],
+  bundledEntries(({ per }) => per === "host"),
 ];
 /** The bundler cannot read `import source`: these are laid beside what it makes. */
 const copied = ["score_module.js", "score.wasm"];
@@ -23,6 +24,10 @@ const cache = ".cache";
 const keptMs = 600_000;
 /** Components that start together share one look at the sources. */
 const freshMs = 5_000;
+
+function bundledEntries(test: (definition: ComponentDefinition) => boolean): string[] {
+  return componentKinds.filter((kind) => !components[kind].isUnbundled && test(components[kind])).map(entryOf);
+}
 
 /** Makes the bundle of today's sources unless it is there. False: there is none, for whatever reason. */
 export async function makeBundle(program: Program): Promise<boolean> {
@@ -35,7 +40,7 @@ export async function makeBundle(program: Program): Promise<boolean> {
   try {
     await Deno.mkdir(unfinished, { recursive: true });
     removeUnused(program.file(cache));
-    const made = await Promise.all(groups.map((group) => bundle(program, group.split(" "), unfinished)));
+    const made = await Promise.all(groups.map((group) => bundle(program, group, unfinished)));
     for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${unfinished}/${name}`);
     if (made.every(Boolean) && bundleOf(program) === target) await Deno.rename(unfinished, target);
   } catch {

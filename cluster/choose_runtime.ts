@@ -1,8 +1,7 @@
 import { CliError, exitCode } from "./errors.ts";
 import { homeDirectory, readTextIfPresent } from "./home.ts";
 import { type HostTrial, tryHost } from "./host/trial.ts";
-import type { UpRequest } from "./lifecycle/provision.ts";
-import { type WorkerRuntime, workerRuntimes } from "./spec.ts";
+import { type WorkerRuntime, workerRuntimes } from "./model/runtimes.ts";
 
 /** What runs containers here, and whether this machine can isolate them. */
 export interface RuntimeChoice extends Isolation {
@@ -24,7 +23,7 @@ export interface Isolation {
 const preferenceVariable = "SAUROPOD_RUNTIME";
 
 /** The one place that decides what `up --runtime` comes to: isolated containers wherever nothing stands in their way. */
-export async function chooseRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
+export async function chooseRuntime(asked: WorkerRuntime | "auto"): Promise<RuntimeChoice> {
   const wanted = wantedRuntime(asked);
   const isolation = await readIsolation({
     os: Deno.build.os,
@@ -36,7 +35,7 @@ export async function chooseRuntime(asked: UpRequest["runtime"]): Promise<Runtim
 }
 
 /** By the flag or the environment; null: whatever is best here. */
-export function wantedRuntime(asked: UpRequest["runtime"]): WorkerRuntime | null {
+export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | null {
   const text = asked === "auto" ? Deno.env.get(preferenceVariable) ?? "" : asked;
   if (text === "" || text === "auto") return null;
   const known = workerRuntimes.find((each) => each === text);

@@ -5,7 +5,7 @@ import { defaultWaitMs } from "./deadlines.ts";
 import { removeAsOwnRoot } from "./rootless/namespace_root.ts";
 import { CliError, exitCode, systemFailure } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, lockFile, readTextIfPresent, writeTextAtomic } from "./home.ts";
-import { isClusterName } from "./spec.ts";
+import { isClusterName } from "./spec_file.ts";
 
 /**
  * The life cycle of a cluster's directory. A command may be killed at any point, so the files alone tell whether a

@@ -9,7 +9,7 @@ export {
 export { adminClient } from "./api_access.ts";
 export { CliError, exitCode } from "./errors.ts";
 export { askStatus, stopProcesses, toolPlatform } from "./lifecycle/lifecycle.ts";
-export { balancerUrl } from "./model/plan.ts";
+export { balancerUrl } from "./model/addresses.ts";
 export type { UpRequest } from "./lifecycle/provision.ts";
-export type { ClusterSpec } from "./spec.ts";
+export type { ClusterSpec } from "./model/spec.ts";
 export * from "./sim/mod.ts";

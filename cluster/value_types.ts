@@ -1,6 +1,6 @@
 import { type FeatureGate, featureGates } from "../api/feature_gates.ts";
 import * as values from "../base/values/mod.ts";
-import { type AddOn, addOns } from "./spec.ts";
+import { type AddOn, addOns } from "./model/spec.ts";
 
 /** What flags and configurations take, a reader for each type; {@linkcode valueTypes} says the rest of it. */
 

@@ -5,8 +5,8 @@ import { createRestClient, createTransport, isNotFound, type LeaseObject } from 
 import type { RestClient } from "../client/types.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminTls } from "../cluster/api_access.ts";
-import { apiServerUrls, balancerUrl } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { apiServerUrls, balancerUrl } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { apiRegisters } from "./api_registers.ts";
 import { Breaker, type Election } from "./breaker.ts";
 import type { Scenario } from "./scenarios.ts";

@@ -3,11 +3,12 @@ import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { rulesBetween } from "../cluster/faults/names.ts";
 import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
-import { planOf, storeMembers } from "../cluster/model/plan.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import { storeMembers } from "../cluster/model/addresses.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
 import { signalProcess } from "../cluster/host/processes.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import type { FaultRecord } from "./analysis.ts";
 import * as limits from "./limits.ts";
 import { readNotes } from "./notes.ts";
@@ -69,7 +70,7 @@ export class Breaker {
 
   /** Cuts the links between the named members of the store; clients still reach both sides. */
   async isolate(names: readonly string[], options: { oneWay: boolean }): Promise<void> {
-    const stores = planOf(this.#spec).filter((each) => each.kind === "store");
+    const stores = processesOf(this.#spec).filter((each) => each.kind === "store");
     const side = stores.filter((each) => names.includes(each.name));
     const others = stores.filter((each) => !names.includes(each.name));
     const cut = { cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 };
@@ -80,7 +81,7 @@ export class Breaker {
 
   /** Every link between members gets slow and loses segments. */
   async disturb(condition: { delayMs: number; jitterMs: number; lossRate: number }): Promise<void> {
-    const stores = planOf(this.#spec).filter((each) => each.kind === "store");
+    const stores = processesOf(this.#spec).filter((each) => each.kind === "store");
     const links = rulesBetween(stores.map((each) => [each]), { cut: false, ...condition }, {
       oneWay: false,
       owner: this.#owner,

@@ -1,6 +1,6 @@
 import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
-import { planOf } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import * as limits from "./limits.ts";
 
 /** What a member of the store wrote of itself. */
@@ -21,7 +21,7 @@ const roles: Readonly<Record<string, string>> = {
 /** What the members noted in their logs since `sinceWall` (milliseconds since the epoch), in order. */
 export async function readNotes(spec: ClusterSpec, sinceWall: number): Promise<MemberNote[]> {
   const notes: MemberNote[] = [];
-  for (const { name, kind } of planOf(spec)) {
+  for (const { name, kind } of processesOf(spec)) {
     if (kind !== "store") continue;
     const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${name}.log`) ?? "";
     for (const line of text.slice(-limits.notesBytesMax).split("\n")) {

@@ -2,8 +2,9 @@ import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Platform } from "../platform/mod.ts";
 import { connectStore, type Store, StoreError, type TxnRequest } from "../store/mod.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { planOf, storeClientAddresses } from "../cluster/model/plan.ts";
-import type { ClusterSpec } from "../cluster/spec.ts";
+import { processesOf } from "../cluster/model/topology.ts";
+import { storeClientAddresses } from "../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { Breaker } from "./breaker.ts";
 import * as limits from "./limits.ts";
 import type { Answer, LiveAction, Registers } from "./registers.ts";
@@ -66,7 +67,7 @@ export function storeSubject(spec: ClusterSpec, platform: Platform): Subject {
     },
     async inject(scenario, draw, signal) {
       const hit = (name: string) => {
-        const at = planOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
+        const at = processesOf(spec).filter((each) => each.kind === "store").findIndex((each) => each.name === name);
         const store = connections.pinned[at];
         // Beside another store the load must be the same for both: a paused one is asked more only to prove the checker.
         const asked = scenario === "partition-leader" || (scenario === "pause-leader" && spec.bug !== undefined);

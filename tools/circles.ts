@@ -1,4 +1,4 @@
-import { type Edge, isTest } from "./rooms.ts";
+import { type Edge, isTest, roomOf } from "./rooms.ts";
 
 /** Folders of one room that import each other in a circle, the first one again at the end, with a file's import a step. */
 export interface Circle {
@@ -25,10 +25,33 @@ function foldersOf({ from, to }: Edge): readonly [string, string] | null {
  * objects may name them.
  */
 export function circles(edges: readonly Edge[]): Circle[] {
+  return circlesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
+}
+
+/** These rooms still have files that import each other's types in a circle. Remove a room once it has none. */
+const roomsWithTypeCircles = [
+  "api",
+  "apiserver",
+  "controllers",
+  "experiments",
+  "kubelet",
+  "platform",
+  "scheduler",
+  "store",
+  "tests",
+];
+
+/** Files that import each other in a circle, type imports and dynamic imports included. */
+export function fileCircles(edges: readonly Edge[]): Circle[] {
+  const checked = edges.filter(({ from }) => !roomsWithTypeCircles.includes(roomOf(from)));
+  return circlesAmong(checked, ({ from, to }) => [from, to]);
+}
+
+function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [string, string] | null): Circle[] {
   const graph = new Map<string, Map<string, Edge>>();
   for (const edge of edges) {
-    const joined = edge.from === edge.to ? null : foldersOf(edge);
-    if (edge.typeOnly === true || joined === null || isTest(edge.from) || isTest(edge.to)) continue;
+    const joined = edge.from === edge.to ? null : endsOf(edge);
+    if (joined === null || isTest(edge.from) || isTest(edge.to)) continue;
     const [from, to] = joined;
     const targets = graph.get(from) ?? new Map<string, Edge>();
     if (!targets.has(to)) targets.set(to, edge);
@@ -38,7 +61,7 @@ export function circles(edges: readonly Edge[]): Circle[] {
   for (const start of [...graph.keys()].sort()) {
     const imports = shortestWayBack(graph, start);
     if (imports === null) continue;
-    const folders = [...imports.map((edge) => foldersOf(edge)?.[0] ?? ""), start];
+    const folders = [...imports.map((edge) => endsOf(edge)?.[0] ?? ""), start];
     const name = folders.slice(1).sort().join();
     if (!found.has(name)) found.set(name, { folders, imports });
   }

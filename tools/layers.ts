@@ -2,7 +2,7 @@
  * Fails on any import that crosses a wall of the house, and on folders of one room that import each other in a circle: `deno run -A tools/layers.ts [repository]`.
  * Reads the module graph that Deno itself resolves, types and dynamic imports included.
  */
-import { circles } from "./circles.ts";
+import { circles, fileCircles } from "./circles.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnly } from "./linux_only.ts";
 import { type Edge, violation } from "./rooms.ts";
@@ -84,9 +84,13 @@ if (import.meta.main) {
   const edges = edgesOf(await readGraph(root), root);
   const found = violations(edges);
   for (const { from, to, rule } of found) console.error(`${from} imports ${to}: ${rule}`);
-  const round = circles(edges);
+  const round = [...circles(edges), ...fileCircles(edges)];
   for (const { folders, imports } of round) {
-    console.error(`folders of a room import each other in a circle: ${folders.join(" -> ")}`);
+    console.error(
+      `${
+        folders.every((each) => each.endsWith(".ts")) ? "files" : "folders of a room"
+      } import each other in a circle: ${folders.join(" -> ")}`,
+    );
     for (const { from, to } of imports) console.error(`  ${from} imports ${to}`);
   }
   const bound = linuxOnly(edges);

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { checkCores } from "./check_cores.ts";
-import { circles } from "./circles.ts";
+import { circles, fileCircles } from "./circles.ts";
 import { edgesOf, readGraph, violations } from "./layers.ts";
 import { violation } from "./rooms.ts";
 
@@ -102,8 +102,9 @@ Deno.test("violation() follows the table of who may import whom", () => {
     ["controllers/core/job.ts", "client/mod.ts"],
     ["cluster/main.ts", "scheduler/core/cycle.ts"],
     ["client/rest.ts", "tests/fixtures.ts"],
-    ["cluster/model/plan.ts", "experiments/load.ts"],
+    ["cluster/model/topology.ts", "experiments/load.ts"],
     ["cluster/home.ts", "cli/output.ts"],
+    ["cluster/model/topology.ts", "cluster/home.ts"],
     ["experiments/load.ts", "cli/output.ts"],
     ["client/rest.ts", "client/testing.ts"],
     ["store/replica.ts", "npm:@msgpack/msgpack@3.1.3"],
@@ -112,6 +113,13 @@ Deno.test("violation() follows the table of who may import whom", () => {
     ["garage/mod.ts", "base/heap.ts"],
   ];
   for (const [from, to] of forbidden) ok(violation({ from, to }) !== null, `${from} -> ${to}`);
+});
+
+Deno.test("fileCircles() finds files that import each other's types", () => {
+  const forth = { from: "cluster/model/a.ts", to: "cluster/model/b.ts" };
+  const back = { from: forth.to, to: forth.from, typeOnly: true };
+  equal(fileCircles([forth]).length, 0);
+  equal(fileCircles([forth, back])[0]?.folders.join(" "), "cluster/model/a.ts cluster/model/b.ts cluster/model/a.ts");
 });
 
 Deno.test("checkCores() fails on an ambient effect in a core and passes pure code", async () => {

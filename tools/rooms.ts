@@ -43,6 +43,11 @@ export function isPure(path: string): boolean {
   return isCore(path) || (path.startsWith("base/") && !isTest(path));
 }
 
+/** The cluster's model has no effects either, but it names the types of other rooms. */
+export function isModel(path: string): boolean {
+  return path.startsWith("cluster/model/") && !isTest(path);
+}
+
 /** Room -> rooms it may import besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   base: [],
@@ -164,6 +169,9 @@ export function violation(edge: Edge): string | null {
   if (openRooms.has(target)) return `${target} is imported by no one`;
   if (isTest(to) && !isTest(from)) return "what is for tests is imported only by tests";
   if (isCore(from)) return coreViolation(edge);
+  if (isModel(from) && edge.typeOnly !== true && !isModel(to) && target !== "base") {
+    return "cluster/model is pure: it imports only base, itself and types";
+  }
   if (room === "platform") {
     if (target === "base") return null;
     return target === "platform" ? platformViolation(edge) : "platform may import base";

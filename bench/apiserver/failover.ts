@@ -1,7 +1,7 @@
 import { configMaps, pathOf } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { createInformer, createRestClient, createTransport, type Transport } from "../../client/mod.ts";
-import { apiServerUrls } from "../../cluster/model/plan.ts";
+import { apiServerUrls } from "../../cluster/model/addresses.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import type { StepResult } from "./steps.ts";
 

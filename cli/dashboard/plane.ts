@@ -10,10 +10,11 @@ import { adminClient, adminTls } from "../../cluster/api_access.ts";
 import type { ComponentStatus } from "../../cluster/supervisor/control.ts";
 import { describeFaults } from "../../cluster/faults/names.ts";
 import type { FaultTable } from "../../cluster/faults/table.ts";
-import { electionLeases } from "../../cluster/supervisor/lease_release.ts";
+import { definitionOf, electionLeases } from "../../cluster/model/components.ts";
 import { askFaults } from "../../cluster/lifecycle/lifecycle.ts";
 import { signalProcess } from "../../cluster/host/processes.ts";
-import { type ClusterSpec, requireSpec } from "../../cluster/spec.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { requireSpec } from "../../cluster/spec_file.ts";
 import { isStopped } from "../../cluster/host/process_state.ts";
 import { chaosHeal } from "../chaos_faults.ts";
 import { note } from "../output.ts";
@@ -53,7 +54,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
       const { name, kind, role, restarts } = each;
       const raft = raftOf(each);
       const state = stateOf(each, all, table);
-      const leads = state === "ready" && (kind === "store" ? role === "leader" : this.#holders.get(kind) === name);
+      const leads = state === "ready" &&
+        (definitionOf(each).isRaftMember ? role === "leader" : this.#holders.get(kind) === name);
       return {
         name,
         kind,
@@ -86,7 +88,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
       const component = all.find(({ name }) => name === target);
       if (!component?.pid) throw badRequest(`No component "${target}" is running`);
       if (action !== "isolate") breaker[action]({ ...component, pid: component.pid });
-      else if (component.kind === "store") await breaker.isolate([target], { oneWay: false });
+      else if (definitionOf(component).isRaftMember) await breaker.isolate([target], { oneWay: false });
       else throw badRequest("Only members of the store can be isolated");
       if (action !== "kill") this.#breakers.push(breaker);
     }
@@ -107,7 +109,7 @@ export class LocalPlane implements Plane, AsyncDisposable {
     // The addresses of an enclosed cluster mean nothing on this machine, or something else.
     const servers = this.#spec.enclosed === true ? [] : all.filter(({ kind }) => kind === "apiserver");
     await Promise.allSettled([
-      ...Object.entries(electionLeases).map(async ([kind, name]) => {
+      ...electionLeases.map(async ([kind, name]) => {
         this.#holders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);
       }),
       ...servers.map(async ({ name, address }) => {
@@ -140,7 +142,7 @@ function stateOf(
 
 function scenariosOf(all: readonly ComponentStatus[]): Scenario[] {
   if (!all.some(({ kind }) => kind === "apiserver")) return [];
-  const members = all.filter(({ kind }) => kind === "store").length;
+  const members = all.filter((each) => definitionOf(each).isRaftMember).length;
   // Only a cluster that was made for it can lose power.
   return scenarios.filter((each) =>
     each !== "power-loss" && (!isStoreScenario(each) || members >= (each === "leader-kill" ? 1 : 3))

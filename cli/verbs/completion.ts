@@ -1,24 +1,25 @@
 import { print } from "../output.ts";
-import { verb } from "../verb.ts";
+import { type Verb, verb, type VerbGroup } from "../verb.ts";
 
-export const completion = verb({
-  name: "completion",
-  summary: "print what gives a shell this command by one word, and completes it",
-  takes: { shell: { help: "which", choices: ["bash", "zsh", "fish", "powershell"] } },
-  examples: [
-    'eval "$(deno task --quiet cluster completion bash)"      # in ~/.bashrc; zsh likewise, in ~/.zshrc',
-    "deno task --quiet cluster completion fish | source       # in ~/.config/fish/config.fish",
-    "deno task --quiet cluster completion powershell | Out-String | Invoke-Expression      # in $PROFILE",
-  ],
-  async run({ shell }) {
-    const [{ completionScript }, { verbs }, { ownProgram }, { ownWord }] = await Promise.all([
-      import("../completion/mod.ts"),
-      import("./mod.ts"),
-      import("../../cluster/program.ts"),
-      import("../own_name.ts"),
-    ]);
-    const { deno, file } = ownProgram;
-    const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${file("deno.json")}`];
-    print(completionScript(shell, verbs, { name: ownWord, command: [deno, ...flags, file("cluster/main.ts")] }));
-  },
-});
+/** @param verbs returns the table of all verbs, which contains this one */
+export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
+  verb({
+    name: "completion",
+    summary: "print what gives a shell this command by one word, and completes it",
+    takes: { shell: { help: "which", choices: ["bash", "zsh", "fish", "powershell"] } },
+    examples: [
+      'eval "$(deno task --quiet cluster completion bash)"      # in ~/.bashrc; zsh likewise, in ~/.zshrc',
+      "deno task --quiet cluster completion fish | source       # in ~/.config/fish/config.fish",
+      "deno task --quiet cluster completion powershell | Out-String | Invoke-Expression      # in $PROFILE",
+    ],
+    async run({ shell }) {
+      const [{ completionScript }, { ownProgram }, { ownWord }] = await Promise.all([
+        import("../completion/mod.ts"),
+        import("../../cluster/program.ts"),
+        import("../own_name.ts"),
+      ]);
+      const { deno, file } = ownProgram;
+      const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${file("deno.json")}`];
+      print(completionScript(shell, verbs(), { name: ownWord, command: [deno, ...flags, file("cluster/main.ts")] }));
+    },
+  });

@@ -1,6 +1,7 @@
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { outputFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
+import { workerRuntimes } from "../../cluster/model/runtimes.ts";
 
 export const doctor = verb({
   name: "doctor",
@@ -9,7 +10,7 @@ export const doctor = verb({
     runtime: {
       value: "<runtime>",
       help: "what clusters are to run containers with",
-      choices: ["auto", "process", "hollow", "container", "cri"],
+      choices: ["auto", ...workerRuntimes],
       default: "auto",
     },
     output: outputFlag,

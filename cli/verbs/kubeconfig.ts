@@ -1,6 +1,6 @@
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { dataDirectory, layout } from "../../cluster/home.ts";
-import type { ClusterSpec } from "../../cluster/spec.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
 

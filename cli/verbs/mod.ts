@@ -147,6 +147,6 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
       chaosRun,
     ],
   },
-  completion,
+  completion(() => verbs),
   version,
 ];

@@ -1,4 +1,4 @@
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/plan.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/addresses.ts";
 import { forceFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb } from "../verb.ts";

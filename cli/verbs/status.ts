@@ -2,6 +2,7 @@ import { exitCode } from "../../cluster/errors.ts";
 import { outputFlag, stretchFlag } from "../flags.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
+import { definitionOf } from "../../cluster/model/components.ts";
 
 export const status = clusterVerb({
   name: "status",
@@ -21,6 +22,8 @@ export const status = clusterVerb({
       const { text } = await statusTable(cluster, platform);
       print(cluster.joined === undefined ? `${text}\n\n${etcdctlHint(cluster)}` : text);
     }
-    return state.components.every((each) => each.ready || each.kind === "etcd") ? exitCode.ok : exitCode.notReady;
+    return state.components.every((each) => each.ready || definitionOf(each).isOptional)
+      ? exitCode.ok
+      : exitCode.notReady;
   },
 });

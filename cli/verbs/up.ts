@@ -15,11 +15,12 @@ import {
   withVariables,
 } from "../flags.ts";
 import { unwrapped } from "../../base/values/mod.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/plan.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/addresses.ts";
 import type { UpRequest } from "../../cluster/lifecycle/provision.ts";
-import { addOns } from "../../cluster/spec.ts";
+import { addOns } from "../../cluster/model/spec.ts";
 import { addOnNames, gateNames } from "../../cluster/value_types.ts";
 import { type Given, verb } from "../verb.ts";
+import { workerRuntimes } from "../../cluster/model/runtimes.ts";
 
 /** Every flag that a configuration may say too, by the same name. */
 export const configurable = withVariables({
@@ -57,7 +58,7 @@ export const configurable = withVariables({
   runtime: {
     value: "<runtime>",
     help: "what runs containers on the workers",
-    choices: ["auto", "process", "hollow", "container", "cri"],
+    choices: ["auto", ...workerRuntimes],
     default: "auto",
   },
   criSocket: {

@@ -1,7 +1,7 @@
 import type { CriParts } from "../../kubelet/mod.ts";
 import { http2 } from "../../platform/deno/mod.ts";
-import { cgroupNameOf } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { cgroupNameOf } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** How a cluster's kubelets reach the machine's container runtime, and whose pods they call their own there. */
 export function criOf(spec: ClusterSpec): CriParts {

@@ -1,5 +1,5 @@
 import { CliError, exitCode } from "../errors.ts";
-import type { ExternalStore } from "../spec.ts";
+import type { ExternalStore } from "../model/spec.ts";
 import { readUserFile } from "../user_file.ts";
 
 /** `--store etcd://host:port,...` and the files of its TLS flags. */

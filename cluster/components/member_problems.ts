@@ -1,6 +1,6 @@
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
-import { storeMembers, storeName } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { storeMembers, storeName } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** A store member that refuses to run on its data leaves the reason in a file, and removes it when it starts again. */
 

@@ -1,7 +1,7 @@
 import type { Why } from "../../scheduler/mod.ts";
 import { askComponent } from "./component_socket.ts";
-import { componentsOf } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { instancesOfKind } from "../model/topology.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** What all schedulers of a cluster, and a replay, have to agree on. Pods' uids bring the chance, so one seed does for all. */
 export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSpec) {
@@ -15,7 +15,7 @@ export function schedulingOf({ schedulerProfiles, featureGates = [] }: ClusterSp
 /** Null: none of the schedulers knows the pod. @param pod `namespace/name` */
 export async function askWhy(spec: ClusterSpec, pod: string): Promise<Why | null> {
   const answers: Why[] = [];
-  for (const { name } of componentsOf(spec).filter(({ kind }) => kind === "scheduler")) {
+  for (const { name } of instancesOfKind(spec, "scheduler")) {
     const text = await askComponent(spec.name, name, `/why?${new URLSearchParams({ pod })}`);
     if (text !== null) answers.push(JSON.parse(text));
   }

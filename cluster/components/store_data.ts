@@ -2,8 +2,9 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { seedMember, type SeedState, type WatermarkConfig } from "../../store/mod.ts";
 import { layout } from "../home.ts";
-import { storeMembers, storeName } from "../model/plan.ts";
-import { changeSpec, type ClusterSpec, parseSpec } from "../spec.ts";
+import { storeMembers, storeName } from "../model/addresses.ts";
+import { changeSpec, parseSpec } from "../spec_file.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** Where the store's members keep their data inside a cluster's directory (`root`), and how all of it is exchanged. */
 

@@ -7,7 +7,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { adminClient, adminTransport } from "../api_access.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { objectsOfText } from "../manifest_text.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { readUserBytes } from "../user_file.ts";
 import { applyObjects, type PlacedObject } from "./apply_objects.ts";
 import { settingsByName } from "./resolve.ts";

@@ -1,9 +1,8 @@
 import { plain, portNumber } from "../../base/values/mod.ts";
-import { maxControlPlanes, maxWorkers } from "../model/plan.ts";
-import { countUpTo } from "../value_types.ts";
+import { maxControlPlanes, maxWorkers } from "../model/addresses.ts";
+import { countUpTo, path } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
-import { path } from "../value_types.ts";
 import { requireSamePlace } from "./kind_format.ts";
 import { noCounterpart, readApiServerFlag, readKubeletFlag } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOfText, loopback, readListen, taintOf } from "./node_fields.ts";

@@ -1,5 +1,5 @@
 import { numberBetween } from "../../base/values/mod.ts";
-import { maxHollowNodes, maxWorkers } from "../model/plan.ts";
+import { maxHollowNodes, maxWorkers } from "../model/addresses.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";

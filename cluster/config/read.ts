@@ -1,7 +1,7 @@
 import { nearest } from "../../base/values/mod.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/plan.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import { Draft } from "./draft.ts";
 import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";

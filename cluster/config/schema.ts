@@ -1,4 +1,4 @@
-import { maxHollowNodes } from "../model/plan.ts";
+import { maxHollowNodes } from "../model/addresses.ts";
 import { textType, valueTypes } from "../value_types.ts";
 import { ownFormat } from "./own_format.ts";
 import type { Field, Fields } from "./types.ts";

@@ -1,6 +1,6 @@
-import type { PortMapping } from "../spec.ts";
+import type { PortMapping } from "../model/spec.ts";
 
-export type { PortMapping } from "../spec.ts";
+export type { PortMapping } from "../model/spec.ts";
 
 /** A flag of `up`, as far as a configuration has to know it; its key is the field's name. */
 export interface Field {

@@ -2,7 +2,7 @@ import { kubernetesVersion } from "../../api/version.ts";
 import type { RuntimeChoice } from "../choose_runtime.ts";
 import { logoutProblem } from "../lifecycle/host_warnings.ts";
 import { oldestTestedKernel } from "../host/trial.ts";
-import { hasPodNetwork } from "../model/plan.ts";
+import { hasPodNetwork, runtimeOf } from "../model/runtimes.ts";
 import { type Check, limited, missing, ok } from "./finding.ts";
 import { installCommand } from "./packages.ts";
 
@@ -57,13 +57,6 @@ const inotifyWanted = 512;
 const proxyVariables = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"];
 const podRange = "10.0.0.0/8";
 
-const runtimeWords = {
-  container: "containers of any image, isolated",
-  cri: "containers of any image, by the container runtime that is installed",
-  process: "the built-in images, as plain processes",
-  hollow: "simulated containers",
-} as const;
-
 const cannotIsolate = "Containers of any image cannot be isolated";
 
 /** What a machine may lack, in the order in which it is told. */
@@ -72,9 +65,10 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "runtime",
     judge({ choice }) {
       const { runtime, obstacles, enclosed } = choice;
-      const where = runtime === "container" && enclosed ? ", in a network of this user's own" : "";
-      const says = `${runtime}: ${runtimeWords[runtime]}${where}`;
-      if (runtime === "cri" && enclosed) {
+      const { summary, managesContainers, usesCriSocket } = runtimeOf(choice);
+      const where = managesContainers && enclosed ? ", in a network of this user's own" : "";
+      const says = `${runtime}: ${summary}${where}`;
+      if (usesCriSocket && enclosed) {
         return missing("Only root may make networks for the pods of another container runtime", "use sudo");
       }
       if (hasPodNetwork(choice)) {
@@ -90,7 +84,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "containerd",
     judge({ choice, criProblem }) {
-      if (choice.runtime !== "cri") return [];
+      if (!runtimeOf(choice).usesCriSocket) return [];
       return criProblem === null ? ok("it, or one like it, listens") : missing(criProblem.says, criProblem.way);
     },
   },
@@ -111,7 +105,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "limits",
     judge({ limitProblems, choice }) {
-      if (choice.runtime !== "container") return [];
+      if (!runtimeOf(choice).managesContainers) return [];
       if (limitProblems.length === 0) return ok("cgroups limit cpu, memory, pids");
       return limitProblems.flatMap((each) => limited("Not all limits of containers hold", each));
     },
@@ -119,14 +113,14 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "logout",
     judge({ choice, endsAtLogout }) {
-      if (choice.runtime !== "container" || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
       return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after it");
     },
   },
   {
     name: "way out",
     judge({ choice, programs, isRoot }) {
-      if (choice.runtime !== "container" || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
       const found = ["pasta", "slirp4netns"].find((each) => programs.has(each));
       if (found !== undefined) return ok(`${found} is installed, for UDP; up says if it does not work`);
       const way = installCommand("slirp4netns", { found: programs, isRoot });
@@ -136,7 +130,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "users",
     judge({ choice, idsProblem }) {
-      if (choice.runtime !== "container" || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
       if (idsProblem === null) return ok("containers may have as many as their images name");
       const [says = "", way = ""] = idsProblem.split(". More users: ");
       return limited(says, way);
@@ -187,7 +181,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "inotify",
     judge({ inotifyInstances: instances, choice, isRoot }) {
-      if (instances === null || choice.runtime === "hollow") return [];
+      if (instances === null || runtimeOf(choice).images === "none") return [];
       if (instances >= inotifyWanted) return ok(`${instances} programs may watch files`);
       return limited(
         `Only ${instances} programs of one user may watch files: with many pods some end with "too many open files"`,

@@ -5,9 +5,10 @@ import { clusterDirectories } from "../directory.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { askStatus, recordedProcesses } from "../lifecycle/lifecycle.ts";
 import { findFirewallFor } from "../network/pod_network.ts";
-import { hasPodNetwork } from "../model/plan.ts";
+import { hasPodNetwork } from "../model/runtimes.ts";
 import { isAlive } from "../host/processes.ts";
-import { type ClusterSpec, readSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readSpec } from "../spec_file.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 
 /** Every cluster of this user, also a half-made one. */

@@ -6,13 +6,14 @@ import { homeDirectory, readTextIfPresent } from "../home.ts";
 import { judgeDelegated, tryCgroup } from "../host/limits.ts";
 import { endsAtLogout, findDelegatedService, tryScopes } from "../host/systemd.ts";
 import { nearestDirectory } from "../host/trial.ts";
-import { ownPorts } from "../model/plan.ts";
+import { reservedPorts } from "../model/components.ts";
 import { findOnPath } from "../host/find_program.ts";
 import { findCriAddress, type UpRequest } from "../lifecycle/provision.ts";
 import { isFree } from "../network/taken_addresses.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { MachineFacts } from "./machine_checks.ts";
 import { managerPrograms } from "./packages.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 /** No cluster is given this part of 127/8: who listens there listens everywhere. */
 const nobodysAddress = "127.251.0.1";
@@ -39,7 +40,7 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
       if (!(error instanceof CliError)) throw error;
       return { says: error.message, way: error.hint ?? "" };
     }),
-    ...choice.runtime === "container" ? await tryLimits(choice.enclosed, platform) : noLimits,
+    ...runtimeOf(choice).managesContainers ? await tryLimits(choice.enclosed, platform) : noLimits,
     programs: new Set(found.flat()),
     idsProblem: isRoot || !isLinux ? null : (await findOwnIds()).problem,
     inotifyInstances: instances === "" ? null : Number(instances),
@@ -49,7 +50,7 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
     now: clock.now(),
     programWrittenAt: (await Deno.stat(new URL("../../deno.json", import.meta.url))).mtime?.getTime() ?? 0,
     env: Deno.env.toObject(),
-    takenPorts: isLinux ? ownPorts.filter((port) => !isFree(nobodysAddress, port)) : [],
+    takenPorts: isLinux ? reservedPorts.filter((port) => !isFree(nobodysAddress, port)) : [],
     strays: isLinux ? findStrays() : [],
     kubectl: await kubectlVersion(),
   };

@@ -1,5 +1,5 @@
 import { createTransport, type Transport, type TransportOptions } from "../../client/mod.ts";
-import { apiServerUrls } from "../model/plan.ts";
+import { apiServerUrls } from "../model/addresses.ts";
 import type { Entry } from "./_entry.ts";
 
 /** For requests that are under way when the apiservers change. Watches are opened again after it. */

@@ -3,7 +3,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { type Clients, withEgress } from "../rootless/egress.ts";
 import { layout } from "../home.ts";
 import { isClusterAddress } from "../network/ranges.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** For servers that the cluster's users name: webhooks, OIDC issuers, scheduler extenders. */
 export function outboundClients(spec: ClusterSpec, { network }: Platform): Clients {

@@ -5,19 +5,19 @@ import { callControl } from "../supervisor/control.ts";
 import { decodeTable } from "../faults/publisher.ts";
 import { applyTable, listenForFaults } from "./_faults.ts";
 import { layout } from "../home.ts";
-import { type ComponentPlan, indexOf, planOf, whoListens } from "../model/plan.ts";
-import { type ClusterSpec, readOwnSpec } from "../spec.ts";
+import { type Instance, listenerLookup, processesOf } from "../model/topology.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 import { type ClusterTimers, timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
+import { components } from "../model/components.ts";
 
 /** What every component's process knows when it starts. The working directory is the cluster's data directory. */
 export interface Entry {
   readonly spec: ClusterSpec;
   /** As it is now, to the second: control planes and workers come and go while a component runs. */
   readonly currentSpec: () => ClusterSpec;
-  readonly plan: ComponentPlan;
-  /** `store-1` -> 1. */
-  readonly index: number;
+  readonly instance: Instance;
   readonly timers: ClusterTimers;
   readonly platform: Platform;
   readonly dataDirectory: string;
@@ -32,12 +32,13 @@ export interface Entry {
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
   const name = Deno.args[0] ?? "";
   const spec = readOwnSpec();
-  const plan = planOf(spec).find((each) => each.name === name);
-  if (plan === undefined) throw new Error(`No component "${name}" in ${layout.spec}`);
+  const instance = processesOf(spec).find((each) => each.name === name);
+  if (instance === undefined) throw new Error(`No component "${name}" in ${layout.spec}`);
+  const definition = components[instance.kind];
   const disturbable = createDisturbablePlatform({
     component: name,
-    nameOf: whoListens(spec),
-    isDiskDirect: name.startsWith("kubelet-"),
+    nameOf: listenerLookup(spec),
+    isDiskDirect: definition.isDiskDirect === true,
   });
   const { platform } = disturbable;
   showProcess(platform.metrics);
@@ -52,8 +53,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   const component = await start({
     spec,
     currentSpec: following(spec, platform),
-    plan,
-    index: indexOf(name),
+    instance,
     timers: timersOf(spec.timers),
     platform,
     dataDirectory: Deno.cwd(),
@@ -81,7 +81,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   report.ready = true;
   send();
   // A member is never paused on purpose: its leader would be missed.
-  if (plan.kind !== "store") forgetStart(platform.timers);
+  if (!definition.isRaftMember) forgetStart(platform.timers);
 }
 
 /** What every component shows beside its own metrics. */

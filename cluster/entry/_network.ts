@@ -17,13 +17,18 @@ export interface KeptNetwork {
 
 /** The network of this component's worker, there when it resolves; null where pods are on the loopback. */
 export async function keepWorkerNetwork(entry: Entry): Promise<KeptNetwork | null> {
-  const { spec, plan, index, platform, dataDirectory } = entry;
+  const { spec, instance, platform, dataDirectory } = entry;
   const { log, timers } = platform;
-  const network = await workerNetworkOf(spec, index - 1, `${dataDirectory}/data/${plan.name}/network`, platform);
+  const network = await workerNetworkOf(
+    spec,
+    instance.number - 1,
+    `${dataDirectory}/data/${instance.name}/network`,
+    platform,
+  );
   if (network === null) return null;
   for (const lacking of (await network.setUp()).lacking) log.warn(lacking);
   // One for all: the machine has one firewall.
-  if ((index === 1 || spec.joined !== undefined) && spec.cni === undefined) void lookForFirewall(entry);
+  if ((instance.number === 1 || spec.joined !== undefined) && spec.cni === undefined) void lookForFirewall(entry);
   let timer: Timer;
   let stopped = false;
   const renewLater = () => {
@@ -43,14 +48,14 @@ export async function keepWorkerNetwork(entry: Entry): Promise<KeptNetwork | nul
 }
 
 /** Nobody waits for it; what it finds is in the log, and `cluster status` says so. */
-async function lookForFirewall({ spec, plan, platform, dataDirectory, reportRole }: Entry): Promise<void> {
+async function lookForFirewall({ spec, instance, platform, dataDirectory, reportRole }: Entry): Promise<void> {
   const { log } = platform;
   try {
-    const places = { directory: `${dataDirectory}/data/${plan.name}/firewall`, owner: dataDirectory };
+    const places = { directory: `${dataDirectory}/data/${instance.name}/firewall`, owner: dataDirectory };
     const found = await findFirewallFor(spec, places, platform);
     if (found === null) return;
     log.warn(found);
-    reportRole("", `a firewall is in the way of pods: deno task cluster logs ${plan.name}`);
+    reportRole("", `a firewall is in the way of pods: deno task cluster logs ${instance.name}`);
   } catch (error) {
     log.info("cannot try whether a firewall is in the way of pods", { error: String(error) });
   }

@@ -2,7 +2,6 @@ import { must } from "../../base/assert.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { Component, TlsIdentity } from "../../platform/mod.ts";
 import { serveComponent } from "../components/component_server.ts";
-import { metricsUrl } from "../model/plan.ts";
 import type { Entry } from "./_entry.ts";
 
 /** A component that is scraped over TLS: who its certificate says it is, and how it asks who may. */
@@ -11,9 +10,9 @@ interface Secure {
   readonly client: RestClient;
 }
 
-/** The same component, which can be scraped at {@linkcode metricsUrl}: before it is ready, and for as long as it runs. */
+/** The same component, which can be scraped at its metrics URL: before it is ready, and for as long as it runs. */
 export async function withMetrics(
-  { spec, plan, platform }: Entry,
+  { instance, platform }: Entry,
   component: Component,
   secure?: Secure,
 ): Promise<Component> {
@@ -29,7 +28,7 @@ export async function withMetrics(
       }),
     },
   };
-  const url = must(metricsUrl(spec, plan), "one component has one address");
+  const url = must(instance.metricsUrl, "its definition has a metricsOrigin");
   const server = await serveComponent({ url, isReady: () => ready, ...auth }, platform);
   return {
     ready: component.ready,

@@ -2,8 +2,9 @@ import { http2 } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { externalStorePki } from "../components/external_store.ts";
-import { storeClientAddresses } from "../model/plan.ts";
-import { type ClusterSpec, type ExternalStore, readOwnSpec } from "../spec.ts";
+import { storeClientAddresses } from "../model/addresses.ts";
+import type { ClusterSpec, ExternalStore } from "../model/spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 import { readPkiFile } from "./_entry.ts";
 
 /** The cluster's store: its own members, the nearest first, or the etcd that it was told to use. */

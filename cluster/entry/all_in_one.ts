@@ -1,6 +1,7 @@
 import { createMetrics } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { type ComponentKind, componentsOf, indexOf } from "../model/plan.ts";
+import type { ComponentKind } from "../model/components.ts";
+import { instancesOf } from "../model/topology.ts";
 import { type Entry, runEntry, showProcess } from "./_entry.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";
@@ -37,15 +38,15 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
  */
 export async function allInOne(entry: Entry): Promise<Component> {
   const components: Component[] = [];
-  for (const plan of componentsOf(entry.spec)) {
-    if (plan.kind === "all-in-one") continue;
-    const enter = entries[plan.kind];
+  for (const instance of instancesOf(entry.spec)) {
+    if (instance.kind === "all-in-one") continue;
+    const enter = entries[instance.kind];
     // Each is scraped at its own address, and shows of its own what others show too.
     const metrics = createMetrics();
     showProcess(metrics);
     const platform = { ...entry.platform, metrics };
     // Only whoever has a process of its own has a role to report.
-    components.push(await enter({ ...entry, platform, plan, index: indexOf(plan.name), reportRole: () => {} }));
+    components.push(await enter({ ...entry, platform, instance, reportRole: () => {} }));
   }
   entry.reportRole("", `${components.length} components`);
   return {

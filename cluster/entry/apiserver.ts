@@ -2,28 +2,28 @@ import { kindsWith } from "../../api/kinds/gated.ts";
 import type { Component } from "../../platform/mod.ts";
 import { callHttps, certificates, loadCiphers, upgradeHttps } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
-import { apiServerHost, apiServerPort, serviceCidr } from "../model/plan.ts";
-import { hasForeignNetwork } from "../network/pod_network.ts";
+import { apiServerHost, apiServerPort, serviceCidr } from "../model/addresses.ts";
+import { hasCniNetwork } from "../model/runtimes.ts";
 import { clusterInfoPath } from "../machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../components/api_server_options.ts";
 import { askWhy } from "../components/scheduling.ts";
-import { readOwnSpec } from "../spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 import { outboundClients } from "./_egress.ts";
 import { type Entry, hasPkiFile, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { openStore } from "./_store.ts";
 import { openTracer } from "./_tracing.ts";
 
-export async function apiserver({ spec, plan, index, timers, platform }: Entry): Promise<Component> {
-  const store = await openStore(spec, index, platform);
+export async function apiserver({ spec, instance, timers, platform }: Entry): Promise<Component> {
+  const store = await openStore(spec, instance.number, platform);
   const { encryption, auditPolicy, authentication } = loadApiServerOptions(spec.apiServer ?? {});
   const ciphers = encryption === undefined ? {} : { ciphers: await loadCiphers() };
-  const auditFile = auditPolicy === undefined ? null : openAuditFile(auditLogPath(plan.name), platform);
-  const { tracer, closing } = openTracer(plan.name, platform);
-  const host = apiServerHost(spec, index);
+  const auditFile = auditPolicy === undefined ? null : openAuditFile(auditLogPath(instance.name), platform);
+  const { tracer, closing } = openTracer(instance.name, platform);
+  const host = apiServerHost(spec, instance.number);
   const { postHttps, http } = outboundClients(spec, platform);
   const server = await startApiServer(
     {
-      name: plan.name,
+      name: instance.name,
       kinds: kindsWith(spec.featureGates),
       address: `tcp:${host}:${apiServerPort}`,
       advertise: { address: host, port: apiServerPort },
@@ -38,7 +38,7 @@ export async function apiserver({ spec, plan, index, timers, platform }: Entry):
       admissionPlugins: admissionPluginsOf(spec),
       ...frontProxy(),
       serviceCidr: serviceCidr(spec),
-      ...(hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" }),
+      ...(hasCniNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" }),
       allowLoopbackEndpoints: true,
       declarationOf,
       // Control planes come and go while this runs.

@@ -1,7 +1,7 @@
 import type { Component } from "../../platform/mod.ts";
 import { type BalancerConfig, startBalancer } from "../components/balancer.ts";
 import { layout } from "../home.ts";
-import { apiServerHost, apiServerPort, apiServerUrls, maxControlPlanes } from "../model/plan.ts";
+import { apiServerHost, apiServerPort, apiServerUrls, maxControlPlanes } from "../model/addresses.ts";
 import { withMappings } from "../network/port_mappings.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";

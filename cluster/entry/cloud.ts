@@ -4,7 +4,7 @@ import { type ScalingTimers, startCloudManager } from "../../controllers/cloud/m
 import type { Component } from "../../platform/mod.ts";
 import { startTrials } from "../../scheduler/mod.ts";
 import { localCloud } from "../reshape/local_cloud.ts";
-import { readOwnSpec } from "../spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 import type { TimerProfile } from "../model/timers.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";

@@ -5,7 +5,7 @@ import { createLocalVolumes, startControllerManager } from "../../controllers/mo
 import { dataDirectory, layout } from "../home.ts";
 import { createKubeletLiveness } from "../components/kubelet_liveness.ts";
 import { machineAnnotation } from "../machines/spec.ts";
-import { bareNodesCidr, loadBalancerCidr } from "../model/plan.ts";
+import { bareNodesCidr, loadBalancerCidr } from "../model/addresses.ts";
 import { hollowSlowness } from "../model/timers.ts";
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
@@ -13,7 +13,7 @@ import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
 export async function controllerManager(entry: Entry): Promise<Component> {
-  const { spec, plan, timers, platform, reportRole } = entry;
+  const { spec, instance, timers, platform, reportRole } = entry;
   const tls = readIdentity("controller-manager");
   const clientOver = (transport: Transport) =>
     createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-controller-manager" });
@@ -26,7 +26,7 @@ export async function controllerManager(entry: Entry): Promise<Component> {
   const client = clientOver(createBatchingTransport(transport, Infinity));
   const eventClient = clientOver(createBatchingTransport(transport));
   const manager = startControllerManager({
-    identity: plan.name,
+    identity: instance.name,
     timers: {
       ...timers.leaderElection,
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,

@@ -8,18 +8,18 @@ import {
   etcdPort,
   etcdServerIdentity,
   etcdUrl,
-  indexOf,
+  numberInName,
   storeClientAddress,
   storeClientAddresses,
   storeName,
-} from "../model/plan.ts";
+} from "../model/addresses.ts";
 import { storeIdOf } from "../components/store_data.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { currentEndpoints } from "./_store.ts";
 
 export async function etcd(entry: Entry): Promise<Component> {
-  const { spec, index, platform } = entry;
+  const { spec, instance: { number: index }, platform } = entry;
   const store = connectStore({ endpoints: storeClientAddresses(spec, index), currentEndpoints }, platform);
   const own = connectStore({ endpoints: [storeClientAddress(index)], only: true }, platform);
   const gateway = createGateway(
@@ -28,7 +28,7 @@ export async function etcd(entry: Entry): Promise<Component> {
       memberId: storeName(index),
       scratchDirectory: layout.run,
       // A member that nobody has started has no client address yet, and no gateway.
-      clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : etcdUrl(spec, indexOf(id)),
+      clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : etcdUrl(spec, numberInName(id)),
     },
     { store, own },
     { ...platform, sha256 },

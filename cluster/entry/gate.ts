@@ -5,10 +5,10 @@ import { answerOutlet, isNeverOutside } from "../rootless/tcp_egress.ts";
 import { answerPulls } from "../rootless/pulls.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { openImageStore } from "../images.ts";
-import { clusterCidr } from "../model/plan.ts";
+import { clusterCidr } from "../model/addresses.ts";
 import { mappingDoors } from "../network/port_mappings.ts";
 import { identify } from "../host/processes.ts";
-import { readOwnSpec } from "../spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 
 // argv: the data directory. The one process of an enclosed cluster that has the machine's network: it lets kubectl in,
 // pulls images, and goes on with what pods and the control plane send outside. Started detached before the supervisor, and ended after it; who started it does so again when it dies.

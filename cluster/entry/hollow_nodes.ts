@@ -1,7 +1,7 @@
 import type { Component } from "../../platform/mod.ts";
 import { createBatchingTransport, createRestClient, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
-import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../model/plan.ts";
+import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../model/addresses.ts";
 import { hollowSlowness } from "../model/timers.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";

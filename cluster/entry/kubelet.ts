@@ -9,11 +9,13 @@ import { addOnPrograms, hasDns } from "../addons.ts";
 import { criOf } from "../components/cri.ts";
 import { hasManyIds } from "../rootless/ids.ts";
 import { layout } from "../home.ts";
-import { cgroupNameOf, dnsServiceAddress, kubeletPort, nodeAddress, podCidr, proxyMetricsPort } from "../model/plan.ts";
+import { cgroupNameOf, dnsServiceAddress, kubeletPort, proxyMetricsPort } from "../model/addresses.ts";
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { keepWorkerNetwork } from "./_network.ts";
+import { must } from "../../base/assert.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 /**
  * The disk is its user's, not the node's: upstream's parts of it would evict all pods of whoever has a tenth left, though
@@ -25,9 +27,10 @@ const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.in
 const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
 export async function kubelet(entry: Entry): Promise<Component> {
-  const { spec, plan, index, timers, platform, dataDirectory } = entry;
-  const worker = index - 1; // worker-1 is the first
-  const nodeName = plan.node ?? "";
+  const { spec, instance, timers, platform, dataDirectory } = entry;
+  const worker = must(instance.worker, "a kubelet runs on a worker");
+  const nodeName = worker.node;
+  const { managesContainers, usesCriSocket } = runtimeOf(spec);
   const tls = readIdentity(nodeName);
   // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
   const serving = hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls;
@@ -37,18 +40,18 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
   const component = startKubelet({
     nodeName,
-    nodeAddress: nodeAddress(spec, worker),
+    nodeAddress: worker.address,
     runtime: spec.runtime,
     containerObstacle: spec.containerObstacle,
-    ...(kept === null || spec.runtime === "cri" ? {} : { containers: await containersOf(entry, kept.network) }),
-    ...(spec.runtime === "cri" ? { cri: { ...criOf(spec), builtIn } } : {}),
+    ...(kept === null || !managesContainers ? {} : { containers: await containersOf(entry, kept.network) }),
+    ...(usesCriSocket ? { cri: { ...criOf(spec), builtIn } } : {}),
     ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     programs: addOnPrograms,
     hasOwnRoot: spec.isolateNodes === true,
     hasOneUser: idsOf(spec) === "one",
-    dataDirectory: `${dataDirectory}/data/${plan.name}`,
-    podCidr: podCidr(spec, worker),
+    dataDirectory: `${dataDirectory}/data/${instance.name}`,
+    podCidr: worker.podCidr,
     clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
     tls: serving,
     port: kubeletPort,
@@ -57,7 +60,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     timers: timers.node,
     evictionHard: spec.evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
-    manifestsDirectory: `${dataDirectory}/data/${plan.name}/manifests`,
+    manifestsDirectory: `${dataDirectory}/data/${instance.name}/manifests`,
   }, {
     client,
     ...platform,

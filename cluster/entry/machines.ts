@@ -4,7 +4,7 @@ import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { keepMachines, type Ways } from "../machines/controller.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
-import { podPrefix } from "../model/plan.ts";
+import { podPrefix } from "../model/addresses.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
@@ -22,8 +22,8 @@ export function machines(entry: Entry): Component {
   }, { ...platform, client, certificates });
 }
 
-function waysOf({ spec, plan, platform, dataDirectory }: Entry): Ways {
-  const directory = `${dataDirectory}/data/${plan.name}/network`;
+function waysOf({ spec, instance, platform, dataDirectory }: Entry): Ways {
+  const directory = `${dataDirectory}/data/${instance.name}/network`;
   const parts = async () => {
     const [{ removePeerRoute, LaunchError, addPeerRoute }, launcher] = await Promise.all([
       import("../../containers/mod.ts"),

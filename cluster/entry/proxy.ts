@@ -2,24 +2,32 @@ import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { createRestClient, type RestClient } from "../../client/mod.ts";
 import { inRanges, type Kernel, startProxy } from "../../proxy/mod.ts";
-import { hasForeignNetwork, podRangesOf, readMachine, workerNetworkOf } from "../network/pod_network.ts";
-import { loadBalancerCidr, nodeAddress, nodeOfPod, serviceCidr } from "../model/plan.ts";
+import { hasCniNetwork } from "../model/runtimes.ts";
+import { podRangesOf, readMachine, workerNetworkOf } from "../network/pod_network.ts";
+import { loadBalancerCidr, nodeOfPod, serviceCidr } from "../model/addresses.ts";
 import { apiTransport } from "./_api.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
+import { must } from "../../base/assert.ts";
 
 export async function proxy(entry: Entry): Promise<Component> {
-  const { spec, plan, index, platform, dataDirectory } = entry;
+  const { spec, instance, platform, dataDirectory } = entry;
+  const worker = must(instance.worker, "a proxy runs on a worker");
   const clientOf = (identity: string): RestClient => {
     const transport = apiTransport(entry, { tls: readIdentity(identity) });
     return createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-proxy" });
   };
   // Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range.
-  const simulated = hasForeignNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
-  const config = { nodeName: plan.node ?? "", nodeAddress: nodeAddress(spec, index - 1), ...simulated, timers: {} };
+  const simulated = hasCniNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
+  const config = { nodeName: worker.node, nodeAddress: worker.address, ...simulated, timers: {} };
   const deps = { client: clientOf("proxy"), ...platform };
   // It listens at the node's address, whichever of kubelet and proxy starts first; the kubelet keeps it.
-  const network = await workerNetworkOf(spec, index - 1, `${dataDirectory}/data/${plan.name}/network`, platform);
+  const network = await workerNetworkOf(
+    spec,
+    worker.number - 1,
+    `${dataDirectory}/data/${instance.name}/network`,
+    platform,
+  );
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
   const { listenPort } = await network.setUp();
   const isServed = inRanges([serviceCidr(spec), loadBalancerCidr(spec)]);
@@ -33,7 +41,7 @@ export async function proxy(entry: Entry): Promise<Component> {
 
 /** None where somebody else connects pods: their packets, and so their policies, are that one's business. */
 async function kernelOf({ spec, currentSpec, reportRole }: Entry): Promise<{ kernel?: Kernel }> {
-  if (hasForeignNetwork(spec)) return {};
+  if (hasCniNetwork(spec)) return {};
   return {
     kernel: {
       mode: spec.proxyMode ?? "userspace", // ADR 41

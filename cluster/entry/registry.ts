@@ -8,10 +8,10 @@ import { withMetrics } from "./_serving.ts";
 
 /** For images that are pushed from this machine: `localhost:PORT/app:1`, which every node can pull. */
 export async function registry(entry: Entry): Promise<Component> {
-  const { spec, plan, platform, dataDirectory } = entry;
+  const { spec, instance, platform, dataDirectory } = entry;
   const parts = { ...platform, archives: await loadArchives() };
-  const directory = `${dataDirectory}/data/${plan.name}`;
-  const address = plan.address.replace("http://", "tcp:");
+  const directory = `${dataDirectory}/data/${instance.name}`;
+  const address = instance.address.replace("http://", "tcp:");
   const door = spec.enclosed === true
     ? passOn({ from: `unix:${layout.registryDoor}`, to: address }, platform.network)
     : null;

@@ -1,7 +1,6 @@
 import type { Component } from "../../platform/mod.ts";
 import { loadUserModules } from "../../platform/deno/mod.ts";
-import { createBatchingTransport, createRestClient } from "../../client/mod.ts";
-import type { Transport } from "../../client/mod.ts";
+import { createBatchingTransport, createRestClient, type Transport } from "../../client/mod.ts";
 import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
 import { schedulingOf } from "../components/scheduling.ts";
@@ -14,7 +13,7 @@ import { withMetrics } from "./_serving.ts";
 const maxTimings = 16_384;
 
 export async function scheduler(entry: Entry): Promise<Component> {
-  const { plan, timers, platform } = entry;
+  const { instance, timers, platform } = entry;
   const tls = readIdentity("scheduler");
   const clientOver = (transport: Transport) =>
     createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-scheduler" });
@@ -25,7 +24,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
   const hasGuests = scheduling.profiles.some(({ userPlugins }) => userPlugins?.length);
   const timings = timingLog();
   const scheduler = startScheduler({
-    identity: plan.name,
+    identity: instance.name,
     schedulerName: "default-scheduler",
     ...scheduling,
     timers: timers.leaderElection,
@@ -40,7 +39,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
     ...platform,
   });
   // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.
-  const socket = `${layout.run}/${plan.name}.sock`;
+  const socket = `${layout.run}/${instance.name}.sock`;
   // A predecessor that was killed left its socket; nobody else ever listens under this component's name.
   await platform.disk.remove(socket);
   const server = Deno.serve({ path: socket, onListen: () => {} }, (request) => {

@@ -4,13 +4,16 @@ import { keepRelay } from "../rootless/relay.ts";
 import { engineFlags, roomyEngineFlags } from "../model/engine_flags.ts";
 import { takeInheritance } from "../supervisor/handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { planOf } from "../model/plan.ts";
+import { processesOf } from "../model/topology.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify } from "../host/processes.ts";
 import { ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
-import { type ClusterSpec, readOwnSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readOwnSpec } from "../spec_file.ts";
 import { startSupervisor } from "../supervisor/supervisor.ts";
+import { components, entryOf } from "../model/components.ts";
+import { storeEnvironment } from "../components/store_environment.ts";
 
 // argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
 const dataDirectory = Deno.args[0] ?? "";
@@ -26,10 +29,10 @@ void keepRelay(spec, Deno.cwd(), platform);
 const entries = new EntryFiles(ownProgram);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
-  plans: () => planOf(readOwnSpec()),
+  wanted: () => processesOf(readOwnSpec()),
   inherited: await takeInheritance(Deno.cwd()),
   // Here, and not in the CLI: an enclosed cluster's links and mounts are in this process's namespaces.
-  tidy: async () => (await import("../lifecycle/cleanup.ts")).removeFormerWorkers(readOwnSpec(), platform),
+  cleanUp: async () => (await import("../lifecycle/cleanup.ts")).removeFormerWorkers(readOwnSpec(), platform),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
     void import("../reshape/members.ts")
@@ -39,12 +42,12 @@ const supervisor = startSupervisor({
   },
   onEnded: ({ kind, name }) => {
     // Loaded when first needed: most supervisors never see a leader die.
-    if (kind !== "scheduler" && kind !== "controller-manager") return;
+    if (components[kind].lease === undefined) return;
     void import("../supervisor/lease_release.ts").then(({ releaseLeaseOf }) =>
       releaseLeaseOf({ kind, name }, spec, platform)
     );
   },
-  command: (plan) => ({
+  command: (instance) => ({
     program: ownProgram.deno,
     args: [
       "run",
@@ -54,10 +57,11 @@ const supervisor = startSupervisor({
       "--quiet",
       "--unstable-net", // SO_REUSEPORT for the service proxies
       `--config=${ownProgram.file("deno.json")}`,
-      plan.kind === "apiserver" || plan.kind === "hollow-nodes" ? roomyEngineFlags : engineFlags,
-      entries.of(plan.kind.replaceAll("-", "_")),
-      plan.name,
+      components[instance.kind].needsLargeHeap ? roomyEngineFlags : engineFlags,
+      entries.of(entryOf(instance.kind)),
+      instance.name,
     ],
+    env: components[instance.kind].isRaftMember ? storeEnvironment() : {},
   }),
 }, platform);
 
@@ -70,7 +74,7 @@ const certificates = keepCertificates(
     const { renewInKubeconfigs } = await import("../kubeconfig/kubeconfig_file.ts");
     await renewInKubeconfigs(Deno.cwd(), certificates)
       .catch((error) => platform.log.error("cannot renew the kubeconfig", { error: String(error) }));
-    await supervisor.restart(wasTooLate ? "together" : "inTurn");
+    await supervisor.restart(wasTooLate ? "together" : "rolling");
   },
   platform,
   await renewalOf(spec),

@@ -1,49 +1,33 @@
 import type { LinkCondition } from "../../platform/faults/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { ComponentKind, ComponentPlan } from "../model/plan.ts";
+import { components } from "../model/components.ts";
+import type { Instance } from "../model/topology.ts";
 import type { FaultTable, LinkFault } from "./table.ts";
 
-/** Kind -> the kinds that it dials. A pair of components has a link when either dials the other. */
-const dials: Readonly<Record<ComponentKind, readonly ComponentKind[]>> = {
-  store: ["store"],
-  apiserver: ["store", "kubelet", "hollow-nodes"],
-  balancer: ["apiserver"],
-  "controller-manager": ["apiserver"],
-  scheduler: ["apiserver"],
-  cloud: ["apiserver"],
-  kubelet: ["apiserver"],
-  proxy: ["apiserver"],
-  "hollow-nodes": ["apiserver"],
-  etcd: ["store"],
-  registry: [],
-  machines: ["apiserver"],
-  // Its components find each other in its own process: there is no link to break.
-  "all-in-one": [],
-};
-
-function hasLink(a: ComponentPlan, b: ComponentPlan): boolean {
-  return a.name !== b.name && (dials[a.kind].includes(b.kind) || dials[b.kind].includes(a.kind));
+/** Two instances have a link when either dials the other. */
+function hasLink(a: Instance, b: Instance): boolean {
+  return a.name !== b.name && (components[a.kind].dials.includes(b.kind) || components[b.kind].dials.includes(a.kind));
 }
 
 interface Side {
   /** Named one by one. */
-  readonly named: readonly ComponentPlan[];
+  readonly named: readonly Instance[];
   /** All of a kind. */
-  readonly ofKind: readonly ComponentPlan[];
+  readonly ofKind: readonly Instance[];
 }
 
-function resolveSide(text: string, plans: readonly ComponentPlan[], leader: string | null): Side {
-  const named: ComponentPlan[] = [];
-  const ofKind: ComponentPlan[] = [];
+function resolveSide(text: string, instances: readonly Instance[], leader: string | null): Side {
+  const named: Instance[] = [];
+  const ofKind: Instance[] = [];
   for (const word of text.split(",").map((each) => each.trim())) {
     if (word === "leader" && leader === null) throw new CliError(exitCode.notReady, "No store member leads now");
     const name = word === "leader" ? leader : word;
-    const one = plans.find((each) => each.name === name);
-    const all = one === undefined ? plans.filter((each) => each.kind === name) : [];
+    const one = instances.find((each) => each.name === name);
+    const all = one === undefined ? instances.filter((each) => each.kind === name) : [];
     if (one === undefined && all.length === 0) {
-      const kinds = [...new Set(plans.map((each) => each.kind))].join(", ");
+      const kinds = [...new Set(instances.map((each) => each.kind))].join(", ");
       throw new CliError(exitCode.usage, `No component or kind "${word}"`, {
-        hint: `names: ${plans.map((each) => each.name).join(", ")}; kinds: ${kinds}; leader: the store's`,
+        hint: `names: ${instances.map((each) => each.name).join(", ")}; kinds: ${kinds}; leader: the store's`,
       });
     }
     if (one !== undefined) named.push(one);
@@ -55,10 +39,10 @@ function resolveSide(text: string, plans: readonly ComponentPlan[], leader: stri
 /** The components that `text` names: names, kinds (all of one) and `leader` (the store's), separated by commas. */
 export function resolveNames(
   text: string,
-  plans: readonly ComponentPlan[],
+  instances: readonly Instance[],
   leader: string | null,
-): readonly ComponentPlan[] {
-  const { named, ofKind } = resolveSide(text, plans, leader);
+): readonly Instance[] {
+  const { named, ofKind } = resolveSide(text, instances, leader);
   return [...new Set([...named, ...ofKind])];
 }
 
@@ -69,14 +53,14 @@ export function resolveNames(
  */
 export function resolveSides(
   groups: readonly string[],
-  plans: readonly ComponentPlan[],
+  instances: readonly Instance[],
   leader: string | null,
-): readonly (readonly ComponentPlan[])[] {
-  const resolved = groups.flatMap((each) => each.split("|")).map((each) => resolveSide(each, plans, leader));
+): readonly (readonly Instance[])[] {
+  const resolved = groups.flatMap((each) => each.split("|")).map((each) => resolveSide(each, instances, leader));
   const named = new Set(resolved.flatMap((each) => each.named));
   const sides = resolved.map((each) => [...new Set([...each.named, ...each.ofKind.filter((it) => !named.has(it))])]);
   const [only] = sides;
-  if (sides.length === 1 && only !== undefined) sides.push(plans.filter((each) => !only.includes(each)));
+  if (sides.length === 1 && only !== undefined) sides.push(instances.filter((each) => !only.includes(each)));
   const all = sides.flat().map((each) => each.name);
   const twice = all.find((name, i) => all.indexOf(name) !== i);
   if (twice !== undefined) throw new CliError(exitCode.usage, `${twice} is on two sides`);
@@ -89,7 +73,7 @@ export function resolveSides(
  * @throws CliError when no link runs between the sides
  */
 export function rulesBetween(
-  sides: readonly (readonly ComponentPlan[])[],
+  sides: readonly (readonly Instance[])[],
   condition: LinkCondition,
   options: { readonly oneWay: boolean; readonly owner: string },
 ): LinkFault[] {

@@ -1,24 +1,24 @@
 import assert from "node:assert/strict";
 import { CliError, exitCode } from "../errors.ts";
-import type { ComponentPlan } from "../model/plan.ts";
+import type { Instance } from "../model/topology.ts";
 import { describeLinks, resolveSides, rulesBetween } from "./names.ts";
 
-function plan(name: string, kind: ComponentPlan["kind"]): ComponentPlan {
-  return { name, kind, node: null, address: "" };
+function instance(name: string, kind: Instance["kind"]): Instance {
+  return { name, kind, number: 0, worker: null, address: "", peerAddress: null, metricsUrl: null };
 }
 
-const plans = [
-  plan("store-0", "store"),
-  plan("store-1", "store"),
-  plan("store-2", "store"),
-  plan("apiserver-0", "apiserver"),
-  plan("scheduler-0", "scheduler"),
+const instances = [
+  instance("store-0", "store"),
+  instance("store-1", "store"),
+  instance("store-2", "store"),
+  instance("apiserver-0", "apiserver"),
+  instance("scheduler-0", "scheduler"),
 ];
 const cut = { cut: true, delayMs: 0, jitterMs: 0, lossRate: 0 };
 const both = { oneWay: false, owner: "user" };
 
 function rules(groups: readonly string[], options = both): string[] {
-  return rulesBetween(resolveSides(groups, plans, "store-2"), cut, options).map(({ from, to }) => `${from}>${to}`);
+  return rulesBetween(resolveSides(groups, instances, "store-2"), cut, options).map(({ from, to }) => `${from}>${to}`);
 }
 
 Deno.test("resolveSides() takes A|B, A B, kinds, the leader, and one side against everyone else", () => {
@@ -40,7 +40,7 @@ Deno.test("resolveSides() and rulesBetween() refuse what does not exist, is on t
   refused(["etcd-0", "store-1"], /No component or kind "etcd-0"/);
   refused(["store-0", "store-0,store-1"], /store-0 is on two sides/);
   refused(["scheduler-0", "store"], /scheduler-0 and store-0,store-1,store-2 do not talk to each other/);
-  assert.throws(() => resolveSides(["leader"], plans, null), /No store member leads now/);
+  assert.throws(() => resolveSides(["leader"], instances, null), /No store member leads now/);
 });
 
 Deno.test("describeLinks() says both directions of a link in one line when they are alike", () => {

@@ -11,9 +11,10 @@
 import type { Platform } from "../../platform/mod.ts";
 import type { Command } from "./command.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
-import { cgroupNameOf } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { cgroupNameOf } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 /** Records the cgroup that it runs in unless one is recorded, and moves below that: only leaves may hold processes. */
 const enterLeaf = `
@@ -46,7 +47,7 @@ export async function supervisorPlacement(
   isTakeover: boolean,
 ): Promise<(command: Command) => Command> {
   const unchanged = (command: Command) => command;
-  if (runtime !== "container") return unchanged;
+  if (!runtimeOf({ runtime }).managesContainers) return unchanged;
   const { componentsCgroup } = await import("../../containers/mod.ts");
   const inLeaf = ({ program, args }: Command): Command => {
     return { program: "sh", args: ["-c", enterLeaf, "sh", recordPath(name), componentsCgroup, program, ...args] };

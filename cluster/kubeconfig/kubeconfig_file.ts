@@ -16,8 +16,8 @@ import {
 } from "./files.ts";
 import { withKubeconfigLock } from "./lock.ts";
 import { readTextMap, YamlTextError } from "./splice.ts";
-import { balancerUrl } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { balancerUrl } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 export function contextName(name: string): string {
   return `sauropod-${name}`;

@@ -8,7 +8,7 @@ import {
   writeKubeconfig,
 } from "./kubeconfig_file.ts";
 import { createSigningKey } from "../pki/authority.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 const spec: ClusterSpec = {
   version: 1,

@@ -28,17 +28,20 @@ import {
 } from "./lifecycle.ts";
 import { dataDirectory, ensureHome, layout } from "../home.ts";
 import { requireContainers, shortcomingsOf } from "./host_warnings.ts";
-import { balancerUrl, planOf } from "../model/plan.ts";
+import { balancerUrl } from "../model/addresses.ts";
+import { processesOf } from "../model/topology.ts";
 import { lostMappings } from "../network/port_mappings.ts";
 import { keepProgram } from "../program.ts";
 import { type Claims, provision, type UpRequest } from "./provision.ts";
 import { renewCertificates } from "../pki/renewal.ts";
 import type { JoinRequest } from "../machines/join.ts";
 import { reserveSlice } from "../network/slices.ts";
-import { checkName, type ClusterSpec, readSpec, requireSpec } from "../spec.ts";
+import { checkName, readSpec, requireSpec } from "../spec_file.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { withFreePort } from "../network/taken_addresses.ts";
 import { vouchingFor } from "./node_leases.ts";
 import { type BringUpOptions, waitReady } from "./wait_ready.ts";
+import { components } from "../model/components.ts";
 
 export type { BringUpOptions, Progress } from "./wait_ready.ts";
 
@@ -193,7 +196,9 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     if (spec.enclosed === true) await launchGate(name, platform);
     await applySpec(name, options.waitMs, platform);
   }
-  const nodes = planOf(spec).flatMap(({ kind, node }) => kind === "kubelet" ? node ?? [] : []);
+  const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
+    components[kind].renewsNodeLease ? worker?.node ?? [] : []
+  );
   await vouchingFor(
     nodes,
     { ...platform, client: adminClient(spec, platform) },

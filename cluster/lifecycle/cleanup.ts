@@ -5,9 +5,10 @@ import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
 import { workerNetworkOf } from "../network/pod_network.ts";
-import { cgroupNameOf, workerName, workerNumbers } from "../model/plan.ts";
+import { cgroupNameOf, workerName, workerNumbers } from "../model/addresses.ts";
 import { endProcesses, identify, type ProcessId, signalProcess } from "../host/processes.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 const endGraceMs = 6_000;
 
@@ -48,7 +49,7 @@ export async function sweepContainers(
 
 /** Limits and mounts that containers had on the machine. Idempotent. */
 export async function removeTraces(spec: ClusterSpec, platform: Platform): Promise<void> {
-  if (spec.runtime === "cri") {
+  if (runtimeOf(spec).usesCriSocket) {
     const { removeCriPods } = await import("../../kubelet/runtime/mod.ts");
     await removeCriPods(criOf(spec), platform).catch((error) => {
       // It may have ended before the cluster, and its pods with it.
@@ -85,13 +86,14 @@ async function removeLimitsAndMounts(
 ): Promise<void> {
   // Storage drivers mount in any runtime, and removing the directory would go into their volumes.
   const mounts = await Deno.readTextFile("/proc/self/mountinfo").catch(() => "");
-  if (spec.runtime !== "container" && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
+  const { managesContainers } = runtimeOf(spec);
+  if (!managesContainers && !/\/data\/kubelet-[^/ ]+\/csi\//.test(mounts)) return;
   // Loaded when needed: most clusters have no such containers.
   const { createLauncher, openCgroups, podCgroup } = await import("../../containers/mod.ts");
   const directory = `${dataDirectory(spec.name)}/run/sweep`;
   const launcher = createLauncher(platform, { directory, processor: Deno.build.arch });
   // One node's cgroups are removed by the supervisor, which finds them from its own.
-  if (spec.runtime === "container" && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
+  if (managesContainers && (of.node !== undefined || !await removeClusterCgroup(spec, platform))) {
     const cgroups = await openCgroups({ ...platform, signal: (pids, signal) => launcher.signal(pids, signal) });
     await cgroups.removeTree(podCgroup({ cluster: cgroupNameOf(spec), ...of }));
   }

@@ -1,6 +1,6 @@
 import { CliError, exitCode } from "../errors.ts";
-import { maxWorkers as mostWorkers } from "../model/plan.ts";
-import type { CloudSpec } from "../spec.ts";
+import { maxWorkers as mostWorkers } from "../model/addresses.ts";
+import type { CloudSpec } from "../model/spec.ts";
 
 /** What `up` was told of a cloud. */
 export interface CloudRequest {

@@ -2,22 +2,8 @@ import { isCompiled } from "../../platform/program/mod.ts";
 import { makeBundle } from "../bundle.ts";
 import { downloadMs, outputWithin } from "../deadlines.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { ComponentKind } from "../model/plan.ts";
+import { componentKinds, entryOf } from "../model/components.ts";
 import type { Program } from "../program.ts";
-
-const kinds: readonly ComponentKind[] = [
-  "store",
-  "apiserver",
-  "balancer",
-  "controller-manager",
-  "scheduler",
-  "kubelet",
-  "proxy",
-  "hollow-nodes",
-  "etcd",
-  "registry",
-  "machines",
-];
 
 /**
  * Brings every component's npm packages into a bundle or Deno's cache, once, before twenty processes would each try. Cheap when
@@ -34,7 +20,7 @@ export async function fetchDependencies(program: Program): Promise<void> {
       program.file("cluster/entry/supervisor.ts"),
       // No one imports it: its comments are what kubectl explain shows.
       "npm:@kubernetes/client-node@2.0.1",
-      ...kinds.map((kind) => program.file(`cluster/entry/${kind.replaceAll("-", "_")}.ts`)),
+      ...componentKinds.map((kind) => program.file(`cluster/entry/${entryOf(kind)}.ts`)),
     ],
     stdin: "null",
     stdout: "null",

@@ -6,10 +6,11 @@ import { findWayOutProblem } from "../rootless/user_networking.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { readRoutedCidrs } from "../network/pod_network.ts";
 import { hiddenRanges } from "../network/ranges.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { readClusterCgroup } from "../host/cluster_cgroup.ts";
 import { controllersOf, judgeDelegated, tryCgroup } from "../host/limits.ts";
 import { endsAtLogout } from "../host/systemd.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 export const logoutProblem = {
   says: "A cluster ends when you log out (start resumes it)",
@@ -23,7 +24,7 @@ export async function shortcomingsOf(
   platform: Platform,
 ): Promise<string[]> {
   const { name, runtime, enclosed } = spec;
-  if (runtime !== "container") return [];
+  if (!runtimeOf({ runtime }).managesContainers) return [];
   const cgroup = await readClusterCgroup(name);
   const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
   const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
@@ -36,7 +37,7 @@ export async function shortcomingsOf(
 
 /** A reboot may have undone what let the cluster run. @throws CliError with the cause and the cure */
 export async function requireContainers({ name, runtime }: ClusterSpec): Promise<void> {
-  if (runtime !== "container") return;
+  if (!runtimeOf({ runtime }).managesContainers) return;
   const { obstacles } = await chooseRuntime(runtime);
   if (obstacles.length === 0) return;
   throw new CliError(exitCode.failed, `Cluster "${name}" cannot start, because containers cannot run here now`, {
@@ -46,7 +47,7 @@ export async function requireContainers({ name, runtime }: ClusterSpec): Promise
 
 /** The last lines of `up` and `start` for a cluster that runs no images. */
 export function fallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
-  if (runtime !== "process" || workers === 0) return [];
+  if (runtimeOf({ runtime }).images !== "built-in" || workers === 0) return [];
   if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
   return [
     "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",

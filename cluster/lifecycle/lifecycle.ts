@@ -19,7 +19,7 @@ import { placeHelper, supervisorPlacement } from "../host/cluster_cgroup.ts";
 import { removeTraces, sweepContainers } from "./cleanup.ts";
 import { clusterNetworkOf, disconnectPods } from "../network/pod_network.ts";
 import { releaseSlice } from "../network/slices.ts";
-import { planOf } from "../model/plan.ts";
+import { processesOf } from "../model/topology.ts";
 import {
   endProcesses,
   identify,
@@ -30,7 +30,9 @@ import {
   spawnDetached,
 } from "../host/processes.ts";
 import { keepProgram, removeProgram } from "../program.ts";
-import { type ClusterSpec, readSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readSpec } from "../spec_file.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 
 /** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
 
@@ -265,7 +267,8 @@ export async function stopProcesses(name: string, platform: Platform, containerG
       platform.log.error("CNI plug-ins may have left something of pods", { error: String(error) });
     });
   }
-  await sweepContainers(name, { graceMs: containerGraceMs, isPlain: spec?.runtime === "process" });
+  const isPlain = spec !== null && runtimeOf(spec).images === "built-in";
+  await sweepContainers(name, { graceMs: containerGraceMs, isPlain });
   if (spec !== null) await cleanUp("cgroups and mounts", removeTraces(spec, platform), platform);
   await cleanUp("the pod network", (await networkOf(name, platform))?.tearDown(), platform);
   const { state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid } = layout;
@@ -336,7 +339,7 @@ export async function removeData(name: string, platform: Platform): Promise<void
 /** The last lines of the logs of components that keep dying, for an error message. */
 export async function failureDetails(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<string[]> {
   const lines: string[] = [];
-  const known = new Set(planOf(spec).map((plan) => plan.name));
+  const known = new Set(processesOf(spec).map((plan) => plan.name));
   for (const component of components) {
     if (component.ready || !known.has(component.name)) continue;
     const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${component.name}.log`) ?? "";

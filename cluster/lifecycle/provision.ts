@@ -8,20 +8,13 @@ import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { writeIdentities } from "../pki/identities.ts";
-import { apiServerHost, hasPodNetwork, maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/plan.ts";
+import { apiServerHost, maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
+import { hasOwnPodNetwork, hasPodNetwork, runtimeOf, type WorkerRuntime } from "../model/runtimes.ts";
 import { requireMappable } from "../network/port_mappings.ts";
 import { checkRanges, planRanges, type RangeRequest } from "../network/ranges.ts";
 import { allSlices, claimSlice, pickPort } from "../network/slices.ts";
-import {
-  type AddOn,
-  checkName,
-  type ClusterSpec,
-  type PortMapping,
-  type ProxyMode,
-  type StoreBug,
-  type WorkerRuntime,
-  writeSpec,
-} from "../spec.ts";
+import type { AddOn, ClusterSpec, PortMapping, ProxyMode, StoreBug } from "../model/spec.ts";
+import { checkName, writeSpec } from "../spec_file.ts";
 import { readStoreRequest, type StoreRequest } from "../components/store_options.ts";
 import { isFree, requireLoopback } from "../network/taken_addresses.ts";
 import type { TimerProfile } from "../model/timers.ts";
@@ -147,12 +140,12 @@ async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOpti
 
 async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
   const wanted = wantedRuntime(asked);
-  if (wanted === "process" || wanted === "hollow") {
+  if (wanted !== null && !hasPodNetwork({ runtime: wanted })) {
     return { runtime: wanted, isFallback: false, obstacles: [], enclosed: false, hasNftables: false };
   }
   const choice = await chooseRuntime(asked);
   const { runtime, obstacles, enclosed } = choice;
-  if (runtime === "cri" && enclosed) {
+  if (runtimeOf(choice).usesCriSocket && enclosed) {
     throw new CliError(exitCode.failed, "Only root may make networks for the pods of another container runtime", {
       hint: "use sudo, or --runtime container, which any user may",
     });
@@ -162,7 +155,7 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
       hint: "--runtime process runs the built-in images as plain processes, with any user",
     });
   }
-  return { ...choice, enclosed: enclosed && runtime === "container" };
+  return { ...choice, enclosed: enclosed && runtimeOf(choice).managesContainers };
 }
 
 /** Where containerd and CRI-O listen, as Kubernetes looks for them. */
@@ -190,7 +183,7 @@ async function findCni(
     if (cniBinDir === undefined) return undefined;
     throw new CliError(exitCode.usage, "--cni-bin-dir goes with --cni-conf-dir");
   }
-  if (runtime !== "container") {
+  if (runtimeOf({ runtime }).podNetwork !== "own") {
     throw new CliError(
       exitCode.usage,
       `--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`,
@@ -234,17 +227,17 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   }
   const choice = await checkRuntime(request.runtime);
   const { runtime, enclosed } = choice;
-  const criAddress = runtime === "cri" ? await findCriAddress(request.criSocket) : undefined;
+  const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;
   const cni = await findCni(request, { runtime, enclosed });
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
-  if (request.proxyMode === "nft" && (runtime !== "container" || cni !== undefined)) {
+  if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
     throw new CliError(
       exitCode.usage,
       "--proxy-mode nft needs the cluster's own network of pods: --runtime container, without CNI",
     );
   }
-  if (request.isolateNodes === true && (runtime !== "container" || cni !== undefined)) {
+  if (request.isolateNodes === true && !hasOwnPodNetwork({ runtime, cni })) {
     const message = "--isolate-nodes needs the cluster's own network of pods: --runtime container, without CNI";
     throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
   }

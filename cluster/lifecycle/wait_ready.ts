@@ -6,8 +6,9 @@ import type { ComponentStatus } from "../supervisor/control.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { askStatus, failureDetails } from "./lifecycle.ts";
 import { memberProblems } from "../components/member_problems.ts";
-import { planOf } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { processesOf } from "../model/topology.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { definitionOf } from "../model/components.ts";
 
 /** What happens on the way up, for whoever shows it. */
 export type Progress =
@@ -54,7 +55,8 @@ export async function waitReady(
       const missing = ready < wanted
         ? `Only ${ready} of ${wanted} nodes were Ready after ${seconds} s`
         : `The ServiceAccount default/default did not exist after ${seconds} s`;
-      const kubelet = planOf(spec).find(({ kind }) => kind === "kubelet" || kind === "all-in-one")?.name;
+      const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease)
+        ?.name;
       const component = ready < wanted ? kubelet : "controller-manager-0";
       throw new CliError(exitCode.notReady, missing, {
         hint: `see deno task cluster logs ${component}; ${moreTime(options)}`,
@@ -74,7 +76,9 @@ async function waitForComponents(
   platform: Platform,
 ): Promise<void> {
   const announced = new Set<string>();
-  const wanted = new Set(planOf(spec).filter((plan) => plan.late !== true).map((plan) => plan.name));
+  const wanted = new Set(
+    processesOf(spec).filter((each) => definitionOf(each).wave !== "late").map(({ name }) => name),
+  );
   for (;;) {
     const components = (await askStatus(spec.name, platform))?.components ?? [];
     for (const component of components) {
@@ -95,7 +99,7 @@ async function waitForComponents(
 
 /** A member that refuses its data will do so again. Waits until each has tried, because the repair depends on how many do. */
 async function requireUsableMembers(spec: ClusterSpec, components: readonly ComponentStatus[]): Promise<void> {
-  const members = components.filter(({ kind }) => kind === "store" || kind === "all-in-one");
+  const members = components.filter((each) => spec.allInOne === true || definitionOf(each).isRaftMember);
   // Two restarts leave the others, which started at the same time, time for their own verdict.
   if (!members.some(({ ready, restarts }) => !ready && restarts >= 2)) return;
   const problems = await memberProblems(spec);

@@ -8,7 +8,7 @@ import {
   roles,
 } from "../../api/resources.ts";
 import { rangesOf } from "../network/ranges.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { joinerGroup } from "./token.ts";
 
 /**

@@ -4,18 +4,11 @@ import type { Machine, PodRanges } from "../../proxy/types.ts";
 import { clusterDirectories } from "../directory.ts";
 import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
-import {
-  clusterCidr,
-  componentsOf,
-  hasOtherMachines,
-  hasPodNetwork,
-  indexOf,
-  loadBalancerCidr,
-  nodeAddress,
-  podCidr,
-  serviceCidr,
-} from "../model/plan.ts";
-import { type ClusterSpec, readSpec } from "../spec.ts";
+import { clusterCidr, hasOtherMachines, loadBalancerCidr, podCidr, serviceCidr } from "../model/addresses.ts";
+import { workersOf } from "../model/topology.ts";
+import { hasCniNetwork, hasPodNetwork } from "../model/runtimes.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readSpec } from "../spec_file.ts";
 
 /**
  * The network of a cluster whose pods have one of their own. It belongs to no process: the supervisor closes the range off
@@ -63,7 +56,7 @@ function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
     serviceCidr: serviceCidr(spec),
     balancerCidr: loadBalancerCidr(spec),
     ...(relay === undefined ? {} : { relay }),
-    ...(hasForeignNetwork(spec) ? { podsElsewhere: true } : {}),
+    ...(hasCniNetwork(spec) ? { podsElsewhere: true } : {}),
     ...(hasOtherMachines(spec) ? { peers: () => readPeers(spec) } : {}),
   };
 }
@@ -71,11 +64,6 @@ function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
 /** As whoever keeps the cluster's machines has written them: a /32 for each machine, a /24 for its pods. */
 async function readPeers({ name }: ClusterSpec): Promise<string[]> {
   return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.peers}`) ?? "[]");
-}
-
-/** Whether CNI plug-ins connect the pods, the cluster's or a CRI runtime's. */
-export function hasForeignNetwork({ cni, runtime }: Pick<ClusterSpec, "cni" | "runtime">): boolean {
-  return cni !== undefined || runtime === "cri";
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
@@ -86,10 +74,7 @@ export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
 /** The workers that share this machine's kernel, and who else belongs to the cluster. */
 export async function readMachine(spec: ClusterSpec): Promise<Machine> {
   const isolated = spec.isolateNodes === true ? { isIsolated: true } : {};
-  const nodes = componentsOf(spec).filter(({ kind }) => kind === "proxy").map(({ name, node }) => {
-    const index = indexOf(name) - 1;
-    return { name: node ?? "", address: nodeAddress(spec, index), podCidr: podCidr(spec, index), ...isolated };
-  });
+  const nodes = workersOf(spec).map(({ node, address, podCidr }) => ({ name: node, address, podCidr, ...isolated }));
   const peers = hasOtherMachines(spec) ? await readPeers(spec) : [];
   const others = peers.map((range) => range.replace(/\/32$/, "").replace(/0\/24$/, "1"));
   // The hostNetwork pods of an isolated node send from the first address of its range.

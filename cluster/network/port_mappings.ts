@@ -1,9 +1,9 @@
 import type { Component, Log, Network, StreamListener } from "../../platform/mod.ts";
 import { type Door, passOn } from "../rootless/port_forward.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { nodeAddress, workerName, workerNumbers } from "../model/plan.ts";
-import type { ClusterSpec, PortMapping } from "../spec.ts";
+import type { ClusterSpec, PortMapping } from "../model/spec.ts";
 import { isFree } from "./taken_addresses.ts";
+import { workersOf } from "../model/topology.ts";
 
 /** Ports of this machine that lead to the nodes', as a container of Docker would publish them. */
 
@@ -95,6 +95,6 @@ export function withMappings(
 }
 
 function targetsOf(spec: ClusterSpec, { node, nodePort }: PortMapping): string[] {
-  return workerNumbers(spec).filter((number) => node === undefined || node === workerName(number))
-    .map((number) => `tcp:${nodeAddress(spec, number - 1)}:${nodePort}`);
+  return workersOf(spec).filter((worker) => node === undefined || node === worker.node)
+    .map(({ address }) => `tcp:${address}:${nodePort}`);
 }

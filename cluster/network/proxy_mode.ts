@@ -1,7 +1,9 @@
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
-import { findFirewallFor, hasForeignNetwork } from "./pod_network.ts";
-import { type ClusterSpec, writeSpec } from "../spec.ts";
+import { findFirewallFor } from "./pod_network.ts";
+import { hasOwnPodNetwork } from "../model/runtimes.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { writeSpec } from "../spec_file.ts";
 
 /**
  * Gives a new cluster whose proxy mode nobody chose the kernel's, where that works. A spec without a mode keeps meaning
@@ -9,7 +11,7 @@ import { type ClusterSpec, writeSpec } from "../spec.ts";
  * @param spec already written, so that `down` removes what the firewall's trial makes
  */
 export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean): Promise<ClusterSpec> {
-  if (spec.proxyMode !== undefined || spec.runtime !== "container" || hasForeignNetwork(spec)) return spec;
+  if (spec.proxyMode !== undefined || !hasOwnPodNetwork(spec)) return spec;
   if (!hasNftables || (spec.enclosed !== true && !await forwardsPackets(spec))) return spec;
   const changed = { ...spec, proxyMode: "nft" } as const;
   await writeSpec(dataDirectory(spec.name), changed);

@@ -5,7 +5,8 @@ import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "./pod_network.ts";
 import { withBestProxyMode } from "./proxy_mode.ts";
-import { type ClusterSpec, readSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { readSpec } from "../spec_file.ts";
 
 const spec: ClusterSpec = {
   version: 1,

@@ -1,8 +1,8 @@
 /** The address ranges of pods and Services: `--pod-cidr` and `--service-cidr`, or ranges that the host does not route. */
 import { cidrText, containsIp, masked, parseCidr } from "../../base/ip.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { clusterCidr, serviceCidr } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import { clusterCidr, serviceCidr } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 export type Ranges = Pick<ClusterSpec, "podCidr" | "serviceCidr">;
 

@@ -1,8 +1,14 @@
 import assert from "node:assert/strict";
-import { dnsServiceAddress, kubernetesServiceAddress, nodeAddress, nodeOfPod, serviceCidr } from "../model/plan.ts";
+import {
+  dnsServiceAddress,
+  kubernetesServiceAddress,
+  nodeAddress,
+  nodeOfPod,
+  serviceCidr,
+} from "../model/addresses.ts";
 import { checkRanges, hiddenRanges, isClusterAddress, planRanges } from "./ranges.ts";
 import { allSlices as slices } from "./slices.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 const spec: ClusterSpec = {
   version: 1,

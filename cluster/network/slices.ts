@@ -1,6 +1,7 @@
 import { CliError, exitCode } from "../errors.ts";
-import { apiServerPort, balancerMetricsPort, reservationPort, storeMetricsPort } from "../model/plan.ts";
-import { readSpec } from "../spec.ts";
+import { apiServerPort, reservationPort } from "../model/addresses.ts";
+import { balancerMetricsPort, storeMetricsPort } from "../model/components.ts";
+import { readSpec } from "../spec_file.ts";
 import { isFree } from "./taken_addresses.ts";
 import { homeDirectory, readTextIfPresent, withLock, writeTextAtomic } from "../home.ts";
 

@@ -1,7 +1,8 @@
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
-import { planOf } from "../model/plan.ts";
-import { changeSpec, type ClusterSpec } from "../spec.ts";
+import { processesOf } from "../model/topology.ts";
+import { changeSpec } from "../spec_file.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 const portMax = 65_535;
 
@@ -11,7 +12,7 @@ const portMax = 65_535;
  * @throws CliError for an address that cannot be given up
  */
 export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
-  for (const { name, address } of planOf(spec)) {
+  for (const { name, address } of processesOf(spec)) {
     const [, hostname, port] = /^https?:\/\/([\d.]+):(\d+)$/.exec(address) ?? [];
     if (hostname === undefined || port === undefined || Number(port) === spec.port || isFree(hostname, Number(port))) {
       continue;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CliError } from "../errors.ts";
-import { parseSpec } from "../spec.ts";
+import { parseSpec } from "../spec_file.ts";
 import { isFree, withFreePort } from "./taken_addresses.ts";
 
 function specAt(port: number): string {

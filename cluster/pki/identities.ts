@@ -2,31 +2,10 @@ import { X509Certificate } from "node:crypto";
 import { isIpv4 } from "../../api/names.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "./authority.ts";
-import {
-  apiServerHost,
-  etcdHost,
-  etcdServerIdentity,
-  hollowNodesHost,
-  kubernetesServiceAddress,
-  nodeAddress,
-  storeMembers,
-  workerName,
-  workerNumbers,
-} from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { certificateAuthorities, certificatesOf } from "../model/components.ts";
 
-/** Who is who in a cluster: every component has a certificate of its own, whose subject is its identity to the others. */
-
-/**
- * Three, as upstream: whoever `etcd-ca` certifies may read and write everything, Secrets included; whoever `front-proxy-ca`
- * does may say who a request comes from.
- */
-const authorities = ["ca", "etcd-ca", "front-proxy-ca"] as const;
-
-interface Identity extends LeafRequest {
-  /** Under `pki/`, without its ending. */
-  readonly file: string;
-}
+/** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
 /** Makes the authorities, keys and certificates of a new cluster. */
 export async function writeIdentities(spec: ClusterSpec): Promise<void> {
@@ -38,7 +17,7 @@ export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   await Promise.all([
     writeTextAtomic(`${directory}/sa.key`, signing.privateKey),
     writeTextAtomic(`${directory}/sa.pub`, signing.publicKey),
-    ...authorities.map(async (name) =>
+    ...certificateAuthorities.map(async (name) =>
       writePair(`${directory}/${name}`, await createAuthority(`sauropod-${spec.name}-${name}`))
     ),
   ]);
@@ -49,12 +28,13 @@ export async function writeIdentities(spec: ClusterSpec): Promise<void> {
 export async function completeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
   const { loadAuthority } = await import("./authority.ts");
-  const identities = identitiesOf(spec);
-  for (const name of authorities) {
+  const wanted = certificatesOf(spec);
+  for (const name of certificateAuthorities) {
     const pair = await readPair(`${directory}/${name}`);
     if (pair === null) continue; // The cluster was made before there was one, and does without.
     const authority = await loadAuthority(pair);
-    await Promise.all(identities[name].map((each) => complete(`${directory}/${each.file}`, each, authority)));
+    const own = wanted.filter((each) => each.authority === name);
+    await Promise.all(own.map((each) => complete(`${directory}/${each.file}`, each, authority)));
   }
 }
 
@@ -75,51 +55,4 @@ async function readPair(path: string): Promise<KeyPair | null> {
 
 async function writePair(path: string, { cert, key }: KeyPair): Promise<void> {
   await Promise.all([writeTextAtomic(`${path}.key`, key), writeTextAtomic(`${path}.crt`, cert)]);
-}
-
-function identitiesOf(spec: ClusterSpec): Record<typeof authorities[number], Identity[]> {
-  const client = (file: string, commonName: string, ...organizations: string[]): Identity => ({
-    file,
-    commonName,
-    organizations,
-    usage: "client",
-  });
-  const serving = (identity: Identity, ...names: string[]): Identity => ({ ...identity, names, usage: "both" });
-  const controlHosts = Array.from({ length: spec.controlPlanes }, (_, i) => apiServerHost(spec, i));
-  const apiServerNames = [
-    "localhost",
-    "127.0.0.1",
-    kubernetesServiceAddress(spec),
-    "kubernetes",
-    "kubernetes.default",
-    "kubernetes.default.svc",
-    "kubernetes.default.svc.cluster.local",
-    ...controlHosts,
-    ...(spec.listen === undefined ? [] : [spec.listen]),
-  ];
-  const hollow = serving(client("hollow-nodes", "system:hollow-nodes", "sauropod:hollow-nodes"), hollowNodesHost(spec));
-  const gateways = Map.groupBy(storeMembers(spec), (number) => etcdServerIdentity(spec, number));
-  return {
-    "ca": [
-      { file: "apiserver", commonName: "kube-apiserver", names: apiServerNames, usage: "server" },
-      client("apiserver-kubelet-client", "kube-apiserver", "system:masters"),
-      client("admin", "kubernetes-admin", "system:masters"),
-      // Both serve their metrics at the apiservers' addresses.
-      serving(client("controller-manager", "system:kube-controller-manager"), ...controlHosts),
-      serving(client("scheduler", "system:kube-scheduler"), ...controlHosts),
-      client("proxy", "system:kube-proxy"),
-      ...(spec.hollowNodes > 0 ? [hollow] : []),
-      ...workerNumbers(spec).map((number) => {
-        const node = workerName(number);
-        return serving(client(node, `system:node:${node}`, "system:nodes"), nodeAddress(spec, number - 1), node);
-      }),
-    ],
-    "etcd-ca": [
-      client("etcd-client", "root"),
-      ...[...gateways].map(([file, numbers]) =>
-        serving(client(file, "etcd"), "localhost", ...numbers.map((number) => etcdHost(spec, number)))
-      ),
-    ],
-    "front-proxy-ca": [client("front-proxy-client", "front-proxy-client")],
-  };
 }

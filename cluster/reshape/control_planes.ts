@@ -1,9 +1,9 @@
 import { CliError, exitCode } from "../errors.ts";
 import { askReplace, requireRunning } from "../lifecycle/lifecycle.ts";
 import { addMember, listMembers, removeMember } from "./members.ts";
-import { firstStoreMembers, indexOf, storeMembers, storeName } from "../model/plan.ts";
+import { firstStoreMembers, numberInName, storeMembers, storeName } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
-import { requireSpec } from "../spec.ts";
+import { requireSpec } from "../spec_file.ts";
 import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
 
 /** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
@@ -54,7 +54,7 @@ async function scaleMembers({ spec: { name }, platform, waitMs, tell }: Reshapin
     const { components } = await requireRunning(name, platform);
     const ready = new Set(components.filter((each) => each.ready).map((each) => each.name));
     const [leaving = ""] = voters.map(({ id }) => id)
-      .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || indexOf(b) - indexOf(a));
+      .sort((a, b) => Number(ready.has(a)) - Number(ready.has(b)) || numberInName(b) - numberInName(a));
     await removeMember(spec, leaving, platform);
     tell(`removed ${leaving}`);
   }

@@ -2,9 +2,9 @@
 import type { RestClient } from "../../client/mod.ts";
 import type { CloudProvider, Instance, Pool } from "../../controllers/cloud/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { indexOf, workerName, workerNumbers } from "../model/plan.ts";
+import { numberInName, workerName, workerNumbers } from "../model/addresses.ts";
 import { addWorkers, freeWorkerNumbers, removeWorkers, reshape } from "./mod.ts";
-import type { CloudSpec, ClusterSpec } from "../spec.ts";
+import type { CloudSpec, ClusterSpec } from "../model/spec.ts";
 
 const zones = ["a", "b", "c"];
 /** For each step of a worker's start or end. */
@@ -24,14 +24,14 @@ export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvide
     providerId: `${cloud.name}://${cluster}/${name}`,
     type,
     region: cloud.name,
-    zone: `${cloud.name}-${zones[(indexOf(name) - 1) % zones.length]}`,
+    zone: `${cloud.name}-${zones[(numberInName(name) - 1) % zones.length]}`,
   });
   return {
     name: cloud.name,
     instance(name) {
       const spec = deps.readSpec();
       if (workerNumbers(spec).map(workerName).includes(name)) return Promise.resolve(describe(name));
-      const isHollow = /^hollow-[1-9]\d*$/.test(name) && indexOf(name) <= spec.hollowNodes;
+      const isHollow = /^hollow-[1-9]\d*$/.test(name) && numberInName(name) <= spec.hollowNodes;
       return Promise.resolve(isHollow ? describe(name, "hollow") : undefined);
     },
     ...(cloud.workers === undefined ? {} : {
@@ -51,7 +51,7 @@ function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps
       const vacancies = freeWorkerNumbers(spec, nodes).map(describe);
       return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies });
     },
-    create: (names) => reshape(name, options, (reshaping) => addWorkers(reshaping, names.map(indexOf))),
+    create: (names) => reshape(name, options, (reshaping) => addWorkers(reshaping, names.map(numberInName))),
     remove: (names) => reshape(name, options, (reshaping) => removeWorkers(reshaping, names, { force: false })),
   };
 }

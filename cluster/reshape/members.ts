@@ -14,8 +14,9 @@ import {
   storeMembers,
   storeName,
   storePeerAddress,
-} from "../model/plan.ts";
-import { changeSpec, type ClusterSpec } from "../spec.ts";
+} from "../model/addresses.ts";
+import { changeSpec } from "../spec_file.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import { watermarkPath } from "../components/store_data.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */

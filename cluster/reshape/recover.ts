@@ -6,8 +6,9 @@ import { dataDirectory } from "../home.ts";
 import { askStatus, stopProcesses } from "../lifecycle/lifecycle.ts";
 import { problemPath } from "../components/member_problems.ts";
 import { hasQuorum } from "./members.ts";
-import { storeMembers, storeName } from "../model/plan.ts";
-import { type ClusterSpec, requireSpec } from "../spec.ts";
+import { storeMembers, storeName } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { requireSpec } from "../spec_file.ts";
 import { installStaged, memberDirectory, reseedStore, storeIdOf, watermarkOf } from "../components/store_data.ts";
 
 /** Disaster recovery: a new store from one member's data, as etcd's `--force-new-cluster` makes one. */

@@ -5,8 +5,9 @@ import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory, layout, withLock } from "../home.ts";
 import { completeIdentities } from "../pki/identities.ts";
 import { applySpec, componentsReady, markStale, requireRunning, toolPlatform } from "../lifecycle/lifecycle.ts";
-import { planOf } from "../model/plan.ts";
-import { changeSpec, type ClusterSpec, requireSpec } from "../spec.ts";
+import { processesOf } from "../model/topology.ts";
+import { changeSpec, requireSpec } from "../spec_file.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** A change to a running cluster, in the making. Each can be broken off at any point, and is finished by asking for it again. */
 export interface Reshaping {
@@ -58,8 +59,8 @@ export async function takeShape(
   await markStale(name, before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : []);
   const after = await changeSpec(dataDirectory(name), (spec) => ({ ...spec, ...fields }));
   await applySpec(name, waitMs, platform);
-  const known = new Set(planOf(before).map((plan) => plan.name));
-  const added = planOf(after).map((plan) => plan.name).filter((each) => !known.has(each));
+  const known = new Set(processesOf(before).map((plan) => plan.name));
+  const added = processesOf(after).map((plan) => plan.name).filter((each) => !known.has(each));
   await componentsReady(name, added, performance.now() + waitMs, platform);
 }
 

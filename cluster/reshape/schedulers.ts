@@ -1,6 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import { askReplace } from "../lifecycle/lifecycle.ts";
-import { planOf } from "../model/plan.ts";
+import { processesOf } from "../model/topology.ts";
 import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
 
 /** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
@@ -11,7 +11,7 @@ export async function configureSchedulers(
   const { spec, platform, waitMs, tell } = reshaping;
   await requireReshapable(reshaping);
   await takeShape(reshaping, { schedulerProfiles });
-  for (const { name, kind } of planOf(spec)) {
+  for (const { name, kind } of processesOf(spec)) {
     if (kind === "scheduler") await askReplace(spec.name, name, waitMs, platform);
   }
   tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);

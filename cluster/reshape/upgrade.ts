@@ -15,12 +15,13 @@ import {
   requireRunning,
 } from "../lifecycle/lifecycle.ts";
 import { caughtUp } from "./members.ts";
-import { indexOf } from "../model/plan.ts";
+import { numberInName } from "../model/addresses.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
 import { findOnPath } from "../host/find_program.ts";
 import { vouchingFor } from "../lifecycle/node_leases.ts";
 import type { Reshaping } from "./reshaping.ts";
+import { definitionOf } from "../model/components.ts";
 
 const endMs = 5_000;
 
@@ -36,10 +37,13 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
   const components = await replaceSupervisor(reshaping);
   tell("supervisor");
   for (const component of inUpgradeOrder(components)) {
-    if (component.kind === "balancer" && !all) continue;
-    const silent = component.kind === "kubelet" && component.node !== null ? [component.node] : [];
+    const definition = definitionOf(component);
+    if (definition.upgrade === "on request" && !all) continue;
+    const silent = definition.renewsNodeLease && component.node !== null ? [component.node] : [];
     await vouchingFor(silent, { ...platform, client }, () => askReplace(name, component.name, waitMs, platform));
-    if (component.kind === "store") await caughtUp(spec, indexOf(component.name), performance.now() + waitMs, platform);
+    if (definition.isRaftMember) {
+      await caughtUp(spec, numberInName(component.name), performance.now() + waitMs, platform);
+    }
     tell(component.name);
   }
   if (spec.joined === undefined) await rollAddOns(reshaping);
@@ -57,7 +61,8 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
 export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" | "ready">>(
   components: readonly T[],
 ): T[] {
-  const rank = ({ kind }: T) => kind === "store" ? -1 : components.findIndex((each) => each.kind === kind);
+  const rank = ({ kind }: T) =>
+    definitionOf({ kind }).upgrade === "first" ? -1 : components.findIndex((each) => each.kind === kind);
   const leads = ({ role }: T) => Number(role === "leader");
   return components.toSorted((a, b) => Number(a.ready) - Number(b.ready) || rank(a) - rank(b) || leads(a) - leads(b));
 }

@@ -1,7 +1,7 @@
 import { bufferBytes } from "../components/balancer.ts";
 import { layout } from "../home.ts";
 import { type ByteConnection, type Network, splice, type StreamListener } from "../../platform/mod.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** A port of the machine, and the unix socket in the cluster's directory at which the same is served inside. */
 export interface Door {

@@ -1,8 +1,8 @@
 import type { Platform } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { nodeAddress } from "../model/plan.ts";
+import { nodeAddress } from "../model/addresses.ts";
 import { identify, killAlone, runningProcess } from "../host/processes.ts";
-import type { ClusterSpec } from "../spec.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /** Few programs listen up there, at every address of a node. */
 const port = 15_001;

@@ -1,14 +1,8 @@
 import { releaseLease } from "../../client/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminClient } from "../api_access.ts";
-import type { ComponentKind } from "../model/plan.ts";
-import type { ClusterSpec } from "../spec.ts";
-
-/** The Lease by which each kind of component elects its leader. */
-export const electionLeases: Partial<Readonly<Record<ComponentKind, string>>> = {
-  scheduler: "kube-scheduler",
-  "controller-manager": "kube-controller-manager",
-};
+import { type ComponentKind, components } from "../model/components.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 
 /**
  * Frees the Lease of a component whose process has ended, so that a standby leads at once and a Lease may be long enough
@@ -19,7 +13,7 @@ export async function releaseLeaseOf(
   spec: ClusterSpec,
   platform: Platform,
 ): Promise<void> {
-  const lease = electionLeases[kind];
+  const lease = components[kind].lease;
   if (lease === undefined) return;
   try {
     const lock = { namespace: "kube-system", name: lease, holder: name };

@@ -8,7 +8,7 @@ import type { Platform } from "../../platform/mod.ts";
 import type { Store } from "../../store/mod.ts";
 import { disarmNoSpace } from "../../cluster/reshape/alarms.ts";
 import { residentBytes } from "../../cluster/host/processes.ts";
-import type { ClusterSpec } from "../../cluster/spec.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import { Breaker } from "../breaker.ts";
 import { type Load, type LoadRecord, startLoad } from "../load.ts";
 import { connectMembers, rangeOf, storeRegisters } from "../store_subject.ts";

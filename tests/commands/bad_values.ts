@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { dashed, ValueError } from "../../base/values/mod.ts";
-import type { Argument, Flag } from "../../cli/verb.ts";
+import type { Argument } from "../../cli/verb.ts";
+import type { Flag } from "../../cli/flag_types.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
 import { path, readValue } from "../../cluster/value_types.ts";
 import type { TestHome } from "../e2e/harness.ts";

@@ -1,4 +1,4 @@
-import { addOns } from "../../../cluster/spec.ts";
+import { addOns } from "../../../cluster/model/spec.ts";
 import { clusterVerb } from "../../verb.ts";
 
 export const addonsDisable = clusterVerb({

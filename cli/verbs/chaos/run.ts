@@ -1,6 +1,6 @@
 import { rateMax, repeatMax } from "../../../experiments/limits.ts";
 import { scenarios } from "../../../experiments/scenarios.ts";
-import { storeBugs } from "../../../cluster/spec.ts";
+import { storeBugs } from "../../../cluster/model/spec.ts";
 import { requireWritableFile } from "../../../cluster/user_file.ts";
 import { atMost, duration, outputFlag, path, wholeNumber } from "../../flags.ts";
 import { verb } from "../../verb.ts";

@@ -1,4 +1,5 @@
-import type { Argument, Flag } from "../../verb.ts";
+import type { Argument } from "../../verb.ts";
+import type { Flag } from "../../flag_types.ts";
 
 /** How the verbs of `cluster chaos` are told what to break. */
 

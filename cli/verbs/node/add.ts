@@ -1,4 +1,4 @@
-import { maxWorkers } from "../../../cluster/model/plan.ts";
+import { maxWorkers } from "../../../cluster/model/addresses.ts";
 import { waitFlag, wholeNumber } from "../../flags.ts";
 import { ok } from "../../output.ts";
 import { clusterVerb } from "../../verb.ts";

@@ -1,9 +1,10 @@
 import { dashed } from "../../../base/values/mod.ts";
 import { CliError, exitCode } from "../../../cluster/errors.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../../cluster/model/plan.ts";
-import { requireSpec } from "../../../cluster/spec.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../../cluster/model/addresses.ts";
+import { requireSpec } from "../../../cluster/spec_file.ts";
 import { nameFlag, outputFlag, path, port, storeFlags, storeRequest, waitFlag, wholeNumber } from "../../flags.ts";
 import { verb } from "../../verb.ts";
+import { runtimes, workerRuntimes } from "../../../cluster/model/runtimes.ts";
 
 const withReplace = ["name", "replace", "wait", "output"];
 
@@ -24,7 +25,8 @@ export const snapshotRestore = verb({
     runtime: {
       value: "<runtime>",
       help: "as of up",
-      choices: ["auto", "process", "hollow", "container"],
+      // This verb has no --cri-socket.
+      choices: ["auto", ...workerRuntimes.filter((name) => !runtimes[name].usesCriSocket)],
       default: "auto",
     },
     hollowNodes: { value: "<n>", help: "as of up", parse: wholeNumber, max: maxHollowNodes, default: 0 },

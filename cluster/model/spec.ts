@@ -1,21 +1,14 @@
-import { labelLike } from "../base/values/mod.ts";
-import type { FeatureGate } from "../api/feature_gates.ts";
-import type { ProfileSettings } from "../scheduler/mod.ts";
-import type { ApiServerOptions } from "./components/api_server_options.ts";
-import { CliError, exitCode } from "./errors.ts";
-import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
-import type { JoinedMachine } from "./machines/spec.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/plan.ts";
-import type { StoreOptions } from "./components/store_options.ts";
-import type { TimerProfile } from "./model/timers.ts";
+import type { FeatureGate } from "../../api/feature_gates.ts";
+import type { ProfileSettings } from "../../scheduler/mod.ts";
+import type { ApiServerOptions } from "../components/api_server_options.ts";
+import type { StoreOptions } from "../components/store_options.ts";
+import type { JoinedMachine } from "../machines/spec.ts";
+import type { WorkerRuntime } from "./runtimes.ts";
+import type { TimerProfile } from "./timers.ts";
 
 /** Safety rules that a test-only cluster's store leaves out, to prove that the checkers notice. */
 export const storeBugs = ["skip-fsync", "lease-read-no-check", "ack-before-quorum"] as const;
 export type StoreBug = typeof storeBugs[number];
-
-/** What runs containers on the workers: plain processes, nothing that is real, isolated ones, or containerd and its like. */
-export const workerRuntimes = ["process", "hollow", "container", "cri"] as const;
-export type WorkerRuntime = typeof workerRuntimes[number];
 
 /** What `up` puts into a cluster that is no component of it. */
 export const addOns = ["dns", "storage", "snapshots", "ingress", "metrics", "logging", "vpa", "dashboard"] as const;
@@ -23,7 +16,7 @@ export type AddOn = typeof addOns[number];
 
 export type ProxyMode = "nft" | "userspace";
 
-/** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`plan.ts`). */
+/** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`topology.ts`). */
 export interface ClusterSpec {
   /** Of this file's shape. */
   readonly version: 1;
@@ -131,113 +124,4 @@ export interface ExternalStore {
   /** Its authority's, and the client's certificate and key, are in `pki/`. False: without TLS. */
   readonly tls: boolean;
   readonly clientCertificate: boolean;
-}
-
-const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
-
-export function isClusterName(name: string): boolean {
-  return namePattern.test(name);
-}
-
-export function checkName(name: string): string {
-  if (!isClusterName(name)) {
-    const likeIt = labelLike(name, 40);
-    throw new CliError(
-      exitCode.usage,
-      `Invalid cluster name "${name}": use up to 40 lower-case letters, digits and dashes, beginning and ending with a letter or digit`,
-      likeIt === "" ? {} : { hint: `such as ${likeIt}` },
-    );
-  }
-  return name;
-}
-
-/** The spec of an existing cluster, or null. */
-export async function readSpec(name: string): Promise<ClusterSpec | null> {
-  const path = `${dataDirectory(name)}/${layout.spec}`;
-  const text = await readTextIfPresent(path);
-  if (text === null) return null;
-  return parseSpec(text, path);
-}
-
-/** For a cluster's own processes, whose working directory is the cluster's. */
-export function readOwnSpec(): ClusterSpec {
-  return parseSpec(Deno.readTextFileSync(layout.spec), layout.spec);
-}
-
-/** Names of the directories that hold a cluster with a readable spec, sorted. */
-export async function clusterNames(): Promise<string[]> {
-  const names: string[] = [];
-  try {
-    for await (const entry of Deno.readDir(homeDirectory())) {
-      if (entry.isDirectory && !entry.name.startsWith(".") && await readSpec(entry.name).catch(() => null) !== null) {
-        names.push(entry.name);
-      }
-    }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-  }
-  return names.sort();
-}
-
-export async function requireSpec(name: string): Promise<ClusterSpec> {
-  const spec = await readSpec(checkName(name));
-  if (spec === null) {
-    const others = await clusterNames();
-    throw new CliError(exitCode.notReady, `No cluster named "${name}"`, {
-      hint: others.length > 0
-        ? `choose one with --name: ${others.join(", ")}`
-        : `deno task cluster up --name ${name} makes it`,
-    });
-  }
-  return spec;
-}
-
-/** @param directory the cluster's own */
-export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
-  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
-}
-
-/** Of two changes at once, the second sees the first. @returns what was written */
-export async function changeSpec(directory: string, change: (spec: ClusterSpec) => ClusterSpec): Promise<ClusterSpec> {
-  const path = `${directory}/${layout.spec}`;
-  return await withLock(`${directory}/${layout.specLock}`, async () => {
-    const changed = change(parseSpec(await Deno.readTextFile(path), path));
-    await writeSpec(directory, changed);
-    return changed;
-  });
-}
-
-export function parseSpec(text: string, path: string): ClusterSpec {
-  let value: unknown;
-  try {
-    value = JSON.parse(text.replace(/^\ufeff/, ""));
-  } catch (cause) {
-    throw new CliError(exitCode.failed, `Cannot read ${path}: it is not JSON in UTF-8`, { cause });
-  }
-  if (!isSpec(value)) throw new CliError(exitCode.failed, `Cannot read ${path}: it is not a cluster of this version`);
-  const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
-  for (const field of ["controlPlanes", "workers", "hollowNodes"] as const) {
-    if (value[field] <= limits[field]) continue;
-    throw new CliError(exitCode.failed, `Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
-  }
-  return value;
-}
-
-function isSpec(value: unknown): value is ClusterSpec {
-  if (typeof value !== "object" || value === null) return false;
-  const record = value as Record<string, unknown>;
-  const isCount = (field: string) => Number.isSafeInteger(record[field]) && Number(record[field]) >= 0;
-  return record.version === 1 && typeof record.name === "string" && typeof record.clusterId === "string" &&
-    ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
-    (record.storeMembers === undefined || isStoreMembers(record.storeMembers)) &&
-    (record.bug === undefined || storeBugs.some((bug) => bug === record.bug)) &&
-    workerRuntimes.some((runtime) => runtime === record.runtime) &&
-    (record.timers === "fast" || record.timers === "upstream");
-}
-
-function isStoreMembers(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  const { numbers, next } = value as { numbers?: unknown; next?: unknown };
-  return Array.isArray(numbers) && numbers.length > 0 && Number.isSafeInteger(next) &&
-    numbers.every((each) => Number.isSafeInteger(each) && each >= 0 && each < Number(next));
 }

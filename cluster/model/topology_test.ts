@@ -2,19 +2,17 @@ import assert from "node:assert/strict";
 import {
   apiServerHost,
   clusterCidr,
-  componentsOf,
   etcdHost,
   etcdServerIdentity,
   kubernetesServiceAddress,
-  metricsUrl,
   nodeAddress,
-  planOf,
   podCidr,
   serviceCidr,
   storeClientAddresses,
-  whoListens,
-} from "./plan.ts";
-import { type ClusterSpec, parseSpec } from "../spec.ts";
+} from "./addresses.ts";
+import { instancesOf, listenerLookup, processesOf } from "./topology.ts";
+import type { ClusterSpec } from "./spec.ts";
+import { parseSpec } from "../spec_file.ts";
 
 function spec(more: Partial<ClusterSpec> = {}): ClusterSpec {
   return {
@@ -32,21 +30,21 @@ function spec(more: Partial<ClusterSpec> = {}): ClusterSpec {
   };
 }
 
-Deno.test("planOf() lists three of each control-plane part, a balancer, an etcd gateway for each store, and a kubelet and a proxy for each worker", () => {
-  const names = planOf(spec()).map((plan) => plan.name);
+Deno.test("processesOf() lists three of each control-plane part, a balancer, an etcd gateway for each store, and a kubelet and a proxy for each worker", () => {
+  const names = processesOf(spec()).map((plan) => plan.name);
   assert.equal(names.length, 5 * 3 + 1 + 2 * 3);
   assert.equal(new Set(names).size, names.length);
   assert.deepEqual(names.slice(0, 3), ["store-0", "store-1", "store-2"]);
   assert.ok(names.includes("kubelet-worker-3") && names.includes("proxy-worker-3"));
 });
 
-Deno.test("planOf() has a store process and an etcd gateway for each member that there is now, and as many of all others as ever", () => {
+Deno.test("processesOf() has a store process and an etcd gateway for each member that there is now, and as many of all others as ever", () => {
   const grown = spec({ storeMembers: { numbers: [4, 0, 2], next: 5 } });
-  const named = (kind: string) => planOf(grown).filter((plan) => plan.kind === kind).map((plan) => plan.name);
+  const named = (kind: string) => processesOf(grown).filter((plan) => plan.kind === kind).map((plan) => plan.name);
   assert.deepEqual(named("store"), ["store-0", "store-2", "store-4"]);
   assert.deepEqual(named("etcd"), ["etcd-0", "etcd-2", "etcd-4"]);
   assert.deepEqual(named("apiserver"), ["apiserver-0", "apiserver-1", "apiserver-2"]);
-  assert.equal(whoListens(spec())("unix:run/store-4.peer.sock"), "store-4");
+  assert.equal(listenerLookup(spec())("unix:run/store-4.peer.sock"), "store-4");
   // Whose own member has gone asks the next one first.
   const sockets = [2, 4, 0].map((number) => `unix:run/store-${number}.sock`);
   assert.deepEqual(storeClientAddresses(grown, 1), sockets);
@@ -57,14 +55,17 @@ Deno.test("planOf() has a store process and an etcd gateway for each member that
   ]);
 });
 
-Deno.test("planOf() has one process for everything in an all-in-one cluster, whose components are the same", () => {
+Deno.test("processesOf() has one process for everything in an all-in-one cluster, whose components are the same", () => {
   const one = spec({ allInOne: true, controlPlanes: 1 });
-  assert.deepEqual(planOf(one).map(({ name, address }) => [name, address]), [["all-in-one", "https://127.0.0.1:6443"]]);
-  assert.deepEqual(componentsOf(one), planOf(spec({ controlPlanes: 1 })));
+  assert.deepEqual(processesOf(one).map(({ name, address }) => [name, address]), [[
+    "all-in-one",
+    "https://127.0.0.1:6443",
+  ]]);
+  assert.deepEqual(instancesOf(one), processesOf(spec({ controlPlanes: 1 })));
 });
 
-Deno.test("planOf() adds one process for all hollow nodes", () => {
-  const hollow = planOf(spec({ workers: 0, hollowNodes: 500 })).filter((plan) => plan.kind === "hollow-nodes");
+Deno.test("processesOf() adds one process for all hollow nodes", () => {
+  const hollow = processesOf(spec({ workers: 0, hollowNodes: 500 })).filter((plan) => plan.kind === "hollow-nodes");
   assert.equal(hollow.length, 1);
 });
 
@@ -94,9 +95,9 @@ Deno.test("parseSpec() refuses what is not a cluster, naming the file", () => {
   assert.throws(() => parseSpec(JSON.stringify({ ...spec(), storeMembers }), "/d/cluster.json"), /not a cluster/);
 });
 
-Deno.test("metricsUrl() gives every component an address of its own, at upstream's ports", () => {
+Deno.test("every instance has a metrics URL of its own, at upstream's ports", () => {
   const large = spec({ controlPlanes: 3, workers: 2, hollowNodes: 5, registryPort: 5000 });
-  const urls = new Map(componentsOf(large).map((plan) => [plan.name, metricsUrl(large, plan)]));
+  const urls = new Map(instancesOf(large).map((plan) => [plan.name, plan.metricsUrl]));
   assert.equal(new Set(urls.values()).size, urls.size);
   assert.ok(!urls.has("") && ![...urls.values()].includes(null));
   for (
@@ -117,7 +118,7 @@ Deno.test("a cluster of isolated containers has nodes, pods and Services in 10.S
   assert.deepEqual([podCidr(isolated, 0), podCidr(isolated, 223)], ["10.64.1.0/24", "10.64.224.0/24"]);
   assert.deepEqual([clusterCidr(isolated), serviceCidr(isolated)], ["10.64.0.0/16", "10.64.240.0/20"]);
   assert.equal(kubernetesServiceAddress(isolated), "10.64.240.1");
-  const addresses = planOf(isolated).map((plan) => plan.address);
+  const addresses = processesOf(isolated).map((plan) => plan.address);
   assert.ok(addresses.includes("https://10.64.1.1:10250") && addresses.includes("https://127.64.0.10:6443"));
   assert.equal(parseSpec(JSON.stringify(isolated), "cluster.json").runtime, "container");
 });

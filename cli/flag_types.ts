@@ -1,0 +1,23 @@
+/** `controlPlanes: { value: "<n>", ... }` is `--control-planes <n>`. */
+export interface Flag {
+  readonly help: string;
+  /** What its value is called; absent: a switch. */
+  readonly value?: string;
+  /** One letter with its dash. */
+  readonly short?: string;
+  readonly choices?: readonly string[];
+  /** @throws {ValueError} for what it cannot take, with the right form */
+  readonly parse?: (text: string) => unknown;
+  /** The upper limit of a count. Help and the JSON schema state it, and it is checked wherever the value is read. */
+  readonly max?: number;
+  /** Of the environment, which counts where the flag is not given. */
+  readonly variable?: string;
+  readonly default?: string | number;
+  /** What help says in the place of the default. */
+  readonly defaultWords?: string;
+  readonly required?: true;
+}
+export type Flags = Readonly<Record<string, Flag>>;
+
+/** Where each flag that does not have its default got its value. */
+export type Sources = ReadonlyMap<string, "flag" | "environment">;

@@ -1,0 +1,328 @@
+/**
+ * One definition for each kind of component. The topology, the start and stop order, the fault graph, metrics URLs,
+ * certificates, the bundle and the upgrade order are derived from this table (docs/development/add-a-component.md).
+ */
+import {
+  apiServerHost,
+  apiServerPort,
+  balancerUrl,
+  etcdHost,
+  etcdPort,
+  etcdServerIdentity,
+  etcdUrl,
+  hasOtherMachines,
+  hollowNodesHost,
+  kubeletPort,
+  kubernetesServiceAddress,
+  nodeAddress,
+  proxyMetricsPort,
+  reservationPort,
+  storeClientAddress,
+  storeMembers,
+  storePeerAddress,
+  workerName,
+  workerNumbers,
+} from "./addresses.ts";
+import type { ClusterSpec } from "./spec.ts";
+
+/** In the order in which instances are started and listed. */
+export const componentKinds = [
+  "store",
+  "apiserver",
+  "balancer",
+  "controller-manager",
+  "scheduler",
+  "cloud",
+  "kubelet",
+  "proxy",
+  "hollow-nodes",
+  "machines",
+  "registry",
+  "etcd",
+  "all-in-one",
+] as const;
+export type ComponentKind = typeof componentKinds[number];
+
+/**
+ * Components start in waves. Clients that start together with their apiservers spend a third of their start-up on failed
+ * requests, and then wait out a back-off. `up` does not wait for the late wave.
+ */
+export const startWaves = ["servers", "clients", "late"] as const;
+
+/** @param number of the instance: its control plane, store member or worker; 0 for a kind with one instance */
+type Endpoint = (spec: ClusterSpec, number: number) => string;
+
+export interface ComponentDefinition {
+  /**
+   * What there is one instance of it for. A machine that has joined a cluster runs only the kinds per `machine` and per
+   * `worker`. A `host` is no component itself: it is a process that runs all the others.
+   */
+  readonly per: "control plane" | "store member" | "worker" | "cluster" | "machine" | "host";
+  /** Whether a cluster has this component. Default: always. */
+  readonly isEnabled?: (spec: ClusterSpec) => boolean;
+  /** The kinds that it connects to. `chaos` can break exactly these links. */
+  readonly dials: readonly ComponentKind[];
+  /** Where it serves. `unix:` paths are relative to the data directory. Absent for a pure client. */
+  readonly address?: Endpoint;
+  /** Where it serves other instances of its kind. */
+  readonly peerAddress?: Endpoint;
+  /** The scheme, host and port at which it serves `/metrics`. */
+  readonly metricsOrigin?: Endpoint;
+  /** Fixed ports that a default cluster needs for it. `doctor` reports a program that holds one on all addresses. */
+  readonly ports?: readonly number[];
+  /** The certificates to issue for it. They exist even while it has no instance, so that scaling finds them. */
+  readonly certificates?: (spec: ClusterSpec) => readonly CertificateDefinition[];
+  /** The Lease in kube-system by which its instances elect a leader. */
+  readonly lease?: string;
+  readonly wave: typeof startWaves[number];
+  /**
+   * Servers stop after their clients, which can then still release Leases and report status. When the cluster is scaled
+   * down, `rolling` servers stop one at a time, so that a client does not fail over to another one that is leaving.
+   * Default: with the clients.
+   */
+  readonly shutdown?: "rolling" | "last";
+  /**
+   * `first`: before all other kinds. `on request`: only with `upgrade --all`, since its restart cuts clients' connections.
+   * Default: in the order of {@linkcode componentKinds}.
+   */
+  readonly upgrade?: "first" | "on request";
+  /** It is a Raft member: it can be removed from the store, must catch up after a restart, and must never pause. */
+  readonly isRaftMember?: true;
+  /** It renews its Node's Lease, so someone else has to while it restarts. */
+  readonly renewsNodeLease?: true;
+  /** `status` exits with 0 even when this component is not ready. */
+  readonly isOptional?: true;
+  /** It runs from the sources, and not from the bundle, because few clusters have it. */
+  readonly isUnbundled?: true;
+  /** Its process gets a larger young generation (`engine_flags.ts`). */
+  readonly needsLargeHeap?: true;
+  /** It writes many small files, for which the platform has a direct disk mode. */
+  readonly isDiskDirect?: true;
+}
+
+/**
+ * Three CAs, as in kubeadm. A certificate of `etcd-ca` may read and write the whole store, Secrets included. One of
+ * `front-proxy-ca` may assert which user a request comes from.
+ */
+export const certificateAuthorities = ["ca", "etcd-ca", "front-proxy-ca"] as const;
+
+export interface CertificateDefinition {
+  /** The file name under `pki/`, without its extension. */
+  readonly file: string;
+  readonly authority: typeof certificateAuthorities[number];
+  readonly commonName: string;
+  readonly organizations?: readonly string[];
+  /** Subject alternative names: DNS names and IP addresses. */
+  readonly names?: readonly string[];
+  readonly usage: "client" | "server" | "both";
+}
+
+/** The ports at which Kubernetes's components, and kubeadm's etcd, are scraped. */
+const schedulerPort = 10259;
+const controllerManagerPort = 10257;
+const cloudPort = 10258;
+export const storeMetricsPort = 2381;
+/** Kubernetes has no counterpart of these. */
+const gatewayMetricsPort = 2382;
+export const balancerMetricsPort = 10260;
+const registryMetricsPort = 10261;
+
+const apiServerUrl: Endpoint = (spec, number) => `https://${apiServerHost(spec, number)}:${apiServerPort}`;
+const kubeletUrl: Endpoint = (spec, number) => `https://${nodeAddress(spec, number - 1)}:${kubeletPort}`;
+const hollowNodesUrl: Endpoint = (spec) => `https://${hollowNodesHost(spec)}:${kubeletPort}`;
+
+/** Each control plane has one address, as if it were a machine. */
+function onControlPlane(port: number): Endpoint {
+  return (spec, number) => `https://${apiServerHost(spec, number)}:${port}`;
+}
+
+function controlPlaneHosts(spec: ClusterSpec): string[] {
+  return Array.from({ length: spec.controlPlanes }, (_, i) => apiServerHost(spec, i));
+}
+
+function client(file: string, commonName: string, ...organizations: string[]): CertificateDefinition {
+  return { file, authority: "ca", commonName, organizations, usage: "client" };
+}
+
+function serving(certificate: CertificateDefinition, ...names: string[]): CertificateDefinition {
+  return { ...certificate, names, usage: "both" };
+}
+
+export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = {
+  store: {
+    per: "store member",
+    dials: ["store"],
+    address: (_, number) => storeClientAddress(number),
+    peerAddress: (_, number) => storePeerAddress(number),
+    metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${storeMetricsPort}`,
+    ports: [storeMetricsPort],
+    wave: "servers",
+    shutdown: "last",
+    upgrade: "first",
+    isRaftMember: true,
+  },
+  apiserver: {
+    per: "control plane",
+    dials: ["store", "kubelet", "hollow-nodes"],
+    address: apiServerUrl,
+    metricsOrigin: apiServerUrl,
+    ports: [apiServerPort],
+    certificates: (spec) => [
+      { file: "apiserver", authority: "ca", commonName: "kube-apiserver", names: apiNames(spec), usage: "server" },
+      client("apiserver-kubelet-client", "kube-apiserver", "system:masters"),
+      client("admin", "kubernetes-admin", "system:masters"),
+      { ...client("front-proxy-client", "front-proxy-client"), authority: "front-proxy-ca" },
+    ],
+    wave: "servers",
+    shutdown: "rolling",
+    needsLargeHeap: true,
+  },
+  balancer: {
+    per: "machine",
+    dials: ["apiserver"],
+    address: balancerUrl,
+    metricsOrigin: ({ slice }) => `http://127.${slice}.0.1:${balancerMetricsPort}`,
+    ports: [balancerMetricsPort],
+    wave: "servers",
+    upgrade: "on request",
+  },
+  "controller-manager": {
+    per: "control plane",
+    dials: ["apiserver"],
+    metricsOrigin: onControlPlane(controllerManagerPort),
+    ports: [controllerManagerPort],
+    certificates: (spec) => [
+      serving(client("controller-manager", "system:kube-controller-manager"), ...controlPlaneHosts(spec)),
+    ],
+    lease: "kube-controller-manager",
+    wave: "clients",
+  },
+  scheduler: {
+    per: "control plane",
+    dials: ["apiserver"],
+    metricsOrigin: onControlPlane(schedulerPort),
+    ports: [schedulerPort],
+    certificates: (spec) => [serving(client("scheduler", "system:kube-scheduler"), ...controlPlaneHosts(spec))],
+    lease: "kube-scheduler",
+    wave: "clients",
+  },
+  cloud: {
+    per: "cluster",
+    isEnabled: (spec) => spec.cloud !== undefined,
+    dials: ["apiserver"],
+    metricsOrigin: onControlPlane(cloudPort),
+    wave: "clients",
+    isUnbundled: true,
+  },
+  kubelet: {
+    per: "worker",
+    dials: ["apiserver"],
+    address: kubeletUrl,
+    metricsOrigin: kubeletUrl,
+    ports: [kubeletPort],
+    certificates: (spec) =>
+      workerNumbers(spec).map((number) => {
+        const node = workerName(number);
+        return serving(client(node, `system:node:${node}`, "system:nodes"), nodeAddress(spec, number - 1), node);
+      }),
+    wave: "clients",
+    renewsNodeLease: true,
+    isDiskDirect: true,
+  },
+  proxy: {
+    per: "worker",
+    dials: ["apiserver"],
+    metricsOrigin: (spec, number) => `http://${nodeAddress(spec, number - 1)}:${proxyMetricsPort}`,
+    ports: [proxyMetricsPort],
+    certificates: () => [client("proxy", "system:kube-proxy")],
+    wave: "clients",
+  },
+  "hollow-nodes": {
+    per: "cluster",
+    isEnabled: (spec) => spec.hollowNodes > 0,
+    dials: ["apiserver"],
+    address: hollowNodesUrl,
+    metricsOrigin: hollowNodesUrl,
+    certificates: (spec) =>
+      spec.hollowNodes === 0
+        ? []
+        : [serving(client("hollow-nodes", "system:hollow-nodes", "sauropod:hollow-nodes"), hollowNodesHost(spec))],
+    wave: "clients",
+    needsLargeHeap: true,
+  },
+  machines: {
+    per: "machine",
+    isEnabled: hasOtherMachines,
+    dials: ["apiserver"],
+    wave: "clients",
+    isUnbundled: true,
+  },
+  registry: {
+    per: "cluster",
+    isEnabled: (spec) => spec.registryPort !== undefined,
+    dials: [],
+    address: (spec) => `http://127.0.0.1:${spec.registryPort}`,
+    metricsOrigin: ({ slice }) => `http://127.${slice}.0.1:${registryMetricsPort}`,
+    wave: "late",
+    isUnbundled: true,
+  },
+  etcd: {
+    per: "store member",
+    dials: ["store"],
+    address: etcdUrl,
+    metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${gatewayMetricsPort}`,
+    ports: [etcdPort, gatewayMetricsPort],
+    certificates: etcdCertificates,
+    wave: "late",
+    isOptional: true,
+  },
+  // Its components talk to each other inside one process, so it has no link to break.
+  "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients" },
+};
+
+function apiNames(spec: ClusterSpec): string[] {
+  return [
+    "localhost",
+    "127.0.0.1",
+    kubernetesServiceAddress(spec),
+    "kubernetes",
+    "kubernetes.default",
+    "kubernetes.default.svc",
+    "kubernetes.default.svc.cluster.local",
+    ...controlPlaneHosts(spec),
+    ...(spec.listen === undefined ? [] : [spec.listen]),
+  ];
+}
+
+function etcdCertificates(spec: ClusterSpec): CertificateDefinition[] {
+  const gateways = Map.groupBy(storeMembers(spec), (number) => etcdServerIdentity(spec, number));
+  const servers = [...gateways].map(([file, numbers]) =>
+    serving(client(file, "etcd"), "localhost", ...numbers.map((number) => etcdHost(spec, number)))
+  );
+  return [client("etcd-client", "root"), ...servers].map((each) => ({ ...each, authority: "etcd-ca" }));
+}
+
+/** The definition of a kind that a supervisor reports. It is empty for a kind that only another version has. */
+export function definitionOf({ kind }: { readonly kind: string }): Partial<ComponentDefinition> {
+  return Object.hasOwn(components, kind) ? components[kind as ComponentKind] : {};
+}
+
+/** The name of the module in `cluster/entry/` that starts a kind, without its extension. */
+export function entryOf(kind: ComponentKind): string {
+  return kind.replaceAll("-", "_");
+}
+
+/** The ports that no other program may hold on all addresses. The API's comes first: it is the most telling conflict. */
+export const reservedPorts: readonly number[] = [
+  ...new Set([apiServerPort, ...componentKinds.flatMap((kind) => components[kind].ports ?? []), reservationPort]),
+];
+
+/** Each kind that elects a leader, with the name of its Lease. */
+export const electionLeases: readonly (readonly [ComponentKind, string])[] = componentKinds.flatMap((kind) => {
+  const { lease } = components[kind];
+  return lease === undefined ? [] : [[kind, lease] as const];
+});
+
+export function certificatesOf(spec: ClusterSpec): CertificateDefinition[] {
+  return componentKinds.flatMap((kind) => components[kind].certificates?.(spec) ?? []);
+}

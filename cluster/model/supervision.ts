@@ -1,0 +1,173 @@
+/**
+ * The supervisor's decisions: what to start, what to stop and when to restart. Wanted instances and observed events go in,
+ * and time is an argument. `cluster/supervisor/` carries the decisions out on real processes.
+ */
+import { backoffMs } from "../../base/backoff.ts";
+import { components, startWaves } from "./components.ts";
+import type { Instance } from "./topology.ts";
+
+/** A Raft member exits with this code when it was removed from the store. It must not be restarted. */
+export const removedExitCode = 86;
+
+/** The restart delay doubles, so that a component that cannot start costs little. */
+const restartBackoff = { initialMs: 20, maxMs: 5_000 };
+/** A component that ran this long before it exited starts over with the first delay. */
+const restartForgetMs = 10_000;
+/** A standby takes over first: restarting the former leader would compete with it for a core. */
+const takeoverMs = 400;
+
+/** What a component says about itself. */
+export interface Report {
+  readonly ready: boolean;
+  /** `leader`, `follower`, `standby`, or "" for kinds without an election. */
+  readonly role: string;
+  readonly detail: string;
+}
+
+const noReport: Report = { ready: false, role: "", detail: "" };
+
+/** What the supervisor knows about one instance and its successive processes. */
+export interface InstanceState {
+  readonly instance: Instance;
+  /** Null while no process runs. */
+  pid: number | null;
+  /** The previous supervisor started the process. */
+  isInherited: boolean;
+  report: Report;
+  /** Its exit is wanted, and is not followed by a restart. */
+  isStopping: boolean;
+  restarts: number;
+  consecutiveFailures: number;
+  /** Null until its wave is due. */
+  firstStartedAt: number | null;
+  startedAt: number;
+  /** The time from its first start until it was first ready. */
+  readyAfterMs: number | null;
+}
+
+export function initialState(instance: Instance): InstanceState {
+  return {
+    instance,
+    pid: null,
+    isInherited: false,
+    report: noReport,
+    isStopping: false,
+    restarts: 0,
+    consecutiveFailures: 0,
+    firstStartedAt: null,
+    startedAt: 0,
+    readyAfterMs: null,
+  };
+}
+
+export function recordStart(state: InstanceState, pid: number, now: number): void {
+  state.pid = pid;
+  state.isInherited = false;
+  state.isStopping = false;
+  state.report = noReport;
+  state.startedAt = now;
+  state.firstStartedAt ??= now;
+}
+
+/** Takes over a running process with its last known status: components report only when that changes. */
+export function recordInherited(
+  state: InstanceState,
+  pid: number,
+  { ready, role, detail, restarts, readyAfterMs }: Report & Pick<InstanceState, "restarts" | "readyAfterMs">,
+  now: number,
+): void {
+  recordStart(state, pid, now);
+  state.isInherited = true;
+  state.report = { ready, role, detail };
+  state.restarts = restarts;
+  state.readyAfterMs = readyAfterMs;
+}
+
+/** A report of a process that has been replaced since is `stale`, and changes nothing. */
+export function recordReport(
+  state: InstanceState,
+  { pid, ready, role, detail }: Report & { readonly pid: number },
+  now: number,
+): "stale" | "became ready" | "updated" {
+  if (state.pid !== pid) return "stale";
+  const wasReady = state.report.ready;
+  state.report = { ready, role, detail };
+  if (ready) state.readyAfterMs ??= Math.round(now - (state.firstStartedAt ?? now));
+  return ready && !wasReady ? "became ready" : "updated";
+}
+
+export type ExitDecision =
+  /** `stale`: the process had been replaced already. `removed`: its Raft member has left the store. */
+  | { readonly action: "stale" | "stopped" | "removed" }
+  | { readonly action: "restart"; readonly delayMs: number; readonly ranMs: number };
+
+/** @param exit its code is unknown for an inherited process, which is not the supervisor's child */
+export function recordExit(
+  state: InstanceState,
+  exit: { readonly pid: number; readonly code?: number | undefined },
+  all: readonly InstanceState[],
+  now: number,
+): ExitDecision {
+  if (state.pid !== exit.pid) return { action: "stale" };
+  const { kind } = state.instance;
+  const hasStandby = state.report.role === "leader" &&
+    all.some(({ instance, report }) => instance.kind === kind && report.role === "standby");
+  state.pid = null;
+  state.report = noReport;
+  if (state.isStopping) return { action: "stopped" };
+  if (components[kind].isRaftMember && exit.code === removedExitCode) {
+    state.isStopping = true;
+    return { action: "removed" };
+  }
+  const ranMs = now - state.startedAt;
+  state.consecutiveFailures = ranMs > restartForgetMs ? 0 : state.consecutiveFailures + 1;
+  state.restarts++;
+  const delayMs = backoffMs(restartBackoff, Math.max(0, state.consecutiveFailures - 1));
+  return { action: "restart", delayMs: Math.max(delayMs, hasStandby ? takeoverMs : 0), ranMs };
+}
+
+/** Whether a restart is still wanted once its delay is over: the instance may have been stopped or replaced meanwhile. */
+export function needsRestart({ isStopping, pid }: InstanceState): boolean {
+  return !isStopping && pid === null;
+}
+
+/**
+ * The instances to start for the first time.
+ * @param wave the index of the last wave to start; by default the first in which something is not ready
+ */
+export function dueToStart<T extends InstanceState>(all: readonly T[], wave = firstUnreadyWave(all)): T[] {
+  return all.filter((each) => waveOf(each) <= wave && each.firstStartedAt === null && !each.isStopping);
+}
+
+function firstUnreadyWave(all: readonly InstanceState[]): number {
+  return Math.min(...all.filter(({ report }) => !report.ready).map(waveOf));
+}
+
+function waveOf({ instance }: InstanceState): number {
+  return startWaves.indexOf(components[instance.kind].wave);
+}
+
+/** What to start and what to stop, so that the instances are the wanted ones. The others keep their processes. */
+export function reconcile<T extends InstanceState>(
+  all: readonly T[],
+  wanted: readonly Instance[],
+): { readonly start: Instance[]; readonly stop: T[] } {
+  const presentNames = new Set(all.map(({ instance }) => instance.name));
+  const wantedNames = new Set(wanted.map(({ name }) => name));
+  return {
+    start: wanted.filter(({ name }) => !presentNames.has(name)),
+    stop: all.filter(({ instance }) => !wantedNames.has(instance.name)),
+  };
+}
+
+/** `rolling` is for a cluster that keeps serving meanwhile. */
+export type Pace = "rolling" | "together";
+
+/** The batches in which instances are stopped, clients before servers. Each batch waits for the one before it. */
+export function stopBatches<T extends InstanceState>(stopping: readonly T[], pace: Pace): T[][] {
+  const shutdownOf = ({ instance }: T) => components[instance.kind].shutdown;
+  const clients = stopping.filter((each) => shutdownOf(each) === undefined);
+  const singly = stopping.filter((each) => pace === "rolling" && shutdownOf(each) === "rolling");
+  const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !singly.includes(each));
+  return [clients, ...singly.map((each) => [each]), servers].filter((batch) => batch.length > 0);
+}

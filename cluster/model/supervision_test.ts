@@ -1,0 +1,137 @@
+import assert from "node:assert/strict";
+import type { ClusterSpec } from "./spec.ts";
+import {
+  dueToStart,
+  initialState,
+  type InstanceState,
+  needsRestart,
+  reconcile,
+  recordExit,
+  recordInherited,
+  recordReport,
+  recordStart,
+  removedExitCode,
+  stopBatches,
+} from "./supervision.ts";
+import { processesOf } from "./topology.ts";
+
+function instances(more: Partial<ClusterSpec> = {}) {
+  return processesOf({
+    version: 1,
+    name: "demo",
+    clusterId: "demo",
+    controlPlanes: 1,
+    workers: 1,
+    runtime: "process",
+    hollowNodes: 0,
+    timers: "fast",
+    slice: 64,
+    port: 6443,
+    ...more,
+  });
+}
+
+function cluster(more: Partial<ClusterSpec> = {}) {
+  const all = instances(more).map(initialState);
+  return { all, get: (name: string) => all.find(({ instance }) => instance.name === name) ?? assert.fail(name) };
+}
+
+const names = (states: readonly InstanceState[]) => states.map(({ instance }) => instance.name).join(" ");
+const ready = { ready: true, role: "", detail: "" };
+
+Deno.test("a wave starts once all before it is ready, and each instance starts once", () => {
+  const { all } = cluster();
+  const waves: string[] = [];
+  for (let due = dueToStart(all); due.length > 0; due = dueToStart(all)) {
+    waves.push(names(due));
+    for (const state of due) recordStart(state, 1, 0);
+    for (const state of due) {
+      assert.deepEqual(dueToStart(all), []);
+      recordReport(state, { pid: 1, ...ready }, 0);
+    }
+  }
+  assert.deepEqual(waves, [
+    "store-0 apiserver-0 balancer",
+    "controller-manager-0 scheduler-0 kubelet-worker-1 proxy-worker-1",
+    "etcd-0",
+  ]);
+});
+
+Deno.test("an overdue wave starts although the servers are not ready, unless it is being stopped", () => {
+  const { all, get } = cluster();
+  for (const state of dueToStart(all)) recordStart(state, 1, 0);
+  get("scheduler-0").isStopping = true;
+  assert.equal(names(dueToStart(all, 1)), "controller-manager-0 kubelet-worker-1 proxy-worker-1");
+});
+
+Deno.test("the restart delay doubles up to five seconds, and starts over after a long run", () => {
+  const { all, get } = cluster();
+  const state = get("apiserver-0");
+  const delayAfter = (ranMs: number) => {
+    recordStart(state, 1, 0);
+    const decision = recordExit(state, { pid: 1, code: 1 }, all, ranMs);
+    return decision.action === "restart" ? decision.delayMs : assert.fail(decision.action);
+  };
+  const delays = Array.from({ length: 10 }, () => delayAfter(100));
+  assert.deepEqual(delays, [20, 40, 80, 160, 320, 640, 1_280, 2_560, 5_000, 5_000]);
+  assert.equal(delayAfter(10_001), 20);
+  assert.equal(state.restarts, 11);
+});
+
+Deno.test("a leader's restart waits only if a standby of its own kind can take over", () => {
+  for (const [standby, delayMs] of [["scheduler-1", 400], ["controller-manager-1", 20]] as const) {
+    const { all, get } = cluster({ controlPlanes: 3 });
+    for (const [name, role] of [["scheduler-0", "leader"], [standby, "standby"]] as const) {
+      recordStart(get(name), 1, 0);
+      recordReport(get(name), { pid: 1, ...ready, role }, 0);
+    }
+    assert.deepEqual(recordExit(get("scheduler-0"), { pid: 1 }, all, 5), { action: "restart", delayMs, ranMs: 5 });
+  }
+});
+
+Deno.test("a stopped instance and a removed Raft member are not restarted", () => {
+  const { all, get } = cluster();
+  for (const state of all) recordStart(state, 1, 0);
+  get("balancer").isStopping = true;
+  const outcomes = ["balancer", "store-0", "apiserver-0"].map(get).map((state) => [
+    recordExit(state, { pid: 1, code: removedExitCode }, all, 1).action,
+    needsRestart(state),
+  ]);
+  assert.deepEqual(outcomes, [["stopped", false], ["removed", false], ["restart", true]]);
+});
+
+Deno.test("the exit and the reports of a replaced process do not touch its successor", () => {
+  const { all, get } = cluster();
+  const state = get("apiserver-0");
+  recordStart(state, 1, 100);
+  state.isStopping = true;
+  recordStart(state, 2, 200);
+  assert.equal(recordReport(state, { pid: 1, ...ready }, 210), "stale");
+  assert.deepEqual(recordExit(state, { pid: 1 }, all, 220), { action: "stale" });
+  assert.equal(recordReport(state, { pid: 2, ...ready }, 350), "became ready");
+  assert.equal(recordReport(state, { pid: 2, ...ready }, 900), "updated");
+  assert.deepEqual([state.pid, state.isStopping, state.restarts, state.readyAfterMs], [2, false, 0, 250]);
+});
+
+Deno.test("inherited processes keep their status, and only the missing ones are started", () => {
+  const { all, get } = cluster();
+  for (const state of all.slice(0, -1)) recordInherited(state, 1, { ...ready, restarts: 3, readyAfterMs: 70 }, 0);
+  assert.equal(names(dueToStart(all)), "etcd-0");
+  const state = get("store-0");
+  assert.deepEqual([state.isInherited, state.restarts, state.readyAfterMs], [true, 3, 70]);
+  recordStart(state, 2, 10);
+  assert.deepEqual([state.isInherited, state.report.ready], [false, false]);
+});
+
+Deno.test("reconcile() starts new instances and stops former ones, and leaves the rest alone", () => {
+  const { start, stop } = reconcile(cluster({ workers: 2 }).all, instances({ workers: 2, workerNumbers: [2, 3] }));
+  assert.deepEqual(start.map(({ name }) => name), ["kubelet-worker-3", "proxy-worker-3"]);
+  assert.equal(names(stop), "kubelet-worker-1 proxy-worker-1");
+});
+
+Deno.test("clients stop before servers, and apiservers one at a time while the cluster keeps serving", () => {
+  const { stop } = reconcile(cluster({ controlPlanes: 3 }).all, instances());
+  const clients = "controller-manager-1 controller-manager-2 scheduler-1 scheduler-2 etcd-1 etcd-2";
+  assert.deepEqual(stopBatches(stop, "rolling").map(names), [clients, "apiserver-1", "apiserver-2", "store-1 store-2"]);
+  assert.deepEqual(stopBatches(stop, "together").map(names), [clients, "store-1 store-2 apiserver-1 apiserver-2"]);
+});

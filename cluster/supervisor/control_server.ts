@@ -1,0 +1,66 @@
+import type { FrameConnection, Log } from "../../platform/mod.ts";
+import { describeFaults } from "../faults/names.ts";
+import type { FaultKeeper } from "../faults/publisher.ts";
+import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
+import type { ProcessPool } from "./process_pool.ts";
+import { ownVersions } from "./versions.ts";
+
+const connectionsMax = 1_024;
+
+/** What the requests on the control socket act on. */
+export interface ControlTarget {
+  readonly pool: Pick<ProcessPool, "report" | "heartbeat" | "statuses">;
+  readonly faults: FaultKeeper;
+  reload(): Promise<void>;
+  replace(name: string): Promise<void>;
+  /** Stops every component, calls `respond`, and then ends the supervisor. */
+  shutdown(respond: () => void): void;
+}
+
+/** Returns the handler of connections to the supervisor's control socket. */
+export function controlHandler(target: ControlTarget, log: Log): (connection: FrameConnection) => void {
+  let connections = 0;
+  return (connection) => {
+    if (++connections > connectionsMax) connection.close();
+    connection.onClose = () => connections--;
+    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, log);
+  };
+}
+
+function handle(request: ControlRequest | null, connection: FrameConnection, target: ControlTarget, log: Log): void {
+  const { pool, faults } = target;
+  const respond = (response: ControlResponse) => void connection.send(encodeControl(response));
+  const done = () => respond({ op: "done" });
+  const refuse = (reason: unknown) => respond({ op: "refused", reason: String(reason) });
+  switch (request?.op) {
+    case undefined:
+    case "heartbeat":
+      return refuse("not a request");
+    case "report":
+      pool.report(request);
+      return done();
+    case "listen": {
+      faults.subscribe(request.name, connection);
+      const toFaults = connection.onFrame;
+      connection.onFrame = (frame) => {
+        if (decodeRequest(frame)?.op === "heartbeat") pool.heartbeat(request.name, request.pid);
+        else toFaults(frame);
+      };
+      return;
+    }
+    case "faults":
+      if (request.change === null) return respond({ op: "faults", table: faults.table, silent: [] });
+      return void faults.change(request.change).then((result) => {
+        log.info("faults changed", { faults: describeFaults(result.table) });
+        respond({ op: "faults", ...result });
+      }, refuse);
+    case "status":
+      return respond({ op: "status", supervisorPid: Deno.pid, versions: ownVersions, components: pool.statuses() });
+    case "reload":
+      return void target.reload().then(done, refuse);
+    case "replace":
+      return void target.replace(request.name).then(done, refuse);
+    case "shutdown":
+      return target.shutdown(done);
+  }
+}
