@@ -1,7 +1,7 @@
 import { readConfiguration } from "../cluster/config/read.ts";
 import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
 import { schemaOf } from "../cluster/config/schema.ts";
-import { type Configuration, type Fields, type Furnishing, noFurnishing } from "../cluster/config/types.ts";
+import { type ClusterExtras, type Configuration, type Fields, noExtras } from "../cluster/config/types.ts";
 import { type ConfigurationRecord, shownValues, viewOf } from "../cluster/config/view.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -22,7 +22,7 @@ export async function configured(
   const configuration = file === undefined ? null : await readFile(file, fields);
   for (const line of configuration?.notes ?? []) note(`${shown(file)}, ${line}`);
   const resolved = resolve(fields, given, sources, configuration && { file: shown(file), configuration });
-  const { nodes, ports, images, manifests } = configuration ?? noFurnishing;
+  const { nodes, ports, images, manifests } = configuration ?? noExtras;
   return { ...resolved, furnishing: { nodes: alignNodes(nodes, countsOf(resolved)), ports, images, manifests } };
 }
 
@@ -59,18 +59,18 @@ export async function view(
   const record = "record" in source ? source.record : await readRecord(source.name);
   const values = shownValues(fields, record, spec === null ? {} : factsOf(spec));
   const { nodes } = record.furnishing;
-  const furnishing: Furnishing = { ...record.furnishing, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
+  const furnishing: ClusterExtras = { ...record.furnishing, nodes: alignNodes(nodes, spec ?? countsOf(record)) };
   print(output === "json" ? JSON.stringify({ ...values, ...beside(furnishing) }, null, 2) : viewOf(values, furnishing));
 }
 
-function beside(furnishing: Furnishing): Partial<Furnishing> {
+function beside(furnishing: ClusterExtras): Partial<ClusterExtras> {
   return Object.fromEntries(Object.entries(furnishing).filter(([, list]) => list.length > 0));
 }
 
 /** Clusters that a program or a snapshot made have none. */
 async function readRecord(name: string): Promise<ConfigurationRecord> {
   const text = await readTextIfPresent(`${dataDirectory(name)}/${layout.configuration}`);
-  return text === null ? { values: {}, origins: {}, furnishing: noFurnishing } : JSON.parse(text);
+  return text === null ? { values: {}, origins: {}, furnishing: noExtras } : JSON.parse(text);
 }
 
 /** What can differ from what was asked for: it was left open, or something has changed it since. */

@@ -3,7 +3,7 @@ import { events as eventResource } from "../api/resources.ts";
 import { createInformer } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
-import { type Happening, readLogLine } from "./events/happening.ts";
+import { readLogLine, type TimelineEvent } from "./events/happening.ts";
 import { readEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
@@ -47,7 +47,7 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
   api.stop();
 }
 
-function show(happened: readonly Happening[], { output, timeline, watch }: EventsOptions): void {
+function show(happened: readonly TimelineEvent[], { output, timeline, watch }: EventsOptions): void {
   if (output === "json") {
     // What has no end is a line each.
     if (watch) return happened.forEach((each) => print(JSON.stringify(asJson(each))));
@@ -58,26 +58,26 @@ function show(happened: readonly Happening[], { output, timeline, watch }: Event
   print(table(["TIME", "KIND", "OF", "WHAT"], happened.map(rowOf)));
 }
 
-function asJson({ at, ...rest }: Happening) {
+function asJson({ at, ...rest }: TimelineEvent) {
   return { time: new Date(at).toISOString(), ...rest };
 }
 
-function rowOf({ at, kind, source, says }: Happening): string[] {
+function rowOf({ at, kind, source, says }: TimelineEvent): string[] {
   return [new Date(at).toISOString(), kind, source, says].map(printable);
 }
 
-function columnsOfTerminal(happened: readonly Happening[]): number {
+function columnsOfTerminal(happened: readonly TimelineEvent[]): number {
   const names = Math.max(...happened.map(({ source }) => source.length)) + 2;
   const columns = Deno.stdout.isTerminal() ? Deno.consoleSize().columns : usualColumns;
   return Math.max(20, columns - names);
 }
 
 /** What was written since the last call of `next`. */
-function followLogs(spec: ClusterSpec): { next(): Promise<Happening[]> } {
+function followLogs(spec: ClusterSpec): { next(): Promise<TimelineEvent[]> } {
   const offsets = new Map<string, number>();
   return {
     async next() {
-      const found: Happening[] = [];
+      const found: TimelineEvent[] = [];
       for (const name of ["supervisor", ...processesOf(spec).map((plan) => plan.name)]) {
         const path = `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
         const { lines, offset } = await linesAfter(path, offsets.get(name) ?? 0);
@@ -91,7 +91,7 @@ function followLogs(spec: ClusterSpec): { next(): Promise<Happening[]> } {
 
 /** The same of the API's Events. */
 function followApi(spec: ClusterSpec, platform: Platform) {
-  let found: Happening[] = [];
+  let found: TimelineEvent[] = [];
   const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
   const add = (event: Readonly<CoreV1Event>) => {
     const happening = readEvent(event);
@@ -103,7 +103,7 @@ function followApi(spec: ClusterSpec, platform: Platform) {
   return {
     synced: spec.joined === undefined ? informer.synced : Promise.resolve(),
     stop: () => informer.stop(),
-    next(): Happening[] {
+    next(): TimelineEvent[] {
       const taken = found;
       found = [];
       return taken;
@@ -111,6 +111,6 @@ function followApi(spec: ClusterSpec, platform: Platform) {
   };
 }
 
-function byTime(a: Happening, b: Happening): number {
+function byTime(a: TimelineEvent, b: TimelineEvent): number {
   return a.at - b.at;
 }

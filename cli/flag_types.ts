@@ -14,7 +14,7 @@ export interface Flag {
   readonly variable?: string;
   readonly default?: string | number;
   /** What help says in the place of the default. */
-  readonly defaultWords?: string;
+  readonly defaultText?: string;
   readonly required?: true;
 }
 export type Flags = Readonly<Record<string, Flag>>;

@@ -31,7 +31,7 @@ export const waitFlag = {
   help: "give up when not all is Ready by then",
   parse: duration,
   default: defaultWaitMs,
-  defaultWords: "60s",
+  defaultText: "60s",
 } as const satisfies Flag;
 /** `--wait` of verbs that wait for no readiness. */
 export const stretchFlag = {

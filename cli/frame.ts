@@ -46,7 +46,7 @@ function declare(command: Command, verb: Verb, run: Verb["run"]): void {
   for (const [name, flag] of Object.entries(verb.flags)) command.addOption(optionOf(name, flag));
   for (const [name, argument] of Object.entries(verb.takes)) command.addArgument(positionalOf(name, argument));
   if (verb.passesThrough) command.passThroughOptions();
-  command.addHelpText("after", closingWords(verb));
+  command.addHelpText("after", helpFooter(verb));
   command.action(async () => {
     const given: Record<string, unknown> = command.opts();
     for (const [i, name] of Object.keys(verb.takes).entries()) given[name] = command.processedArgs[i];
@@ -114,7 +114,7 @@ function optionOf(name: string, flag: Flag): Option {
   if (flag.value === undefined) return option.default(false);
   if (flag.choices !== undefined) option.choices(flag.choices);
   option.argParser((text: string, before: unknown) => told(() => readValue(flag, text, before)));
-  if (flag.default !== undefined || flag.defaultWords !== undefined) option.default(flag.default, flag.defaultWords);
+  if (flag.default !== undefined || flag.defaultText !== undefined) option.default(flag.default, flag.defaultText);
   return option.makeOptionMandatory(flag.required === true);
 }
 
@@ -130,7 +130,7 @@ function positionalOf(name: string, { help, choices, parse, optional, many }: Ar
   );
 }
 
-function closingWords({ examples, notes }: Verb): string {
+function helpFooter({ examples, notes }: Verb): string {
   const title = examples.length === 0 ? [] : ["", examples.length === 1 ? "Example:" : "Examples:"];
   return [...title, ...examples.map((line) => `  ${line}`), ...(notes === undefined ? [] : [notes])].join("\n");
 }

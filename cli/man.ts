@@ -71,8 +71,8 @@ function flagWords(name: string, { short, value }: Flag): string {
   return `${names.join(", ")}${value === undefined ? "" : ` ${escaped(value)}`}`;
 }
 
-export function helpOf({ help, choices, variable, default: usual, defaultWords, required }: Flag): string {
-  const words = defaultWords ?? usual;
+export function helpOf({ help, choices, variable, default: usual, defaultText, required }: Flag): string {
+  const words = defaultText ?? usual;
   return `${help}${offered(choices)}${variable === undefined ? "" : ` (or $${variable})`}${
     words === undefined ? "" : ` (default: ${words})`
   }${required === true ? " (required)" : ""}`;

@@ -5,7 +5,7 @@ import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { findOnPath } from "../cluster/host/find_program.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
 import { fetchedTool, kubectlTool } from "./npm_tools.ts";
 import { note, print } from "./output.ts";
@@ -39,8 +39,8 @@ export async function openService(spec: ClusterSpec, request: OpenRequest): Prom
     print(href);
     if (request.url !== true) startBrowser(href);
   }
-  // The addresses of an enclosed cluster mean nothing on this machine, or something else.
-  const place = spec.enclosed === true ? null : await answeringPlace(service, port);
+  // The addresses of a rootless cluster mean nothing on this machine, or something else.
+  const place = isRootless(spec) ? null : await reachableAddress(service, port);
   if (place === null) return await forward(spec, ["-n", namespace, `service/${name}`, `:${port.port}`], show);
   show(place);
   return 0;
@@ -75,7 +75,7 @@ async function requirePod({ service, namespace }: OpenRequest, client: RestClien
 }
 
 /** `host:port`; null where the Service has no address, or the proxies may not listen at its port. */
-async function answeringPlace({ spec, status }: Service, { port }: ServicePort): Promise<string | null> {
+async function reachableAddress({ spec, status }: Service, { port }: ServicePort): Promise<string | null> {
   const { streams } = toolPlatform().network;
   for (const host of [status?.loadBalancer?.ingress?.[0]?.ip, spec?.clusterIP]) {
     if (!host || host === "None") continue;

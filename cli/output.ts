@@ -1,4 +1,4 @@
-import { inReadersWords, ownCommand } from "./own_name.ts";
+import { ownCommand, withOwnCommand } from "./own_name.ts";
 import { printable } from "./printable.ts";
 
 /**
@@ -21,7 +21,7 @@ function writeAll(stream: { writeSync(bytes: Uint8Array): number }, text: string
 }
 
 function safe(text: string): string {
-  return inReadersWords(text, command).split("\n").map(printable).join("\n");
+  return withOwnCommand(text, command).split("\n").map(printable).join("\n");
 }
 
 /** A value that may hold line feeds, and must not forge a line, goes through `printable` first; `table` does that. */

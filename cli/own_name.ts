@@ -22,6 +22,6 @@ export function ownCommand(
 }
 
 /** A message with the commands in it as its reader types them. */
-export function inReadersWords(text: string, command: string): string {
+export function withOwnCommand(text: string, command: string): string {
   return text.replaceAll(written, (_, quiet = "") => command.replace("deno task ", `deno task ${quiet}`));
 }

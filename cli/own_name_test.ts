@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { inReadersWords, ownCommand } from "./own_name.ts";
+import { ownCommand, withOwnCommand } from "./own_name.ts";
 
 const hint = "deno task cluster stop && deno task cluster start";
 
 Deno.test("messages name the command as it was started: by Deno, by npx, from the npm package", () => {
   const started = (env: Record<string, string>, module = "file:///cli/own_name.ts") =>
-    inReadersWords(hint, ownCommand({ get: (name) => env[name] }, module));
+    withOwnCommand(hint, ownCommand({ get: (name) => env[name] }, module));
   assert.equal(started({}), hint);
   assert.equal(started({ npm_command: "exec" }), "npx -y deno task cluster stop && npx -y deno task cluster start");
   assert.equal(
@@ -18,9 +18,9 @@ Deno.test("messages name the command as it was started: by Deno, by npx, from th
 Deno.test("what a shell evaluates stays quiet", () => {
   const line = 'eval "$(deno task --quiet cluster completion bash)"';
   assert.equal(
-    inReadersWords(line, "npx -y deno task cluster"),
+    withOwnCommand(line, "npx -y deno task cluster"),
     'eval "$(npx -y deno task --quiet cluster completion bash)"',
   );
-  assert.equal(inReadersWords(line, "npx sauropod"), 'eval "$(npx sauropod completion bash)"');
-  assert.equal(inReadersWords("deno task clusters", "npx sauropod"), "deno task clusters");
+  assert.equal(withOwnCommand(line, "npx sauropod"), 'eval "$(npx sauropod completion bash)"');
+  assert.equal(withOwnCommand("deno task clusters", "npx sauropod"), "deno task clusters");
 });

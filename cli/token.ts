@@ -10,7 +10,7 @@ import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { authorityHash } from "../cluster/machines/authority_hash.ts";
 import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
-import { sharedSpec, welcomeObjects } from "../cluster/machines/join_objects.ts";
+import { joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
 import { hasOtherMachines } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok, print, table } from "./output.ts";
@@ -26,7 +26,7 @@ export async function tokenCreate(
   const client = adminClient(spec, platform);
   const ca = await Deno.readTextFile(`${dataDirectory(spec.name)}/${layout.pki}/ca.crt`);
   const server = `${address}:${spec.port}`;
-  for (const [info, object] of welcomeObjects(kubeconfigOf(server, ca), sharedSpec(spec))) {
+  for (const [info, object] of joinObjects(kubeconfigOf(server, ca), sharedSpec(spec))) {
     await client.create(info, object).catch((error) => {
       if (!isAlreadyExists(error)) throw error;
     });

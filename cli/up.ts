@@ -6,7 +6,7 @@ import {
   resumeCluster,
 } from "../cluster/lifecycle/bring_up.ts";
 import { readManifests } from "../cluster/config/bootstrap.ts";
-import { type Furnishing, type ImageSource, noFurnishing } from "../cluster/config/types.ts";
+import { type ClusterExtras, type ImageSource, noExtras } from "../cluster/config/types.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
@@ -25,14 +25,14 @@ export interface UpOptions extends UpRequest {
   readonly retain: boolean;
   readonly seed?: (spec: ClusterSpec) => Promise<void>;
   /** What a configuration says beside flags. */
-  readonly furnishing?: Furnishing;
+  readonly furnishing?: ClusterExtras;
 }
 
 /** `cluster up`: one line a component, then the table of what runs. */
 export async function up(options: UpOptions): Promise<void> {
   const startedAt = performance.now();
   const platform = toolPlatform();
-  const { nodes, ports, images, manifests } = options.furnishing ?? noFurnishing;
+  const { nodes, ports, images, manifests } = options.furnishing ?? noExtras;
   // What is wrong with files is told before anything is made.
   const objects = await readManifests(manifests);
   if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
@@ -53,13 +53,13 @@ export async function up(options: UpOptions): Promise<void> {
 
 async function fetchImages(images: readonly ImageSource[]): Promise<void> {
   if (images.length === 0) return;
-  const [{ againAsOwnRoot }, { sourceOf, withImages }] = await Promise.all([
+  const [{ reexecInUserNamespace }, { sourceOf, withImages }] = await Promise.all([
     import("../cluster/rootless/namespace_root.ts"),
     import("./image.ts"),
   ]);
   for (const image of images) {
     const [verb, name] = "path" in image ? ["load", image.path] : ["pull", image.name];
-    const code = await againAsOwnRoot(["image", verb, name]);
+    const code = await reexecInUserNamespace(["image", verb, name]);
     if (code !== null && code !== exitCode.ok) throw new CliError(exitCode.failed, `There is no image ${name}`);
     if (code !== null) continue;
     await withImages(async (store) => {

@@ -4,7 +4,7 @@ import { storageClasses } from "../api/resources.ts";
 import { localProvisioner } from "../api/volume_binding.ts";
 import type { KeyPair } from "../platform/mod.ts";
 import { dnsServiceAddress } from "./model/addresses.ts";
-import type { AddOn, ClusterSpec } from "./model/spec.ts";
+import { type AddOn, type ClusterSpec, isRootless } from "./model/spec.ts";
 import { runtimesWhere, type WorkerRuntime } from "./model/runtimes.ts";
 
 /** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */
@@ -59,7 +59,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     async objects(spec) {
       const { dnsObjects } = await import("../addons/dns/mod.ts");
       // Two, so that one may end.
-      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas: 2, byTcp: spec.enclosed === true });
+      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas: 2, byTcp: isRootless(spec) });
     },
   },
   storage: {

@@ -14,7 +14,7 @@ export interface Isolation {
   /** Why containers cannot be isolated, each a sentence with its cure; empty when they can. */
   readonly obstacles: readonly string[];
   /** Rootless: the whole cluster lives in an ordinary user's namespaces. */
-  readonly enclosed: boolean;
+  readonly isRootless: boolean;
   /** The kernel can route connections to Services. */
   readonly hasNftables: boolean;
 }
@@ -59,11 +59,11 @@ const neededCapabilities = 1n << 12n | 1n << 21n;
 export async function readIsolation({ os, read, tryHost }: Machine): Promise<Isolation> {
   if (os !== "linux") {
     const obstacle = `Linux isolates containers, and this machine runs ${os}: use a virtual machine with Linux`;
-    return { obstacles: [obstacle], enclosed: false, hasNftables: false };
+    return { obstacles: [obstacle], isRootless: false, hasNftables: false };
   }
   const status = await read("/proc/self/status");
   const held = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status ?? "")?.[1] ?? "0"}`);
-  const enclosed = (held & neededCapabilities) !== neededCapabilities;
-  const { obstacle, hasNftables } = await tryHost(enclosed);
-  return { obstacles: obstacle === null ? [] : [obstacle], enclosed, hasNftables };
+  const isRootless = (held & neededCapabilities) !== neededCapabilities;
+  const { obstacle, hasNftables } = await tryHost(isRootless);
+  return { obstacles: obstacle === null ? [] : [obstacle], isRootless, hasNftables };
 }

@@ -16,10 +16,10 @@ function machine(files: Readonly<Record<string, string>> = {}, over: Partial<Mac
 }
 
 Deno.test("readIsolation() goes by the trial, also where the overlay module is not loaded yet", async () => {
-  const free = { obstacles: [], enclosed: false, hasNftables: true };
+  const free = { obstacles: [], isRootless: false, hasNftables: true };
   assert.deepEqual(await readIsolation(machine()), free);
   const ordinary = { "/proc/self/status": "CapEff:\t0000000000000000\n" };
-  assert.deepEqual(await readIsolation(machine(ordinary)), { ...free, enclosed: true });
+  assert.deepEqual(await readIsolation(machine(ordinary)), { ...free, isRootless: true });
   const tryHost = (isRootless: boolean) => Promise.resolve({ obstacle: `rootless: ${isRootless}`, hasNftables: false });
   assert.deepEqual((await readIsolation(machine(ordinary, { tryHost }))).obstacles, ["rootless: true"]);
   assert.match((await readIsolation(machine({}, { os: "darwin" }))).obstacles.join(), /darwin/);

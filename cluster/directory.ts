@@ -2,7 +2,7 @@ import { DiskError, type Platform } from "../platform/mod.ts";
 import type { PlacedObject } from "./config/apply_objects.ts";
 import type { NodeSettings } from "./config/types.ts";
 import { defaultWaitMs } from "./deadlines.ts";
-import { removeAsOwnRoot } from "./rootless/namespace_root.ts";
+import { removeInUserNamespace } from "./rootless/namespace_root.ts";
 import { CliError, exitCode, systemFailure } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, lockFile, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
@@ -171,7 +171,7 @@ async function emptyDirectory(directory: string, { disk }: Platform): Promise<vo
     await disk.remove(path, { recursive: true }).catch(async (error) => {
       // Files of rootless containers may belong to ids that only the user's namespaces have.
       const isDenied = error instanceof DiskError && error.kind === "permission";
-      if (!isDenied || !await removeAsOwnRoot(path)) throw error;
+      if (!isDenied || !await removeInUserNamespace(path)) throw error;
     });
   }
 }

@@ -67,14 +67,14 @@ export const layout = {
   /** What is broken on purpose; empty when nothing is. */
   faults: "run/faults.json",
   supervisorPid: "run/supervisor.pid",
-  /** Of an enclosed cluster: the process outside, and the sockets by which the wall is passed. */
-  gatePid: "run/gate.pid",
+  /** Of a rootless cluster: the process outside, and the sockets by which the wall is passed. */
+  forwarderPid: "run/gate.pid",
   /** Who starts it again when it has ended. */
-  gateKeeperPid: "run/gate-keeper.pid",
+  forwarderRespawnPid: "run/gate-keeper.pid",
   /** Who keeps the way out open. */
-  wayOutPid: "run/way-out.pid",
-  apiDoor: "run/api.sock",
-  registryDoor: "run/registry.sock",
+  userNetworkingPid: "run/way-out.pid",
+  apiSocket: "run/api.sock",
+  registrySocket: "run/registry.sock",
   pulls: "run/pulls.sock",
   egress: "run/egress.sock",
   /** Of whoever takes connections of pods inside. */

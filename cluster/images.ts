@@ -8,7 +8,7 @@ import {
 import { loadArchives } from "../platform/deno/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { hasManyIds } from "./rootless/ids.ts";
-import { asOwnRoot } from "./rootless/namespaces.ts";
+import { inUserNamespace } from "./rootless/namespaces.ts";
 import { homeDirectory, imageDirectory } from "./home.ts";
 import { ownProgram } from "./program.ts";
 
@@ -29,7 +29,7 @@ export async function openImageStore(
   });
 }
 
-/** Whether this is an ordinary user's own root, who gives files to all ids of a range (enclosed/ids.ts). */
+/** Whether this is an ordinary user's own root, who gives files to all ids of a range (rootless/ids.ts). */
 function isInIdRange(): boolean {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) return false;
   const map = Deno.readTextFileSync("/proc/self/uid_map");
@@ -43,7 +43,7 @@ export function unpackerProgram(): UnpackerProgram {
   const command = { program: deno, args };
   // Images have directories that their owner may not write to.
   const isOrdinary = Deno.build.os === "linux" && Deno.uid() !== 0;
-  return { ...isOrdinary ? asOwnRoot(command, null) : command, env: given("HOME", "DENO_DIR", "PATH") };
+  return { ...isOrdinary ? inUserNamespace(command, null) : command, env: given("HOME", "DENO_DIR", "PATH") };
 }
 
 /** Of this process's environment, what is there. */

@@ -11,7 +11,7 @@ export const scheduling = verb({
       value: "<n>",
       help: "scheduler_perf's default nodes",
       parse: count(1, 5_000),
-      defaultWords: "100; of a suite 500",
+      defaultText: "100; of a suite 500",
     },
     pods: { value: "<m>", help: "pods that are measured", parse: count(1, 100_000), default: 500 },
     initPods: {

@@ -1,7 +1,7 @@
 import { clusterNames, findPlace, flagValues, quoted } from "./posix.ts";
-import type { Place, Values } from "./table.ts";
+import type { CommandNode, Values } from "./table.ts";
 
-export function bashCompletion(name: string, places: readonly Place[]): string {
+export function bashCompletion(name: string, places: readonly CommandNode[]): string {
   const cases = places.map(({ at, verbs, flags, argument }) => {
     const words = [...verbs, ...flags].map(({ word }) => word);
     const more = Array.isArray(argument) ? [...words, ...argument].join(" ") : words.join(" ");

@@ -1,6 +1,6 @@
-import type { Place, Values } from "./table.ts";
+import type { CommandNode, Values } from "./table.ts";
 
-export function fishCompletion(name: string, places: readonly Place[]): string {
+export function fishCompletion(name: string, places: readonly CommandNode[]): string {
   const valued = new Set(
     places.flatMap(({ flags }) =>
       flags.flatMap(({ word, short, value }) => value === null ? [] : [word, short ?? word])

@@ -2,14 +2,14 @@ import type { Verb, VerbGroup } from "../verb.ts";
 import { bashCompletion } from "./bash.ts";
 import { fishCompletion } from "./fish.ts";
 import { powershellCompletion } from "./powershell.ts";
-import { completionTable, type Place } from "./table.ts";
+import { type CommandNode, completionTable } from "./table.ts";
 import { zshCompletion } from "./zsh.ts";
 
 export type Shell = "bash" | "zsh" | "fish" | "powershell";
 
 interface ShellWords {
   /** What offers the words that may follow; `name` is the command's. */
-  readonly complete: (name: string, places: readonly Place[]) => string;
+  readonly complete: (name: string, places: readonly CommandNode[]) => string;
   readonly quoted: (word: string) => string;
   /** Makes `name` the command `call`, unless there is one of that name. */
   readonly define: (name: string, call: string) => string;

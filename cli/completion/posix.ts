@@ -1,4 +1,4 @@
-import type { Place, Values } from "./table.ts";
+import type { CommandNode, Values } from "./table.ts";
 
 /** What bash and zsh share: where on the command line one is, and what may come there. */
 
@@ -8,7 +8,7 @@ export function quoted(text: string): string {
 }
 
 /** Sets `at` to the verbs among `words`, which flags and their values may stand between. */
-export function findPlace(places: readonly Place[]): string {
+export function findPlace(places: readonly CommandNode[]): string {
   const valued = [...new Set(places.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
     .flatMap(({ word, short }) => short === undefined ? [word] : [word, short]);
   return `  local at="" skip="" word
@@ -25,7 +25,7 @@ export function findPlace(places: readonly Place[]): string {
 }
 
 /** One `case` over the place and the word before the cursor; `offer` writes what is done with the values of a flag. */
-export function flagValues(places: readonly Place[], offer: (values: Values) => string): string {
+export function flagValues(places: readonly CommandNode[], offer: (values: Values) => string): string {
   const lines = places.flatMap(({ at, flags }) =>
     flags.flatMap(({ word, short, value }) => {
       if (value === null) return [];

@@ -1,7 +1,7 @@
-import type { Place, Values, Word } from "./table.ts";
+import type { CommandNode, Values, Word } from "./table.ts";
 
 /** For PowerShell 5.1 and later, on any system. */
-export function powershellCompletion(name: string, places: readonly Place[]): string {
+export function powershellCompletion(name: string, places: readonly CommandNode[]): string {
   const entries = places.map(({ at, verbs, flags, argument }) => {
     const valued = flags.flatMap(({ word, short, value }) =>
       value === null ? [] : [word, short ?? word].map((each) => [each, value] as const)

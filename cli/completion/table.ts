@@ -3,7 +3,7 @@ import type { Argument, Verb, VerbGroup } from "../verb.ts";
 import type { Flag } from "../flag_types.ts";
 
 /** What may follow the words `at` of a command line: the definitions of the verbs, as a shell needs them. */
-export interface Place {
+export interface CommandNode {
   /** Each with a slash before it: "" for the beginning, "/member/add". */
   readonly at: string;
   /** Verbs that may come next. */
@@ -27,8 +27,8 @@ export interface FlagWord extends Word {
 /** `files` and `clusters` are looked for when they are asked for. */
 export type Values = readonly string[] | "files" | "clusters" | "anything";
 
-export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly Place[] {
-  const top: Place = { at: "", verbs: verbs.map(wordOf), flags: [], argument: "anything" };
+export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly CommandNode[] {
+  const top: CommandNode = { at: "", verbs: verbs.map(wordOf), flags: [], argument: "anything" };
   return [top, ...verbs.flatMap((each) => "verbs" in each ? placesOf(each) : [placeOf("", each)])];
 }
 
@@ -36,12 +36,12 @@ function wordOf({ name, summary }: Verb | VerbGroup): Word {
   return { word: name, help: summary };
 }
 
-function placesOf({ name, verbs }: VerbGroup): Place[] {
+function placesOf({ name, verbs }: VerbGroup): CommandNode[] {
   const at = `/${name}`;
   return [{ at, verbs: verbs.map(wordOf), flags: [], argument: "anything" }, ...verbs.map((verb) => placeOf(at, verb))];
 }
 
-function placeOf(at: string, { name, flags, takes }: Verb): Place {
+function placeOf(at: string, { name, flags, takes }: Verb): CommandNode {
   const [argument] = Object.entries(takes);
   return {
     at: `${at}/${name}`,

@@ -1,7 +1,7 @@
 import { clusterNames, findPlace, flagValues, quoted } from "./posix.ts";
-import type { Place, Values, Word } from "./table.ts";
+import type { CommandNode, Values, Word } from "./table.ts";
 
-export function zshCompletion(name: string, places: readonly Place[]): string {
+export function zshCompletion(name: string, places: readonly CommandNode[]): string {
   const cases = places.map(({ at, verbs, flags, argument }) => {
     const offers = [
       ...(verbs.length > 0 ? [`_describe verb "(${described(verbs)})"`] : []),

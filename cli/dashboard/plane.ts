@@ -13,7 +13,7 @@ import type { FaultTable } from "../../cluster/faults/table.ts";
 import { definitionOf, electionLeases } from "../../cluster/model/components.ts";
 import { askFaults } from "../../cluster/lifecycle/lifecycle.ts";
 import { signalProcess } from "../../cluster/host/processes.ts";
-import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { type ClusterSpec, isRootless } from "../../cluster/model/spec.ts";
 import { requireSpec } from "../../cluster/spec_file.ts";
 import { isStopped } from "../../cluster/host/process_state.ts";
 import { chaosHeal } from "../chaos_faults.ts";
@@ -106,8 +106,8 @@ export class LocalPlane implements Plane, AsyncDisposable {
     const { clock } = this.#platform;
     if (clock.monotonic() < this.#askAt) return;
     this.#askAt = Infinity;
-    // The addresses of an enclosed cluster mean nothing on this machine, or something else.
-    const servers = this.#spec.enclosed === true ? [] : all.filter(({ kind }) => kind === "apiserver");
+    // The addresses of a rootless cluster mean nothing on this machine, or something else.
+    const servers = isRootless(this.#spec) ? [] : all.filter(({ kind }) => kind === "apiserver");
     await Promise.allSettled([
       ...electionLeases.map(async ([kind, name]) => {
         this.#holders.set(kind, (await this.#client.get<Lease>(leases, name, "kube-system")).spec?.holderIdentity);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createLog } from "../../platform/log.ts";
-import { type Happening, readLogLine } from "./happening.ts";
+import { readLogLine, type TimelineEvent } from "./happening.ts";
 import { readEvent } from "./kubernetes_event.ts";
 import { drawTimeLine } from "./picture.ts";
 
@@ -15,7 +15,7 @@ function logged(component: string, write: (log: ReturnType<typeof createLog>) =>
 
 Deno.test("readLogLine() tells of ends, elections and faults in words, of every warning, and of nothing else", () => {
   const ended = { component: "store-1", code: 137, signal: "SIGKILL", ranMs: 2_500 };
-  const cases: [string, Partial<Happening> | null][] = [
+  const cases: [string, Partial<TimelineEvent> | null][] = [
     [logged("supervisor", (log) => log.warn("component ended, restarting", ended)), {
       kind: "restart",
       source: "store-1",
@@ -76,7 +76,7 @@ Deno.test("readEvent() takes the time at which an Event was last seen, and who s
 });
 
 Deno.test("drawTimeLine() has a lane for each source, and of several things in one column shows the weightiest", () => {
-  const happened: Happening[] = [
+  const happened: TimelineEvent[] = [
     { at, kind: "restart", source: "store-0", says: "" },
     { at: at + 1, kind: "change", source: "store-0", says: "" },
     { at: at + 500, kind: "election", source: "store-1", says: "" },

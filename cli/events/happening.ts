@@ -1,21 +1,21 @@
 /** One thing that happened in a cluster, for its time line. */
-export interface Happening {
+export interface TimelineEvent {
   /** Milliseconds since 1970. */
   readonly at: number;
-  readonly kind: HappeningKind;
+  readonly kind: TimelineEventKind;
   /** Whose it is: a component, or who has written an Event. */
   readonly source: string;
   readonly says: string;
 }
 
 /** From what is worth a look to what is most: where a picture has room for one, it is the last. */
-export const happeningKinds = ["change", "event", "election", "warning", "fault", "restart"] as const;
-export type HappeningKind = typeof happeningKinds[number];
+export const timelineEventKinds = ["change", "event", "election", "warning", "fault", "restart"] as const;
+export type TimelineEventKind = typeof timelineEventKinds[number];
 
 type Fields = Readonly<Record<string, unknown>>;
 
 interface Story {
-  readonly kind: HappeningKind;
+  readonly kind: TimelineEventKind;
   /** Null: this one is not worth telling. */
   readonly tell: (fields: Fields) => string | null;
 }
@@ -46,7 +46,7 @@ const stories: Readonly<Record<string, Story>> = {
 };
 
 /** @param line of a component's log; null: nothing worth telling, or no line of JSON at all */
-export function readLogLine(line: string): Happening | null {
+export function readLogLine(line: string): TimelineEvent | null {
   // Most lines are neither; reading their JSON would take most of the time.
   const message = /"msg":"([^"\\]*)"/.exec(line)?.[1] ?? "";
   const story = Object.hasOwn(stories, message) ? stories[message] : undefined;

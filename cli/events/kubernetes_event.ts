@@ -1,8 +1,8 @@
 import type { CoreV1Event } from "../../api/gen/types.ts";
-import type { Happening } from "./happening.ts";
+import type { TimelineEvent } from "./happening.ts";
 
 /** When it was last seen: an Event that happens again is written anew. Null: it does not say when. */
-export function readEvent(event: Readonly<CoreV1Event>): Happening | null {
+export function readEvent(event: Readonly<CoreV1Event>): TimelineEvent | null {
   const { series, lastTimestamp, eventTime, firstTimestamp, metadata, involvedObject, source } = event;
   const time = series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? firstTimestamp ?? metadata.creationTimestamp;
   const at = Date.parse(time ?? "");

@@ -1,6 +1,6 @@
-import { type Happening, type HappeningKind, happeningKinds } from "./happening.ts";
+import { type TimelineEvent, type TimelineEventKind, timelineEventKinds } from "./happening.ts";
 
-const marks: Readonly<Record<HappeningKind, string>> = {
+const marks: Readonly<Record<TimelineEventKind, string>> = {
   change: ".",
   event: "e",
   election: "L",
@@ -13,18 +13,20 @@ const marks: Readonly<Record<HappeningKind, string>> = {
  * A lane for each source from the first happening to the last: what followed upon what is seen at a glance. Of several in
  * one column the weightiest is shown. @param columns of a lane
  */
-export function drawTimeLine(happenings: readonly Happening[], columns: number): string[] {
+export function drawTimeLine(happenings: readonly TimelineEvent[], columns: number): string[] {
   const times = happenings.map(({ at }) => at);
   const first = Math.min(...times);
   const last = Math.max(...times);
   const columnOf = (at: number) => last === first ? 0 : Math.round((at - first) / (last - first) * (columns - 1));
-  const lanes = new Map<string, HappeningKind[]>();
+  const lanes = new Map<string, TimelineEventKind[]>();
   for (const { at, source, kind } of happenings.toSorted((a, b) => a.at - b.at)) {
     const lane = lanes.get(source) ?? [];
     lanes.set(source, lane);
     const column = columnOf(at);
     const there = lane[column];
-    if (there === undefined || happeningKinds.indexOf(kind) > happeningKinds.indexOf(there)) lane[column] = kind;
+    if (there === undefined || timelineEventKinds.indexOf(kind) > timelineEventKinds.indexOf(there)) {
+      lane[column] = kind;
+    }
   }
   const width = Math.max(0, ...[...lanes.keys()].map((source) => source.length)) + 2;
   const begins = new Date(first).toISOString().slice(11, 23);
@@ -36,6 +38,6 @@ export function drawTimeLine(happenings: readonly Happening[], columns: number):
         .join("").trimEnd()
     ),
     "",
-    happeningKinds.map((kind) => `${marks[kind]} ${kind}`).join("   "),
+    timelineEventKinds.map((kind) => `${marks[kind]} ${kind}`).join("   "),
   ];
 }

@@ -9,7 +9,7 @@ export const dashboard = verb({
     name: nameFlag,
     kubeconfig: { value: "<file>", help: "show the cluster of this file instead, any Kubernetes", parse: path },
     context: { value: "<name>", help: "of that file, or of your usual kubeconfig" },
-    port: { value: "<port>", help: "on 127.0.0.1", parse: port, defaultWords: "8801, or a free one" },
+    port: { value: "<port>", help: "on 127.0.0.1", parse: port, defaultText: "8801, or a free one" },
     url: { help: "print the address and open no browser" },
   },
   examples: ["deno task cluster dashboard", "deno task cluster dashboard --context production --url"],

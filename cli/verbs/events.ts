@@ -6,7 +6,7 @@ export const events = clusterVerb({
   summary: "tell what happened: elections, restarts, faults, warnings and Kubernetes's Events, in one order",
   onWorkers: true,
   flags: {
-    since: { value: "<duration>", help: "how far back", parse: duration, default: 3_600_000, defaultWords: "60m" },
+    since: { value: "<duration>", help: "how far back", parse: duration, default: 3_600_000, defaultText: "60m" },
     timeline: { help: "as a picture: a lane for each component" },
     watch: { short: "-w", help: "and what happens from now on, until Ctrl-C" },
     output: outputFlag,

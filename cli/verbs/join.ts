@@ -13,7 +13,7 @@ export const join = verb({
       parse: names,
       required: true,
     },
-    nodeName: { value: "<name>", help: "of this machine in the cluster", defaultWords: "its hostname" },
+    nodeName: { value: "<name>", help: "of this machine in the cluster", defaultText: "its hostname" },
     name: { ...nameFlag, help: "what the cluster is called on this machine" },
     wait: waitFlag,
     output: outputFlag,

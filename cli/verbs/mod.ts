@@ -66,8 +66,8 @@ import { replay } from "./replay.ts";
 import { why } from "./why.ts";
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
-const asOwnRoot: VerbGroup["elsewhere"] = async (args) =>
-  (await import("../../cluster/rootless/namespace_root.ts")).againAsOwnRoot(args);
+const inUserNamespace: VerbGroup["elsewhere"] = async (args) =>
+  (await import("../../cluster/rootless/namespace_root.ts")).reexecInUserNamespace(args);
 
 /** Every verb of the CLI, in the order of its help. */
 export const verbs: readonly (Verb | VerbGroup)[] = [
@@ -106,13 +106,13 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
     name: "image",
     summary: "the container images that this machine's clusters share",
     verbs: [imageBuild, imageLoad, imagePull, imagePush, imageLs, imageHistory, imageTag, imageSave, imageRm],
-    elsewhere: asOwnRoot,
+    elsewhere: inUserNamespace,
   },
   {
     name: "container",
     summary: "what a container has written, and images of it",
     verbs: [containerDiff, containerCommit],
-    elsewhere: asOwnRoot,
+    elsewhere: inUserNamespace,
   },
   {
     name: "member",

@@ -7,7 +7,7 @@ export const open = clusterVerb({
   takes: { service: { help: "its name", parse: objectName } },
   flags: {
     namespace: { value: "<namespace>", short: "-n", help: "of the Service", parse: objectName, default: "default" },
-    port: { value: "<port>", help: "its name or number", defaultWords: "the first that is called http, or the first" },
+    port: { value: "<port>", help: "its name or number", defaultText: "the first that is called http, or the first" },
     url: { help: "only print the address" },
   },
   examples: ["deno task cluster open hello", "deno task cluster open ingress -n kube-system --port https --url"],

@@ -6,7 +6,7 @@ export const recover = clusterVerb({
   summary: "rebuild a store that has lost most members from one survivor's data, and start the cluster",
   destroys: true,
   flags: {
-    from: { value: "<member>", help: "whose data to use, e.g. store-0", defaultWords: "the most recent readable log" },
+    from: { value: "<member>", help: "whose data to use, e.g. store-0", defaultText: "the most recent readable log" },
     wait: waitFlag,
   },
   notes: "Writes that the survivor had not received are lost. All former data are set aside, none are deleted.",

@@ -10,7 +10,7 @@ export const replay = clusterVerb({
       value: "<file>",
       help: "a KubeSchedulerConfiguration",
       parse: path,
-      defaultWords: "the cluster's",
+      defaultText: "the cluster's",
     },
     withNodes: {
       value: "<file>",
@@ -22,7 +22,7 @@ export const replay = clusterVerb({
       value: "<n>",
       help: "of the lot among equally good nodes",
       parse: wholeNumber,
-      defaultWords: "the cluster's",
+      defaultText: "the cluster's",
     },
     output: outputFlag,
   },

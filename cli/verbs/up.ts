@@ -30,7 +30,7 @@ export const configurable = withVariables({
     help: "stores, apiservers, controller managers, schedulers: n of each (odd)",
     parse: wholeNumber,
     max: maxControlPlanes,
-    defaultWords: "3; with --all-in-one 1",
+    defaultText: "3; with --all-in-one 1",
   },
   allInOne: { help: "every component in one process: less memory, one event loop" },
   workers: {
@@ -51,7 +51,7 @@ export const configurable = withVariables({
     help: "with --max-workers: down to n",
     parse: wholeNumber,
     max: maxWorkers,
-    defaultWords: "1",
+    defaultText: "1",
   },
   cloud: { value: "<name>", help: "nodes get provider ids and three zones of a cloud of that name", parse: unwrapped },
   allocateNodeCidrs: { help: "Nodes that you create get a podCIDR" },
@@ -76,7 +76,7 @@ export const configurable = withVariables({
     value: "<names>",
     help: `by commas, beside the usual ones: ${addOns.join(", ")}; none leaves the usual ones out`,
     parse: addOnNames,
-    defaultWords: "storage, and dns with --runtime container",
+    defaultText: "storage, and dns with --runtime container",
   },
   podCidr: {
     value: "<range>",

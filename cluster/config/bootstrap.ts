@@ -57,7 +57,7 @@ async function read<T>(path: string, work: () => Promise<T>): Promise<T> {
 }
 
 /** Labels and taints nodes that are there, then makes the objects. */
-export async function furnish(
+export async function applyBootstrap(
   spec: ClusterSpec,
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly PlacedObject[] },
   platform: Platform,

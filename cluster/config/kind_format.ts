@@ -56,7 +56,7 @@ function isControlPlane(draft: Draft, node: Tree): boolean {
   return text !== "worker";
 }
 
-interface Place {
+interface NodePosition {
   /** From 1: the node is called worker-NUMBER. */
   readonly number: number;
   /** kubeadm makes the cluster there, and the others join. */
@@ -66,7 +66,7 @@ interface Place {
   readonly patches: Tree | null;
 }
 
-function readNode(draft: Draft, { tree, isControlPlane }: KindNode, place: Place): void {
+function readNode(draft: Draft, { tree, isControlPlane }: KindNode, place: NodePosition): void {
   let labels: Record<string, string> = {};
   let taints: readonly Taint[] = isControlPlane && place.isTainted
     ? [{ key: controlPlaneRole, effect: "NoSchedule" }]

@@ -11,7 +11,7 @@ export interface Field {
   readonly parse?: (text: string) => unknown;
   readonly max?: number;
   readonly default?: string | number;
-  readonly defaultWords?: string;
+  readonly defaultText?: string;
   /** Of the environment. */
   readonly variable?: string;
 }
@@ -37,17 +37,17 @@ export type ImageSource = { readonly path: string } | { readonly name: string };
 export type ManifestSource = { readonly path: string } | { readonly name: string; readonly text: string };
 
 /** What `up` does beside its flags. */
-export interface Furnishing {
+export interface ClusterExtras {
   readonly nodes: readonly NodeSettings[];
   readonly ports: readonly PortMapping[];
   readonly images: readonly ImageSource[];
   readonly manifests: readonly ManifestSource[];
 }
 
-export const noFurnishing: Furnishing = { nodes: [], ports: [], images: [], manifests: [] };
+export const noExtras: ClusterExtras = { nodes: [], ports: [], images: [], manifests: [] };
 
 /** A configuration of any format, as what `up` takes. */
-export interface Configuration extends Furnishing {
+export interface Configuration extends ClusterExtras {
   /** By the names of flags. */
   readonly values: ReadonlyMap<string, { readonly value: unknown; readonly line: number }>;
   /** What the file says and has no meaning here, a sentence each. */

@@ -2,11 +2,11 @@ import { stringify } from "yaml";
 import { textType, valueTypes } from "../value_types.ts";
 import { ownFormat } from "./own_format.ts";
 import { byDefault, type Resolved } from "./resolve.ts";
-import { type Fields, type Furnishing, type NodeSettings, noFurnishing } from "./types.ts";
+import { type ClusterExtras, type Fields, type NodeSettings, noExtras } from "./types.ts";
 
 /** What a cluster was made of, kept in its directory for `config view`. */
 export interface ConfigurationRecord extends Resolved {
-  readonly furnishing: Furnishing;
+  readonly furnishing: ClusterExtras;
 }
 
 /** A value in force, as the configuration writes it. */
@@ -37,7 +37,7 @@ export function shownValues(
 }
 
 /** A configuration of our own format whose comments say where each value comes from. */
-export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: Furnishing = noFurnishing): string {
+export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: ClusterExtras = noExtras): string {
   // The list of nodes says how many there are.
   const isCounted = (name: string) => furnishing.nodes.length > 0 && ["workers", "hollowNodes"].includes(name);
   const lines = Object.entries(shown).filter(([name]) => !isCounted(name)).map(([name, { value, from }]) => {
@@ -48,7 +48,7 @@ export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: 
     return [text, from] as const;
   });
   const width = Math.max(...lines.map(([text]) => text.length));
-  const beside = furnishingOf(furnishing);
+  const beside = extrasOf(furnishing);
   return [
     `apiVersion: ${ownFormat.apiVersion}`,
     `kind: ${ownFormat.kind}`,
@@ -57,7 +57,7 @@ export function viewOf(shown: Readonly<Record<string, ShownValue>>, furnishing: 
   ].join("\n");
 }
 
-function furnishingOf({ nodes, ports, images, manifests }: Furnishing): Record<string, unknown> {
+function extrasOf({ nodes, ports, images, manifests }: ClusterExtras): Record<string, unknown> {
   const written = {
     nodes: groupsOf(nodes).map(({ count, isHollow, labels, taints }) => ({
       ...(count === 1 ? {} : { count }),

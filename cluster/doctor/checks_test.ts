@@ -7,14 +7,14 @@ import { openFilesIn } from "./read_machine.ts";
 
 const day = 86_400_000;
 const now = Date.UTC(2026, 11, 1);
-const free = { obstacles: [], enclosed: false, hasNftables: true, isFallback: false };
+const free = { obstacles: [], isRootless: false, hasNftables: true, isFallback: false };
 
 /** Lacks nothing. */
 const machine: MachineFacts = {
   os: "linux",
   kernel: "6.1.0-18-amd64",
   isRoot: false,
-  choice: { runtime: "container", ...free, enclosed: true },
+  choice: { runtime: "container", ...free, isRootless: true },
   criProblem: null,
   limitProblems: [],
   endsAtLogout: false,
@@ -64,7 +64,7 @@ const machineCases: readonly Case<MachineFacts>[] = [
   },
   {
     check: "runtime",
-    lacks: { choice: { runtime: "cri", ...free, enclosed: true } },
+    lacks: { choice: { runtime: "cri", ...free, isRootless: true } },
     state: "missing",
     says: /Only root .* sudo/,
   },

@@ -64,11 +64,11 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "runtime",
     judge({ choice }) {
-      const { runtime, obstacles, enclosed } = choice;
+      const { runtime, obstacles, isRootless } = choice;
       const { summary, managesContainers, usesCriSocket } = runtimeOf(choice);
-      const where = managesContainers && enclosed ? ", in a network of this user's own" : "";
+      const where = managesContainers && isRootless ? ", in a network of this user's own" : "";
       const says = `${runtime}: ${summary}${where}`;
-      if (usesCriSocket && enclosed) {
+      if (usesCriSocket && isRootless) {
         return missing("Only root may make networks for the pods of another container runtime", "use sudo");
       }
       if (hasPodNetwork(choice)) {
@@ -113,14 +113,14 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "logout",
     judge({ choice, endsAtLogout }) {
-      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
       return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after it");
     },
   },
   {
     name: "way out",
     judge({ choice, programs, isRoot }) {
-      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
       const found = ["pasta", "slirp4netns"].find((each) => programs.has(each));
       if (found !== undefined) return ok(`${found} is installed, for UDP; up says if it does not work`);
       const way = installCommand("slirp4netns", { found: programs, isRoot });
@@ -130,7 +130,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
   {
     name: "users",
     judge({ choice, idsProblem }) {
-      if (!runtimeOf(choice).managesContainers || !choice.enclosed) return [];
+      if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
       if (idsProblem === null) return ok("containers may have as many as their images name");
       const [says = "", way = ""] = idsProblem.split(". More users: ");
       return limited(says, way);
@@ -208,7 +208,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
       if (name === undefined || url === undefined) return [];
       if (!URL.canParse(url)) return missing(`${name}=${url} is no URL: images cannot be pulled`, `unset ${name}`);
       const beside = env["no_proxy"] ?? env["NO_PROXY"] ?? "";
-      const hasAddresses = hasPodNetwork(choice) && !choice.enclosed;
+      const hasAddresses = hasPodNetwork(choice) && !choice.isRootless;
       if (!hasAddresses || beside === "*" || beside.split(",").includes(podRange)) {
         return ok(`images are pulled through ${new URL(url).host}`);
       }

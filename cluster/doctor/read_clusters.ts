@@ -7,7 +7,7 @@ import { askStatus, recordedProcesses } from "../lifecycle/lifecycle.ts";
 import { findFirewallFor } from "../network/pod_network.ts";
 import { hasPodNetwork } from "../model/runtimes.ts";
 import { isAlive } from "../host/processes.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readSpec } from "../spec_file.ts";
 import type { ClusterFacts } from "./cluster_checks.ts";
 
@@ -40,7 +40,7 @@ async function readCluster(name: string, platform: Platform): Promise<ClusterFac
 
 /** In a network of an ordinary user's own there is no other firewall. */
 async function findFirewall(spec: ClusterSpec, platform: Platform): Promise<string | null> {
-  if (!hasPodNetwork(spec) || spec.enclosed === true || Deno.uid() !== 0) return null;
+  if (!hasPodNetwork(spec) || isRootless(spec) || Deno.uid() !== 0) return null;
   const directory = `${dataDirectory(spec.name)}/${layout.run}/doctor`;
   return await findFirewallFor(spec, { directory, owner: dataDirectory(spec.name) }, platform)
     .catch(() => null); // A kubelet that has just started is trying the same.

@@ -1,6 +1,6 @@
 import { chooseRuntime } from "../choose_runtime.ts";
 import { stretched } from "../deadlines.ts";
-import { findOwnIds } from "../rootless/ids.ts";
+import { findIdMappings } from "../rootless/ids.ts";
 import { CliError } from "../errors.ts";
 import { homeDirectory, readTextIfPresent } from "../home.ts";
 import { judgeDelegated, tryCgroup } from "../host/limits.ts";
@@ -40,9 +40,9 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
       if (!(error instanceof CliError)) throw error;
       return { says: error.message, way: error.hint ?? "" };
     }),
-    ...runtimeOf(choice).managesContainers ? await tryLimits(choice.enclosed, platform) : noLimits,
+    ...runtimeOf(choice).managesContainers ? await tryLimits(choice.isRootless, platform) : noLimits,
     programs: new Set(found.flat()),
-    idsProblem: isRoot || !isLinux ? null : (await findOwnIds()).problem,
+    idsProblem: isRoot || !isLinux ? null : (await findIdMappings()).problem,
     inotifyInstances: instances === "" ? null : Number(instances),
     openFiles: openFilesIn(limits),
     disk: { path: home, freeBytes: (await disk.space(home)).freeBytes },

@@ -3,12 +3,12 @@ import type { Platform } from "../../platform/mod.ts";
 import { type Clients, withEgress } from "../rootless/egress.ts";
 import { layout } from "../home.ts";
 import { isClusterAddress } from "../network/ranges.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
 /** For servers that the cluster's users name: webhooks, OIDC issuers, scheduler extenders. */
 export function outboundClients(spec: ClusterSpec, { network }: Platform): Clients {
   const clients = { postHttps, http: network.http };
-  if (spec.enclosed !== true) return clients;
+  if (!isRootless(spec)) return clients;
   const options = {
     address: `unix:${layout.egress}`,
     isClusterAddress: (host: string) => isClusterAddress(spec, host),

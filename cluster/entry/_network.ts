@@ -9,14 +9,14 @@ import type { Entry } from "./_entry.ts";
  */
 const renewMs = 10_000;
 
-export interface KeptNetwork {
+export interface MaintainedNetwork {
   readonly network: PodNetwork;
   /** Leaves it as it is: pods outlive their kubelet. */
   stop(): void;
 }
 
 /** The network of this component's worker, there when it resolves; null where pods are on the loopback. */
-export async function keepWorkerNetwork(entry: Entry): Promise<KeptNetwork | null> {
+export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNetwork | null> {
   const { spec, instance, platform, dataDirectory } = entry;
   const { log, timers } = platform;
   const network = await workerNetworkOf(

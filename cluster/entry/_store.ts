@@ -3,7 +3,7 @@ import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
 import { externalStorePki } from "../components/external_store.ts";
 import { storeClientAddresses } from "../model/addresses.ts";
-import type { ClusterSpec, ExternalStore } from "../model/spec.ts";
+import { type ClusterSpec, type ExternalStore, isRootless } from "../model/spec.ts";
 import { readOwnSpec } from "../spec_file.ts";
 import { readPkiFile } from "./_entry.ts";
 
@@ -15,8 +15,8 @@ export async function openStore(spec: ClusterSpec, index: number, platform: Plat
   // Loaded only then: gRPC costs an apiserver's start some milliseconds.
   const { connectEtcd, startCompactor } = await import("../../store/etcd/mod.ts");
   const { etcdSocket } = await import("../rootless/etcd_egress.ts");
-  // After `upgrade`, the gateway process may still be an earlier version's, which forwards nothing.
-  const isForwarded = spec.enclosed === true && await platform.disk.stat(etcdSocket(0)) !== null;
+  // After `upgrade`, the port forwarder may still be an earlier version's, which forwards nothing.
+  const isForwarded = isRootless(spec) && await platform.disk.stat(etcdSocket(0)) !== null;
   const endpoints = spec.store.endpoints.map((each, i) => isForwarded ? `unix:${etcdSocket(i)}` : each);
   const first = index % endpoints.length;
   const store = connectEtcd({

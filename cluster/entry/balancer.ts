@@ -5,14 +5,15 @@ import { apiServerHost, apiServerPort, apiServerUrls, maxControlPlanes } from ".
 import { withMappings } from "../network/port_mappings.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
+import { isRootless } from "../model/spec.ts";
 
 export async function balancer(entry: Entry): Promise<Component> {
   const { spec, currentSpec, timers, platform } = entry;
-  const { port, enclosed, listen, joined } = spec;
+  const { port, listen, joined } = spec;
   const balancer = startBalancer({
     listen: [
       `tcp:127.0.0.1:${port}`,
-      ...(enclosed === true ? [`unix:${layout.apiDoor}`] : listen === undefined ? [] : [`tcp:${listen}:${port}`]),
+      ...(isRootless(spec) ? [`unix:${layout.apiSocket}`] : listen === undefined ? [] : [`tcp:${listen}:${port}`]),
       // Whoever dials an apiserver on a machine that has none reaches the cluster's.
       ...(joined === undefined
         ? []

@@ -13,9 +13,10 @@ import { cgroupNameOf, dnsServiceAddress, kubeletPort, proxyMetricsPort } from "
 import { apiTransport } from "./_api.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
-import { keepWorkerNetwork } from "./_network.ts";
+import { maintainWorkerNetwork } from "./_network.ts";
 import { must } from "../../base/assert.ts";
 import { runtimeOf } from "../model/runtimes.ts";
+import { isRootless } from "../model/spec.ts";
 
 /**
  * The disk is its user's, not the node's: upstream's parts of it would evict all pods of whoever has a tenth left, though
@@ -36,7 +37,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const serving = hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls;
   const transport = apiTransport(entry, { tls, http2: true });
   const client = createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-kubelet" });
-  const kept = await keepWorkerNetwork(entry);
+  const kept = await maintainWorkerNetwork(entry);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
   const component = startKubelet({
     nodeName,
@@ -81,8 +82,8 @@ export async function kubelet(entry: Entry): Promise<Component> {
 async function containersOf({ spec, platform }: Entry, network: PodNetwork): Promise<ContainerParts> {
   const { openImageStore } = await import("../images.ts");
   const [store, archives] = await Promise.all([openImageStore(platform), loadArchives()]);
-  const { pulledOutside } = await import("../rootless/pulls.ts");
-  const images = spec.enclosed === true ? pulledOutside(store, `unix:${layout.pulls}`, platform.network.frames) : store;
+  const { withRemotePulls } = await import("../rootless/pulls.ts");
+  const images = isRootless(spec) ? withRemotePulls(store, `unix:${layout.pulls}`, platform.network.frames) : store;
   return {
     cluster: cgroupNameOf(spec),
     network,
@@ -96,8 +97,8 @@ async function containersOf({ spec, platform }: Entry, network: PodNetwork): Pro
   };
 }
 
-function idsOf({ enclosed }: Entry["spec"]): NonNullable<ContainerParts["ids"]> {
-  if (enclosed !== true) return "machine";
+function idsOf(spec: Entry["spec"]): NonNullable<ContainerParts["ids"]> {
+  if (!isRootless(spec)) return "machine";
   return hasManyIds(Deno.readTextFileSync("/proc/self/uid_map")) ? "range" : "one";
 }
 

@@ -2,7 +2,7 @@ import { createRestClient } from "../../client/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { keepMachines, type Ways } from "../machines/controller.ts";
+import { type PodRoutes, startMachineController } from "../machines/controller.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
 import { podPrefix } from "../model/addresses.ts";
 import { apiTransport } from "./_api.ts";
@@ -15,14 +15,14 @@ export function machines(entry: Entry): Component {
   const transport = apiTransport(entry, { tls });
   const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-machines" });
   const homeAddress = joined?.server.replace(/:\d+$/, "") ?? listen;
-  return keepMachines({
+  return startMachineController({
     place: { podPrefix: podPrefix(spec), homeAddress, joinedAs: joined?.node ?? null },
-    ways: waysOf(entry),
+    routes: podRoutesOf(entry),
     report: (detail) => reportRole("", detail),
   }, { ...platform, client, certificates });
 }
 
-function waysOf({ spec, instance, platform, dataDirectory }: Entry): Ways {
+function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRoutes {
   const directory = `${dataDirectory}/data/${instance.name}/network`;
   const parts = async () => {
     const [{ removePeerRoute, LaunchError, addPeerRoute }, launcher] = await Promise.all([

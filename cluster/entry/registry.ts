@@ -1,10 +1,11 @@
 import { createRegistry, localOnly } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import type { Component, HttpListener } from "../../platform/mod.ts";
-import { passOn } from "../rootless/port_forward.ts";
+import { forwardPort } from "../rootless/port_forward.ts";
 import { layout } from "../home.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
+import { isRootless } from "../model/spec.ts";
 
 /** For images that are pushed from this machine: `localhost:PORT/app:1`, which every node can pull. */
 export async function registry(entry: Entry): Promise<Component> {
@@ -12,8 +13,8 @@ export async function registry(entry: Entry): Promise<Component> {
   const parts = { ...platform, archives: await loadArchives() };
   const directory = `${dataDirectory}/data/${instance.name}`;
   const address = instance.address.replace("http://", "tcp:");
-  const door = spec.enclosed === true
-    ? passOn({ from: `unix:${layout.registryDoor}`, to: address }, platform.network)
+  const door = isRootless(spec)
+    ? forwardPort({ from: `unix:${layout.registrySocket}`, to: address }, platform.network)
     : null;
   const serving: Promise<HttpListener> = createRegistry(parts, { directory })
     .then((handler) => platform.network.http.serve({ address, handler: localOnly(handler) }));

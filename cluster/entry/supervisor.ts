@@ -1,8 +1,8 @@
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
-import { keepRelay } from "../rootless/relay.ts";
-import { engineFlags, roomyEngineFlags } from "../model/engine_flags.ts";
-import { takeInheritance } from "../supervisor/handover.ts";
+import { superviseRelay } from "../rootless/relay.ts";
+import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
+import { takeHandover } from "../supervisor/handover.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { processesOf } from "../model/topology.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
@@ -24,14 +24,14 @@ await writeTextAtomic(layout.supervisorPid, JSON.stringify(identify(Deno.pid)) +
 // Before anything could dial an address of the cluster.
 await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.addUnreachableRoutes();
 
-void keepRelay(spec, Deno.cwd(), platform);
+void superviseRelay(spec, Deno.cwd(), platform);
 
 const entries = new EntryFiles(ownProgram);
 const supervisor = startSupervisor({
   dataDirectory: Deno.cwd(),
   wanted: () => processesOf(readOwnSpec()),
-  inherited: await takeInheritance(Deno.cwd()),
-  // Here, and not in the CLI: an enclosed cluster's links and mounts are in this process's namespaces.
+  inherited: await takeHandover(Deno.cwd()),
+  // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
   cleanUp: async () => (await import("../lifecycle/cleanup.ts")).removeFormerWorkers(readOwnSpec(), platform),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
@@ -57,7 +57,7 @@ const supervisor = startSupervisor({
       "--quiet",
       "--unstable-net", // SO_REUSEPORT for the service proxies
       `--config=${ownProgram.file("deno.json")}`,
-      components[instance.kind].needsLargeHeap ? roomyEngineFlags : engineFlags,
+      components[instance.kind].needsLargeHeap ? largeHeapEngineFlags : engineFlags,
       entries.of(entryOf(instance.kind)),
       instance.name,
     ],
@@ -67,8 +67,8 @@ const supervisor = startSupervisor({
 
 await supervisor.ready;
 // Loaded here: the first component starts sooner.
-const { keepCertificates } = await import("../pki/renewal.ts");
-const certificates = keepCertificates(
+const { startCertificateRenewal } = await import("../pki/renewal.ts");
+const certificates = startCertificateRenewal(
   layout.pki,
   async ({ certificates, wasTooLate }) => {
     const { renewInKubeconfigs } = await import("../kubeconfig/kubeconfig_file.ts");

@@ -4,28 +4,28 @@ import { asFaultTable, changed, type FaultChange, type FaultTable, isEmpty, noFa
 /** How long a component may take to say that it has the newest table; one that is paused takes longer. */
 const toldMaxMs = 1_000;
 
-export interface ToldResult {
+export interface PublishResult {
   readonly table: FaultTable;
   /** Components that run and have not said that they know of it. */
   readonly silent: readonly string[];
 }
 
-export interface FaultKeeper {
+export interface FaultPublisher {
   readonly table: FaultTable;
   /** A component asks to be told, now and at every change. Takes over the connection. */
   subscribe(name: string, connection: FrameConnection): void;
   /** Resolves when the file is written and every component that listens knows, or has been silent too long. */
-  change(change: FaultChange): Promise<ToldResult>;
+  change(change: FaultChange): Promise<PublishResult>;
 }
 
 /**
  * The supervisor's side of the fault table. The file is for components that start later: they read it before they dial
  * anyone. It lives as long as the supervisor's run; a cluster that is started again begins without faults.
  */
-export function createFaultKeeper(
+export function createFaultPublisher(
   config: { readonly save: (table: FaultTable) => Promise<void> },
   deps: { readonly timers: Timers; readonly encode: (message: { op: "table"; table: FaultTable }) => Uint8Array },
-): FaultKeeper {
+): FaultPublisher {
   const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
   const waiting = new Set<() => void>();
   let table = noFaults;
@@ -51,7 +51,7 @@ export function createFaultKeeper(
     return [...listeners].flatMap(([name, each]) => each.version < table.version ? [name] : []);
   }
 
-  async function tell(): Promise<ToldResult> {
+  async function tell(): Promise<PublishResult> {
     for (const { connection } of listeners.values()) connection.send(deps.encode({ op: "table", table }));
     await new Promise<void>((resolve) => {
       const done = () => {

@@ -12,7 +12,7 @@ import type { Platform } from "../../platform/mod.ts";
 import type { Command } from "./command.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { cgroupNameOf } from "../model/addresses.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
@@ -43,11 +43,12 @@ export async function readClusterCgroup(name: string): Promise<string | null> {
  * @param isTakeover components of the cluster are running: their pods' cgroups must stay where they are
  */
 export async function supervisorPlacement(
-  { name, runtime, enclosed }: ClusterSpec,
+  spec: ClusterSpec,
   isTakeover: boolean,
 ): Promise<(command: Command) => Command> {
+  const { name } = spec;
   const unchanged = (command: Command) => command;
-  if (!runtimeOf({ runtime }).managesContainers) return unchanged;
+  if (!runtimeOf(spec).managesContainers) return unchanged;
   const { componentsCgroup } = await import("../../containers/mod.ts");
   const inLeaf = ({ program, args }: Command): Command => {
     return { program: "sh", args: ["-c", enterLeaf, "sh", recordPath(name), componentsCgroup, program, ...args] };
@@ -65,7 +66,7 @@ export async function supervisorPlacement(
   // A user may move a process only within their manager's tree, and a login lies outside of it.
   if (await readClusterCgroup(name) !== null) return (command) => scopes.wrap(inLeaf(command));
   const options = [...unitOptions(name, ""), "--property=TasksMax=infinity"];
-  if (enclosed !== true) return (command) => scopes.wrap(command, options);
+  if (!isRootless(spec)) return (command) => scopes.wrap(command, options);
   return isTakeover ? unchanged : (command) => scopes.wrap(inLeaf(command), [...options, "--property=Delegate=yes"]);
 }
 
@@ -73,7 +74,7 @@ export async function supervisorPlacement(
  * For the processes that a rootless cluster has on the host's network. Without lingering they stay in the login session,
  * which keeps the user's manager, and so the cluster's scope, from being stopped at logout.
  */
-export async function placeHelper(name: string, role: string, command: Command): Promise<Command> {
+export async function inHelperScope(name: string, role: string, command: Command): Promise<Command> {
   const scopes = await tryScopes();
   if (scopes === null || !await isLingering() || await findDelegatedService() !== null) return command;
   return scopes.wrap(command, unitOptions(name, `-${role}`));

@@ -58,7 +58,7 @@ export async function isLingering(): Promise<boolean> {
 
 /**
  * Whether a rootless cluster that this process starts would end when its user logs out. Without lingering it lasts only while
- * its gateway process keeps a login session open, which logind allows unless `KillUserProcesses` is set.
+ * its port forwarder keeps a login session open, which logind allows unless `KillUserProcesses` is set.
  */
 export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean }): Promise<boolean> {
   if (!await hasSystemd() || (hasScope && await isLingering())) return false;

@@ -1,7 +1,7 @@
 import type { Platform } from "../../platform/mod.ts";
 import { applyAddOns } from "../addons.ts";
 import { adminClient } from "../api_access.ts";
-import { furnish } from "../config/bootstrap.ts";
+import { applyBootstrap } from "../config/bootstrap.ts";
 import { stretchDeadlines } from "../deadlines.ts";
 import { fetchDependencies } from "./dependencies.ts";
 import {
@@ -20,14 +20,14 @@ import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconf
 import {
   applySpec,
   askStatus,
-  launchGate,
+  launchPortForwarder,
   launchSupervisor,
   removeData,
   removeRoutes,
   stopProcesses,
 } from "./lifecycle.ts";
 import { dataDirectory, ensureHome, layout } from "../home.ts";
-import { requireContainers, shortcomingsOf } from "./host_warnings.ts";
+import { hostWarnings, requireContainers } from "./host_warnings.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import { processesOf } from "../model/topology.ts";
 import { lostMappings } from "../network/port_mappings.ts";
@@ -37,9 +37,9 @@ import { renewCertificates } from "../pki/renewal.ts";
 import type { JoinRequest } from "../machines/join.ts";
 import { reserveSlice } from "../network/slices.ts";
 import { checkName, readSpec, requireSpec } from "../spec_file.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { withFreePort } from "../network/taken_addresses.ts";
-import { vouchingFor } from "./node_leases.ts";
+import { withNodeLeasesRenewed } from "./node_leases.ts";
 import { type BringUpOptions, waitReady } from "./wait_ready.ts";
 import { components } from "../model/components.ts";
 
@@ -115,7 +115,7 @@ async function create(
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
     await waitReady(spec, startedAt, options, platform);
-    await tellShortcomings(spec, options, platform);
+    await reportHostWarnings(spec, options, platform);
     await publish(spec, { isNew: true, merge: options.mergeKubeconfig }, platform);
   } catch (error) {
     // What cannot be taken away now must not hide why; `down` tries again.
@@ -151,7 +151,7 @@ async function publish(
 /** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
 async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform: Platform): Promise<void> {
   try {
-    await furnish(spec, bootstrap, platform);
+    await applyBootstrap(spec, bootstrap, platform);
   } catch (error) {
     if (error instanceof CliError) await writeCreation(spec.name, null);
     throw error;
@@ -193,18 +193,18 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
   } else {
-    if (spec.enclosed === true) await launchGate(name, platform);
+    if (isRootless(spec)) await launchPortForwarder(name, platform);
     await applySpec(name, options.waitMs, platform);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
   );
-  await vouchingFor(
+  await withNodeLeasesRenewed(
     nodes,
     { ...platform, client: adminClient(spec, platform) },
     () => waitReady(spec, startedAt, options, platform),
   );
-  await tellShortcomings(spec, options, platform);
+  await reportHostWarnings(spec, options, platform);
   await publish(spec, { isNew: creation !== null, merge: true }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
@@ -231,7 +231,7 @@ async function removeLocked(name: string, platform: Platform): Promise<readonly 
   const spec = await readSpec(name).catch(() => null);
   const farewell = spec?.joined === undefined
     ? null
-    : await (await import("../machines/join.ts")).sayFarewell(spec, platform);
+    : await (await import("../machines/join.ts")).deregisterNode(spec, platform);
   await stopProcesses(name, platform);
   const problems = await removeKubeconfig(name);
   await removeData(name, platform);
@@ -239,7 +239,11 @@ async function removeLocked(name: string, platform: Platform): Promise<readonly 
 }
 
 /** Says what containers lack on this machine. */
-async function tellShortcomings(spec: ClusterSpec, { onProgress }: BringUpOptions, platform: Platform): Promise<void> {
+async function reportHostWarnings(
+  spec: ClusterSpec,
+  { onProgress }: BringUpOptions,
+  platform: Platform,
+): Promise<void> {
   const supervisorPid = (await askStatus(spec.name, platform))?.supervisorPid ?? 0;
-  for (const line of await shortcomingsOf(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
+  for (const line of await hostWarnings(spec, supervisorPid, platform)) onProgress({ kind: "log", line });
 }

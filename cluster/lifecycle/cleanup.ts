@@ -48,7 +48,7 @@ export async function sweepContainers(
 }
 
 /** Limits and mounts that containers had on the machine. Idempotent. */
-export async function removeTraces(spec: ClusterSpec, platform: Platform): Promise<void> {
+export async function removeRuntimeState(spec: ClusterSpec, platform: Platform): Promise<void> {
   if (runtimeOf(spec).usesCriSocket) {
     const { removeCriPods } = await import("../../kubelet/runtime/mod.ts");
     await removeCriPods(criOf(spec), platform).catch((error) => {

@@ -2,11 +2,11 @@
 import type { Platform } from "../../platform/mod.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
 import { findIdsProblem } from "../rootless/ids.ts";
-import { findWayOutProblem } from "../rootless/user_networking.ts";
+import { findEgressProblem } from "../rootless/user_networking.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { readRoutedCidrs } from "../network/pod_network.ts";
 import { hiddenRanges } from "../network/ranges.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readClusterCgroup } from "../host/cluster_cgroup.ts";
 import { controllersOf, judgeDelegated, tryCgroup } from "../host/limits.ts";
 import { endsAtLogout } from "../host/systemd.ts";
@@ -18,20 +18,20 @@ export const logoutProblem = {
 } as const;
 
 /** What the containers of a running cluster lack, each a sentence with its cure. */
-export async function shortcomingsOf(
+export async function hostWarnings(
   spec: ClusterSpec,
   supervisorPid: number,
   platform: Platform,
 ): Promise<string[]> {
-  const { name, runtime, enclosed } = spec;
+  const { name, runtime } = spec;
   if (!runtimeOf({ runtime }).managesContainers) return [];
   const cgroup = await readClusterCgroup(name);
   const limits = cgroup === null ? await tryCgroup(platform) : await judgeDelegated(await controllersOf(cgroup));
   const common = [...limits, ...hiddenRanges(spec, await readRoutedCidrs())];
-  if (enclosed !== true) return common;
+  if (!isRootless(spec)) return common;
   const hasScope = cgroup?.includes("/user@") === true;
   const logout = await endsAtLogout({ hasScope }) ? `${logoutProblem.says}: ${logoutProblem.way}` : null;
-  return [...common, await findIdsProblem(supervisorPid), await findWayOutProblem(name, supervisorPid), logout]
+  return [...common, await findIdsProblem(supervisorPid), await findEgressProblem(name, supervisorPid), logout]
     .filter((line) => line !== null);
 }
 

@@ -8,15 +8,15 @@ import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
 import { markRemoved, removeDirectory } from "../directory.ts";
 import { engineFlags } from "../model/engine_flags.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { ToldResult } from "../faults/publisher.ts";
+import type { PublishResult } from "../faults/publisher.ts";
 import type { FaultChange } from "../faults/table.ts";
 import { dataDirectory, layout, readTextIfPresent, requireWritable, writeTextAtomic } from "../home.ts";
-import { findOwnIds } from "../rootless/ids.ts";
-import { kept } from "../rootless/respawn.ts";
-import { asOwnRoot, besideProcess, type Command, inOwnNetwork } from "../rootless/namespaces.ts";
-import { openWayOut } from "../rootless/user_networking.ts";
-import { placeHelper, supervisorPlacement } from "../host/cluster_cgroup.ts";
-import { removeTraces, sweepContainers } from "./cleanup.ts";
+import { findIdMappings } from "../rootless/ids.ts";
+import { respawning } from "../rootless/respawn.ts";
+import { type Command, inNamespacesOf, inOwnNetwork, inUserNamespace } from "../rootless/namespaces.ts";
+import { startUserNetworking } from "../rootless/user_networking.ts";
+import { inHelperScope, supervisorPlacement } from "../host/cluster_cgroup.ts";
+import { removeRuntimeState, sweepContainers } from "./cleanup.ts";
 import { clusterNetworkOf, disconnectPods } from "../network/pod_network.ts";
 import { releaseSlice } from "../network/slices.ts";
 import { processesOf } from "../model/topology.ts";
@@ -30,7 +30,7 @@ import {
   spawnDetached,
 } from "../host/processes.ts";
 import { keepProgram, removeProgram } from "../program.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readSpec } from "../spec_file.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
@@ -80,7 +80,7 @@ export async function askStatus(
  * Changes what is broken on purpose (null: only asks); resolves when the components know of it.
  * @throws CliError when no supervisor answers
  */
-export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<ToldResult> {
+export async function askFaults(name: string, change: FaultChange | null, platform: Platform): Promise<PublishResult> {
   const answer = await ask(name, { op: "faults", change }, platform);
   if (answer?.op === "faults") return answer;
   throw refusal(name, answer);
@@ -158,27 +158,27 @@ export async function launchSupervisor(
   platform: Platform,
   beside?: ProcessId,
 ): Promise<void> {
-  const { name, enclosed } = spec;
+  const { name } = spec;
   const directory = dataDirectory(name);
   await requireWritable(directory);
   await Deno.mkdir(`${directory}/${layout.run}`, { recursive: true, mode: 0o700 });
   await Deno.mkdir(`${directory}/${layout.logs}`, { recursive: true, mode: 0o700 });
-  if (enclosed === true) await launchGate(name, platform);
-  const ids = enclosed === true ? (await findOwnIds()).ids : null;
-  const enclose = (command: Command) =>
-    beside === undefined ? inOwnNetwork(command, ids) : besideProcess(command, beside.pid);
+  if (isRootless(spec)) await launchPortForwarder(name, platform);
+  const ids = isRootless(spec) ? (await findIdMappings()).ids : null;
+  const inNamespaces = (command: Command) =>
+    beside === undefined ? inOwnNetwork(command, ids) : inNamespacesOf(command, beside.pid);
   const place = await supervisorPlacement(spec, beside !== undefined);
   await launch({
     name,
     what: "supervisor",
-    wrap: (command) => place(enclosed === true ? enclose(command) : command),
+    wrap: (command) => place(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await askStatus(name, platform) !== null,
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
-  if (enclosed !== true || supervisor === null) return;
+  if (!isRootless(spec) || supervisor === null) return;
   // It finds the namespaces by a supervisor's pid.
-  await endRecorded(name, [layout.wayOutPid]);
-  await openWayOut(name, supervisor.pid);
+  await endRecorded(name, [layout.userNetworkingPid]);
+  await startUserNetworking(name, supervisor.pid);
 }
 
 /** Ends the processes that these files of the cluster name. */
@@ -187,19 +187,19 @@ export async function endRecorded(name: string, files: readonly string[]): Promi
   await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
 }
 
-/** Starts the process by which an enclosed cluster is reached, where it does not run; it comes back whenever it ends. */
-export async function launchGate(name: string, platform: Platform): Promise<void> {
+/** Starts the process by which a rootless cluster is reached, where it does not run; it comes back whenever it ends. */
+export async function launchPortForwarder(name: string, platform: Platform): Promise<void> {
   const directory = dataDirectory(name);
   const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
-  if (await isRunning(layout.gateKeeperPid) || await isRunning(layout.gatePid)) return;
-  const { ids } = await findOwnIds();
+  if (await isRunning(layout.forwarderRespawnPid) || await isRunning(layout.forwarderPid)) return;
+  const { ids } = await findIdMappings();
   const keeper = await launch({
     name,
     what: "gate",
-    wrap: (command) => placeHelper(name, "gate", kept(asOwnRoot(command, ids))),
-    isThere: () => isRunning(layout.gatePid),
+    wrap: (command) => inHelperScope(name, "gate", respawning(inUserNamespace(command, ids))),
+    isThere: () => isRunning(layout.forwarderPid),
   }, platform);
-  await writeTextAtomic(`${directory}/${layout.gateKeeperPid}`, JSON.stringify(keeper) + "\n");
+  await writeTextAtomic(`${directory}/${layout.forwarderRespawnPid}`, JSON.stringify(keeper) + "\n");
 }
 
 interface Launch {
@@ -260,7 +260,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
     await endProcesses([supervisor], stretched(stopGraceMs));
   }
   await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
-  await endRecorded(name, [layout.gateKeeperPid, layout.gatePid, layout.wayOutPid]);
+  await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid, layout.userNetworkingPid]);
   const spec = await readSpec(name).catch(() => null);
   if (spec !== null) {
     await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
@@ -269,10 +269,10 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   }
   const isPlain = spec !== null && runtimeOf(spec).images === "built-in";
   await sweepContainers(name, { graceMs: containerGraceMs, isPlain });
-  if (spec !== null) await cleanUp("cgroups and mounts", removeTraces(spec, platform), platform);
+  if (spec !== null) await cleanUp("cgroups and mounts", removeRuntimeState(spec, platform), platform);
   await cleanUp("the pod network", (await networkOf(name, platform))?.tearDown(), platform);
-  const { state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid } = layout;
-  for (const entry of [state, staleComponents, supervisorPid, gateKeeperPid, gatePid, wayOutPid]) {
+  const { state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid } = layout;
+  for (const entry of [state, staleComponents, supervisorPid, forwarderRespawnPid, forwarderPid, userNetworkingPid]) {
     await Deno.remove(`${directory}/${entry}`).catch(() => {});
   }
   await removeSockets(`${directory}/${layout.run}`);
@@ -318,7 +318,7 @@ async function removeSockets(directory: string): Promise<void> {
 /** Null where all is on the loopback or went with the cluster's namespaces, and for a cluster that was not made to its end. */
 async function networkOf(name: string, platform: Platform): Promise<ClusterNetwork | null> {
   const spec = await readSpec(name).catch(() => null);
-  return spec === null || spec.enclosed === true
+  return spec === null || isRootless(spec)
     ? null
     : await clusterNetworkOf(spec, `${dataDirectory(name)}/${layout.network}`, platform);
 }

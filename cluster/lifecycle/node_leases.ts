@@ -9,7 +9,7 @@ const everyMs = 1_000;
  * Renews the Leases of nodes while `work` starts their kubelets. With fast timers six seconds of silence evict a node's pods,
  * and on a busy machine a start can take as long: a pod that nobody makes again would be lost to `start` or `upgrade`.
  */
-export async function vouchingFor(
+export async function withNodeLeasesRenewed(
   nodes: readonly string[],
   { client, clock, timers }: { readonly client: Pick<RestClient, "patch"> } & Pick<Platform, "clock" | "timers">,
   work: () => Promise<void>,

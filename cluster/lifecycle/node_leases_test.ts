@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
 import { createFakeApi, VirtualTime } from "../../client/testing.ts";
-import { vouchingFor } from "./node_leases.ts";
+import { withNodeLeasesRenewed } from "./node_leases.ts";
 
-Deno.test("vouchingFor() renews a node's Lease for as long as the work takes, and no longer", async () => {
+Deno.test("withNodeLeasesRenewed() renews a node's Lease for as long as the work takes, and no longer", async () => {
   const time = new VirtualTime();
   const { clock, timers } = time;
   const api = createFakeApi({ clock });
   await api.client.create(leases, { metadata: { name: "slow", namespace: "kube-node-lease" } });
   const began = clock.now();
-  const done = vouchingFor(
+  const done = withNodeLeasesRenewed(
     ["slow", "without a Lease"],
     { client: api.client, clock, timers },
     () => timers.sleep(9_500),

@@ -141,11 +141,11 @@ async function readApiServerOptions(request: ApiServerRequest): Promise<ReadOpti
 async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice> {
   const wanted = wantedRuntime(asked);
   if (wanted !== null && !hasPodNetwork({ runtime: wanted })) {
-    return { runtime: wanted, isFallback: false, obstacles: [], enclosed: false, hasNftables: false };
+    return { runtime: wanted, isFallback: false, obstacles: [], isRootless: false, hasNftables: false };
   }
   const choice = await chooseRuntime(asked);
-  const { runtime, obstacles, enclosed } = choice;
-  if (runtimeOf(choice).usesCriSocket && enclosed) {
+  const { runtime, obstacles, isRootless } = choice;
+  if (runtimeOf(choice).usesCriSocket && isRootless) {
     throw new CliError(exitCode.failed, "Only root may make networks for the pods of another container runtime", {
       hint: "use sudo, or --runtime container, which any user may",
     });
@@ -155,7 +155,7 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
       hint: "--runtime process runs the built-in images as plain processes, with any user",
     });
   }
-  return { ...choice, enclosed: enclosed && runtimeOf(choice).managesContainers };
+  return { ...choice, isRootless: isRootless && runtimeOf(choice).managesContainers };
 }
 
 /** Where containerd and CRI-O listen, as Kubernetes looks for them. */
@@ -177,7 +177,7 @@ const cniDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 /** @throws CliError naming the file, and what is wrong with it */
 async function findCni(
   { cniConfDir, cniBinDir }: Pick<UpRequest, "cniConfDir" | "cniBinDir">,
-  { runtime, enclosed }: Pick<RuntimeChoice, "runtime" | "enclosed">,
+  { runtime, isRootless }: Pick<RuntimeChoice, "runtime" | "isRootless">,
 ): Promise<ClusterSpec["cni"]> {
   if (cniConfDir === undefined) {
     if (cniBinDir === undefined) return undefined;
@@ -189,7 +189,7 @@ async function findCni(
       `--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`,
     );
   }
-  if (enclosed) throw new CliError(exitCode.usage, "CNI plug-ins change the machine's network, which only root may");
+  if (isRootless) throw new CliError(exitCode.usage, "CNI plug-ins change the machine's network, which only root may");
   const { CniError, readNetworkConfig } = await import("../../containers/mod.ts");
   const { createDisk } = await import("../../platform/deno/mod.ts");
   const absolute = (path: string) => Deno.realPath(path).catch(() => path);
@@ -226,9 +226,9 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     );
   }
   const choice = await checkRuntime(request.runtime);
-  const { runtime, enclosed } = choice;
+  const { runtime, isRootless } = choice;
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;
-  const cni = await findCni(request, { runtime, enclosed });
+  const cni = await findCni(request, { runtime, isRootless });
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
   if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
@@ -255,7 +255,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
   }
   const ranges = hasPodNetwork({ runtime })
-    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless: enclosed })
+    ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless })
     : null;
   const directory = await claims.directory();
   const claim = await claimSlice(request.name, ranges?.otherUse);
@@ -268,7 +268,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     workers: request.workers,
     runtime,
     ...(choice.isFallback ? { containerObstacle: choice.obstacles.join(". ") } : {}),
-    ...(enclosed ? { enclosed } : {}),
+    ...(isRootless ? { enclosed: true } : {}),
     ...(criAddress === undefined ? {} : { criAddress }),
     ...(cni === undefined ? {} : { cni }),
     hollowNodes: request.hollowNodes,

@@ -6,10 +6,10 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { createInformer } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../platform/mod.ts";
-import { lookAround, maySpeakFor, type Neighbour, type Place } from "./neighbours.ts";
+import { type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
 
-/** Ways on this machine. */
-export interface Ways {
+/** PodRoutes on this machine. */
+export interface PodRoutes {
   /** @returns why there is none, in words; null: it is open */
   open(neighbour: Neighbour): Promise<string | null>;
   close(neighbour: Neighbour): Promise<void>;
@@ -17,14 +17,14 @@ export interface Ways {
   admit(peers: readonly string[]): Promise<void>;
 }
 
-export interface MachineKeeperConfig {
-  readonly place: Place;
-  readonly ways: Ways;
+export interface MachineControllerConfig {
+  readonly place: MachineIdentity;
+  readonly routes: PodRoutes;
   /** What `cluster status` says. */
   readonly report: (detail: string) => void;
 }
 
-type KeeperDeps = Pick<Platform, "clock" | "timers" | "random" | "log"> & {
+type ControllerDeps = Pick<Platform, "clock" | "timers" | "random" | "log"> & {
   readonly client: RestClient;
   readonly certificates: Pick<Certificates, "readRequest">;
 };
@@ -37,7 +37,10 @@ const retryMs = 1_000;
  * Keeps what the cluster's machines need of each other: ways to each other's pods. On the cluster's first machine also what
  * the others cannot give themselves: a range for their pods, the approval of what they serve with, and a farewell.
  */
-export function keepMachines({ place, ways, report }: MachineKeeperConfig, deps: KeeperDeps): Component {
+export function startMachineController(
+  { place, routes, report }: MachineControllerConfig,
+  deps: ControllerDeps,
+): Component {
   const { client, timers, log } = deps;
   const isHome = place.joinedAs === null;
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
@@ -50,7 +53,7 @@ export function keepMachines({ place, ways, report }: MachineKeeperConfig, deps:
   let isStopped = false;
 
   async function settle(): Promise<void> {
-    const { assignments, leaving, neighbours } = lookAround(nodes.list(), place);
+    const { assignments, leaving, neighbours } = planMachines(nodes.list(), place);
     if (isHome) {
       for (const { node, podCidr } of assignments) {
         await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });
@@ -68,13 +71,13 @@ export function keepMachines({ place, ways, report }: MachineKeeperConfig, deps:
   async function connect(neighbours: readonly Neighbour[]): Promise<void> {
     const wanted = new Map(neighbours.map((each) => [`${each.podCidr} ${each.machine}`, each]));
     const peers = [...new Set(neighbours.flatMap(({ machine, podCidr }) => [`${machine}/32`, podCidr]))];
-    if (peers.join() !== admitted) await ways.admit(peers);
+    if (peers.join() !== admitted) await routes.admit(peers);
     admitted = peers.join();
-    for (const [key, neighbour] of open) if (!wanted.has(key)) await ways.close(neighbour);
+    for (const [key, neighbour] of open) if (!wanted.has(key)) await routes.close(neighbour);
     open = wanted;
     const problems: string[] = [];
     for (const neighbour of neighbours) {
-      const problem = await ways.open(neighbour);
+      const problem = await routes.open(neighbour);
       if (problem !== null) problems.push(problem);
     }
     const count = `${neighbours.length} node${neighbours.length === 1 ? "" : "s"} elsewhere`;
@@ -89,7 +92,7 @@ export function keepMachines({ place, ways, report }: MachineKeeperConfig, deps:
     const pem = fromUtf8(decodeBase64(spec.request) ?? new Uint8Array(0));
     const asked = await deps.certificates.readRequest(pem).catch(() => null);
     const node = nodes.get(username.replace(/^system:node:/, ""));
-    if (asked === null || !maySpeakFor(node, { ...asked, username })) return;
+    if (asked === null || !mayServeAs(node, { ...asked, username })) return;
     const message = "The names are those of the node that asks.";
     const approved = { type: "Approved", status: "True", reason: "OwnNames", message };
     const target = { name: metadata?.name ?? "", subresource: "approval" };

@@ -106,11 +106,11 @@ function checkNodeName(name: string): void {
 
 async function requireIsolation(): Promise<RuntimeChoice> {
   const choice = await chooseRuntime("container");
-  const { obstacles, enclosed } = choice;
+  const { obstacles, isRootless } = choice;
   if (obstacles.length > 0) {
     throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`);
   }
-  if (enclosed) {
+  if (isRootless) {
     throw new CliError(exitCode.failed, "Only root may make a network for pods that other machines reach", {
       hint: "use sudo",
     });
@@ -137,7 +137,7 @@ async function ownAddress(server: string): Promise<string> {
 }
 
 /** Tells the cluster that this machine will not come back. @returns what to do where it cannot be told; null: it knows */
-export async function sayFarewell(spec: ClusterSpec, platform: Platform): Promise<string | null> {
+export async function deregisterNode(spec: ClusterSpec, platform: Platform): Promise<string | null> {
   if (spec.joined === undefined) return null;
   const { node, server } = spec.joined;
   const pki = `${dataDirectory(spec.name)}/${layout.pki}`;

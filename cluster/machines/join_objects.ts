@@ -36,7 +36,7 @@ export function sharedSpec(spec: ClusterSpec): SharedSpec {
 }
 
 /** @param kubeconfig of the cluster's address and authority, without a user */
-export function welcomeObjects(kubeconfig: string, shared: SharedSpec): (readonly [ResourceInfo, KubeObject])[] {
+export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [ResourceInfo, KubeObject])[] {
   const reader = (name: string, { namespace, name: configMap }: { namespace: string; name: string }) => ({
     metadata: { name, namespace },
     rules: [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [configMap], verbs: ["get"] }],

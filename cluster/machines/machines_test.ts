@@ -4,7 +4,7 @@ import type { HttpsCall, Timers } from "../../platform/mod.ts";
 import { createAuthority } from "../pki/authority.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { discoverAuthority } from "./discovery.ts";
-import { highestNumber, lookAround, maySpeakFor } from "./neighbours.ts";
+import { highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
 
@@ -18,7 +18,7 @@ function node(name: string, podCIDR?: string, machine?: string, leaves = false) 
   return { metadata: { name, annotations }, spec: podCIDR === undefined ? {} : { podCIDR } };
 }
 
-Deno.test("lookAround() gives each machine that joins a range of its own, and each machine the ways to all others", () => {
+Deno.test("planMachines() gives each machine that joins a range of its own, and each machine the ways to all others", () => {
   const nodes = [
     node("worker-1", "10.64.1.0/24"),
     node("hollow-0", "100.64.0.0/24"),
@@ -29,22 +29,22 @@ Deno.test("lookAround() gives each machine that joins a range of its own, and ea
     node("gone", "10.64.9.0/24", "192.168.1.5", true),
   ];
   const b = { node: "b", podCidr: "10.64.237.0/24", machine: "192.168.1.2" };
-  assert.deepEqual(lookAround(nodes, first), {
+  assert.deepEqual(planMachines(nodes, first), {
     assignments: [{ node: "c", podCidr: "10.64.236.0/24" }, { node: "d", podCidr: "10.64.235.0/24" }],
     leaving: ["gone"],
     neighbours: [b],
   });
   const home = { node: "worker-1", podCidr: "10.64.1.0/24", machine: "192.168.1.1" };
-  assert.deepEqual(lookAround(nodes, { ...first, joinedAs: "b" }), {
+  assert.deepEqual(planMachines(nodes, { ...first, joinedAs: "b" }), {
     assignments: [],
     leaving: ["gone"],
     neighbours: [home],
   });
-  const asC = lookAround([...nodes, node("c", "10.64.236.0/24", "192.168.1.3")], { ...first, joinedAs: "c" });
+  const asC = planMachines([...nodes, node("c", "10.64.236.0/24", "192.168.1.3")], { ...first, joinedAs: "c" });
   assert.deepEqual(asC.neighbours, [home, b]);
 });
 
-Deno.test("maySpeakFor() lets a joined machine's kubelet serve by its own name and address, and nobody by another's", () => {
+Deno.test("mayServeAs() lets a joined machine's kubelet serve by its own name and address, and nobody by another's", () => {
   const own = {
     username: "system:node:b",
     commonName: "system:node:b",
@@ -52,16 +52,16 @@ Deno.test("maySpeakFor() lets a joined machine's kubelet serve by its own name a
     ipAddresses: ["10.64.237.1"],
   };
   const b = node("b", "10.64.237.0/24", "192.168.1.2");
-  assert.ok(maySpeakFor(b, own));
+  assert.ok(mayServeAs(b, own));
   const others = [
     { username: "system:node:c" },
     { commonName: "system:node:c" },
     { dnsNames: ["b", "kubernetes"] },
     { ipAddresses: ["10.64.1.1"] },
   ];
-  for (const other of others) assert.ok(!maySpeakFor(b, { ...own, ...other }), JSON.stringify(other));
-  assert.ok(!maySpeakFor(undefined, own));
-  assert.ok(!maySpeakFor(node("b", "10.64.237.0/24"), own), "of the cluster's first machine");
+  for (const other of others) assert.ok(!mayServeAs(b, { ...own, ...other }), JSON.stringify(other));
+  assert.ok(!mayServeAs(undefined, own));
+  assert.ok(!mayServeAs(node("b", "10.64.237.0/24"), own), "of the cluster's first machine");
 });
 
 Deno.test("newToken() makes what parseToken() takes, of every letter alike", () => {

@@ -2,7 +2,7 @@ import type { Node } from "../../api/gen/types.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
 /** Where this machine stands among those of its cluster. */
-export interface Place {
+export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;
   /** At which other machines reach the one that the cluster was made on. */
@@ -19,7 +19,7 @@ export interface Neighbour {
   readonly machine: string;
 }
 
-export interface Neighbourhood {
+export interface MachinePlan {
   /** Nodes that have no range yet, and which they are to have; the cluster's first machine alone gives them. */
   readonly assignments: readonly { readonly node: string; readonly podCidr: string }[];
   readonly leaving: readonly string[];
@@ -30,10 +30,10 @@ export interface Neighbourhood {
 export const highestNumber = 237;
 
 /** What the Nodes say of the cluster's machines, and what is to be done about it. */
-export function lookAround(
+export function planMachines(
   nodes: readonly Readonly<Node>[],
-  { podPrefix, homeAddress, joinedAs }: Place,
-): Neighbourhood {
+  { podPrefix, homeAddress, joinedAs }: MachineIdentity,
+): MachinePlan {
   const rangeOf = (number: number) => `${podPrefix}.${number}.0/24`;
   const taken = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
   const assignments: { node: string; podCidr: string }[] = [];
@@ -65,7 +65,7 @@ function firstFree(isTaken: (number: number) => boolean): number | null {
 }
 
 /** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */
-export function maySpeakFor(
+export function mayServeAs(
   node: Readonly<Node> | undefined,
   asked: {
     readonly username: string;

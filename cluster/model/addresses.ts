@@ -1,4 +1,4 @@
-import type { ClusterSpec } from "./spec.ts";
+import { type ClusterSpec, isRootless } from "./spec.ts";
 import { hasPodNetwork } from "./runtimes.ts";
 
 export const apiServerPort = 6443;
@@ -26,7 +26,7 @@ export const maxWorkers = serviceBlock - firstPodBlock;
 /** Whether pods may run on other machines, too: they need networks that packets of another machine can reach. */
 export function hasOtherMachines(spec: ClusterSpec): boolean {
   if (spec.joined !== undefined) return true;
-  return spec.listen !== undefined && spec.enclosed !== true && spec.cni === undefined && hasPodNetwork(spec);
+  return spec.listen !== undefined && !isRootless(spec) && spec.cni === undefined && hasPodNetwork(spec);
 }
 
 /** The number at the end of the name of a store member or a Node: 1 for `store-1`. */

@@ -12,4 +12,4 @@ export const engineFlags = "--v8-flags=--expose-gc,--max-semi-space-size=8,--hea
  * Requests that wait for the store outlive a small young generation, and copying them costs a tenth of an apiserver's CPU,
  * and more of the simulated nodes'. Compiled modules do not depend on this one flag.
  */
-export const roomyEngineFlags = engineFlags.replace("semi-space-size=8", "semi-space-size=32");
+export const largeHeapEngineFlags = engineFlags.replace("semi-space-size=8", "semi-space-size=32");

@@ -39,7 +39,7 @@ export interface ClusterSpec {
   readonly criAddress?: string;
   /** Pods' networks are made by CNI plug-ins, as the first configuration in a directory says; absolute paths. */
   readonly cni?: { readonly configDirectory: string; readonly pluginDirectories: readonly string[] };
-  /** An ordinary user's cluster with isolated containers: all of it lives in user and network namespaces of its own (ADR 36). */
+  /** The stored name of rootless mode. Read it with {@linkcode isRootless}. */
   readonly enclosed?: boolean;
   /** What carries connections to Services; absent: `userspace`. */
   readonly proxyMode?: ProxyMode;
@@ -101,6 +101,11 @@ export interface ClusterSpec {
   readonly listen?: string;
   /** The cluster lives on another machine, and this one has joined it. */
   readonly joined?: JoinedMachine;
+}
+
+/** Whether the whole cluster runs in an ordinary user's own user, mount and network namespaces (docs/rootless.md). */
+export function isRootless({ enclosed }: Pick<ClusterSpec, "enclosed">): boolean {
+  return enclosed === true;
 }
 
 export interface CloudSpec {

@@ -7,7 +7,7 @@ import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
 import { clusterCidr, hasOtherMachines, loadBalancerCidr, podCidr, serviceCidr } from "../model/addresses.ts";
 import { workersOf } from "../model/topology.ts";
 import { hasCniNetwork, hasPodNetwork } from "../model/runtimes.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readSpec } from "../spec_file.ts";
 
 /**
@@ -125,7 +125,7 @@ export async function readRoutedCidrs(): Promise<string[]> {
 export async function readUsedCidrs(): Promise<string[]> {
   const specs = await Promise.all((await clusterDirectories()).map((name) => readSpec(name).catch(() => null)));
   const ranges = specs.flatMap((spec) =>
-    spec !== null && hasPodNetwork(spec) && spec.enclosed !== true ? [clusterCidr(spec), serviceCidr(spec)] : []
+    spec !== null && hasPodNetwork(spec) && !isRootless(spec) ? [clusterCidr(spec), serviceCidr(spec)] : []
   );
   return [...await readRoutedCidrs(), ...ranges];
 }

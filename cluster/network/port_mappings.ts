@@ -1,7 +1,7 @@
 import type { Component, Log, Network, StreamListener } from "../../platform/mod.ts";
-import { type Door, passOn } from "../rootless/port_forward.ts";
+import { forwardPort, type PortForward } from "../rootless/port_forward.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { ClusterSpec, PortMapping } from "../model/spec.ts";
+import { type ClusterSpec, isRootless, type PortMapping } from "../model/spec.ts";
 import { isFree } from "./taken_addresses.ts";
 import { workersOf } from "../model/topology.ts";
 
@@ -56,8 +56,8 @@ export function lostMappings({ ports = [] }: ClusterSpec): string[] {
     );
 }
 
-/** Of an enclosed cluster: the machine's side, and the cluster's. */
-export function mappingDoors({ ports = [] }: Pick<ClusterSpec, "ports">): Door[] {
+/** Of a rootless cluster: the machine's side, and the cluster's. */
+export function mappedPortForwards({ ports = [] }: Pick<ClusterSpec, "ports">): PortForward[] {
   return ports.map((mapping) => ({ outside: outsideOf(mapping), inside: insideOf(mapping) }));
 }
 
@@ -77,9 +77,9 @@ export function withMappings(
 ): Component {
   const spec = currentSpec();
   const listeners = (spec.ports ?? []).map(async (mapping): Promise<StreamListener | null> => {
-    const from = spec.enclosed === true ? insideOf(mapping) : outsideOf(mapping);
+    const from = isRootless(spec) ? insideOf(mapping) : outsideOf(mapping);
     try {
-      return await passOn({ from, to: () => targetsOf(currentSpec(), mapping) }, network);
+      return await forwardPort({ from, to: () => targetsOf(currentSpec(), mapping) }, network);
     } catch (error) {
       log.error("cannot serve a mapped port", { address: from, error: String(error) });
       return null;

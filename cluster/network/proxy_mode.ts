@@ -2,7 +2,7 @@ import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { findFirewallFor } from "./pod_network.ts";
 import { hasOwnPodNetwork } from "../model/runtimes.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { writeSpec } from "../spec_file.ts";
 
 /**
@@ -12,7 +12,7 @@ import { writeSpec } from "../spec_file.ts";
  */
 export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean): Promise<ClusterSpec> {
   if (spec.proxyMode !== undefined || !hasOwnPodNetwork(spec)) return spec;
-  if (!hasNftables || (spec.enclosed !== true && !await forwardsPackets(spec))) return spec;
+  if (!hasNftables || (!isRootless(spec) && !await forwardsPackets(spec))) return spec;
   const changed = { ...spec, proxyMode: "nft" } as const;
   await writeSpec(dataDirectory(spec.name), changed);
   return changed;

@@ -2,7 +2,7 @@
 import { cidrText, containsIp, masked, parseCidr } from "../../base/ip.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { clusterCidr, serviceCidr } from "../model/addresses.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
 export type Ranges = Pick<ClusterSpec, "podCidr" | "serviceCidr">;
 
@@ -109,10 +109,10 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
 /** A sentence for each range of the host that the cluster's own addresses hide. */
 export function hiddenRanges(spec: ClusterSpec, routed: readonly string[]): string[] {
   const own = [clusterCidr(spec), ...spec.serviceCidr === undefined ? [] : [spec.serviceCidr]];
-  const who = spec.enclosed === true ? "Pods" : "Pods and this machine";
+  const who = isRootless(spec) ? "Pods" : "Pods and this machine";
   return own.flatMap((range) => {
     // Root's cluster has routes of its own, none broader than its ranges.
-    const isForeign = (each: string) => spec.enclosed === true || bitsOf(each) < bitsOf(range);
+    const isForeign = (each: string) => isRootless(spec) || bitsOf(each) < bitsOf(range);
     const other = routed.find((each) => overlap(each, range) && isForeign(each));
     if (other === undefined) return [];
     return `${who} reach no host of ${other} within the cluster's ${range}: --pod-cidr and --service-cidr choose others`;

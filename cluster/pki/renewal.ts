@@ -33,7 +33,7 @@ export interface Renewed {
  * Renews a running cluster's certificates in time. @param onRenewed makes the components use them; what fails is tried
  * again at the next check @param renew for whoever has no authority of its own
  */
-export function keepCertificates(
+export function startCertificateRenewal(
   directory: string,
   onRenewed: (renewed: Renewed) => Promise<void>,
   { clock, timers, log }: Pick<Platform, "clock" | "timers" | "log">,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { silentLog } from "../../client/testing.ts";
 import { createAuthority, type KeyPair } from "./authority.ts";
-import { keepCertificates, renewCertificates, type Renewed, validityOf } from "./renewal.ts";
+import { renewCertificates, type Renewed, startCertificateRenewal, validityOf } from "./renewal.ts";
 
 const dayMs = 86_400_000;
 
@@ -68,7 +68,7 @@ Deno.test("renewCertificates() brings back a cluster after twenty years, and one
   }
 });
 
-Deno.test("keepCertificates() renews while a cluster runs, once the clock says so, and tries again what failed", async () => {
+Deno.test("startCertificateRenewal() renews while a cluster runs, once the clock says so, and tries again what failed", async () => {
   await using pki = await Pki.make();
   let now = Date.now();
   let next = Promise.withResolvers<void>();
@@ -90,7 +90,7 @@ Deno.test("keepCertificates() renews while a cluster runs, once the clock says s
     wake.resolve();
     await asleep.promise;
   };
-  const keeper = keepCertificates(pki.directory, async (renewed) => void heard.push(renewed), {
+  const keeper = startCertificateRenewal(pki.directory, async (renewed) => void heard.push(renewed), {
     clock,
     timers,
     log: silentLog,

@@ -4,7 +4,7 @@ import { addMember, listMembers, removeMember } from "./members.ts";
 import { firstStoreMembers, numberInName, storeMembers, storeName } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
 import { requireSpec } from "../spec_file.ts";
-import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
+import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
 /** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
 export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
@@ -22,7 +22,7 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
   }
   await requireReshapable(reshaping);
   if (spec.store === undefined) await scaleMembers(reshaping, controlPlanes);
-  await takeShape(reshaping, { controlPlanes, firstControlPlanes: firstStoreMembers(spec).length });
+  await applySpecChange(reshaping, { controlPlanes, firstControlPlanes: firstStoreMembers(spec).length });
   const { components } = await requireRunning(spec.name, platform);
   if (
     controlPlanes > spec.controlPlanes && components.some(({ kind, inherited }) => kind === "balancer" && inherited)

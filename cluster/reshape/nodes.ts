@@ -7,7 +7,7 @@ import { checkCounts } from "../lifecycle/provision.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { isReady } from "../lifecycle/wait_ready.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
-import { requireReshapable, type Reshaping, takeShape, waitFor } from "./reshaping.ts";
+import { applySpecChange, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 
 /** Nodes of this machine that come and go while the cluster runs. */
 
@@ -41,7 +41,7 @@ export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node
 /** Resolves when their Nodes are Ready. */
 export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
   const all = [...new Set([...workerNumbers(reshaping.spec), ...added])].sort((a, b) => a - b);
-  await takeShape(reshaping, { workers: all.length, workerNumbers: all });
+  await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
   await nodesReady(reshaping, added.map(workerName));
   reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${added.map(workerName).join(", ")}`);
 }
@@ -80,7 +80,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
     return null;
   });
   const staying = present.filter((number) => !names.includes(workerName(number)));
-  await takeShape(reshaping, { workers: staying.length, workerNumbers: staying });
+  await applySpecChange(reshaping, { workers: staying.length, workerNumbers: staying });
   tell(`removed ${names.join(", ")}`);
 }
 
@@ -91,7 +91,7 @@ export async function scaleHollowNodes(reshaping: Reshaping, hollowNodes: number
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
   await drain(reshaping, names.slice(hollowNodes), leaving);
   await deleteNodes(reshaping, names.slice(hollowNodes));
-  await takeShape(reshaping, { hollowNodes });
+  await applySpecChange(reshaping, { hollowNodes });
   await nodesReady(reshaping, names.slice(spec.hollowNodes));
   tell(`simulated nodes: ${hollowNodes}`);
 }

@@ -47,7 +47,7 @@ export async function requireReshapable({ spec, platform }: Reshaping): Promise<
 }
 
 /** Writes fields into the spec and brings the processes to it; resolves when the new ones are ready. */
-export async function takeShape(
+export async function applySpecChange(
   { spec: { name }, platform, waitMs }: Reshaping,
   fields: Partial<ClusterSpec>,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import { askReplace } from "../lifecycle/lifecycle.ts";
 import { processesOf } from "../model/topology.ts";
-import { requireReshapable, type Reshaping, takeShape } from "./reshaping.ts";
+import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
 /** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
 export async function configureSchedulers(
@@ -10,7 +10,7 @@ export async function configureSchedulers(
 ): Promise<void> {
   const { spec, platform, waitMs, tell } = reshaping;
   await requireReshapable(reshaping);
-  await takeShape(reshaping, { schedulerProfiles });
+  await applySpecChange(reshaping, { schedulerProfiles });
   for (const { name, kind } of processesOf(spec)) {
     if (kind === "scheduler") await askReplace(spec.name, name, waitMs, platform);
   }

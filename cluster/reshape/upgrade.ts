@@ -3,13 +3,13 @@ import { daemonSets, deployments } from "../../api/resources.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
 import { fetchDependencies } from "../lifecycle/dependencies.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { bequeath } from "../supervisor/handover.ts";
+import { writeHandover } from "../supervisor/handover.ts";
 import { dataDirectory, layout, requireWritable } from "../home.ts";
 import {
   askFaults,
   askReplace,
   endRecorded,
-  launchGate,
+  launchPortForwarder,
   launchSupervisor,
   recordedProcesses,
   requireRunning,
@@ -19,9 +19,10 @@ import { numberInName } from "../model/addresses.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
 import { findOnPath } from "../host/find_program.ts";
-import { vouchingFor } from "../lifecycle/node_leases.ts";
+import { withNodeLeasesRenewed } from "../lifecycle/node_leases.ts";
 import type { Reshaping } from "./reshaping.ts";
 import { definitionOf } from "../model/components.ts";
+import { isRootless } from "../model/spec.ts";
 
 const endMs = 5_000;
 
@@ -40,16 +41,20 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
     const definition = definitionOf(component);
     if (definition.upgrade === "on request" && !all) continue;
     const silent = definition.renewsNodeLease && component.node !== null ? [component.node] : [];
-    await vouchingFor(silent, { ...platform, client }, () => askReplace(name, component.name, waitMs, platform));
+    await withNodeLeasesRenewed(
+      silent,
+      { ...platform, client },
+      () => askReplace(name, component.name, waitMs, platform),
+    );
     if (definition.isRaftMember) {
       await caughtUp(spec, numberInName(component.name), performance.now() + waitMs, platform);
     }
     tell(component.name);
   }
   if (spec.joined === undefined) await rollAddOns(reshaping);
-  if (all && spec.enclosed === true) {
-    await endRecorded(name, [layout.gateKeeperPid, layout.gatePid]);
-    await launchGate(name, platform);
+  if (all && isRootless(spec)) {
+    await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
+    await launchPortForwarder(name, platform);
     tell("gate");
   }
 }
@@ -68,14 +73,15 @@ export function inUpgradeOrder<T extends Pick<ComponentStatus, "kind" | "role" |
 }
 
 /** All that can fail without harm. */
-async function prepare({ spec: { name, enclosed }, platform }: Reshaping): Promise<void> {
+async function prepare({ spec, platform }: Reshaping): Promise<void> {
+  const { name } = spec;
   const { table } = await askFaults(name, null, platform);
   if (table.links.length + table.disks.length > 0) {
     throw new CliError(exitCode.failed, `Parts of cluster "${name}" are broken on purpose: it cannot spare another`, {
       hint: `deno task cluster chaos heal --name ${name}`,
     });
   }
-  if (enclosed === true && await findOnPath("nsenter") === null) {
+  if (isRootless(spec) && await findOnPath("nsenter") === null) {
     throw new CliError(exitCode.failed, "There is no program nsenter here, which leads into the cluster's namespaces", {
       hint: "install util-linux, or stop and start the cluster",
     });
@@ -87,7 +93,7 @@ async function prepare({ spec: { name, enclosed }, platform }: Reshaping): Promi
 async function replaceSupervisor({ spec, platform }: Reshaping): Promise<readonly ComponentStatus[]> {
   const directory = dataDirectory(spec.name);
   const { components, supervisorPid } = await requireRunning(spec.name, platform);
-  const inherited = await bequeath(directory, components);
+  const inherited = await writeHandover(directory, components);
   const old = identify(supervisorPid);
   // Asked in good order, it would end all components.
   if (old !== null) await killAlone(old, endMs);

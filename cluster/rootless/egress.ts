@@ -1,5 +1,5 @@
 /**
- * The control plane of a rootless cluster has neither the host's loopback nor its resolver. The gateway process, which has
+ * The control plane of a rootless cluster has neither the host's loopback nor its resolver. The port forwarder, which has
  * both, makes its requests to webhooks, OIDC issuers and scheduler extenders, and its connections to an external etcd. It is
  * asked through unix sockets in the cluster's directory, so pods gain nothing by it.
  */
@@ -81,11 +81,11 @@ export interface EgressOptions {
   readonly isClusterAddress: (host: string) => boolean;
 }
 
-/** The same clients, for which everything outside the cluster is reached through the gateway process. */
+/** The same clients, for which everything outside the cluster is reached through the port forwarder. */
 export function withEgress(inside: Clients, { address, isClusterAddress }: EgressOptions, frames: Frames): Clients {
   async function route(host: string, here: () => Promise<Response>, there: () => Promise<Response>) {
     if (isClusterAddress(host)) return await here();
-    // After `upgrade`, the gateway process may still be an earlier version's, which does not listen.
+    // After `upgrade`, the port forwarder may still be an earlier version's, which does not listen.
     if (!isLoopback(host)) return await there().catch((error) => wasRefused(error) ? here() : Promise.reject(error));
     // There are two loopbacks: hostNetwork pods listen on the cluster's, a developer's programs on the host's.
     return await here().catch((error) => wasRefused(error) ? there() : Promise.reject(error));
@@ -139,11 +139,11 @@ async function ask(
   signal?.throwIfAborted();
   const connection = await frames.dial(address, signal === null ? {} : { signal }).catch((cause) => {
     signal?.throwIfAborted();
-    throw new NetworkError("The cluster's gateway process does not answer", { cause, notSent: true });
+    throw new NetworkError("The cluster's port forwarder does not answer", { cause, notSent: true });
   });
   const { promise, resolve, reject } = Promise.withResolvers<Response>();
   const onAbort = () => reject(signal?.reason);
-  connection.onClose = () => reject(new NetworkError("The cluster's gateway process ended before it responded"));
+  connection.onClose = () => reject(new NetworkError("The cluster's port forwarder ended before it responded"));
   connection.onFrame = (frame) => {
     const head: Head = JSON.parse(fromUtf8(frame));
     if ("error" in head) return reject(new NetworkError(head.error));

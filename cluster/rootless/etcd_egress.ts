@@ -1,8 +1,8 @@
-/** A rootless cluster's connections to an external etcd: the gateway process dials them, TLS included (egress.ts says why). */
+/** A rootless cluster's connections to an external etcd: the port forwarder dials them, TLS included (egress.ts says why). */
 import { byteConnection } from "../../platform/deno/mod.ts";
 import type { ByteConnection, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { layout } from "../home.ts";
-import { passOn } from "./port_forward.ts";
+import { forwardPort } from "./port_forward.ts";
 
 /** Where the apiservers find the endpoint of this index, without TLS. */
 export function etcdSocket(index: number): string {
@@ -25,7 +25,7 @@ export async function forwardEtcd(
   }
   for (const [index, to] of endpoints.entries()) {
     await disk.remove(etcdSocket(index)); // a killed process's
-    await passOn({ from: `unix:${etcdSocket(index)}`, to }, { streams: { ...streams, dial } });
+    await forwardPort({ from: `unix:${etcdSocket(index)}`, to }, { streams: { ...streams, dial } });
   }
 }
 

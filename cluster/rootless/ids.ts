@@ -4,7 +4,7 @@ import { findOnPath } from "../host/find_program.ts";
  * Ids that an ordinary user's namespaces may have beside the user's own: whoever administers the machine sets ranges of them
  * aside in /etc/subuid and /etc/subgid, and `newuidmap` and `newgidmap` of the package uidmap may give them away (ADR 36).
  */
-export interface OwnIds {
+export interface IdMappings {
   /** As both programs take them: inside, outside, how many, and so on. */
   readonly uids: readonly number[];
   readonly gids: readonly number[];
@@ -20,7 +20,7 @@ export interface IdsMachine {
 }
 
 export type FoundIds =
-  | { readonly ids: OwnIds; readonly problem: null }
+  | { readonly ids: IdMappings; readonly problem: null }
   /** Why there are none, and what brings them, in a sentence. */
   | { readonly ids: null; readonly problem: string };
 
@@ -84,7 +84,7 @@ export function mappingOf(own: number, ranges: readonly Range[]): number[] {
 }
 
 /** Of this process's user; root of any namespace needs none. */
-export function findOwnIds(): Promise<FoundIds> {
+export function findIdMappings(): Promise<FoundIds> {
   return findIds({
     uid: Deno.uid() ?? 0,
     gid: Deno.gid() ?? 0,
@@ -93,10 +93,10 @@ export function findOwnIds(): Promise<FoundIds> {
   });
 }
 
-/** Whether an enclosed cluster, by one process of it, has more ids than the user's own. @return why not, in a sentence */
+/** Whether a rootless cluster, by one process of it, has more ids than the user's own. @return why not, in a sentence */
 export async function findIdsProblem(pid: number): Promise<string | null> {
   if (hasManyIds(await Deno.readTextFile(`/proc/${pid}/uid_map`).catch(() => ""))) return null;
-  const { problem } = await findOwnIds();
+  const { problem } = await findIdMappings();
   return problem ?? "Containers have one user, as newuidmap gave the cluster no others when it started: " +
       "stop and start it; logs/supervisor.log in its directory says what was refused";
 }

@@ -1,8 +1,8 @@
 import { CliError, exitCode } from "../errors.ts";
 import { findNamespaceObstacle } from "../host/user_namespaces.ts";
 import { ownProgram } from "../program.ts";
-import { findOwnIds } from "./ids.ts";
-import { asOwnRoot, type Command } from "./namespaces.ts";
+import { findIdMappings } from "./ids.ts";
+import { type Command, inUserNamespace } from "./namespaces.ts";
 
 /**
  * Files of an ordinary user's containers may belong to ids that only the user's namespaces have: outside of them the user may
@@ -10,11 +10,11 @@ import { asOwnRoot, type Command } from "./namespaces.ts";
  */
 
 /** Runs a command there to its end, with this process's input and output. @return its exit code; null: here is as good */
-export async function runAsOwnRoot(command: Command): Promise<number | null> {
+export async function runInUserNamespace(command: Command): Promise<number | null> {
   if (Deno.build.os !== "linux" || Deno.uid() === 0) return null;
-  const { ids } = await findOwnIds();
+  const { ids } = await findIdMappings();
   if (ids === null) return null;
-  const { program, args } = asOwnRoot(command, ids, { mounts: true });
+  const { program, args } = inUserNamespace(command, ids, { mounts: true });
   // The terminal sends them to both, and the command says what becomes of them.
   const signals = ["SIGINT", "SIGTERM"] as const;
   const ignore = () => {};
@@ -30,7 +30,7 @@ export async function runAsOwnRoot(command: Command): Promise<number | null> {
 const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
 
 /** This very command line, there. @throws CliError when it needs a user namespace, and this user may have none */
-export async function againAsOwnRoot(args: readonly string[]): Promise<number | null> {
+export async function reexecInUserNamespace(args: readonly string[]): Promise<number | null> {
   const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
   if (obstacle !== null) {
     if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
@@ -38,10 +38,10 @@ export async function againAsOwnRoot(args: readonly string[]): Promise<number | 
   }
   const { deno, file } = ownProgram;
   const flags = ["run", "--allow-all", "--quiet", "--no-check", "--unstable-net", `--config=${file("deno.json")}`];
-  return await runAsOwnRoot({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
+  return await runInUserNamespace({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
 }
 
 /** With all that is below it. False: there is nobody here who could. */
-export async function removeAsOwnRoot(path: string): Promise<boolean> {
-  return await runAsOwnRoot({ program: "rm", args: ["-rf", "--", path] }) === 0;
+export async function removeInUserNamespace(path: string): Promise<boolean> {
+  return await runInUserNamespace({ program: "rm", args: ["-rf", "--", path] }) === 0;
 }

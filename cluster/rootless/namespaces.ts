@@ -1,5 +1,5 @@
 import type { Command } from "../host/command.ts";
-import type { OwnIds } from "./ids.ts";
+import type { IdMappings } from "./ids.ts";
 
 /**
  * What an ordinary user's containers stand on: namespaces in which that user is root (ADR 36). `unshare` is a part of
@@ -13,22 +13,22 @@ export type { Command };
  * @param ids null: no others than the user's own
  * @param options.mounts it may mount, which nobody outside sees
  */
-export function asOwnRoot(command: Command, ids: OwnIds | null, { mounts = false } = {}): Command {
+export function inUserNamespace(command: Command, ids: IdMappings | null, { mounts = false } = {}): Command {
   return inNamespaces(mounts ? ["--mount"] : [], command, ids);
 }
 
 /** With a network of its own, too, and mounts that nobody outside sees. All of it goes with its last process. */
-export function inOwnNetwork(command: Command, ids: OwnIds | null): Command {
+export function inOwnNetwork(command: Command, ids: IdMappings | null): Command {
   return inNamespaces(["--net", "--mount"], command, ids);
 }
 
 /** In the namespaces that {@linkcode inOwnNetwork} has made for another process. */
-export function besideProcess({ program, args }: Command, pid: number): Command {
+export function inNamespacesOf({ program, args }: Command, pid: number): Command {
   const enter = ["--target", String(pid), "--user", "--net", "--mount", "--preserve-credentials"];
   return { program: "nsenter", args: [...enter, program, ...args] };
 }
 
-function inNamespaces(more: readonly string[], { program, args }: Command, ids: OwnIds | null): Command {
+function inNamespaces(more: readonly string[], { program, args }: Command, ids: IdMappings | null): Command {
   if (ids === null) return { program: "unshare", args: ["--user", "--map-root-user", ...more, program, ...args] };
   const [uids, gids] = [ids.uids.join(" "), ids.gids.join(" ")];
   return { program: "sh", args: ["-c", enterWithIds, "sh", uids, gids, more.join(" "), program, ...args] };

@@ -4,30 +4,30 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
 import type { ClusterSpec } from "../model/spec.ts";
 
 /** A port of the machine, and the unix socket in the cluster's directory at which the same is served inside. */
-export interface Door {
+export interface PortForward {
   readonly outside: string;
   readonly inside: string;
 }
 
-/** Where an enclosed cluster is reached from the machine: the API, and its registry. */
-export function doorsOf(
+/** Where a rootless cluster is reached from the machine: the API, and its registry. */
+export function portForwardsOf(
   { port, registryPort, listen }: Pick<ClusterSpec, "port" | "registryPort" | "listen">,
-): Door[] {
+): PortForward[] {
   const door = (port: number, socket: string, host = "127.0.0.1") => {
     return { outside: `tcp:${host}:${port}`, inside: `unix:${socket}` };
   };
   return [
-    door(port, layout.apiDoor),
-    ...(listen === undefined ? [] : [door(port, layout.apiDoor, listen)]),
-    ...(registryPort === undefined ? [] : [door(registryPort, layout.registryDoor)]),
+    door(port, layout.apiSocket),
+    ...(listen === undefined ? [] : [door(port, layout.apiSocket, listen)]),
+    ...(registryPort === undefined ? [] : [door(registryPort, layout.registrySocket)]),
   ];
 }
 
 /** More than these are turned away. */
-const passingMax = 4_096;
+const connectionsMax = 4_096;
 
 /** Whoever dials one address speaks to the other; of several, by turns, to the first that answers. */
-export async function passOn(
+export async function forwardPort(
   { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
   { streams }: Pick<Network, "streams">,
 ): Promise<StreamListener> {
@@ -46,7 +46,7 @@ export async function passOn(
     let server: ByteConnection | null = null;
     passing++;
     try {
-      if (passing > passingMax) return;
+      if (passing > connectionsMax) return;
       server = await dial();
       if (server !== null) await splice(client, server, { bufferBytes, until: "both" });
     } finally {

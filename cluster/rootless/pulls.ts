@@ -10,7 +10,7 @@ import {
 import type { Frames, Listener } from "../../platform/mod.ts";
 
 /**
- * Kubelets of an enclosed cluster reach no registry. Somebody outside pulls for them, into the store that both see, with
+ * Kubelets of a rootless cluster reach no registry. Somebody outside pulls for them, into the store that both see, with
  * this user's proxies and credentials; and no pod gets a way out by it. One pull, one connection: closing it calls it off.
  */
 
@@ -25,7 +25,7 @@ type Answer =
   | { readonly kind: "error"; readonly error: ImageErrorKind; readonly message: string };
 
 /** @param address a unix socket: whoever may open it is this user */
-export function answerPulls(address: string, store: Pick<ImageStore, "pull">, frames: Frames): Promise<Listener> {
+export function servePulls(address: string, store: Pick<ImageStore, "pull">, frames: Frames): Promise<Listener> {
   return frames.listen(address, {}, (connection) => {
     const calledOff = new AbortController();
     const send = (answer: Answer) => connection.send(utf8(JSON.stringify(answer)));
@@ -47,7 +47,7 @@ export function answerPulls(address: string, store: Pick<ImageStore, "pull">, fr
 }
 
 /** The same images, pulled by whoever answers at `address`. */
-export function pulledOutside(store: ImageStore, address: string, frames: Frames): ImageStore {
+export function withRemotePulls(store: ImageStore, address: string, frames: Frames): ImageStore {
   return {
     ...store,
     async pull(name, { credentials = [], signal, onProgress } = {}) {

@@ -2,7 +2,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { nodeAddress } from "../model/addresses.ts";
 import { identify, killAlone, runningProcess } from "../host/processes.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
 /** Few programs listen up there, at every address of a node. */
 const port = 15_001;
@@ -10,12 +10,12 @@ const againMs = 1_000;
 
 /** Where pods' TCP connections to other networks are led while neither pasta nor slirp4netns runs; undefined: not rootless. */
 export function relayOf(spec: ClusterSpec): { address: string; port: number } | undefined {
-  if (spec.enclosed !== true) return undefined;
+  if (!isRootless(spec)) return undefined;
   return { address: nodeAddress(spec, 0), port };
 }
 
 /** Has somebody take them there, for as long as this process lives. */
-export async function keepRelay(spec: ClusterSpec, dataDirectory: string, platform: Platform): Promise<void> {
+export async function superviseRelay(spec: ClusterSpec, dataDirectory: string, platform: Platform): Promise<void> {
   if (relayOf(spec) === undefined) return;
   const { createLauncher } = await import("../../containers/mod.ts");
   const directory = `${dataDirectory}/${layout.relay}`;

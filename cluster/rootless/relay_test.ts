@@ -3,15 +3,15 @@ import { createPodNetwork } from "../../containers/mod.ts";
 import { sandboxSpec, withWorld } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
-import { answerOutlet, isNeverOutside } from "./tcp_egress.ts";
+import { isEgressDenied, serveTcpEgress } from "./tcp_egress.ts";
 
 const cluster = { clusterCidr: "10.64.0.0/16", serviceCidr: "10.64.240.0/20", podCidr: "10.64.1.0/24" };
 const port = 15_001;
 
-Deno.test("isNeverOutside() closes this machine, its links, the cluster and multicast to pods", () => {
+Deno.test("isEgressDenied() closes this machine, its links, the cluster and multicast to pods", () => {
   const closed = ["127.0.0.1", "0.0.0.0", "169.254.169.254", "10.64.1.7", "224.0.0.1", "255.255.255.255"];
   const open = ["10.65.0.1", "192.0.2.1", "169.253.0.1"];
-  assert.deepEqual([...closed, ...open].filter((host) => isNeverOutside(host, cluster.clusterCidr)), closed);
+  assert.deepEqual([...closed, ...open].filter((host) => isEgressDenied(host, cluster.clusterCidr)), closed);
 });
 
 inOwnNetwork(import.meta.url, () => {
@@ -44,7 +44,7 @@ inOwnNetwork(import.meta.url, () => {
         asked.push(address);
         return address.endsWith(":81") ? Promise.reject(new Error("nobody")) : network.streams.dial(server.address);
       };
-      const outlet = await answerOutlet(
+      const outlet = await serveTcpEgress(
         `unix:${directory}/outlet.sock`,
         (host) => host === "198.51.100.9",
         { streams: { ...network.streams, dial } },

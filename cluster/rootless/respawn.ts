@@ -1,11 +1,11 @@
 import type { Command } from "./namespaces.ts";
 
 /**
- * What runs outside of an enclosed cluster has no supervisor there: a few lines of shell start it again when it has ended, for
+ * What runs outside of a rootless cluster has no supervisor there: a few lines of shell start it again when it has ended, for
  * a megabyte instead of a Deno's thirty. What ends at once, time after time, cannot run here, and is given up for the next. The shell leads
  * their process group, so that a signal to the group ends both.
  */
-export function kept(command: Command, ...fallbacks: readonly Command[]): Command {
+export function respawning(command: Command, ...fallbacks: readonly Command[]): Command {
   const commands = [command, ...fallbacks].map(({ program, args }) => [program, ...args]);
   // The words stay arguments: the script names them by number.
   let number = 0;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { ImageError, type ImageStore, type PullOptions, type StoredImage } from "../../containers/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
-import { passOn } from "./port_forward.ts";
-import { answerPulls, pulledOutside } from "./pulls.ts";
+import { forwardPort } from "./port_forward.ts";
+import { servePulls, withRemotePulls } from "./pulls.ts";
 
 const { network } = createDenoPlatform({ component: "test", logLevel: "error" });
 
 async function withDirectory(use: (directory: string) => Promise<void>): Promise<void> {
-  const directory = await Deno.makeTempDir({ prefix: "enclosed-" });
+  const directory = await Deno.makeTempDir({ prefix: "rootless-" });
   try {
     await use(directory);
   } finally {
@@ -15,9 +15,9 @@ async function withDirectory(use: (directory: string) => Promise<void>): Promise
   }
 }
 
-Deno.test("passOn() lets a client speak to a unix socket, and closes when nobody listens there", async () => {
+Deno.test("forwardPort() lets a client speak to a unix socket, and closes when nobody listens there", async () => {
   await withDirectory(async (directory) => {
-    const door = await passOn({ from: `unix:${directory}/outside`, to: `unix:${directory}/inside` }, network);
+    const door = await forwardPort({ from: `unix:${directory}/outside`, to: `unix:${directory}/inside` }, network);
     const nobody = await Deno.connect({ transport: "unix", path: `${directory}/outside` });
     assert.equal(await nobody.read(new Uint8Array(1)), null);
     nobody.close();
@@ -35,7 +35,7 @@ Deno.test("passOn() lets a client speak to a unix socket, and closes when nobody
   });
 });
 
-Deno.test("pulledOutside() gets images, progress and errors from whoever pulls outside, and calls off what nobody waits for", async () => {
+Deno.test("withRemotePulls() gets images, progress and errors from whoever pulls outside, and calls off what nobody waits for", async () => {
   const image: StoredImage = {
     id: "sha256:1",
     names: ["docker.io/library/web:1"],
@@ -75,9 +75,9 @@ Deno.test("pulledOutside() gets images, progress and errors from whoever pulls o
   };
   await withDirectory(async (directory) => {
     const address = `unix:${directory}/pulls`;
-    const store = pulledOutside({ pull } as unknown as ImageStore, address, network.frames);
+    const store = withRemotePulls({ pull } as unknown as ImageStore, address, network.frames);
     await assert.rejects(store.pull("web"), { kind: "unreachable", message: /cluster start/ });
-    const listener = await answerPulls(address, { pull }, network.frames);
+    const listener = await servePulls(address, { pull }, network.frames);
     const seen: number[] = [];
     const onProgress = ({ doneBytes }: { doneBytes: number }) => void seen.push(doneBytes);
     assert.deepEqual(await store.pull("web", { credentials: [{ username: "me", password: "" }], onProgress }), image);

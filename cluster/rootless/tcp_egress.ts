@@ -1,19 +1,18 @@
 import { bufferBytes } from "../components/balancer.ts";
-import type { ByteConnection, Network, StreamListener } from "../../platform/mod.ts";
-import { splice } from "../../platform/mod.ts";
+import { type ByteConnection, type Network, splice, type StreamListener } from "../../platform/mod.ts";
 
 /**
- * Where no program makes a way out (way_out.ts), connections that pods begin with the outside are taken inside
+ * Where no program makes a way out (user_networking.ts), connections that pods begin with the outside are taken inside
  * (containers/launch/relay.ts), and gone on with here. More than TCP would take such a program.
  */
 
 /** More than these are turned away. */
-const passingMax = 4_096;
+const connectionsMax = 4_096;
 /** struct sockaddr_in */
 const bytesOfAddress = 16;
 
 /** @param isClosed whom pods may not reach by this way */
-export async function answerOutlet(
+export async function serveTcpEgress(
   address: string,
   isClosed: (host: string) => boolean,
   { streams }: Pick<Network, "streams">,
@@ -24,7 +23,7 @@ export async function answerOutlet(
     passing++;
     try {
       const asked = await readAddress(pod);
-      if (passing > passingMax || asked === null || isClosed(asked.host)) return;
+      if (passing > connectionsMax || asked === null || isClosed(asked.host)) return;
       receiver = await streams.dial(`tcp:${asked.host}:${asked.port}`);
       await pod.write(Uint8Array.of(1));
       await splice(pod, receiver, { bufferBytes, until: "both" });
@@ -53,7 +52,7 @@ async function readAddress(connection: ByteConnection): Promise<{ host: string; 
  * What is no router's to pass on: this machine's loopback, its links' own range (where clouds tell secrets), many at once;
  * and the cluster's range, of which nothing is outside.
  */
-export function isNeverOutside(host: string, clusterCidr: string): boolean {
+export function isEgressDenied(host: string, clusterCidr: string): boolean {
   const [first = 0] = host.split(".").map(Number);
   return first === 0 || first === 127 || first >= 224 || host.startsWith("169.254.") ||
     host.startsWith(clusterCidr.split(".").slice(0, 2).join(".") + ".");

@@ -1,11 +1,11 @@
 import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
-import { placeHelper } from "../host/cluster_cgroup.ts";
+import { inHelperScope } from "../host/cluster_cgroup.ts";
 import { findOnPath } from "../host/find_program.ts";
 import { identify, spawnDetached } from "../host/processes.ts";
-import { kept } from "./respawn.ts";
+import { respawning } from "./respawn.ts";
 
 /**
- * What leads from an enclosed cluster's network to the machine's, as an ordinary user. Neither lets anybody in, nor pods to
+ * What leads from a rootless cluster's network to the machine's, as an ordinary user. Neither lets anybody in, nor pods to
  * what listens on the machine's loopback.
  */
 const programs: Readonly<Record<string, (pid: number) => string[]>> = {
@@ -23,22 +23,25 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
  * Starts the first that is installed and works, for the namespaces of this process: Debian 12's AppArmor profile keeps pasta
  * from joining them. It outlives the caller, and comes back when it ends.
  */
-export async function openWayOut(name: string, pid: number): Promise<void> {
+export async function startUserNetworking(name: string, pid: number): Promise<void> {
   const [first, ...others] = (await findPrograms()).map((program) => ({
     program,
     args: programs[program]?.(pid) ?? [],
   }));
   if (first === undefined) return;
-  const child = spawnDetached(await placeHelper(name, "network", kept(first, ...others)), logOf(name));
+  const child = spawnDetached(await inHelperScope(name, "network", respawning(first, ...others)), logOf(name));
   child.unref();
-  await writeTextAtomic(`${dataDirectory(name)}/${layout.wayOutPid}`, JSON.stringify(identify(child.pid)) + "\n");
+  await writeTextAtomic(
+    `${dataDirectory(name)}/${layout.userNetworkingPid}`,
+    JSON.stringify(identify(child.pid)) + "\n",
+  );
 }
 
 /**
  * What of the outside pods do not reach, in a sentence with the cure; null: nothing.
  * @param pid of a process in the cluster's network
  */
-export async function findWayOutProblem(name: string, pid: number): Promise<string | null> {
+export async function findEgressProblem(name: string, pid: number): Promise<string | null> {
   const { hasDefaultRoute } = await import("../../containers/mod.ts");
   if (await hasDefaultRoute({ readFile: (path) => Deno.readFile(path) }, pid).catch(() => false)) return null;
   const found = await findPrograms();

@@ -1,6 +1,6 @@
 import type { FrameConnection, Log } from "../../platform/mod.ts";
 import { describeFaults } from "../faults/names.ts";
-import type { FaultKeeper } from "../faults/publisher.ts";
+import type { FaultPublisher } from "../faults/publisher.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
 import type { ProcessPool } from "./process_pool.ts";
 import { ownVersions } from "./versions.ts";
@@ -10,7 +10,7 @@ const connectionsMax = 1_024;
 /** What the requests on the control socket act on. */
 export interface ControlTarget {
   readonly pool: Pick<ProcessPool, "report" | "heartbeat" | "statuses">;
-  readonly faults: FaultKeeper;
+  readonly faults: FaultPublisher;
   reload(): Promise<void>;
   replace(name: string): Promise<void>;
   /** Stops every component, calls `respond`, and then ends the supervisor. */

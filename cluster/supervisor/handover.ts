@@ -14,7 +14,7 @@ export interface Inherited {
 }
 
 /** @param directory the cluster's own @returns those that have a process */
-export async function bequeath(directory: string, components: readonly ComponentStatus[]): Promise<Inherited[]> {
+export async function writeHandover(directory: string, components: readonly ComponentStatus[]): Promise<Inherited[]> {
   const running = components.flatMap((status) => {
     const process = status.pid === null ? null : identify(status.pid);
     return process === null ? [] : [{ process, status }];
@@ -24,7 +24,7 @@ export async function bequeath(directory: string, components: readonly Component
 }
 
 /** What was left and still runs; once. */
-export async function takeInheritance(directory: string): Promise<Inherited[]> {
+export async function takeHandover(directory: string): Promise<Inherited[]> {
   const path = `${directory}/${layout.handover}`;
   const text = await readTextIfPresent(path);
   if (text === null) return [];

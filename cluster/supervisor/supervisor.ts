@@ -1,6 +1,6 @@
 import { Mutex } from "../../platform/async/mod.ts";
 import type { Component, Listener, Platform } from "../../platform/mod.ts";
-import { createFaultKeeper, encodeTable } from "../faults/publisher.ts";
+import { createFaultPublisher, encodeTable } from "../faults/publisher.ts";
 import { type FaultTable, noFaults } from "../faults/table.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { startWaves } from "../model/components.ts";
@@ -54,7 +54,7 @@ export function startSupervisor(
   const changes = new Mutex();
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
-  const faults = createFaultKeeper({ save: saveFaults }, { timers, encode: encodeControl });
+  const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControl });
   const stopAll = () => stopping ??= pool.stopAll();
   const replace = (name: string) => pool.replace(name, () => stopping !== null);
 

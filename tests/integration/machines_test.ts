@@ -4,11 +4,11 @@ import { settle, start, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { requestCertificate } from "../../cluster/machines/certificates.ts";
-import { keepMachines } from "../../cluster/machines/controller.ts";
+import { startMachineController } from "../../cluster/machines/controller.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName } from "../../cluster/machines/node.ts";
 import { renewByRequest } from "../../cluster/machines/renewal.ts";
 import { tokenSecret } from "../../cluster/machines/token.ts";
-import { clusterInfoPath, welcomeObjects } from "../../cluster/machines/join_objects.ts";
+import { clusterInfoPath, joinObjects } from "../../cluster/machines/join_objects.ts";
 import { createAuthority } from "../../cluster/pki/authority.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { nodes, secrets } from "../../api/resources.ts";
@@ -64,9 +64,9 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     signing: { certificates, authority },
   }, { client: admin, platform });
   const opened: string[] = [];
-  const keeper = keepMachines({
+  const keeper = startMachineController({
     place: { podPrefix: "10.64", homeAddress: "192.168.1.1", joinedAs: null },
-    ways: {
+    routes: {
       open: ({ podCidr, machine }) => Promise.resolve(void opened.push(`${podCidr} by ${machine}`)).then(() => null),
       close: () => Promise.resolve(),
       admit: () => Promise.resolve(),
@@ -75,7 +75,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
   }, { ...platform, client: admin, certificates });
   const directory = await Deno.makeTempDir();
   try {
-    for (const [info, object] of welcomeObjects("{}", shared)) await admin.create(info, object);
+    for (const [info, object] of joinObjects("{}", shared)) await admin.create(info, object);
     for (const [path, code] of [[clusterInfoPath, 200], ["/readyz", 200], ["/api/v1/nodes", 401]] as const) {
       assert.equal((await server.get(path, { as: null })).code, code, `${path} for a stranger`);
     }

@@ -9,7 +9,7 @@ export const chaosDelay = clusterVerb({
   flags: {
     oneWay: oneWayFlag,
     by: { value: "<duration>", help: "each way, e.g. 75ms", parse: duration, required: true },
-    jitter: { value: "<duration>", help: "up to this much more", parse: duration, default: 0, defaultWords: "none" },
+    jitter: { value: "<duration>", help: "up to this much more", parse: duration, default: 0, defaultText: "none" },
   },
   async run(cluster, { side, oneWay, by, jitter }) {
     const { chaosLinks } = await import("../../chaos_faults.ts");

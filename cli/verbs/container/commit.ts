@@ -7,7 +7,7 @@ export const containerCommit = clusterVerb({
   takes: { pod: { help: "its name", parse: objectName }, image: { help: "what to call the image", parse: image } },
   flags: {
     namespace: { value: "<namespace>", short: "-n", help: "of the pod", parse: objectName, default: "default" },
-    container: { value: "<container>", short: "-c", help: "which of the pod's", defaultWords: "the first" },
+    container: { value: "<container>", short: "-c", help: "which of the pod's", defaultText: "the first" },
   },
   examples: ["deno task cluster container commit web web:tuned"],
   notes: "Volumes are not in it, nor are /etc/hosts, /etc/hostname and /etc/resolv.conf.",

@@ -7,7 +7,7 @@ export const containerDiff = clusterVerb({
   takes: { pod: { help: "its name", parse: objectName } },
   flags: {
     namespace: { value: "<namespace>", short: "-n", help: "of the pod", parse: objectName, default: "default" },
-    container: { value: "<container>", short: "-c", help: "which of the pod's", defaultWords: "the first" },
+    container: { value: "<container>", short: "-c", help: "which of the pod's", defaultText: "the first" },
   },
   examples: ["deno task cluster container diff web"],
   run: async (cluster, given) => (await import("../../container.ts")).diff(cluster, given),

@@ -16,7 +16,7 @@ export const imageBuild = verb({
       short: "-f",
       help: "the Dockerfile; - for standard input",
       parse: path,
-      defaultWords: "DIRECTORY/Dockerfile",
+      defaultText: "DIRECTORY/Dockerfile",
     },
     buildArg: { value: "<name=value>", help: "the value of an ARG; may come again", parse: each },
     target: { value: "<stage>", help: "end with this stage" },

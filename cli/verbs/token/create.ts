@@ -10,7 +10,7 @@ export const tokenCreate = clusterVerb({
       help: "how long; 0 for ever",
       parse: duration,
       default: 86_400_000,
-      defaultWords: "24h",
+      defaultText: "24h",
     },
     description: { value: "<text>", help: "whom it is for", default: "" },
     output: outputFlag,
