@@ -161,7 +161,7 @@ export function violation(edge: Edge): string | null {
   if (/^[a-z]+:/.test(to)) return packageViolation(edge);
   const [room, target] = [roomOf(from), roomOf(to)];
   if (!rooms.has(room)) return `${room} is not a room: add it to tools/rooms.ts`;
-  if (target === "cli" && !cliImporters.some((prefix) => from.startsWith(prefix))) {
+  if (target === "cli" && !isTest(from) && !cliImporters.some((prefix) => from.startsWith(prefix))) {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";
   }
   if (openRooms.has(room) || from === "cluster/main.ts" && target === "cli") return null;
