@@ -49,9 +49,13 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   for (const wanted of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
     const found = await find(wanted, client);
     if (found === null || isOurs(found, wanted)) continue;
-    throw new CliError(exitCode.failed, `Cannot enable ${name}: kube-system has a ${nameOf(wanted)} of somebody else`, {
-      hint: "remove that first, or keep it in the add-on's place",
-    });
+    throw new CliError(
+      exitCode.failed,
+      `Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`,
+      {
+        hint: "delete that object first, or keep using it instead of the add-on",
+      },
+    );
   }
   await record(spec, name, true);
   await applyAddOns({ ...spec, addOns: [name] }, client);

@@ -26,7 +26,9 @@ export function selectComponent(
   }
   const candidates = leader ? named.filter((each) => each.role === "leader") : named;
   if (candidates.length === 0) {
-    throw new CliError(exitCode.notReady, `No ${target} leads now`, { hint: "try again in a moment" });
+    throw new CliError(exitCode.notReady, `No ${target} is the leader at the moment`, {
+      hint: "try again in a moment",
+    });
   }
   const running = candidates.filter((each) => each.pid !== null);
   const first = running[0];
@@ -57,7 +59,7 @@ export async function chaosPause(
   if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
     throw new CliError(exitCode.notReady, `${component.name} is not running`);
   }
-  ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} lets it go on`);
+  ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} resumes it`);
 }
 
 /** SIGCONTs one component, or all of them. @param target null: every component of the cluster */

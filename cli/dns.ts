@@ -15,7 +15,8 @@ export async function askDns(
 ): Promise<void> {
   if (!hasDns(spec)) {
     throw new CliError(exitCode.usage, `Cluster "${spec.name}" has no DNS`, {
-      hint: "clusters made by up --runtime container have one; elsewhere pods find Services by their variables",
+      hint:
+        "clusters made by up --runtime container have one; with other runtimes, pods find Services through environment variables",
     });
   }
   const server = { host: dnsServiceAddress(spec), port: 53 };
@@ -23,7 +24,7 @@ export async function askDns(
   const result = await lookUp({ name: domain, type, searches, server }, toolPlatform()).catch((error) => {
     if (error instanceof TypeError) throw new CliError(exitCode.usage, error.message);
     if (!(error instanceof NetworkError)) throw error;
-    throw new CliError(exitCode.notReady, `The cluster's DNS does not answer at ${server.host}`, {
+    throw new CliError(exitCode.notReady, `The cluster's DNS does not respond at ${server.host}`, {
       hint: "its pods: deno task cluster kubectl -- -n kube-system get pods -l k8s-app=kube-dns",
       cause: error,
     });
@@ -34,6 +35,6 @@ export async function askDns(
 }
 
 function sentence(domain: string, { outcome }: LookupResult): string {
-  if (outcome === "noData") return `${domain} is there, but has no records of this type`;
-  return outcome === "nameError" ? `No name ${domain}` : `The DNS server could not find out about ${domain}`;
+  if (outcome === "noData") return `${domain} exists, but has no records of this type`;
+  return outcome === "nameError" ? `No name ${domain}` : `The DNS server failed to resolve ${domain}`;
 }

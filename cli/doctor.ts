@@ -24,7 +24,7 @@ export async function doctor(runtime: UpRequest["runtime"], output: "text" | "js
     print(JSON.stringify({ runtime: machine.choice.runtime, findings }, null, 2));
   } else {
     print(findingsTable(found));
-    if (missing > 0) progress(`${missing} of these must be seen to`);
+    if (missing > 0) progress(`${missing} of these must be fixed`);
   }
   return missing > 0 ? exitCode.notReady : exitCode.ok;
 }

@@ -33,7 +33,7 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
   const api = followApi(spec, platform);
   const answers = await Promise.race([api.synced.then(() => true), platform.timers.sleep(apiTimeoutMs)]);
   if (answers !== true) {
-    note("The API does not answer: Kubernetes's Events are not among these");
+    note("The API does not respond, so Kubernetes Events are not included");
   }
   const after = platform.clock.now() - options.sinceMs;
   const next = async () => [...await logs.next(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);

@@ -8,7 +8,7 @@ import type { Flag, Flags } from "./flag_types.ts";
 
 export const nameFlag = {
   value: "<name>",
-  help: "which cluster",
+  help: "cluster name",
   parse: unwrapped,
   variable: "SAUROPOD_NAME",
   default: "default",
@@ -16,19 +16,20 @@ export const nameFlag = {
 export const fileFlag = {
   value: "<file>",
   short: "-f",
-  help: "a configuration, ours or kind's, k3d's, kwokctl's (docs/configuration.md); - for standard input",
+  help:
+    "configuration file in Sauropod's, kind's, k3d's or kwokctl's format (docs/configuration.md); - for standard input",
   parse: path,
 } as const satisfies Flag;
 export const outputFlag = {
   value: "<format>",
   short: "-o",
-  help: "text or json",
+  help: "output format",
   choices: ["text", "json"],
   default: "text",
 } as const satisfies Flag;
 export const waitFlag = {
   value: "<duration>",
-  help: "give up when not all is Ready by then",
+  help: "how long to wait for readiness before failing",
   parse: duration,
   default: defaultWaitMs,
   defaultText: "60s",
@@ -36,27 +37,30 @@ export const waitFlag = {
 /** `--wait` of verbs that wait for no readiness. */
 export const stretchFlag = {
   ...waitFlag,
-  help: "for a slow machine: more than 60s lengthens every time-out in proportion",
+  help: "on a slow machine, a value above 60s extends every timeout in proportion",
 } as const satisfies Flag;
 export const forceFlag = {
-  help: "also end pods that no controller makes again, or that a disruption budget holds",
+  help: "also delete pods that have no controller, or that a PodDisruptionBudget protects",
 } as const satisfies Flag;
 
 /** etcd's flags for the store of a cluster that is made. */
 export const storeFlags = {
-  autoCompactionMode: { value: "<mode>", help: "of the store: periodic (the default, as in etcd) or revision" },
+  autoCompactionMode: {
+    value: "<mode>",
+    help: "compaction mode of the store: periodic (the default, as in etcd) or revision",
+  },
   autoCompactionRetention: {
     value: "<n>",
     help:
-      "history it keeps: hours or a duration such as 30m; in mode revision, revisions; 0 for all of it (default: 100000 revisions)",
+      "history that the store keeps: hours or a duration such as 30m, or a count in revision mode; 0 keeps all (default: 100000 revisions)",
   },
   quotaBackendBytes: {
     value: "<n>",
-    help: "it takes no puts above so many bytes; 0 for 2 GiB, negative for no quota",
+    help: "store size in bytes above which writes are refused; 0 for 2 GiB, negative for no quota",
   },
   corruptCheckTime: {
     value: "<duration>",
-    help: "between two comparisons of the members' data, such as 1m; 0 for none (default: 10s)",
+    help: "interval between corruption checks of the store's members, such as 1m; 0 disables them (default: 10s)",
   },
 } as const satisfies Flags;
 

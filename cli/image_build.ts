@@ -29,7 +29,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
     ? userText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFileIfPresent(file);
   if (dockerfile === null) {
-    throw new CliError(exitCode.usage, `There is no ${file}`, { hint: "say where it is: --file PATH" });
+    throw new CliError(exitCode.usage, `There is no ${file}`, { hint: "give its path with --file PATH" });
   }
   const ignore = await readUserFileIfPresent(`${file}.dockerignore`) ??
     await readUserFileIfPresent(`${root}/.dockerignore`);

@@ -36,12 +36,12 @@ export async function join(options: JoinOptions): Promise<void> {
 function readTarget({ server, token: text, discoveryTokenCaCertHash: hashes }: JoinOptions) {
   const hint = "deno task cluster token create, on the cluster's machine, prints the whole command";
   const refuse = (what: string) => new CliError(exitCode.usage, what, { hint });
-  if (!/^\d+\.\d+\.\d+\.\d+:\d+$/.test(server)) throw refuse(`Invalid server "${server}": it is ADDRESS:PORT`);
+  if (!/^\d+\.\d+\.\d+\.\d+:\d+$/.test(server)) throw refuse(`Invalid server "${server}": expected ADDRESS:PORT`);
   const token = parseToken(text);
   if (token === null) throw refuse(`Invalid token "${text}": it is like abcdef.0123456789abcdef`);
   const wrong = hashes.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
   if (hashes.length === 0 || wrong !== undefined) {
-    throw refuse(`Invalid --discovery-token-ca-cert-hash "${wrong ?? ""}": it is sha256: and 64 digits`);
+    throw refuse(`Invalid --discovery-token-ca-cert-hash "${wrong ?? ""}": expected sha256: and 64 hexadecimal digits`);
   }
   return { server, token, hashes };
 }
@@ -56,5 +56,5 @@ export async function leave(spec: ClusterSpec): Promise<void> {
   const { node, server } = spec.joined;
   await down(spec.name);
   ok(`${node} has left the cluster at ${server}`);
-  note("its pods are started elsewhere, where something looks after them");
+  note("its pods are recreated on other nodes if they have a controller");
 }

@@ -62,7 +62,7 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
       if (last < found.last) continue;
     } catch (error) {
       if (!(error instanceof StoreAway)) throw error;
-      if (!isAway) note("The log store does not answer: waiting for it");
+      if (!isAway) note("The log store does not respond: waiting for it");
       isAway = true;
     }
     await platform.timers.sleep(pollMs);
@@ -71,7 +71,7 @@ export async function searchLogs(spec: ClusterSpec, options: LogSearch): Promise
 
 class StoreAway extends CliError {
   constructor(why: string) {
-    super(exitCode.notReady, `The log store does not answer: ${why}`, { hint: "deno task cluster addons list" });
+    super(exitCode.notReady, `The log store does not respond: ${why}`, { hint: "deno task cluster addons list" });
   }
 }
 
@@ -83,7 +83,7 @@ async function search(transport: Transport, request: Json): Promise<{ hits: read
     .then(async (response) => [response.status, await response.text()] as const)
     .catch((error) => [503, String(error)] as const);
   if (status === 404) {
-    throw new CliError(exitCode.notReady, "This cluster keeps no logs of pods", {
+    throw new CliError(exitCode.notReady, "This cluster does not store pod logs", {
       hint: "deno task cluster addons enable logging",
     });
   }

@@ -9,7 +9,7 @@ export const manualWords: Omit<ManualWords, "version"> = {
     '"sauropod up" makes a cluster and kubectl\'s current context; "sauropod down" takes both away. Every verb takes --name: any number of clusters run side by side.',
   ],
   exitCodes: [
-    ["0", "All went well."],
+    ["0", "Success."],
     ["1", "Something failed."],
     ["2", "The command line is wrong."],
     ["3", "There is no such cluster, or it was not ready in time."],
@@ -17,7 +17,7 @@ export const manualWords: Omit<ManualWords, "version"> = {
   ],
   environment: [
     ["SAUROPOD_HOME", "Where clusters and images are kept."],
-    ["SAUROPOD_RUNTIME", 'What "up --runtime auto" takes: container, process, hollow or cri.'],
+    ["SAUROPOD_RUNTIME", 'The runtime that "up --runtime auto" uses: container, process, hollow or cri.'],
     ["KUBECONFIG", "The file that gets the cluster's context."],
   ],
   files: [

@@ -70,7 +70,9 @@ async function requirePod({ service, namespace }: OpenRequest, client: RestClien
   for (const name of new Set(ready.flatMap(({ nodeName }) => nodeName ?? []))) {
     const { status } = await client.get<Node>(nodes, name);
     if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("hollow:")) continue;
-    throw new CliError(exitCode.notReady, `Service "${service}" has simulated pods, which answer nothing`, { hint });
+    throw new CliError(exitCode.notReady, `Service "${service}" has only simulated pods, which serve no traffic`, {
+      hint,
+    });
   }
 }
 

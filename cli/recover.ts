@@ -9,7 +9,7 @@ export async function recover({ name }: ClusterSpec, from: string | undefined, w
   if (recovered === null) ok("no member has lost its data: nothing to recover");
   else {
     const { survivor, keys, revision, setAside } = recovered;
-    ok(`recovered ${keys} keys from ${survivor}; revisions go on from ${revision}`);
+    ok(`recovered ${keys} keys from ${survivor}; revisions continue from ${revision}`);
     note(`Writes that ${survivor} had not received are lost`);
     for (const directory of setAside) note(`Set aside: ${directory}`);
   }

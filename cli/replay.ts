@@ -35,7 +35,7 @@ export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise
     withNodes: given.withNodes === undefined ? [] : await readNodes(given.withNodes),
     withoutNodes: given.withoutNodes ?? [],
   };
-  if (request.profiles.some(({ extenders }) => extenders?.length)) note("a replay asks no extenders");
+  if (request.profiles.some(({ extenders }) => extenders?.length)) note("a replay does not call extenders");
   const deps = {
     modules: await loadUserModules(),
     clock: platform.clock,

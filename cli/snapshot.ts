@@ -103,7 +103,7 @@ async function seed(spec: ClusterSpec, restored: RestoredState, platform: Platfo
 function noteForeignAddresses(spec: ClusterSpec, restored: RestoredState): void {
   if (restored.summary.note !== addressNote(spec)) {
     const own = serviceCidr(spec);
-    note(`Services keep their cluster IPs, which are not of this cluster's addresses (${own}): make them again`);
+    note(`Services keep their cluster IPs, which are outside this cluster's range (${own}): recreate them`);
   }
 }
 
@@ -111,7 +111,7 @@ function requireOwnStore(spec: ClusterSpec): void {
   if (spec.store === undefined) return;
   throw new CliError(
     exitCode.failed,
-    `The store of cluster "${spec.name}" is an etcd, which has snapshots of its own`,
+    `The store of cluster "${spec.name}" is an external etcd: use its own snapshots`,
     {
       hint: "etcdctl snapshot save FILE",
     },
@@ -119,7 +119,7 @@ function requireOwnStore(spec: ClusterSpec): void {
 }
 
 function announce({ summary, revision }: RestoredState): void {
-  progress(`Restored ${summary.pairs} keys of revision ${summary.revision}; revisions go on from ${revision}`);
+  progress(`Restored ${summary.pairs} keys of revision ${summary.revision}; revisions continue from ${revision}`);
 }
 
 function absolute(file: string): string {

@@ -86,5 +86,5 @@ export async function tokenDelete(spec: ClusterSpec, text: string): Promise<void
     if (!isNotFound(cause)) throw cause;
     throw new CliError(exitCode.notReady, `No token ${id}`, { hint: "deno task cluster token list shows them" });
   });
-  ok(`deleted token ${id}; machines that have joined by it stay`);
+  ok(`deleted token ${id}; machines that joined with it stay in the cluster`);
 }

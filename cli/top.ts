@@ -62,7 +62,7 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
   async function busiestOf(resource: string, within?: string) {
     const list = await read(pathOf(resource, within));
     if (list === undefined) {
-      throw new CliError(exitCode.notReady, "This cluster measures no usage", {
+      throw new CliError(exitCode.notReady, "This cluster does not collect usage metrics", {
         hint: "deno task cluster addons enable metrics",
       });
     }

@@ -36,7 +36,7 @@ export async function up(options: UpOptions): Promise<void> {
   // What is wrong with files is told before anything is made.
   const objects = await readManifests(manifests);
   if (await readSpec(checkName(options.name)) === null) await fetchImages(images);
-  const interrupt = undoOnInterrupt(options.retain, "Interrupted: taking the cluster away again");
+  const interrupt = undoOnInterrupt(options.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
     { ...options, ports },
     {

@@ -47,17 +47,17 @@ function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, 
   const now = `${fitting.length} of ${total} nodes would take it now.`;
   const said: string[] = [];
   if (decision !== null && decision.node === spec?.nodeName) {
-    const lot = decision.ties > 1 ? `, by lot among ${decision.ties} with the same score` : "";
+    const lot = decision.ties > 1 ? `, chosen at random among ${decision.ties} with the same score` : "";
     said.push(
       `${metadata?.name} went to ${decision.node}${lot}; ${decision.feasible} of ${decision.evaluated} nodes fitted.`,
     );
     said.push(scoreTable(decision.nodes.filter((each) => "total" in each), weights));
   } else {
     const nominated = status?.nominatedNodeName;
-    const waits = gate ?? (nominated ? `waiting for the room that is being made on ${nominated}` : "Pending");
+    const waits = gate ?? (nominated ? `waiting for preemption on ${nominated}` : "Pending");
     said.push(
       `${metadata?.name} is ${
-        spec?.nodeName ? `on ${spec.nodeName}, by no decision on record` : printable(waits)
+        spec?.nodeName ? `on ${spec.nodeName}, with no recorded scheduling decision` : printable(waits)
       }. ${now}`,
     );
     if (fitting.length > 0) said.push(scoreTable(fitting, weights));
@@ -70,7 +70,7 @@ function paragraphs({ metadata, spec, status }: Pod, { decision, gate, fitting, 
   });
   return [
     ...said,
-    "All that stands in its way now, the nearest miss first:",
+    "Why the nodes reject it now, the closest fit first:",
     table(["NODES", "PLUGIN", "REASON"], rows),
   ];
 }

@@ -47,15 +47,15 @@ const withPodNetwork = runtimesWhere(({ podNetwork }) => podNetwork !== "loopbac
 
 export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   dns: {
-    summary: "names of Services and pods",
+    summary: "DNS names for Services and pods",
     isUsual: true,
     program: {
       runtimes: withPodNetwork,
       // It holds names, not objects to compute with: collected early it stays small.
       v8Flags: "--max-old-space-size=128,--optimize-for-size",
-      hint: "other pods find Services by their variables, such as WEB_SERVICE_HOST",
+      hint: "with other runtimes, pods find Services through environment variables such as WEB_SERVICE_HOST",
     },
-    afterChange: "pods learn whom to ask for names when the cluster starts: stop it and start it again",
+    afterChange: "kubelets read the DNS setting when they start: stop and start the cluster",
     async objects(spec) {
       const { dnsObjects } = await import("../addons/dns/mod.ts");
       // Two, so that one may end.
@@ -63,7 +63,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     },
   },
   storage: {
-    summary: "a default class for claims",
+    summary: "a default StorageClass for PVCs",
     isUsual: true,
     objects: async () => [[storageClasses, defaultClass]],
   },
@@ -85,7 +85,7 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     },
   },
   metrics: {
-    summary: "kubectl top, and what autoscalers go by",
+    summary: "resource metrics for kubectl top and HPAs",
     isUsual: false,
     program: { runtimes: withRealPods, v8Flags: "--optimize-for-size" },
     async objects(_spec, certificateFor) {
@@ -107,12 +107,12 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     },
   },
   vpa: {
-    summary: "VerticalPodAutoscalers recommend requests, by metrics",
+    summary: "VerticalPodAutoscalers, which recommend requests from metrics",
     isUsual: false,
     objects: async () => (await import("../addons/vpa/mod.ts")).vpaObjects(),
   },
   dashboard: {
-    summary: "the dashboard, for everybody with a token",
+    summary: "the dashboard, served in the cluster with token login",
     isUsual: false,
     program: {
       runtimes: withRealPods,

@@ -42,45 +42,45 @@ export const layout = {
   pki: "pki",
   /** What `up` was told, and by whom. */
   configuration: "configuration.json",
-  /** Of a cluster made by the npm package: what its processes run. */
+  /** The copy of the program that a cluster of the npm package runs. */
   program: "program",
   /** What the apiservers were told: files in Kubernetes's own formats, read at every start. */
   config: "config",
-  /** Of the claims that the cluster serves itself: a directory each. */
+  /** One directory for each PVC that the cluster provisions itself. */
   volumes: "volumes",
   run: "run",
   logs: "logs",
   state: "run/state.json",
-  /** What a supervisor leaves to the next one. */
+  /** The running processes that one supervisor hands over to the next. */
   handover: "run/handover.json",
   /** Held by whoever scales or upgrades the cluster. */
   reshapeLock: "run/reshape.lock",
   /** The components that must be replaced for a changed spec to take effect; absent once they are. */
   staleComponents: "run/stale-components.json",
   control: "run/control.sock",
-  /** Of whoever changes the network of the whole cluster. */
+  /** The working directory for changes to the whole cluster's network. */
   network: "run/network",
-  /** Who of other machines may begin a connection with pods: a JSON list. */
+  /** A JSON list of the address ranges of other machines that may connect to pods. */
   peers: "run/peers.json",
   /** Locked by the kubelet that evicts. */
   eviction: "run/eviction",
   /** What is broken on purpose; empty when nothing is. */
   faults: "run/faults.json",
   supervisorPid: "run/supervisor.pid",
-  /** Of a rootless cluster: the process outside, and the sockets by which the wall is passed. */
+  /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",
-  /** Who starts it again when it has ended. */
+  /** The shell that restarts the port forwarder. */
   forwarderRespawnPid: "run/gate-keeper.pid",
-  /** Who keeps the way out open. */
+  /** The shell that runs and restarts pasta or slirp4netns. */
   userNetworkingPid: "run/way-out.pid",
   apiSocket: "run/api.sock",
   registrySocket: "run/registry.sock",
   pulls: "run/pulls.sock",
   egress: "run/egress.sock",
-  /** Of whoever takes connections of pods inside. */
+  /** The working directory of the egress relay inside a rootless cluster. */
   relay: "run/relay",
   relayPid: "run/relay.pid",
-  /** Where connections of pods go on that have no other way out. */
+  /** Where the egress relay hands the pods' connections to the port forwarder. */
   outlet: "run/outlet.sock",
 } as const;
 

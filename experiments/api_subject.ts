@@ -6,7 +6,7 @@ import type { RestClient } from "../client/types.ts";
 import type { Platform } from "../platform/mod.ts";
 import { adminTls } from "../cluster/api_access.ts";
 import { apiServerUrls, balancerUrl } from "../cluster/model/addresses.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { apiRegisters } from "./api_registers.ts";
 import { Breaker, type Election } from "./breaker.ts";
 import type { Scenario } from "./scenarios.ts";
@@ -71,8 +71,8 @@ function electionOf(scenario: Scenario, client: RestClient): Election | null {
  * for everything else.
  */
 function connect(spec: ClusterSpec, platform: Platform) {
-  // An enclosed cluster has one door, which leads to its apiservers by turns.
-  const urls = apiServerUrls(spec).map((url) => spec.enclosed === true ? balancerUrl(spec) : url);
+  // The host reaches a rootless cluster through one port forward, which leads to the balancer.
+  const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
   const options = { tls: adminTls(spec), requestTimeoutMs: limits.requestTimeoutMs };
   const rotated = (i: number) => [...urls.slice(i), ...urls.slice(0, i)];
   // Each begins at the first of its list, rather than at a random one.

@@ -5,8 +5,8 @@ import { type Verb, verb, type VerbGroup } from "../verb.ts";
 export const completion = (verbs: () => readonly (Verb | VerbGroup)[]): Verb =>
   verb({
     name: "completion",
-    summary: "print what gives a shell this command by one word, and completes it",
-    takes: { shell: { help: "which", choices: ["bash", "zsh", "fish", "powershell"] } },
+    summary: "print a shell completion script, which also defines a short command for this CLI",
+    takes: { shell: { help: "the shell to print the script for", choices: ["bash", "zsh", "fish", "powershell"] } },
     examples: [
       'eval "$(deno task --quiet cluster completion bash)"      # in ~/.bashrc; zsh likewise, in ~/.zshrc',
       "deno task --quiet cluster completion fish | source       # in ~/.config/fish/config.fish",

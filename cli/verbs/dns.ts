@@ -3,17 +3,17 @@ import { clusterVerb } from "../verb.ts";
 
 export const dns = clusterVerb({
   name: "dns",
-  summary: "ask the cluster's DNS as a pod would: search path first",
-  takes: { domain: { help: "web, web.shop, example.org, or an address" } },
+  summary: "resolve a name through the cluster's DNS, with a pod's search path",
+  takes: { domain: { help: "the name or IP address to resolve, e.g. web, web.shop, example.org" } },
   flags: {
     namespace: {
       value: "<namespace>",
       short: "-n",
-      help: "of the pod that would ask",
+      help: "namespace whose search path is used",
       parse: objectName,
       default: "default",
     },
-    type: { value: "<type>", help: "A (the default), AAAA, SRV, PTR, CNAME, TXT" },
+    type: { value: "<type>", help: "record type: A (the default), AAAA, SRV, PTR, CNAME or TXT" },
   },
   examples: ["deno task cluster dns _http._tcp.web --type SRV -n shop"],
   run: async (cluster, given) => (await import("../dns.ts")).askDns(cluster, given),

@@ -5,19 +5,22 @@ import { workerRuntimes } from "../../cluster/model/runtimes.ts";
 
 export const doctor = verb({
   name: "doctor",
-  summary: "say what this machine and its clusters lack, and the commands that bring it",
+  summary: "check this machine and its clusters, and suggest fixes",
   flags: {
     runtime: {
       value: "<runtime>",
-      help: "what clusters are to run containers with",
+      help: "container runtime to check for",
       choices: ["auto", ...workerRuntimes],
       default: "auto",
     },
     output: outputFlag,
-    fix: { help: "show what needs root (user namespaces, id ranges, lingering), ask, and change it for good" },
-    yes: { help: "with --fix: do not ask" },
+    fix: {
+      help:
+        "apply the permanent fixes that need root (user namespaces, subordinate IDs, lingering), after confirmation",
+    },
+    yes: { help: "apply the fixes of --fix without confirmation" },
   },
-  notes: "\nExit code 3: something is missing without which a cluster does not work.",
+  notes: "\nExit code 3: a requirement for running a cluster is not met.",
   async run({ runtime, output, fix, yes }) {
     if (yes && !fix) throw new CliError(exitCode.usage, "--yes goes with --fix");
     if (fix && output === "json") throw new CliError(exitCode.usage, "--fix has no JSON output");

@@ -4,8 +4,8 @@ import { verb } from "../verb.ts";
 
 export const down = verb({
   name: "down",
-  summary: "end the cluster and remove all it has made (idempotent)",
-  flags: { name: nameFlag, all: { help: "every cluster" }, wait: stretchFlag },
+  summary: "stop the cluster and delete all its data (idempotent)",
+  flags: { name: nameFlag, all: { help: "delete every cluster" }, wait: stretchFlag },
   async run({ name, all }, sources) {
     if (all && sources.get("name") === "flag") {
       throw new CliError(exitCode.usage, "--all and --name contradict each other: nothing was removed");

@@ -3,12 +3,18 @@ import { clusterVerb } from "../verb.ts";
 
 export const events = clusterVerb({
   name: "events",
-  summary: "tell what happened: elections, restarts, faults, warnings and Kubernetes's Events, in one order",
+  summary: "list elections, restarts, faults, warnings and Kubernetes Events in time order",
   onWorkers: true,
   flags: {
-    since: { value: "<duration>", help: "how far back", parse: duration, default: 3_600_000, defaultText: "60m" },
-    timeline: { help: "as a picture: a lane for each component" },
-    watch: { short: "-w", help: "and what happens from now on, until Ctrl-C" },
+    since: {
+      value: "<duration>",
+      help: "show only events newer than this",
+      parse: duration,
+      default: 3_600_000,
+      defaultText: "60m",
+    },
+    timeline: { help: "draw a timeline with one lane per component" },
+    watch: { short: "-w", help: "keep printing new events until Ctrl-C" },
     output: outputFlag,
   },
   examples: ["deno task cluster chaos kill store --leader && deno task cluster events --since 10s --timeline"],

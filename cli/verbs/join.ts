@@ -3,21 +3,21 @@ import { verb } from "../verb.ts";
 
 export const join = verb({
   name: "join",
-  summary: "make this machine a worker of a cluster on another one",
-  takes: { server: { help: "ADDRESS:PORT of that cluster's API" } },
+  summary: "join this machine, as a worker, to a cluster on another machine",
+  takes: { server: { help: "ADDRESS:PORT of the cluster's API server" } },
   flags: {
-    token: { value: "<token>", help: "that deno task cluster token create has made there", required: true },
+    token: { value: "<token>", help: "bootstrap token, from deno task cluster token create", required: true },
     discoveryTokenCaCertHash: {
       value: "<hashes>",
-      help: "by which the cluster is known: sha256:...",
+      help: "public key hash of the cluster's CA certificate: sha256:...",
       parse: names,
       required: true,
     },
-    nodeName: { value: "<name>", help: "of this machine in the cluster", defaultText: "its hostname" },
-    name: { ...nameFlag, help: "what the cluster is called on this machine" },
+    nodeName: { value: "<name>", help: "name of this machine's Node", defaultText: "its hostname" },
+    name: { ...nameFlag, help: "local name for the cluster" },
     wait: waitFlag,
     output: outputFlag,
-    retain: { help: "when it fails, keep what was made" },
+    retain: { help: "keep the cluster's files and processes on failure, for debugging" },
   },
   notes: "\nThe command is printed by deno task cluster token create, on the cluster's machine.",
   run: async ({ server, wait, ...given }) => (await import("../join.ts")).join({ ...given, server, waitMs: wait }),

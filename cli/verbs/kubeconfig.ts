@@ -6,11 +6,11 @@ import { clusterVerb } from "../verb.ts";
 
 export const kubeconfig = clusterVerb({
   name: "kubeconfig",
-  summary: "print the kubeconfig, or merge it again",
+  summary: "print the cluster's kubeconfig, or merge it into yours",
   flags: {
     path: { help: "print the path of the cluster's own kubeconfig file" },
-    outside: { help: "for other machines: with the address that up --listen was given" },
-    merge: { help: "write the context into $KUBECONFIG or ~/.kube/config again" },
+    outside: { help: "print a kubeconfig for other machines, with the address of up --listen" },
+    merge: { help: "merge the cluster's context into $KUBECONFIG or ~/.kube/config" },
   },
   async run(cluster, { path, merge, outside }) {
     const { kubeconfigText, writeKubeconfig } = await import("../../cluster/kubeconfig/kubeconfig_file.ts");

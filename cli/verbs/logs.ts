@@ -4,14 +4,24 @@ import { clusterVerb } from "../verb.ts";
 
 export const logs = clusterVerb({
   name: "logs",
-  summary: "print a component's log, or everyone's; with --query search the logs of pods",
+  summary: "print the log of one component or of all; with --query, search pod logs",
   onWorkers: true,
-  takes: { component: { help: "e.g. store-0, kubelet-worker-1", optional: true } },
+  takes: { component: { help: "component name, e.g. store-0 or kubelet-worker-1", optional: true } },
   flags: {
-    follow: { short: "-f", help: "go on as it grows" },
-    tail: { value: "<n>", help: "how many lines", parse: wholeNumber, max: 1_000_000_000, default: 100 },
-    query: { short: "-q", value: "<query>", help: "search what the add-on logging has stored; '*' is all" },
-    since: { value: "<duration>", help: "how far back --query looks", parse: duration },
+    follow: { short: "-f", help: "keep printing new lines" },
+    tail: {
+      value: "<n>",
+      help: "number of most recent lines to print",
+      parse: wholeNumber,
+      max: 1_000_000_000,
+      default: 100,
+    },
+    query: {
+      short: "-q",
+      value: "<query>",
+      help: "search the pod logs that the logging add-on has stored; '*' matches all",
+    },
+    since: { value: "<duration>", help: "with --query, search only lines newer than this", parse: duration },
     output: outputFlag,
   },
   examples: ["deno task cluster logs --query 'ns:web AND level:error' --since 1h -f"],

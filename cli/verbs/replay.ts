@@ -3,24 +3,29 @@ import { clusterVerb } from "../verb.ts";
 
 export const replay = clusterVerb({
   name: "replay",
-  summary: "schedule the same pods again, offline, with other weights or nodes: what would move",
+  summary: "replay scheduling offline with other weights or nodes, and show which pods would move",
   flags: {
-    from: { value: "<revision>", help: "pods that had a node by then keep it", parse: wholeNumber, default: 1 },
+    from: {
+      value: "<revision>",
+      help: "revision to replay from; pods bound before it keep their nodes",
+      parse: wholeNumber,
+      default: 1,
+    },
     schedulerConfig: {
       value: "<file>",
-      help: "a KubeSchedulerConfiguration",
+      help: "KubeSchedulerConfiguration file to replay with",
       parse: path,
       defaultText: "the cluster's",
     },
     withNodes: {
       value: "<file>",
-      help: "Node objects that are there too, or in the place of their namesakes",
+      help: "file of Nodes to add; they replace Nodes of the same name",
       parse: path,
     },
-    withoutNodes: { value: "<names>", help: "nodes that are not there, by commas", parse: names },
+    withoutNodes: { value: "<names>", help: "comma-separated nodes to leave out", parse: names },
     seed: {
       value: "<n>",
-      help: "of the lot among equally good nodes",
+      help: "random seed for breaking ties between nodes",
       parse: wholeNumber,
       defaultText: "the cluster's",
     },

@@ -5,12 +5,13 @@ import { clusterVerb } from "../verb.ts";
 
 export const scale = clusterVerb({
   name: "scale",
-  summary: "more or fewer control planes or nodes, while the cluster runs",
+  summary: "change the number of control planes or nodes of a running cluster",
   destroys: true,
   takes: {
-    what: { help: "which part", choices: ["control-planes", "workers", "hollow-nodes"] },
+    what: { help: "what to scale", choices: ["control-planes", "workers", "hollow-nodes"] },
     count: {
-      help: `how many there are to be; at most ${maxControlPlanes}, ${maxWorkers} and ${maxHollowNodes}`,
+      help:
+        `the new count; at most ${maxControlPlanes} control planes, ${maxWorkers} workers or ${maxHollowNodes} hollow nodes`,
       parse: wholeNumber,
     },
   },

@@ -6,9 +6,9 @@ import { definitionOf } from "../../cluster/model/components.ts";
 
 export const status = clusterVerb({
   name: "status",
-  summary: "show what runs",
+  summary: "show the status of the cluster's components",
   onWorkers: true,
-  flags: { output: outputFlag, watch: { short: "-w", help: "redraw until Ctrl-C" }, wait: stretchFlag },
+  flags: { output: outputFlag, watch: { short: "-w", help: "refresh the display until Ctrl-C" }, wait: stretchFlag },
   async run(cluster, { output, watch }) {
     const [{ etcdctlHint, statusJson, statusTable }, { toolPlatform }] = await Promise.all([
       import("../status.ts"),

@@ -3,7 +3,7 @@ import { clusterVerb } from "../verb.ts";
 
 export const stop = clusterVerb({
   name: "stop",
-  summary: "end the cluster's processes, keep its data",
+  summary: "stop the cluster's processes and keep its data",
   onWorkers: true,
   flags: { wait: stretchFlag },
   run: async (cluster) => (await import("../down.ts")).stop(cluster),

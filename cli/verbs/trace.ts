@@ -2,8 +2,8 @@ import { clusterVerb } from "../verb.ts";
 
 export const trace = clusterVerb({
   name: "trace",
-  summary: "follow a traced request to its commit, or list the newest ones (docs/tracing.md)",
+  summary: "show the spans of a traced request, or list recent traces (docs/tracing.md)",
   onWorkers: true,
-  takes: { traceId: { help: "32 hexadecimal digits", optional: true } },
+  takes: { traceId: { help: "trace ID of 32 hexadecimal digits", optional: true } },
   run: async (cluster, { traceId }) => (await import("../trace.ts")).trace(cluster, traceId),
 });

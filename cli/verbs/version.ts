@@ -3,7 +3,7 @@ import { verb } from "../verb.ts";
 
 export const version = verb({
   name: "version",
-  summary: "say which Sauropod, Kubernetes and Deno this is, and the clusters that run",
+  summary: "print the versions of Sauropod, Kubernetes, Deno and the running clusters",
   flags: { output: outputFlag },
   run: async ({ output }) => (await import("../version.ts")).version(output),
 });

@@ -3,10 +3,16 @@ import { clusterVerb } from "../verb.ts";
 
 export const why = clusterVerb({
   name: "why",
-  summary: "why a pod is on its node, or on none: every filter's verdict, every score",
-  takes: { pod: { help: "its name", parse: (text: string) => objectName(text.replace(/^pods?\//, "")) } },
+  summary: "explain a pod's scheduling, with every filter result and score",
+  takes: { pod: { help: "pod name", parse: (text: string) => objectName(text.replace(/^pods?\//, "")) } },
   flags: {
-    namespace: { value: "<namespace>", short: "-n", help: "of the pod", parse: objectName, default: "default" },
+    namespace: {
+      value: "<namespace>",
+      short: "-n",
+      help: "namespace of the pod",
+      parse: objectName,
+      default: "default",
+    },
     output: outputFlag,
   },
   examples: ["deno task cluster why web-0 -o json    # all nodes"],

@@ -72,7 +72,7 @@ const files = {
 export async function readApiServerRequest(request: ApiServerRequest): Promise<ReadOptions> {
   const kept = new Map<string, string>();
   if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
-    throw new CliError(exitCode.usage, "--encrypt-secrets and --encryption-provider-config say the same thing twice");
+    throw new CliError(exitCode.usage, "--encrypt-secrets and --encryption-provider-config cannot be used together");
   }
   if (request.encryptSecrets === true) kept.set(files.encryption, freshEncryption());
   if (request.encryptionConfigFile !== undefined) {
@@ -104,7 +104,7 @@ export async function readApiServerRequest(request: ApiServerRequest): Promise<R
 async function keepAuthentication(request: ApiServerRequest, kept: Map<string, string>): Promise<void> {
   const { authenticationConfigFile, oidc, tokenAuthFile, tokenWebhookFile } = request;
   if (authenticationConfigFile !== undefined && oidc !== undefined) {
-    throw new CliError(exitCode.usage, "--authentication-config and the --oidc flags exclude each other");
+    throw new CliError(exitCode.usage, "--authentication-config cannot be used with the --oidc flags");
   }
   if (authenticationConfigFile !== undefined) {
     kept.set(files.authentication, await readChecked(authenticationConfigFile, parseAuthenticationConfiguration));

@@ -30,7 +30,7 @@ export async function applyObjects(
     if (answer === null) continue;
     const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
     throw new CliError(exitCode.failed, `Cannot apply ${name} of ${file}: ${answer.message}`, {
-      hint: `the cluster runs; mend it, then: kubectl apply -f ${file}`,
+      hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
     });
   }
 }

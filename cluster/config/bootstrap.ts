@@ -56,7 +56,7 @@ async function read<T>(path: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Labels and taints nodes that are there, then makes the objects. */
+/** Labels and taints the existing nodes, then applies the manifests. */
 export async function applyBootstrap(
   spec: ClusterSpec,
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly PlacedObject[] },

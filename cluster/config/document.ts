@@ -69,7 +69,9 @@ class TreeReader {
 
   read(node: unknown, path: string, parentLine: number, depth: number): Tree {
     const line = this.#lineOf(node) ?? parentLine;
-    if (++this.#count > nodesMax || depth > depthMax) throw new DocumentError(line, "more than any configuration says");
+    if (++this.#count > nodesMax || depth > depthMax) {
+      throw new DocumentError(line, "the document is too large or too deeply nested");
+    }
     if (isAlias(node)) return this.read(this.#resolve(node), path, line, depth + 1);
     if (isSeq(node)) {
       const items = node.items.map((item, i) => this.read(item, `${path}[${i}]`, line, depth + 1));

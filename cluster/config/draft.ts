@@ -50,7 +50,7 @@ export class Draft extends Reading {
 
   addPort(tree: Tree, mapping: PortMapping): void {
     const { hostPort, listenAddress } = mapping;
-    if (!isIpv4(listenAddress)) return this.refuse(tree, `${listenAddress} is no IPv4 address of this machine`);
+    if (!isIpv4(listenAddress)) return this.refuse(tree, `${listenAddress} is not an IPv4 address of this machine`);
     if (this.ports.some((each) => each.hostPort === hostPort && each.listenAddress === listenAddress)) {
       return this.refuse(tree, `port ${hostPort} of ${listenAddress} is mapped already`);
     }

@@ -42,7 +42,9 @@ export function readK3d(draft: Draft, tree: Tree): void {
     agents: make(count("agents", 0, maxWorkers), {}),
   };
   const { length: servers } = nodes.servers;
-  if (servers % 2 === 0) draft.refuse(tree, `servers: ${servers}: an odd number is needed, and survives as much`);
+  if (servers % 2 === 0) {
+    draft.refuse(tree, `servers: ${servers}: an odd number is needed; an even one tolerates no more failures`);
+  }
   draft.set("controlPlanes", servers, tree);
   const passedOver = () => {};
   draft.fields(tree, {
@@ -52,7 +54,7 @@ export function readK3d(draft: Draft, tree: Tree): void {
     agents: passedOver,
     metadata: (each) => draft.fields(each, { name: (name) => draft.say("name", name) }),
     kubeAPI: (each) => readApi(draft, each),
-    image: draft.noted("the version of Kubernetes is this program's own"),
+    image: draft.noted("the Kubernetes version is fixed by this program"),
     network: draft.noted("there are no containers that would need Docker's networks"),
     subnet: draft.noted("clusters choose their addresses themselves, so that they never collide"),
     token: draft.noted("nodes join by certificates"),
@@ -61,9 +63,9 @@ export function readK3d(draft: Draft, tree: Tree): void {
     manifests: (each) => draft.items(each).forEach((manifest) => readManifest(draft, manifest)),
     ports: (each) => draft.items(each).forEach((port) => readPort(draft, port, nodes)),
     options: (each) => readOptions(draft, each, nodes),
-    env: draft.noted("nodes are no containers"),
+    env: draft.noted("nodes are not containers"),
     registries: (each) => readRegistries(draft, each),
-    hostAliases: draft.noted("nodes ask for names as this machine does"),
+    hostAliases: draft.noted("nodes use this machine's resolver"),
   });
   for (const { labels, taints } of [...nodes.servers, ...nodes.agents]) {
     draft.nodes.push({ isHollow: false, labels, taints });
@@ -104,7 +106,7 @@ function readPort(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   if (port === null) return draft.refuse(tree, "a port is needed, such as 8080:80");
   const [mapping = "", filter] = draft.text(port).split("@");
   const [ports = "", protocol = "tcp"] = mapping.split("/");
-  if (protocol.toLowerCase() !== "tcp") return draft.refuse(port, "only TCP is passed on");
+  if (protocol.toLowerCase() !== "tcp") return draft.refuse(port, "only TCP can be forwarded");
   const node = nodeOf([...filters, ...filter === undefined ? [] : [filter]], nodes);
   const parts = ports.split(":");
   const read = (text: string) =>
@@ -144,7 +146,7 @@ function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   const unless = (handler: Handler): Handler => (each) => {
     if (draft.text(each) !== "" && !draft.isTrue(each)) handler({ ...each, kind: "scalar", text: "unwanted" });
   };
-  const noContainers = draft.noted("nodes are no containers");
+  const noContainers = draft.noted("nodes are not containers");
   draft.fields(tree, {
     k3d: (each) =>
       draft.fields(each, {
@@ -205,7 +207,7 @@ function readK3sFlag(draft: Draft, name: string, value: Tree): void {
       name,
     )
   ) {
-    return draft.note(value, `${name}: networks and certificates are the cluster's own matter`);
+    return draft.note(value, `${name}: the cluster manages its networks and certificates itself`);
   }
   draft.refuse(value, `k3s's flag ${name} ${noCounterpart}`);
 }

@@ -38,7 +38,10 @@ export function readKind(draft: Draft, tree: Tree): void {
   }
   const controlPlanes = nodes.filter((node) => node.isControlPlane).length;
   if (controlPlanes % 2 === 0) {
-    draft.refuse(tree, `nodes: ${controlPlanes} control planes: an odd number is needed, and survives as much`);
+    draft.refuse(
+      tree,
+      `nodes: ${controlPlanes} control planes: an odd number is needed; an even one tolerates no more failures`,
+    );
   }
   draft.set("controlPlanes", controlPlanes, tree);
   // As kubeadm has it, the control plane's node takes pods only where there is no other.
@@ -75,9 +78,9 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, place: NodeP
   const patches = place.patches === null ? [] : [...draft.items(place.patches)];
   draft.fields(tree, {
     role: () => {},
-    image: noteOnce(draft, "image", "the version of Kubernetes is this program's own"),
+    image: noteOnce(draft, "image", "the Kubernetes version is fixed by this program"),
     labels: (each) => labels = labelsOf(draft, each),
-    containerLabels: draft.noted("nodes are no containers"),
+    containerLabels: draft.noted("nodes are not containers"),
     extraMounts: (each) => draft.items(each).forEach((mount) => mounts.push(readMount(draft, mount))),
     extraPortMappings: (each) =>
       draft.items(each).forEach((item) => portMappingOf(draft, item, "containerPort", `worker-${place.number}`)),
@@ -138,6 +141,6 @@ function readNetworking(draft: Draft, tree: Tree): void {
       /^(iptables|nftables|ipvs)$/,
       draft.noted("Services are served by the cluster's own proxies"),
     ),
-    dnsSearch: draft.noted("nodes ask for names as this machine does"),
+    dnsSearch: draft.noted("nodes use this machine's resolver"),
   });
 }

@@ -39,7 +39,7 @@ const apiServerFiles: Readonly<Record<string, string>> = {
   "token-auth-file": "tokenAuthFile",
 };
 
-export const noCounterpart = "has no counterpart here: without it the cluster can be made";
+export const noCounterpart = "has no counterpart here: remove it to create the cluster";
 
 /**
  * The parts of kubeadm's configuration that people patch in kind's: labels and taints of nodes, flags of the apiserver.
@@ -72,7 +72,7 @@ export function readKubeadmPatches(
       }, draft.refused(noCounterpart));
     } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
       if (place.isFirst) draft.note(document, `a ${kind} is not read`);
-    } else draft.refuse(document, `"${kind}" is no kind of kubeadm's configuration`);
+    } else draft.refuse(document, `"${kind}" is not a kubeadm configuration kind`);
   }
   return node;
 }
@@ -119,7 +119,7 @@ function readApiServer(draft: Draft, tree: Tree, mounts: readonly NodeMount[]): 
   for (const [name, value] of args) readApiServerFlag(draft, name, value, [volumes, mounts]);
 }
 
-export const fewGates = "the few gates that there are go by --feature-gates";
+export const fewGates = "set the supported feature gates with --feature-gates";
 const gates = /^(feature-gates|runtime-config)$/;
 
 export function readKubeletFlag(draft: Draft, name: string, value: Tree): void {
@@ -137,7 +137,7 @@ export function readApiServerFlag(
   if (text !== undefined) draft.say(text, value);
   else if (file !== undefined) sayFile(draft, file, value, layers);
   else if (gates.test(name)) draft.note(value, fewGates);
-  else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs lie in the cluster's own directory");
+  else if (/^(v|audit-log-.*)$/.test(name)) draft.note(value, "logs are written to the cluster's directory");
   else if (name !== "authorization-mode" || draft.text(value) !== "Node,RBAC") {
     draft.refuse(value, `kube-apiserver's flag ${name} ${noCounterpart}`);
   }

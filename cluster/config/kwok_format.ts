@@ -24,7 +24,7 @@ const passedOver = () => {};
 const head = { apiVersion: passedOver, kind: passedOver, metadata: passedOver, status: passedOver };
 
 function readKwokctl(draft: Draft, tree: Tree): void {
-  const unpatched = draft.refused("components take no settings of others: without them the cluster can be made");
+  const unpatched = draft.refused("component patches are not supported: remove them to create the cluster");
   const patches = (tree: Tree) => {
     for (const patch of draft.items(tree)) {
       draft.fields(patch, {
@@ -33,7 +33,7 @@ function readKwokctl(draft: Draft, tree: Tree): void {
           for (const arg of draft.items(list)) {
             const key = arg.kind === "mapping" ? arg.entries.get("key") : undefined;
             const isLogging = key !== undefined && /^(v|log[.-]level)$/.test(draft.text(key));
-            (isLogging ? draft.noted("logs say what they say") : unpatched)(arg);
+            (isLogging ? draft.noted("the log level cannot be set") : unpatched)(arg);
           }
         },
       }, unpatched);

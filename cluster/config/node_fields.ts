@@ -73,7 +73,7 @@ export function portMappingOf(draft: Draft, tree: Tree, nodePortName: string, no
     hostPort: port("hostPort"),
     [nodePortName]: port("nodePort"),
     listenAddress: (each) => mapping = { ...mapping, listenAddress: draft.text(each) },
-    protocol: draft.only(/^tcp$/i, draft.refused("only TCP is passed on")),
+    protocol: draft.only(/^tcp$/i, draft.refused("only TCP can be forwarded")),
     ...(node === undefined ? { node: (each: Tree) => mapping = { ...mapping, node: draft.text(each) } } : {}),
   });
   const { hostPort, nodePort, listenAddress = loopback } = mapping;

@@ -17,7 +17,7 @@ import { readExtenders } from "./scheduler_extenders.ts";
 const elsewhere = new Map([
   ["PrioritySort", "it is always on"],
   ["DefaultBinder", "it is always on"],
-  ["NodeDeclaredFeatures", "all nodes here can do the same"],
+  ["NodeDeclaredFeatures", "all nodes here have the same features"],
 ]);
 /** A node's total is an int32. */
 const weightMax = 1_000_000;
@@ -25,7 +25,7 @@ const weightMax = 1_000_000;
 /** @param reading gathers what is wrong, and what has no meaning here */
 export function readSchedulerFormat(text: string, reading: Reading): ProfileSettings[] {
   const profiles: ProfileSettings[] = [];
-  const own = reading.noted("the cluster sees to that");
+  const own = reading.noted("the cluster sets this itself");
   const extenders: ExtenderSettings[] = [];
   let isNamed = false;
   try {

@@ -36,7 +36,7 @@ export type ImageSource = { readonly path: string } | { readonly name: string };
 /** Objects to make once the cluster runs: a file or a directory of them, or their text. */
 export type ManifestSource = { readonly path: string } | { readonly name: string; readonly text: string };
 
-/** What `up` does beside its flags. */
+/** What a configuration file adds to the flags of `up`: node settings, port mappings, images and manifests. */
 export interface ClusterExtras {
   readonly nodes: readonly NodeSettings[];
   readonly ports: readonly PortMapping[];

@@ -29,7 +29,7 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
           return ok("stopped");
         case "orphaned":
           return missing(
-            "It runs without its supervisor: nobody restarts what dies",
+            "Its supervisor is not running, so failed components are not restarted",
             `deno task cluster start --name ${name}`,
           );
         case "unresponsive":
@@ -56,7 +56,10 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       const says = `${certificate.file} ${days < 0 ? "has ended" : `ends in ${days} days`}`;
       const way =
         `deno task cluster stop --name ${name} && deno task cluster start --name ${name} renews the cluster's own`;
-      return (days < 0 ? missing : limited)(says, `${way}; one for another's etcd comes from its authority`);
+      return (days < 0 ? missing : limited)(
+        says,
+        `${way}; a certificate for an external etcd must come from that etcd's CA`,
+      );
     },
   },
 ];

@@ -66,10 +66,10 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     judge({ choice }) {
       const { runtime, obstacles, isRootless } = choice;
       const { summary, managesContainers, usesCriSocket } = runtimeOf(choice);
-      const where = managesContainers && isRootless ? ", in a network of this user's own" : "";
+      const where = managesContainers && isRootless ? ", rootless" : "";
       const says = `${runtime}: ${summary}${where}`;
       if (usesCriSocket && isRootless) {
-        return missing("Only root may make networks for the pods of another container runtime", "use sudo");
+        return missing("Only root can set up pod networks for a CRI runtime", "use sudo");
       }
       if (hasPodNetwork(choice)) {
         return obstacles.length === 0 ? ok(says) : obstacles.flatMap((each) => missing(cannotIsolate, each));
@@ -85,7 +85,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "containerd",
     judge({ choice, criProblem }) {
       if (!runtimeOf(choice).usesCriSocket) return [];
-      return criProblem === null ? ok("it, or one like it, listens") : missing(criProblem.says, criProblem.way);
+      return criProblem === null ? ok("a CRI runtime is listening") : missing(criProblem.says, criProblem.way);
     },
   },
   {
@@ -107,14 +107,14 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     judge({ limitProblems, choice }) {
       if (!runtimeOf(choice).managesContainers) return [];
       if (limitProblems.length === 0) return ok("cgroups limit cpu, memory, pids");
-      return limitProblems.flatMap((each) => limited("Not all limits of containers hold", each));
+      return limitProblems.flatMap((each) => limited("Some container limits are not enforced", each));
     },
   },
   {
     name: "logout",
     judge({ choice, endsAtLogout }) {
       if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
-      return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after it");
+      return endsAtLogout ? limited(logoutProblem.says, logoutProblem.way) : ok("clusters keep running after logout");
     },
   },
   {
@@ -131,7 +131,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "users",
     judge({ choice, idsProblem }) {
       if (!runtimeOf(choice).managesContainers || !choice.isRootless) return [];
-      if (idsProblem === null) return ok("containers may have as many as their images name");
+      if (idsProblem === null) return ok("containers can run as any user that their images name");
       const [says = "", way = ""] = idsProblem.split(". More users: ");
       return limited(says, way);
     },
@@ -149,7 +149,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
     name: "leftovers",
     judge({ strays }) {
       if (strays.length === 0) return [];
-      const says = `${strays.length} processes are left of clusters whose files somebody has removed`;
+      const says = `${strays.length} processes belong to clusters whose files were removed`;
       return limited(says, `kill ${strays.join(" ")}`);
     },
   },
@@ -167,7 +167,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
       if (bytes === null) return [];
       const free = `${(bytes / gigabyte).toFixed(1)} GB are free`;
       if (bytes >= memoryWanted) return ok(free);
-      return limited(`Only ${free}: little for three of each component`, "deno task cluster up --all-in-one");
+      return limited(`Only ${free}: that is little for three control planes`, "deno task cluster up --all-in-one");
     },
   },
   {
@@ -213,7 +213,7 @@ export const machineChecks: readonly Check<MachineFacts>[] = [
         return ok(`images are pulled through ${new URL(url).host}`);
       }
       return limited(
-        "Programs of this machine ask the proxy for pods and Services, which it does not know",
+        "Requests to pods and Services from this machine go to the HTTP proxy, which cannot reach them",
         `export NO_PROXY=${beside === "" ? "" : `${beside},`}${podRange}`,
       );
     },

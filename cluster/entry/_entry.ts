@@ -101,7 +101,7 @@ function following(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSp
     try {
       spec = readOwnSpec();
     } catch (error) {
-      log.debug("cannot read the cluster's spec: going on with the last one", { error: String(error) });
+      log.debug("cannot read the cluster's spec, using the previous one", { error: String(error) });
     }
     return spec;
   };

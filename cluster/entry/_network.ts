@@ -33,7 +33,7 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
   let stopped = false;
   const renewLater = () => {
     timer = timers.schedule(renewMs, () => {
-      network.setUp().catch((error) => log.warn("cannot renew the network of pods", { error: String(error) }))
+      network.setUp().catch((error) => log.warn("cannot reconcile the pod network", { error: String(error) }))
         .finally(() => stopped || renewLater());
     });
   };
@@ -57,6 +57,6 @@ async function lookForFirewall({ spec, instance, platform, dataDirectory, report
     log.warn(found);
     reportRole("", `a firewall is in the way of pods: deno task cluster logs ${instance.name}`);
   } catch (error) {
-    log.info("cannot try whether a firewall is in the way of pods", { error: String(error) });
+    log.info("cannot check whether a firewall blocks pod traffic", { error: String(error) });
   }
 }

@@ -10,8 +10,10 @@ import { mappedPortForwards } from "../network/port_mappings.ts";
 import { identify } from "../host/processes.ts";
 import { readOwnSpec } from "../spec_file.ts";
 
-// argv: the data directory. The one process of a rootless cluster that has the machine's network: it lets kubectl in,
-// pulls images, and goes on with what pods and the control plane send outside. Started detached before the supervisor, and ended after it; who started it does so again when it dies.
+// The port forwarder of a rootless cluster, and its only Deno process on the host's network. It forwards the API's
+// port and mapped ports, pulls images, and carries the egress of pods and the control plane. It starts before the
+// supervisor and ends after it. The file keeps its released name, because running clusters restart it by this path.
+// argv: the data directory.
 Deno.chdir(Deno.args[0] ?? "");
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "gate" });
@@ -30,5 +32,5 @@ if (spec.store !== undefined) {
 for (const { outside, inside } of [...portForwardsOf(spec), ...mappedPortForwards(spec)]) {
   await forwardPort({ from: outside, to: inside }, network);
 }
-// Last: who reads it finds every door open.
+// Written last, so that a reader of this file finds every port forward listening.
 await writeTextAtomic(layout.forwarderPid, JSON.stringify(identify(Deno.pid)) + "\n");

@@ -39,7 +39,7 @@ function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRou
         return null;
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
-        return `pods of ${neighbour.node} are not reached, for ${neighbour.machine} is not in one network with this machine`;
+        return `pods of ${neighbour.node} are unreachable, because ${neighbour.machine} is not on the same network as this machine`;
       }
     },
     async close(neighbour) {

@@ -38,7 +38,9 @@ const supervisor = startSupervisor({
     void import("../reshape/members.ts")
       .then(({ changeStoreMembers, without }) => changeStoreMembers(Deno.cwd(), without(name)))
       .then(() => supervisor.reload())
-      .catch((error) => platform.log.error("cannot forget a member", { name, error: String(error) }));
+      .catch((error) =>
+        platform.log.error("cannot remove a former store member from the spec", { name, error: String(error) })
+      );
   },
   onEnded: ({ kind, name }) => {
     // Loaded when first needed: most supervisors never see a leader die.

@@ -19,8 +19,8 @@ export interface FaultPublisher {
 }
 
 /**
- * The supervisor's side of the fault table. The file is for components that start later: they read it before they dial
- * anyone. It lives as long as the supervisor's run; a cluster that is started again begins without faults.
+ * Publishes the fault table to the components. Those that start later read it from a file before they dial anyone.
+ * Faults last only as long as the supervisor runs.
  */
 export function createFaultPublisher(
   config: { readonly save: (table: FaultTable) => Promise<void> },

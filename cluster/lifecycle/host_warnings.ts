@@ -17,7 +17,7 @@ export const logoutProblem = {
   way: "deno task cluster doctor --fix, or loginctl enable-linger, keeps it running",
 } as const;
 
-/** What the containers of a running cluster lack, each a sentence with its cure. */
+/** Describes what limits a running cluster's containers on this host, each with its fix. */
 export async function hostWarnings(
   spec: ClusterSpec,
   supervisorPid: number,

@@ -176,7 +176,7 @@ export async function launchSupervisor(
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (!isRootless(spec) || supervisor === null) return;
-  // It finds the namespaces by a supervisor's pid.
+  // pasta and slirp4netns find the namespaces by the supervisor's pid, so a new supervisor needs a new one.
   await endRecorded(name, [layout.userNetworkingPid]);
   await startUserNetworking(name, supervisor.pid);
 }
@@ -187,7 +187,7 @@ export async function endRecorded(name: string, files: readonly string[]): Promi
   await endProcesses(found.filter((each) => each !== null), stretched(stopGraceMs));
 }
 
-/** Starts the process by which a rootless cluster is reached, where it does not run; it comes back whenever it ends. */
+/** Starts a rootless cluster's port forwarder, unless it runs already. It is restarted whenever it exits. */
 export async function launchPortForwarder(name: string, platform: Platform): Promise<void> {
   const directory = dataDirectory(name);
   const isRunning = async (file: string) => await runningProcess(`${directory}/${file}`) !== null;
@@ -264,7 +264,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   const spec = await readSpec(name).catch(() => null);
   if (spec !== null) {
     await withDeadline("CNI plug-ins", cleanUpMs, disconnectPods(spec, directory, platform)).catch((error) => {
-      platform.log.error("CNI plug-ins may have left something of pods", { error: String(error) });
+      platform.log.error("CNI plug-ins failed to clean up pod networks", { error: String(error) });
     });
   }
   const isPlain = spec !== null && runtimeOf(spec).images === "built-in";

@@ -6,8 +6,9 @@ import type { Platform } from "../../platform/mod.ts";
 const everyMs = 1_000;
 
 /**
- * Renews the Leases of nodes while `work` starts their kubelets. With fast timers six seconds of silence evict a node's pods,
- * and on a busy machine a start can take as long: a pod that nobody makes again would be lost to `start` or `upgrade`.
+ * Renews the Leases of nodes while `work` restarts their kubelets. With fast timers a node's pods are evicted after
+ * six seconds without a heartbeat, and a start can take that long on a busy machine. A pod without a controller would
+ * then be lost to `start` or `upgrade`.
  */
 export async function withNodeLeasesRenewed(
   nodes: readonly string[],
@@ -15,18 +16,18 @@ export async function withNodeLeasesRenewed(
   work: () => Promise<void>,
 ): Promise<void> {
   const done = new AbortController();
-  async function vouch(name: string): Promise<void> {
+  async function renew(name: string): Promise<void> {
     while (await timers.sleep(everyMs, done.signal).then(() => true, () => false)) {
       const spec = { renewTime: formatMicroTime(clock.now()) };
-      // While no apiserver answers, nobody judges nodes either.
+      // Failures are harmless: while no apiserver responds, no node is marked unhealthy either.
       await client.patch(leases, { name, namespace: "kube-node-lease" }, "merge", { spec }).catch(() => {});
     }
   }
-  const vouching = nodes.map(vouch);
+  const renewals = nodes.map(renew);
   try {
     await work();
   } finally {
     done.abort();
-    await Promise.all(vouching);
+    await Promise.all(renewals);
   }
 }

@@ -114,9 +114,13 @@ function checkListen(address: string, port: number | undefined): void {
     if (port === undefined || isFree(address, port)) return;
     throw new CliError(exitCode.failed, `Cannot listen on ${address}:${port}: it is in use`);
   }
-  throw new CliError(exitCode.usage, `Invalid --listen ${address}: other machines cannot reach this one there`, {
-    hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
-  });
+  throw new CliError(
+    exitCode.usage,
+    `Invalid --listen ${address}: other machines cannot reach this machine at that address`,
+    {
+      hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
+    },
+  );
 }
 
 async function checkThresholds(text: string | undefined): Promise<void> {
@@ -146,7 +150,7 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
   const choice = await chooseRuntime(asked);
   const { runtime, obstacles, isRootless } = choice;
   if (runtimeOf(choice).usesCriSocket && isRootless) {
-    throw new CliError(exitCode.failed, "Only root may make networks for the pods of another container runtime", {
+    throw new CliError(exitCode.failed, "Only root can set up pod networks for a CRI runtime", {
       hint: "use sudo, or --runtime container, which any user may",
     });
   }
@@ -189,7 +193,7 @@ async function findCni(
       `--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`,
     );
   }
-  if (isRootless) throw new CliError(exitCode.usage, "CNI plug-ins change the machine's network, which only root may");
+  if (isRootless) throw new CliError(exitCode.usage, "CNI plug-ins change the host's network, which needs root");
   const { CniError, readNetworkConfig } = await import("../../containers/mod.ts");
   const { createDisk } = await import("../../platform/deno/mod.ts");
   const absolute = (path: string) => Deno.realPath(path).catch(() => path);
@@ -234,17 +238,17 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
     throw new CliError(
       exitCode.usage,
-      "--proxy-mode nft needs the cluster's own network of pods: --runtime container, without CNI",
+      "--proxy-mode nft needs the cluster's own pod network: --runtime container, without CNI",
     );
   }
   if (request.isolateNodes === true && !hasOwnPodNetwork({ runtime, cni })) {
-    const message = "--isolate-nodes needs the cluster's own network of pods: --runtime container, without CNI";
+    const message = "--isolate-nodes needs the cluster's own pod network: --runtime container, without CNI";
     throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
   }
   const external = request.store === undefined ? null : await readExternalStore(request.store);
   const storeOptions = readStoreRequest(request.storeOptions ?? {});
   if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
-    throw new CliError(exitCode.usage, "With --store the store is an etcd, which is told its flags itself");
+    throw new CliError(exitCode.usage, "Store flags cannot be used with --store: configure the external etcd itself");
   }
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
   await checkThresholds(request.evictionHard);

@@ -127,7 +127,7 @@ async function notReady(
     ? new CliError(exitCode.notReady, `Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
       hint: moreTime(options) + toKeep,
     })
-    : new CliError(exitCode.failed, `${broken} keeps ending`, { hint: "its last lines are above" + toKeep });
+    : new CliError(exitCode.failed, `${broken} keeps crashing`, { hint: "its last log lines are above" + toKeep });
 }
 
 function moreTime({ waitMs }: BringUpOptions): string {

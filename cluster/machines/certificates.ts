@@ -76,11 +76,14 @@ async function issued(client: RestClient, name: string, timers: Timers): Promise
     if (status?.certificate !== undefined) return fromUtf8(decodeBase64(status.certificate) ?? new Uint8Array(0));
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
     if (refusal !== undefined) {
-      throw new CliError(exitCode.failed, `The cluster gives no certificate: ${refusal.message ?? refusal.reason}`);
+      throw new CliError(
+        exitCode.failed,
+        `The cluster denied the certificate request: ${refusal.message ?? refusal.reason}`,
+      );
     }
     await timers.sleep(lookMs);
   }
-  throw new CliError(exitCode.notReady, `Nobody has signed the certificate request ${name}`, {
+  throw new CliError(exitCode.notReady, `The CertificateSigningRequest ${name} was not signed`, {
     hint: `on the cluster's machine: deno task cluster kubectl -- describe csr ${name}`,
   });
 }

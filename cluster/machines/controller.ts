@@ -10,7 +10,7 @@ import { type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "
 
 /** PodRoutes on this machine. */
 export interface PodRoutes {
-  /** @returns why there is none, in words; null: it is open */
+  /** Adds the route. @returns why that is impossible, or null on success */
   open(neighbour: Neighbour): Promise<string | null>;
   close(neighbour: Neighbour): Promise<void>;
   /** Addresses and ranges from which connections to pods may come from now on. */
@@ -34,8 +34,8 @@ const renewMs = 10_000;
 const retryMs = 1_000;
 
 /**
- * Keeps what the cluster's machines need of each other: ways to each other's pods. On the cluster's first machine also what
- * the others cannot give themselves: a range for their pods, the approval of what they serve with, and a farewell.
+ * Maintains the routes between the pods of the cluster's machines. On the first machine it also allocates pod CIDRs to
+ * joining machines, approves their serving certificates, and deletes the Nodes of machines that leave.
  */
 export function startMachineController(
   { place, routes, report }: MachineControllerConfig,
@@ -105,7 +105,7 @@ export function startMachineController(
     timer?.cancel();
     timer = timers.schedule(afterMs, () => {
       working = working.then(settle).then(() => wake(renewMs), (error) => {
-        log.warn("cannot settle with the other machines, will try again", { error: String(error) });
+        log.warn("cannot reconcile the cluster's machines, retrying", { error: String(error) });
         wake(retryMs);
       });
     });

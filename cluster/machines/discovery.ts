@@ -55,19 +55,19 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<un
   }).catch((cause) => {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CliError(exitCode.notReady, `No cluster answers at ${server}: ${reason}`, {
-      hint: "one that was made by up --listen ADDRESS does, at that address; a firewall may be in the way",
+      hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall",
       cause,
     });
   });
   const body = await answer.text();
   if (answer.ok) return JSON.parse(body);
   throw new CliError(exitCode.notReady, `The cluster at ${server} takes no other machines yet`, {
-    hint: "there, deno task cluster token create lets them in, and prints the command to join by",
+    hint: "on the cluster's machine, deno task cluster token create prints the join command",
   });
 }
 
 export function unknownToken({ id }: BootstrapToken): CliError {
-  return new CliError(exitCode.failed, `The cluster knows no token ${id}, or its time is over`, {
+  return new CliError(exitCode.failed, `The cluster knows no token ${id}, or it has expired`, {
     hint: "there, deno task cluster token create makes a new one",
   });
 }
@@ -85,14 +85,18 @@ function authorityIn(kubeconfig: string, server: string): string {
   try {
     return atob(text(dig(cluster, "cluster", "certificate-authority-data")));
   } catch {
-    throw new CliError(exitCode.failed, `The cluster at ${server} does not say by which authority it is known`);
+    throw new CliError(exitCode.failed, `The cluster at ${server} does not publish its CA certificate`);
   }
 }
 
 async function requireHash(authority: string, hashes: readonly string[]): Promise<string> {
   const hash = await authorityHash(authority);
   if (hashes.includes(hash)) return authority;
-  throw new CliError(exitCode.failed, `The cluster's authority has the hash ${hash}, and not ${hashes.join(" or ")}`, {
-    hint: "it is another cluster than the one that printed the command, or somebody between you and it",
-  });
+  throw new CliError(
+    exitCode.failed,
+    `The cluster's CA certificate has the hash ${hash}, and not ${hashes.join(" or ")}`,
+    {
+      hint: "this is not the cluster that printed the join command, or the connection is being intercepted",
+    },
+  );
 }

@@ -111,7 +111,7 @@ async function requireIsolation(): Promise<RuntimeChoice> {
     throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`);
   }
   if (isRootless) {
-    throw new CliError(exitCode.failed, "Only root may make a network for pods that other machines reach", {
+    throw new CliError(exitCode.failed, "Only root can set up a pod network that other machines can reach", {
       hint: "use sudo",
     });
   }
@@ -154,6 +154,6 @@ export async function deregisterNode(spec: ClusterSpec, platform: Platform): Pro
     await announceLeaving(client, node);
     return null;
   } catch {
-    return `The cluster at ${server} could not be told. There: kubectl delete node ${node}`;
+    return `The cluster at ${server} could not be notified. On its machine, run: kubectl delete node ${node}`;
   }
 }

@@ -1,7 +1,7 @@
 import type { Node } from "../../api/gen/types.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
-/** Where this machine stands among those of its cluster. */
+/** Which of the cluster's machines this one is. */
 export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;
@@ -29,7 +29,7 @@ export interface MachinePlan {
 /** Joined machines are numbered from here down, workers of the first machine from 1 up; beyond are ranges for tests. */
 export const highestNumber = 237;
 
-/** What the Nodes say of the cluster's machines, and what is to be done about it. */
+/** Derives from the Nodes which pod CIDRs to allocate, which Nodes to delete, and which routes are needed. */
 export function planMachines(
   nodes: readonly Readonly<Node>[],
   { podPrefix, homeAddress, joinedAs }: MachineIdentity,

@@ -19,13 +19,13 @@ export function requireMappable(
   for (const { listenAddress, hostPort, node } of ports) {
     if (hostPort === port || hostPort === registry) {
       const whose = hostPort === port ? "API" : "registry";
-      throw new CliError(exitCode.usage, `Port ${hostPort} cannot lead to a node: it is the ${whose}'s`);
+      throw new CliError(exitCode.usage, `Port ${hostPort} cannot be forwarded to a node: it is the ${whose}'s`);
     }
     const number = Number(/^worker-(\d+)$/.exec(node ?? "worker-1")?.[1] ?? 0);
     if (number < 1 || number > workers) {
       throw new CliError(
         exitCode.usage,
-        `Port ${hostPort} cannot lead to ${node ?? "a node"}: there are ${workers} workers`,
+        `Port ${hostPort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`,
       );
     }
     const reason = whyNot(listenAddress, hostPort);
@@ -43,7 +43,7 @@ function whyNot(hostname: string, port: number): string | null {
     return null;
   } catch (error) {
     if (error instanceof Deno.errors.AddrInUse) return "it is in use";
-    if (error instanceof Deno.errors.PermissionDenied) return "ports below 1024 are root's";
+    if (error instanceof Deno.errors.PermissionDenied) return "ports below 1024 need root";
     return error instanceof Error ? error.message : String(error);
   }
 }
@@ -52,11 +52,11 @@ function whyNot(hostname: string, port: number): string | null {
 export function lostMappings({ ports = [] }: ClusterSpec): string[] {
   return ports.filter(({ listenAddress, hostPort }) => !isFree(listenAddress, hostPort))
     .map(({ listenAddress, hostPort }) =>
-      `Another program listens at ${listenAddress}:${hostPort}: it does not lead to the cluster now`
+      `Another program listens at ${listenAddress}:${hostPort}: that port is not forwarded to the cluster`
     );
 }
 
-/** Of a rootless cluster: the machine's side, and the cluster's. */
+/** The port forwards that a rootless cluster needs for its port mappings. */
 export function mappedPortForwards({ ports = [] }: Pick<ClusterSpec, "ports">): PortForward[] {
   return ports.map((mapping) => ({ outside: outsideOf(mapping), inside: insideOf(mapping) }));
 }

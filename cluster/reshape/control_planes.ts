@@ -13,7 +13,7 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
   if (spec.allInOne === true) {
     throw new CliError(
       exitCode.failed,
-      `Cluster "${spec.name}" is one process: more control planes would end with it`,
+      `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`,
       {
         hint:
           "snapshot save, then snapshot restore --control-planes 3, makes a cluster of processes with the same objects",

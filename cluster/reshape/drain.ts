@@ -20,8 +20,8 @@ export async function drain(
   const movable = async () => (await podsOn(reshaping, names)).filter((pod) => !staysWithNode(pod));
   const unowned = (await movable()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
   if (unowned.length > 0 && !force) {
-    throw new CliError(exitCode.failed, `No controller would make these pods again: ${named(unowned)}`, {
-      hint: "nothing was changed; --force ends them",
+    throw new CliError(exitCode.failed, `No controller would recreate these pods: ${named(unowned)}`, {
+      hint: "nothing was changed; --force deletes them",
     });
   }
   for (const name of names) {
@@ -42,7 +42,7 @@ export async function drain(
       }
     }
     return left.length === 0 ? null : `These pods have not left: ${named(left)}${reason}`;
-  }, "no new pods come there until kubectl uncordon; more time: --wait 5m; against disruption budgets: --force");
+  }, "the nodes stay cordoned until kubectl uncordon; --wait 5m allows more time, --force ignores disruption budgets");
 }
 
 export async function podsOn({ client }: Reshaping, names: readonly string[]): Promise<Pod[]> {

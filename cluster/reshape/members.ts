@@ -62,7 +62,7 @@ export async function addMember(
     if (!isInterrupted && present.length >= membersMax) {
       throw new CliError(
         exitCode.failed,
-        `Cannot add a member: the store has ${present.length}, and ${membersMax} are the most`,
+        `Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`,
       );
     }
     const number = isInterrupted ? recorded : await claimNumber(spec);
@@ -220,7 +220,7 @@ function requireOwnMembers(spec: ClusterSpec): void {
   if (spec.store !== undefined) {
     throw new CliError(
       exitCode.failed,
-      `The store of cluster "${spec.name}" is an etcd, which has members of its own`,
+      `The store of cluster "${spec.name}" is an external etcd, which manages its own members`,
       {
         hint: "etcdctl member list",
       },
@@ -229,7 +229,7 @@ function requireOwnMembers(spec: ClusterSpec): void {
   if (spec.allInOne === true) {
     throw new CliError(
       exitCode.failed,
-      `Cluster "${spec.name}" is one process: a member of its store has none to itself`,
+      `Cluster "${spec.name}" is all-in-one: its store members have no processes of their own`,
       { hint: `if a member's data are lost: deno task cluster recover --name ${spec.name}` },
     );
   }

@@ -56,7 +56,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
       exitCode.usage,
       `This machine has no worker "${stranger}": it has ${present.map(workerName).join(", ") || "none"}`,
       {
-        hint: "simulated nodes go by scale hollow-nodes, another machine by leave there",
+        hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it",
       },
     );
   }
@@ -105,7 +105,7 @@ export async function drainNodes(reshaping: Reshaping, names: readonly string[],
     });
   }
   await drain(reshaping, names, leaving);
-  reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} lets pods come again`);
+  reshaping.tell(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
 }
 
 /** The Nodes first, or DaemonSets would make their pods again. */

@@ -41,9 +41,13 @@ export async function reshape<T>(
 /** @throws CliError when the cluster's processes are of a version that knows one shape only */
 export async function requireReshapable({ spec, platform }: Reshaping): Promise<void> {
   if ((await requireRunning(spec.name, platform)).versions !== undefined) return;
-  throw new CliError(exitCode.failed, `Cluster "${spec.name}" runs an older version, which cannot change its shape`, {
-    hint: `deno task cluster upgrade --name ${spec.name}`,
-  });
+  throw new CliError(
+    exitCode.failed,
+    `Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`,
+    {
+      hint: `deno task cluster upgrade --name ${spec.name}`,
+    },
+  );
 }
 
 /** Writes fields into the spec and brings the processes to it; resolves when the new ones are ready. */

@@ -77,14 +77,22 @@ async function prepare({ spec, platform }: Reshaping): Promise<void> {
   const { name } = spec;
   const { table } = await askFaults(name, null, platform);
   if (table.links.length + table.disks.length > 0) {
-    throw new CliError(exitCode.failed, `Parts of cluster "${name}" are broken on purpose: it cannot spare another`, {
-      hint: `deno task cluster chaos heal --name ${name}`,
-    });
+    throw new CliError(
+      exitCode.failed,
+      `Parts of cluster "${name}" have injected faults, so restarting components is unsafe`,
+      {
+        hint: `deno task cluster chaos heal --name ${name}`,
+      },
+    );
   }
   if (isRootless(spec) && await findOnPath("nsenter") === null) {
-    throw new CliError(exitCode.failed, "There is no program nsenter here, which leads into the cluster's namespaces", {
-      hint: "install util-linux, or stop and start the cluster",
-    });
+    throw new CliError(
+      exitCode.failed,
+      "nsenter is not installed, and is needed to enter the rootless cluster's namespaces",
+      {
+        hint: "install util-linux, or stop and start the cluster",
+      },
+    );
   }
   await requireWritable(dataDirectory(name));
   await fetchDependencies(await keepProgram(name));

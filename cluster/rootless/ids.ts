@@ -1,11 +1,11 @@
 import { findOnPath } from "../host/find_program.ts";
 
 /**
- * Ids that an ordinary user's namespaces may have beside the user's own: whoever administers the machine sets ranges of them
- * aside in /etc/subuid and /etc/subgid, and `newuidmap` and `newgidmap` of the package uidmap may give them away (ADR 36).
+ * The ID mappings of a rootless user namespace. The administrator assigns subordinate ID ranges in /etc/subuid and
+ * /etc/subgid, and `newuidmap` and `newgidmap` (package uidmap) map them (ADR 36).
  */
 export interface IdMappings {
-  /** As both programs take them: inside, outside, how many, and so on. */
+  /** Triples of inside ID, outside ID and count, as both programs take them. */
   readonly uids: readonly number[];
   readonly gids: readonly number[];
 }
@@ -83,7 +83,7 @@ export function mappingOf(own: number, ranges: readonly Range[]): number[] {
   return mapping;
 }
 
-/** Of this process's user; root of any namespace needs none. */
+/** Finds the ID mappings for this process's user. */
 export function findIdMappings(): Promise<FoundIds> {
   return findIds({
     uid: Deno.uid() ?? 0,

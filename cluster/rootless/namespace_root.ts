@@ -5,17 +5,20 @@ import { findIdMappings } from "./ids.ts";
 import { type Command, inUserNamespace } from "./namespaces.ts";
 
 /**
- * Files of an ordinary user's containers may belong to ids that only the user's namespaces have: outside of them the user may
- * neither read nor remove those.
+ * Files of rootless containers may be owned by subordinate IDs, so they can be read or removed only inside a user
+ * namespace.
  */
 
-/** Runs a command there to its end, with this process's input and output. @return its exit code; null: here is as good */
+/**
+ * Runs a command as root of a user namespace, with this process's input and output.
+ * @return its exit code, or null if no namespace is needed or no subordinate IDs are available
+ */
 export async function runInUserNamespace(command: Command): Promise<number | null> {
   if (Deno.build.os !== "linux" || Deno.uid() === 0) return null;
   const { ids } = await findIdMappings();
   if (ids === null) return null;
   const { program, args } = inUserNamespace(command, ids, { mounts: true });
-  // The terminal sends them to both, and the command says what becomes of them.
+  // The terminal signals both processes, and the child decides how to handle it.
   const signals = ["SIGINT", "SIGTERM"] as const;
   const ignore = () => {};
   for (const signal of signals) Deno.addSignalListener(signal, ignore);
@@ -29,7 +32,10 @@ export async function runInUserNamespace(command: Command): Promise<number | nul
 /** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
 const verbsInNamespaces = ["build", "load", "pull", "diff", "commit"];
 
-/** This very command line, there. @throws CliError when it needs a user namespace, and this user may have none */
+/**
+ * Runs this command line again in a user namespace.
+ * @throws CliError when the verb needs one and the user may not create it
+ */
 export async function reexecInUserNamespace(args: readonly string[]): Promise<number | null> {
   const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
   if (obstacle !== null) {
@@ -41,7 +47,7 @@ export async function reexecInUserNamespace(args: readonly string[]): Promise<nu
   return await runInUserNamespace({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
 }
 
-/** With all that is below it. False: there is nobody here who could. */
+/** Removes a path recursively from inside a user namespace. Returns false if that is not possible. */
 export async function removeInUserNamespace(path: string): Promise<boolean> {
   return await runInUserNamespace({ program: "rm", args: ["-rf", "--", path] }) === 0;
 }

@@ -2,22 +2,23 @@ import type { Command } from "../host/command.ts";
 import type { IdMappings } from "./ids.ts";
 
 /**
- * What an ordinary user's containers stand on: namespaces in which that user is root (ADR 36). `unshare` is a part of
- * util-linux and of busybox, so every Linux has it.
+ * Commands that enter the namespaces of rootless mode, in which an ordinary user is root (ADR 36). `unshare` is part
+ * of util-linux and of busybox, so every Linux has it.
  */
 
 export type { Command };
 
 /**
- * The user is root there of its own files, whatever their modes say, and of nothing else; the network is the machine's.
- * @param ids null: no others than the user's own
- * @param options.mounts it may mount, which nobody outside sees
+ * Runs a command in a new user namespace, on the host's network. It has full access to the user's files and to no
+ * others.
+ * @param ids null maps only the user's own ID
+ * @param options.mounts also create a mount namespace
  */
 export function inUserNamespace(command: Command, ids: IdMappings | null, { mounts = false } = {}): Command {
   return inNamespaces(mounts ? ["--mount"] : [], command, ids);
 }
 
-/** With a network of its own, too, and mounts that nobody outside sees. All of it goes with its last process. */
+/** Runs a command in new user, network and mount namespaces, which last as long as a process is in them. */
 export function inOwnNetwork(command: Command, ids: IdMappings | null): Command {
   return inNamespaces(["--net", "--mount"], command, ids);
 }
@@ -35,9 +36,9 @@ function inNamespaces(more: readonly string[], { program, args }: Command, ids: 
 }
 
 /**
- * Ids are given from outside to a process that is inside already. So one process stays behind for a moment, does that, and
- * goes; the other keeps its number, its input and its output, and waits for its group ids, which come last. What
- * newuidmap refuses is said, and the user's own id is taken, as without ranges.
+ * ID mappings must be written from outside, after the process has entered the namespace. A short-lived background
+ * process does that. The main process keeps its pid, input and output, and waits for the GID map, which is written
+ * last. If newuidmap fails, its error is printed and only the user's own ID is mapped.
  */
 const enterWithIds = `
 uids=$1 gids=$2 kinds=$3; shift 3
@@ -60,7 +61,7 @@ exec unshare --user $kinds sh -c '
   tries=0
   until read -r _ </proc/self/gid_map; do
     tries=$((tries + 1))
-    [ $tries -lt 500 ] || { echo "nobody gives ids to this namespace" >&2; exit 1; }
+    [ $tries -lt 500 ] || { echo "timed out waiting for the ID mappings of the user namespace" >&2; exit 1; }
     sleep 0.01
   done
   exec "$@"' sh "$@"

@@ -3,13 +3,13 @@ import { layout } from "../home.ts";
 import { type ByteConnection, type Network, splice, type StreamListener } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 
-/** A port of the machine, and the unix socket in the cluster's directory at which the same is served inside. */
+/** A port on the host, and the unix socket in the cluster's directory to which it is forwarded. */
 export interface PortForward {
   readonly outside: string;
   readonly inside: string;
 }
 
-/** Where a rootless cluster is reached from the machine: the API, and its registry. */
+/** The port forwards by which the host reaches a rootless cluster's API and registry. */
 export function portForwardsOf(
   { port, registryPort, listen }: Pick<ClusterSpec, "port" | "registryPort" | "listen">,
 ): PortForward[] {
@@ -23,10 +23,10 @@ export function portForwardsOf(
   ];
 }
 
-/** More than these are turned away. */
+/** Further connections are closed at once. */
 const connectionsMax = 4_096;
 
-/** Whoever dials one address speaks to the other; of several, by turns, to the first that answers. */
+/** Forwards connections from one address to another. Several targets are tried round-robin until one accepts. */
 export async function forwardPort(
   { from, to }: { readonly from: string; readonly to: string | (() => readonly string[]) },
   { streams }: Pick<Network, "streams">,

@@ -10,8 +10,9 @@ import {
 import type { Frames, Listener } from "../../platform/mod.ts";
 
 /**
- * Kubelets of a rootless cluster reach no registry. Somebody outside pulls for them, into the store that both see, with
- * this user's proxies and credentials; and no pod gets a way out by it. One pull, one connection: closing it calls it off.
+ * The kubelets of a rootless cluster cannot reach registries. The port forwarder pulls for them into the shared image
+ * store, with the user's proxies and credentials; pods gain no egress by this. Each pull has its own connection, and
+ * closing it cancels the pull.
  */
 
 interface Question {
@@ -24,7 +25,7 @@ type Answer =
   | { readonly kind: "image"; readonly image: StoredImage }
   | { readonly kind: "error"; readonly error: ImageErrorKind; readonly message: string };
 
-/** @param address a unix socket: whoever may open it is this user */
+/** @param address a unix socket that only this user can open */
 export function servePulls(address: string, store: Pick<ImageStore, "pull">, frames: Frames): Promise<Listener> {
   return frames.listen(address, {}, (connection) => {
     const calledOff = new AbortController();
@@ -46,14 +47,15 @@ export function servePulls(address: string, store: Pick<ImageStore, "pull">, fra
   });
 }
 
-/** The same images, pulled by whoever answers at `address`. */
+/** Returns the same store, but with pulls delegated to the server at `address`. */
 export function withRemotePulls(store: ImageStore, address: string, frames: Frames): ImageStore {
   return {
     ...store,
     async pull(name, { credentials = [], signal, onProgress } = {}) {
       signal?.throwIfAborted();
       const connection = await frames.dial(address, signal === undefined ? {} : { signal }).catch((cause) => {
-        const message = "nobody pulls images for this cluster any more: deno task cluster start brings that back";
+        const message =
+          "the cluster's port forwarder, which pulls its images, is not running: deno task cluster start restarts it";
         throw new ImageError("unreachable", message, { cause });
       });
       const close = () => connection.close();

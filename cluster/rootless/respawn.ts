@@ -1,13 +1,13 @@
 import type { Command } from "./namespaces.ts";
 
 /**
- * What runs outside of a rootless cluster has no supervisor there: a few lines of shell start it again when it has ended, for
- * a megabyte instead of a Deno's thirty. What ends at once, time after time, cannot run here, and is given up for the next. The shell leads
- * their process group, so that a signal to the group ends both.
+ * Wraps a command in a shell loop that restarts it when it exits. The helpers outside a rootless cluster's namespaces
+ * have no supervisor, and a shell costs 1 MB where Deno costs 30. A command that exits at once five times in a row is
+ * abandoned for the next fallback. The shell leads the process group, so a signal to the group ends both.
  */
 export function respawning(command: Command, ...fallbacks: readonly Command[]): Command {
   const commands = [command, ...fallbacks].map(({ program, args }) => [program, ...args]);
-  // The words stay arguments: the script names them by number.
+  // The script refers to the words by position, so they need no quoting.
   let number = 0;
   const calls = commands.map((words) => `keep ${words.map(() => `"\${${++number}}"`).join(" ")}`);
   return { program: "sh", args: ["-c", keep + calls.join("\n"), "sh", ...commands.flat()] };

@@ -2,16 +2,17 @@ import { bufferBytes } from "../components/balancer.ts";
 import { type ByteConnection, type Network, splice, type StreamListener } from "../../platform/mod.ts";
 
 /**
- * Where no program makes a way out (user_networking.ts), connections that pods begin with the outside are taken inside
- * (containers/launch/relay.ts), and gone on with here. More than TCP would take such a program.
+ * TCP egress for rootless pods when neither pasta nor slirp4netns runs (user_networking.ts). A relay inside the
+ * namespace (containers/launch/relay.ts) accepts the pods' outgoing connections, and this server continues them on the
+ * host.
  */
 
-/** More than these are turned away. */
+/** Further connections are closed at once. */
 const connectionsMax = 4_096;
 /** struct sockaddr_in */
 const bytesOfAddress = 16;
 
-/** @param isClosed whom pods may not reach by this way */
+/** @param isClosed whether pods are denied a destination */
 export async function serveTcpEgress(
   address: string,
   isClosed: (host: string) => boolean,
@@ -28,7 +29,7 @@ export async function serveTcpEgress(
       await pod.write(Uint8Array.of(1));
       await splice(pod, receiver, { bufferBytes, until: "both" });
     } catch {
-      // Nobody answers there: the pod sees its connection end.
+      // The destination is unreachable: the pod sees its connection close.
     } finally {
       passing--;
       pod.close();
@@ -49,8 +50,8 @@ async function readAddress(connection: ByteConnection): Promise<{ host: string; 
 }
 
 /**
- * What is no router's to pass on: this machine's loopback, its links' own range (where clouds tell secrets), many at once;
- * and the cluster's range, of which nothing is outside.
+ * Destinations that are never forwarded: the host's loopback, link-local addresses (where cloud metadata services
+ * listen), multicast, and the cluster's own range.
  */
 export function isEgressDenied(host: string, clusterCidr: string): boolean {
   const [first = 0] = host.split(".").map(Number);

@@ -5,8 +5,8 @@ import { identify, spawnDetached } from "../host/processes.ts";
 import { respawning } from "./respawn.ts";
 
 /**
- * What leads from a rootless cluster's network to the machine's, as an ordinary user. Neither lets anybody in, nor pods to
- * what listens on the machine's loopback.
+ * The user-mode network stacks that give a rootless cluster egress, with their arguments. Neither accepts inbound
+ * connections, nor lets pods reach the host's loopback.
  */
 const programs: Readonly<Record<string, (pid: number) => string[]>> = {
   pasta: (pid) => {
@@ -20,8 +20,9 @@ const programs: Readonly<Record<string, (pid: number) => string[]>> = {
 };
 
 /**
- * Starts the first that is installed and works, for the namespaces of this process: Debian 12's AppArmor profile keeps pasta
- * from joining them. It outlives the caller, and comes back when it ends.
+ * Starts the first stack that is installed and works, for the namespaces of process `pid`. Debian 12's AppArmor
+ * profile keeps pasta from joining them, hence the fallback. The stack outlives the caller, and is restarted when it
+ * exits.
  */
 export async function startUserNetworking(name: string, pid: number): Promise<void> {
   const [first, ...others] = (await findPrograms()).map((program) => ({
@@ -38,8 +39,8 @@ export async function startUserNetworking(name: string, pid: number): Promise<vo
 }
 
 /**
- * What of the outside pods do not reach, in a sentence with the cure; null: nothing.
- * @param pid of a process in the cluster's network
+ * Describes what limits the pods' egress and how to fix it, or returns null.
+ * @param pid a process in the cluster's network namespace
  */
 export async function findEgressProblem(name: string, pid: number): Promise<string | null> {
   const { hasDefaultRoute } = await import("../../containers/mod.ts");

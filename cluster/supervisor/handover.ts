@@ -3,17 +3,17 @@ import { layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { identify, isAlive, type ProcessId } from "../host/processes.ts";
 
 /**
- * How running components pass from one supervisor to the next. It asks nothing of the first but its status, which every
- * released version tells.
+ * Hands running components over from one supervisor to the next. It needs only the first one's status, which every
+ * released version reports.
  */
 
 export interface Inherited {
   readonly process: ProcessId;
-  /** Components tell how they stand only when that changes. */
+  /** The last known status: components report only when it changes. */
   readonly status: ComponentStatus;
 }
 
-/** @param directory the cluster's own @returns those that have a process */
+/** Records the running components in the cluster's directory, and returns them. */
 export async function writeHandover(directory: string, components: readonly ComponentStatus[]): Promise<Inherited[]> {
   const running = components.flatMap((status) => {
     const process = status.pid === null ? null : identify(status.pid);
@@ -23,7 +23,7 @@ export async function writeHandover(directory: string, components: readonly Comp
   return running;
 }
 
-/** What was left and still runs; once. */
+/** Reads and removes the handover file, and returns the processes that still run. */
 export async function takeHandover(directory: string): Promise<Inherited[]> {
   const path = `${directory}/${layout.handover}`;
   const text = await readTextIfPresent(path);

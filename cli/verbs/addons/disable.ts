@@ -3,8 +3,8 @@ import { clusterVerb } from "../../verb.ts";
 
 export const addonsDisable = clusterVerb({
   name: "disable",
-  summary: "delete an add-on's objects; yours stay, and so do the kinds that it defined",
+  summary: "disable an add-on and delete its objects; your own objects and its CRDs are kept",
   destroys: true,
-  takes: { addon: { help: "which one", choices: addOns } },
+  takes: { addon: { help: "the add-on's name", choices: addOns } },
   run: async (cluster, { addon }) => (await import("../../addons.ts")).disableAddOn(cluster, addon),
 });

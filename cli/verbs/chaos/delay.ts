@@ -4,12 +4,18 @@ import { oneWayFlag, sidesArgument } from "./targets.ts";
 
 export const chaosDelay = clusterVerb({
   name: "delay",
-  summary: "slow the links between components",
+  summary: "add latency to the links between components",
   takes: { side: sidesArgument },
   flags: {
     oneWay: oneWayFlag,
-    by: { value: "<duration>", help: "each way, e.g. 75ms", parse: duration, required: true },
-    jitter: { value: "<duration>", help: "up to this much more", parse: duration, default: 0, defaultText: "none" },
+    by: { value: "<duration>", help: "latency to add in each direction, e.g. 75ms", parse: duration, required: true },
+    jitter: {
+      value: "<duration>",
+      help: "maximum random latency to add on top of --by",
+      parse: duration,
+      default: 0,
+      defaultText: "none",
+    },
   },
   async run(cluster, { side, oneWay, by, jitter }) {
     const { chaosLinks } = await import("../../chaos_faults.ts");

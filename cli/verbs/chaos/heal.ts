@@ -2,6 +2,6 @@ import { clusterVerb } from "../../verb.ts";
 
 export const chaosHeal = clusterVerb({
   name: "heal",
-  summary: "end every fault of links and disks",
+  summary: "remove all injected network and disk faults",
   run: async (cluster) => (await import("../../chaos_faults.ts")).chaosHeal(cluster),
 });

@@ -3,7 +3,7 @@ import { oneWayFlag, sidesArgument } from "./targets.ts";
 
 export const chaosPartition = clusterVerb({
   name: "partition",
-  summary: "cut the links between components: nothing arrives, nothing is refused",
+  summary: "partition components from each other: their traffic is silently dropped",
   takes: { side: sidesArgument },
   flags: { oneWay: oneWayFlag },
   examples: [

@@ -3,7 +3,7 @@ import { componentArgument, leaderFlag } from "./targets.ts";
 
 export const chaosPause = clusterVerb({
   name: "pause",
-  summary: "SIGSTOP one component: its connections stay open and say nothing",
+  summary: "SIGSTOP one component; its connections stay open but idle",
   takes: { component: componentArgument },
   flags: { leader: leaderFlag },
   run: async (cluster, { component, leader }) =>

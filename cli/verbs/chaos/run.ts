@@ -12,35 +12,63 @@ function rate(text: string): number {
 
 export const chaosRun = verb({
   name: "run",
-  summary: "break a cluster under load, again and again, and judge what its clients saw",
-  takes: { scenario: { help: "what to break", choices: [...scenarios, "nemesis"] } },
+  summary: "inject faults repeatedly under load, and check what the clients observed",
+  takes: { scenario: { help: "the fault scenario to run", choices: [...scenarios, "nemesis"] } },
   flags: {
-    name: { value: "<name>", help: "which cluster; a temporary one is made when there is none", default: "default" },
-    repeat: { value: "<n>", help: `how often; at most ${repeatMax}`, parse: atMost(repeatMax), default: 5 },
+    name: {
+      value: "<name>",
+      help: "cluster name; a temporary cluster is created if it does not exist",
+      default: "default",
+    },
+    repeat: {
+      value: "<n>",
+      help: `number of faults to inject; at most ${repeatMax}`,
+      parse: atMost(repeatMax),
+      default: 5,
+    },
     load: {
       value: "<rate>",
-      help: `operations a second, e.g. 200rps; at most ${rateMax}`,
+      help: `operations per second, e.g. 200rps; at most ${rateMax}`,
       parse: rate,
       default: 100,
       defaultText: "100rps",
     },
-    seed: { value: "<n>", help: "of keys, actions and pauses (default: random, printed)", parse: wholeNumber },
-    timers: { value: "<profile>", help: "of a temporary cluster", choices: ["fast", "upstream"], default: "fast" },
+    seed: {
+      value: "<n>",
+      help: "random seed for keys, actions and pauses (default: random, and printed)",
+      parse: wholeNumber,
+    },
+    timers: {
+      value: "<profile>",
+      help: "timer profile of the temporary cluster",
+      choices: ["fast", "upstream"],
+      default: "fast",
+    },
     on: {
       value: "<what>",
-      help: "through the API, or the store's own protocol (three store processes alone)",
+      help: "send the load to the API, or directly to a store of three members",
       choices: ["api", "store"],
     },
-    bug: { value: "<bug>", help: "test-only: a store without one safety rule", choices: storeBugs },
-    against: { value: "<whom>", help: "the same experiment on three processes of it", choices: ["etcd"] },
-    for: { value: "<duration>", help: "of nemesis", parse: duration, default: 60_000, defaultText: "60s" },
+    bug: { value: "<bug>", help: "for testing the checker: disable one safety rule of the store", choices: storeBugs },
+    against: {
+      value: "<whom>",
+      help: "also run the experiment on a three-member etcd, and compare",
+      choices: ["etcd"],
+    },
+    for: {
+      value: "<duration>",
+      help: "duration of the nemesis scenario",
+      parse: duration,
+      default: 60_000,
+      defaultText: "60s",
+    },
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },
-    report: { value: "<file.html>", help: "also write a report with plots, one file, no network", parse: path },
+    report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
     output: outputFlag,
   },
   examples: ["deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html"],
   notes:
-    "Exit code 4: an acknowledged write was lost, a watch skipped, repeated or disordered an event, or no order explains the history.",
+    "Exit code 4: an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
   async run({ scenario, load, for: forMs, ...given }) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
     if (scenario === "nemesis") {

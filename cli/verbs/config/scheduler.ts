@@ -4,7 +4,7 @@ import { clusterVerb } from "../../verb.ts";
 
 export const configScheduler = clusterVerb({
   name: "scheduler",
-  summary: "give a running cluster's schedulers other profiles, weights and arguments",
+  summary: "apply a new scheduler configuration to the running cluster",
   takes: { file: { help: "a KubeSchedulerConfiguration (docs/scheduling.md)", parse: path } },
   flags: { wait: waitFlag },
   examples: ["deno task cluster config scheduler examples/scheduler.yaml"],

@@ -5,7 +5,7 @@ import { configurable } from "../up.ts";
 
 export const configView = verb({
   name: "view",
-  summary: "print what is in force in a cluster, or would be by a file, and who says so",
+  summary: "print the effective configuration of a cluster or file, and where each value comes from",
   flags: { name: nameFlag, file: fileFlag, output: outputFlag },
   examples: [
     "deno task cluster config view -f kind.yaml > cluster.yaml    # kind's, k3d's or kwok's in our own format",

@@ -7,28 +7,29 @@ const eachImage = (text: string, before: readonly string[] = []): readonly strin
 
 export const imageBuild = verb({
   name: "build",
-  summary: "make an image as a Dockerfile says",
-  takes: { directory: { help: "what COPY sees", parse: path } },
+  summary: "build an image from a Dockerfile",
+  takes: { directory: { help: "the build context", parse: path } },
   flags: {
-    tag: { value: "<image>", short: "-t", help: "what to call it; may come again", parse: eachImage },
+    tag: { value: "<image>", short: "-t", help: "name of the image; can be repeated", parse: eachImage },
     file: {
       value: "<path>",
       short: "-f",
-      help: "the Dockerfile; - for standard input",
+      help: "path of the Dockerfile; - for standard input",
       parse: path,
       defaultText: "DIRECTORY/Dockerfile",
     },
-    buildArg: { value: "<name=value>", help: "the value of an ARG; may come again", parse: each },
-    target: { value: "<stage>", help: "end with this stage" },
+    buildArg: { value: "<name=value>", help: "set a build argument (ARG); can be repeated", parse: each },
+    target: { value: "<stage>", help: "build up to this stage" },
     secret: {
       value: "<id=name,src=path>",
-      help: "for RUN --mount=type=secret; or id=name,env=VARIABLE; may come again",
+      help: "secret for RUN --mount=type=secret, also as id=name,env=VARIABLE; can be repeated",
       parse: each,
     },
-    platform: { value: "<os/arch>", help: "must be this machine's" },
-    noCache: { help: "carry out every step again" },
+    platform: { value: "<os/arch>", help: "target platform; only this machine's is supported" },
+    noCache: { help: "do not use the build cache" },
   },
   examples: ["deno task cluster image build . -t app:1"],
-  notes: "RUN has the machine's network, and wants root. docs/images.md says how to make a base without a registry.",
+  notes:
+    "RUN uses the host's network. docs/images.md explains what it needs, and how to make a base image without a registry.",
   run: async ({ directory, ...flags }) => (await import("../../image_build.ts")).build(directory, flags),
 });

@@ -3,8 +3,8 @@ import { verb } from "../../verb.ts";
 
 export const imageHistory = verb({
   name: "history",
-  summary: "say how an image was made, the newest step first",
-  takes: { image: { help: "its name or id" } },
+  summary: "show an image's build steps, newest first",
+  takes: { image: { help: "image name or ID" } },
   flags: { output: outputFlag },
   run: async ({ image, output }) => (await import("../../image.ts")).history(image, output),
 });

@@ -5,7 +5,7 @@ export const imageLs = verb({
   name: "ls",
   summary: "list the images that this machine's clusters share",
   flags: {
-    all: { short: "-a", help: "also those without a name, which builds keep to be quick" },
+    all: { short: "-a", help: "include the unnamed images of the build cache" },
     output: outputFlag,
   },
   run: async ({ all, output }) => (await import("../../image.ts")).ls(output, all),

@@ -2,8 +2,8 @@ import { verb } from "../../verb.ts";
 
 export const imageRm = verb({
   name: "rm",
-  summary: "remove images, or names of them",
-  takes: { images: { help: "names or ids", many: true } },
-  notes: "Containers that run keep what they were started from.",
+  summary: "remove images or their tags",
+  takes: { images: { help: "image names or IDs", many: true } },
+  notes: "Running containers keep the layers that they use.",
   run: async ({ images }) => (await import("../../image.ts")).rm(images),
 });

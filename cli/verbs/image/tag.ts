@@ -3,7 +3,7 @@ import { verb } from "../../verb.ts";
 
 export const imageTag = verb({
   name: "tag",
-  summary: "give an image another name",
-  takes: { image: { help: "its name or id" }, name: { help: "the other name", parse: image } },
+  summary: "add a tag to an image",
+  takes: { image: { help: "image name or ID" }, name: { help: "the new image name", parse: image } },
   run: async ({ image, name }) => (await import("../../image.ts")).tag(image, name),
 });

@@ -3,8 +3,8 @@ import { clusterVerb } from "../../verb.ts";
 
 export const memberAdd = clusterVerb({
   name: "add",
-  summary: "one more member, with a process and an etcd gateway of its own",
-  flags: { learner: { help: "it receives the log and does not vote" }, wait: waitFlag },
+  summary: "add a store member, with its own process and etcd gateway",
+  flags: { learner: { help: "add it as a learner, which replicates the log but does not vote" }, wait: waitFlag },
   run: async (cluster, { learner, wait }) =>
     (await import("../../member.ts")).memberAdd(cluster, { learner, waitMs: wait }),
 });

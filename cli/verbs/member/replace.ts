@@ -3,10 +3,10 @@ import { clusterVerb } from "../../verb.ts";
 
 export const memberReplace = clusterVerb({
   name: "replace",
-  summary: "put a new member in the place of one whose data are lost or damaged",
+  summary: "replace a member whose data is lost or damaged",
   destroys: true,
-  takes: { member: { help: "e.g. store-1" } },
+  takes: { member: { help: "member name, e.g. store-1" } },
   flags: { wait: waitFlag },
-  notes: "The other members must be a majority; if they are not, see `recover`. Repeat it if it was interrupted.",
+  notes: "The other members must have a quorum; otherwise see `recover`. If the command is interrupted, run it again.",
   run: async (cluster, { member, wait }) => (await import("../../member.ts")).memberReplace(cluster, member, wait),
 });

@@ -5,8 +5,11 @@ import { clusterVerb } from "../../verb.ts";
 
 export const nodeAdd = clusterVerb({
   name: "add",
-  summary: "one more worker; ends when it is Ready",
-  flags: { count: { value: "<n>", help: "how many", parse: wholeNumber, max: maxWorkers, default: 1 }, wait: waitFlag },
+  summary: "add workers and wait until they are Ready",
+  flags: {
+    count: { value: "<n>", help: "number of workers to add", parse: wholeNumber, max: maxWorkers, default: 1 },
+    wait: waitFlag,
+  },
   async run({ name }, { count, wait }) {
     const { reshape, scaleWorkers } = await import("../../../cluster/reshape/mod.ts");
     const options = { waitMs: wait, tell: ok };

@@ -4,9 +4,9 @@ import { clusterVerb } from "../../verb.ts";
 
 export const nodeDrain = clusterVerb({
   name: "drain",
-  summary: "move a node's pods elsewhere, as their disruption budgets allow",
+  summary: "cordon nodes and evict their pods, respecting PodDisruptionBudgets",
   destroys: true,
-  takes: { nodes: { help: "e.g. worker-2", parse: objectName, many: true } },
+  takes: { nodes: { help: "node names, e.g. worker-2", parse: objectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
     const { drainNodes, reshape } = await import("../../../cluster/reshape/mod.ts");

@@ -4,9 +4,9 @@ import { clusterVerb } from "../../verb.ts";
 
 export const nodeRemove = clusterVerb({
   name: "remove",
-  summary: "drain workers, and take them away with their processes and files",
+  summary: "drain workers, then remove their Nodes, processes and files",
   destroys: true,
-  takes: { nodes: { help: "e.g. worker-2", parse: objectName, many: true } },
+  takes: { nodes: { help: "node names, e.g. worker-2", parse: objectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
   async run({ name }, { nodes, force, wait }) {
     const { removeWorkers, reshape } = await import("../../../cluster/reshape/mod.ts");

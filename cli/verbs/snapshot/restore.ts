@@ -10,29 +10,40 @@ const withReplace = ["name", "replace", "wait", "output"];
 
 export const snapshotRestore = verb({
   name: "restore",
-  summary: "make a cluster that begins with a snapshot's objects",
-  takes: { file: { help: "the snapshot", parse: path } },
+  summary: "create a cluster from a snapshot",
+  takes: { file: { help: "the snapshot file", parse: path } },
   flags: {
     name: nameFlag,
     controlPlanes: {
       value: "<n>",
-      help: "as of up; any odd number",
+      help: "number of control planes (odd)",
       parse: wholeNumber,
       max: maxControlPlanes,
       default: 3,
     },
-    workers: { value: "<n>", help: "as of up", parse: wholeNumber, max: maxWorkers, default: 3 },
+    workers: { value: "<n>", help: "number of worker nodes", parse: wholeNumber, max: maxWorkers, default: 3 },
     runtime: {
       value: "<runtime>",
-      help: "as of up",
+      help: "container runtime of the workers",
       // This verb has no --cri-socket.
       choices: ["auto", ...workerRuntimes.filter((name) => !runtimes[name].usesCriSocket)],
       default: "auto",
     },
-    hollowNodes: { value: "<n>", help: "as of up", parse: wholeNumber, max: maxHollowNodes, default: 0 },
-    timers: { value: "<profile>", help: "as of up", choices: ["fast", "upstream"], default: "fast" },
-    port: { value: "<port>", help: "as of up", parse: port },
-    replace: { help: "put it in place of what a stopped cluster's stores hold; then start it" },
+    hollowNodes: {
+      value: "<n>",
+      help: "number of simulated (hollow) nodes",
+      parse: wholeNumber,
+      max: maxHollowNodes,
+      default: 0,
+    },
+    timers: {
+      value: "<profile>",
+      help: "timer profile (docs/timers.md)",
+      choices: ["fast", "upstream"],
+      default: "fast",
+    },
+    port: { value: "<port>", help: "port of the API on 127.0.0.1 (default: a free port)", parse: port },
+    replace: { help: "replace the data of an existing, stopped cluster; run start afterwards" },
     wait: waitFlag,
     output: outputFlag,
     ...storeFlags,
@@ -40,7 +51,7 @@ export const snapshotRestore = verb({
   examples: [
     "deno task cluster stop && deno task cluster snapshot restore --replace monday.snap && deno task cluster start",
   ],
-  notes: "Revisions go on far above the old ones, which count as compacted: every watch is told 410 and lists again.",
+  notes: "Revisions continue far above the old ones, which count as compacted: every watch gets 410 Gone and relists.",
   async run({ file, replace, wait, ...shape }, sources) {
     const unused = [...sources].find(([name, source]) => source === "flag" && !withReplace.includes(name))?.[0];
     if (replace && unused !== undefined) {

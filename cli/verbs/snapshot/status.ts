@@ -3,8 +3,8 @@ import { verb } from "../../verb.ts";
 
 export const snapshotStatus = verb({
   name: "status",
-  summary: "check a snapshot to its last byte and say what is in it",
-  takes: { file: { help: "the snapshot", parse: path } },
+  summary: "verify a snapshot file and summarize its contents",
+  takes: { file: { help: "the snapshot file", parse: path } },
   flags: { output: outputFlag },
   run: async ({ file, output }) => (await import("../../snapshot.ts")).snapshotStatus(file, output),
 });

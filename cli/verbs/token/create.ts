@@ -3,16 +3,16 @@ import { clusterVerb } from "../../verb.ts";
 
 export const tokenCreate = clusterVerb({
   name: "create",
-  summary: "let other machines join, and print the command by which they do",
+  summary: "create a bootstrap token and print the join command",
   flags: {
     ttl: {
       value: "<duration>",
-      help: "how long; 0 for ever",
+      help: "lifetime of the token; 0 for no expiry",
       parse: duration,
       default: 86_400_000,
       defaultText: "24h",
     },
-    description: { value: "<text>", help: "whom it is for", default: "" },
+    description: { value: "<text>", help: "a note on the token's purpose", default: "" },
     output: outputFlag,
   },
   run: async (cluster, { ttl, description, output }) =>

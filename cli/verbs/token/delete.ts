@@ -2,8 +2,8 @@ import { clusterVerb } from "../../verb.ts";
 
 export const tokenDelete = clusterVerb({
   name: "delete",
-  summary: "let nobody else join by a token",
+  summary: "delete a bootstrap token",
   destroys: true,
-  takes: { token: { help: "all of it, or what is before the dot" } },
+  takes: { token: { help: "the token, or its ID (the part before the dot)" } },
   run: async (cluster, { token }) => (await import("../../token.ts")).tokenDelete(cluster, token),
 });
