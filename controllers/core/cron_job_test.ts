@@ -35,7 +35,7 @@ Deno.test("reconcileCronJob(): a day of minutes, with crashes, makes each Job on
   const world = new CronWorld({ successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 });
   let turns = 0;
   while (world.now < midnight + 24 * 60 * minuteMs + 1_000) {
-    world.context(turns++ % 3);
+    world.sync(turns++ % 3);
     const wait = world.rest();
     world.finish(turns % 10 === 0 ? "Failed" : "Complete");
     world.rest();
@@ -90,7 +90,7 @@ Deno.test("reconcileCronJob() suspended, in deletion, or with what it cannot rea
   const events = cases.map((spec) => {
     const world = new CronWorld(spec);
     world.now += 5 * minuteMs;
-    assert.equal(world.context(), undefined);
+    assert.equal(world.sync(), undefined);
     assert.deepEqual(world.started, []);
     return world.events;
   });
@@ -106,7 +106,7 @@ Deno.test("reconcileCronJob() forgets a Job that went missing, and tells of one 
   world.now += minuteMs + 100;
   world.rest();
   world.jobs = [{ metadata: { name: "by-hand", namespace: "d", uid: "hand" }, status: {} }];
-  world.context();
+  world.sync();
   assert.equal(world.cronJob.status?.active, undefined);
   assert.deepEqual(world.events, [
     `MissingJob: Active job went missing: ${nameAt(1)}`,

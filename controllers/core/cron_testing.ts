@@ -24,7 +24,7 @@ export class CronWorld {
   }
 
   /** @param crashAfter actions carried out before the controller dies */
-  context(crashAfter = Infinity): number | undefined {
+  sync(crashAfter = Infinity): number | undefined {
     const isTaken = (name: string) => this.jobs.some(({ metadata }) => metadata?.name === name);
     const { actions, requeueAfterMs } = reconcileCronJob({ cronJob: this.cronJob, jobs: this.jobs, isTaken }, this.now);
     for (const action of actions.slice(0, crashAfter)) {
@@ -43,9 +43,9 @@ export class CronWorld {
   }
 
   rest(): number | undefined {
-    this.context();
-    this.context();
-    return this.context();
+    this.sync();
+    this.sync();
+    return this.sync();
   }
 
   finish(type: "Complete" | "Failed" = "Complete"): void {

@@ -15,12 +15,12 @@ function only<T>(items: Iterable<T>): T {
 
 Deno.test("reconcileJob() runs a pod to its end: SuccessCriteriaMet, then Complete when it is counted", () => {
   const world = new JobWorld({});
-  world.context();
+  world.sync();
   assert.equal(world.job.status?.startTime, "2026-01-01T00:00:00Z");
   const pod = only(world.pods.values());
   assert.deepEqual(pod.metadata?.finalizers, ["batch.kubernetes.io/job-tracking"]);
   assert.equal(pod.metadata?.generateName, "work-");
-  world.context();
+  world.sync();
   assert.deepEqual([world.job.status?.active, world.job.status?.ready], [1, 0]);
   world.now += 5_000;
   world.finish(pod, "Succeeded");
@@ -45,13 +45,13 @@ Deno.test("reconcileJob() lists a pod, then lets it go, then counts it: one writ
   assert.ok(pod !== undefined);
   world.finish(pod, "Succeeded");
   assert.deepEqual(world.decide().actions.map((each) => each.kind), ["updateStatus", "patch"]);
-  world.context(1);
+  world.sync(1);
   assert.deepEqual(world.job.status?.uncountedTerminatedPods, { succeeded: ["pod-1"] });
   assert.equal(world.job.status?.succeeded, undefined);
   assert.ok(world.isHeld("pod-1"));
-  world.context();
+  world.sync();
   assert.ok(!world.isHeld("pod-1"));
-  world.context();
+  world.sync();
   assert.deepEqual([world.job.status?.succeeded, world.job.status?.uncountedTerminatedPods], [1, {}]);
 });
 
@@ -87,7 +87,7 @@ Deno.test("reconcileJob() removes all pods when the Job has been active for too 
   world.rest();
   assert.equal(world.decide().requeueAfterMs, 30_000);
   world.now += 30_000;
-  world.context();
+  world.sync();
   assert.deepEqual(world.conditions(), ["FailureTarget=True DeadlineExceeded"]);
   assert.equal(world.decide().requeueAfterMs, undefined, "no wake-up for a deadline that has passed");
   world.rest();
@@ -234,9 +234,9 @@ Deno.test("reconcileJob() waits for a terminating pod only when podReplacementPo
     const world = new JobWorld({ podReplacementPolicy });
     world.rest();
     world.remove(only(world.running));
-    world.context();
+    world.sync();
     world.now += 10_000;
-    world.context();
+    world.sync();
     assert.equal(world.pods.size, pods, podReplacementPolicy);
   }
 });
@@ -248,7 +248,7 @@ Deno.test("reconcileJob() adopts what matches, holds it, and leaves alone Jobs t
     metadata: { name: "x", namespace: "d", uid: "x", resourceVersion: "1", labels },
     spec: { containers: [] },
   });
-  world.context();
+  world.sync();
   assert.ok(world.isHeld("x"));
   assert.equal(world.pods.size, 1);
   assert.deepEqual(new JobWorld({ managedBy: "example.com/other" }).decide().actions, []);
@@ -311,7 +311,7 @@ function walk(seed: number, spec: Partial<JobSpec>): void {
     } else if (chance(40)) world.edit((it) => it.suspend = it.suspend !== true);
     else if (chance(60)) world.edit((it) => it.parallelism = 1 + random.int(6));
     else if (chance(3)) world.now += 600_000;
-    else world.context(chance(3) ? random.int(6) : Infinity);
+    else world.sync(chance(3) ? random.int(6) : Infinity);
     for (const dying of world.running) {
       if (dying.metadata?.deletionTimestamp === undefined || !chance(3)) continue;
       if (!failsWhenDeleted && world.isHeld(dying.metadata.uid ?? "")) truth.set(dying.metadata.uid ?? "", "Failed");

@@ -60,7 +60,7 @@ export class JobWorld {
   }
 
   /** One turn of the controller. @param crashAfter actions carried out before it dies */
-  context(crashAfter = Infinity): JobDecision {
+  sync(crashAfter = Infinity): JobDecision {
     const decision = this.decide();
     for (const action of decision.actions.slice(0, crashAfter)) this.#apply(action);
     this.backoff = crashAfter < decision.actions.length ? noFailures : decision.backoff;
@@ -72,7 +72,7 @@ export class JobWorld {
     for (let round = 0; round < 50; round++) {
       this.collect();
       const before = this.#version;
-      this.context();
+      this.sync();
       if (this.#version === before) return;
     }
     throw new BugError("the Job does not come to rest");
