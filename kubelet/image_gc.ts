@@ -52,7 +52,9 @@ export class ImageGcManager {
     const swept = (await this.#images()).map(({ swept }) => swept);
     for (const { id } of sweepOrder(swept, clock.monotonic(), { ...limits.imageSweep, minAgeMs: 0 })) {
       if (this.#stopped || await isEnough()) return;
-      await runtime.removeImage(id).catch((error) => log.info("image stays", { image: id, error: String(error) }));
+      await runtime.removeImage(id).catch((error) =>
+        log.info("failed to remove image", { image: id, error: String(error) })
+      );
     }
   }
 
@@ -66,7 +68,7 @@ export class ImageGcManager {
         await this.#sweep(images.map(({ swept }) => swept), await this.#deps.space());
       }
     } catch (error) {
-      log.warn("images not looked at", { error: String(error) });
+      log.warn("image garbage collection failed", { error: String(error) });
     }
     if (!this.#stopped) this.#timer = timers.schedule(limits.imageListMs, () => void this.#look());
   }
@@ -101,7 +103,7 @@ export class ImageGcManager {
         await runtime.removeImage(id);
         freed += sizeBytes;
       } catch (error) {
-        log.info("image stays", { image: id, error: String(error) });
+        log.info("failed to remove image", { image: id, error: String(error) });
       }
     }
     if (freed < wantedBytes) {

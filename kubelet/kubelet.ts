@@ -313,9 +313,11 @@ class Kubelet {
     const { timers, log } = this.#deps;
     const next = () => {
       timer = timers.schedule(periodMs, () => {
-        void work().catch((error) => log.warn("will look again", { error: String(error) })).finally(() => {
-          if (!this.#stopped) next();
-        });
+        void work().catch((error) => log.warn("periodic task failed, will retry", { error: String(error) })).finally(
+          () => {
+            if (!this.#stopped) next();
+          },
+        );
       });
     };
     next();

@@ -234,9 +234,9 @@ export class NodeAgent {
   async removeLeftovers(): Promise<void> {
     for (const sandbox of await this.runtime.listPodSandboxes()) {
       if (this.#workers.has(sandbox.podUid)) continue;
-      this.#context.log.info("removing what is left of a deleted pod", { pod: sandbox.name, uid: sandbox.podUid });
+      this.#context.log.info("cleaning up an orphaned pod", { pod: sandbox.name, uid: sandbox.podUid });
       await removePod(sandbox.podUid, this.#context).catch((error) => {
-        this.warn("FailedKillPod", `cannot remove what is left of pod ${sandbox.namespace}/${sandbox.name}: ${error}`);
+        this.warn("FailedKillPod", `failed to clean up orphaned pod ${sandbox.namespace}/${sandbox.name}: ${error}`);
       });
     }
   }
@@ -249,7 +249,7 @@ export class NodeAgent {
       if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;
       this.#refreshing.add(uid);
       volumes.setUp(pod, { podIP: pod.status?.podIP ?? "", nodeName, hostIP, allocatable })
-        .catch((error) => log.warn("volume not refreshed", { pod: uid, error: String(error) }))
+        .catch((error) => log.warn("failed to refresh volume", { pod: uid, error: String(error) }))
         .finally(() => this.#refreshing.delete(uid));
     }
   }
@@ -305,7 +305,7 @@ export class NodeAgent {
   async #reclaimDisk(isEnough: () => Promise<boolean>): Promise<void> {
     for (const worker of [...this.#workers.values()]) {
       await worker.clear().catch((error) => {
-        this.#context.log.warn("cannot remove what an ended pod left", { pod: worker.uid, error: String(error) });
+        this.#context.log.warn("failed to clean up a terminated pod", { pod: worker.uid, error: String(error) });
       });
     }
     await this.#images?.reclaim(isEnough);

@@ -71,7 +71,7 @@ export class NodeStatusManager {
 
   stop(): void {
     this.#timer?.cancel();
-    this.#abort.abort(new Error("the kubelet stops"));
+    this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
   /** The API's Node changed: a controller may have called it unready, which it is not. */
@@ -156,7 +156,7 @@ export class NodeStatusManager {
       await this.#renew();
       if (clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();
     } catch (error) {
-      log.warn("lease not renewed", { node: this.#node.name, error: String(error) });
+      log.warn("failed to renew the node lease", { node: this.#node.name, error: String(error) });
       delayMs = Math.min(delayMs, limits.apiRetry.initialMs * (1 + random.next()));
     }
     if (this.#abort.signal.aborted) return;
@@ -214,7 +214,7 @@ export class NodeStatusManager {
       } catch (error) {
         if (signal.aborted) return;
         const waitMs = backoffMs(limits.apiRetry, retries);
-        log.warn(`cannot ${what}, will try again`, { node: this.#node.name, waitMs, error: String(error) });
+        log.warn(`failed to ${what}, will retry`, { node: this.#node.name, waitMs, error: String(error) });
         await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
       }
     }

@@ -165,7 +165,7 @@ export class PodWorker {
     this.#retry?.cancel();
     this.#status.stop();
     this.#prober.stop();
-    this.#abort.abort(new Error("the kubelet stops"));
+    this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
   #end(): void {
@@ -389,7 +389,7 @@ export class PodWorker {
     { id, name, graceSeconds, message }: { id: string; name: string; graceSeconds: number; message: string },
   ): Promise<void> {
     this.#recordEvent(name, "Normal", "Killing", message);
-    this.#starting.get(name)?.abort.abort(new Error("the container is to end"));
+    this.#starting.get(name)?.abort.abort(new Error("the container is being stopped"));
     const container = this.#containerSpec(name);
     const hook = container?.lifecycle?.preStop;
     const { handlers } = this.#node.prober;
@@ -430,7 +430,7 @@ export class PodWorker {
       } catch (error) {
         if (this.#stopped) return;
         const waitMs = backoffMs(limits.apiRetry, retries);
-        log.warn("will try again", { pod: this.uid, waitMs, error: String(error) });
+        log.warn("pod operation failed, will retry", { pod: this.uid, waitMs, error: String(error) });
         await timers.sleep(withJitter(waitMs, random.next()), this.#abort.signal).catch(() => {});
       }
     }

@@ -31,7 +31,10 @@ export class PolicyView {
     const soon = () => {
       this.#timer ??= deps.timers.schedule(limits.policyCoalesceMs, () => {
         this.#timer = null;
-        this.#compile().then(changed, (error) => deps.log.error("policies not compiled", { error: String(error) }));
+        this.#compile().then(
+          changed,
+          (error) => deps.log.error("failed to compile NetworkPolicies", { error: String(error) }),
+        );
       });
     };
     onChange(this.#policies, soon, (policy) => policy.spec);

@@ -158,7 +158,7 @@ class ServiceProxy {
         if (JSON.stringify(machine) === JSON.stringify(this.#machine)) return;
         this.#machine = machine;
         this.#changed();
-      }, (error) => this.#deps.log.warn("cannot read which workers there are", { error: String(error) }))
+      }, (error) => this.#deps.log.warn("failed to list the host's nodes", { error: String(error) }))
         .finally(() => this.#followMachine(kernel));
     });
   }
@@ -170,7 +170,7 @@ class ServiceProxy {
     // The kernel is told of differences alone: there is little to save by waiting for more.
     const waitMs = this.#config.timers.coalesceMs ?? (this.#share === null ? limits.coalesceMs : 0);
     this.#syncTimer = this.#deps.timers.schedule(waitMs, () => {
-      this.#sync().catch((error) => this.#deps.log.error("table not applied", { error: String(error) }));
+      this.#sync().catch((error) => this.#deps.log.error("failed to sync proxy rules", { error: String(error) }));
     });
   }
 
@@ -190,7 +190,7 @@ class ServiceProxy {
       try {
         this.#take(change);
       } catch (error) {
-        this.#deps.log.error("a Service cannot be read, and is not served", {
+        this.#deps.log.error("skipping an invalid Service", {
           service: change.key,
           error: String(error),
         });

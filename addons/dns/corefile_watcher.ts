@@ -38,11 +38,11 @@ export async function watchCorefile(first: string, deps: WatcherDeps): Promise<C
       const settings = readCorefile(text);
       await deps.apply(settings);
       reloads = settings.reload;
-      if (!isFirst) log.info("serves by the changed Corefile");
+      if (!isFirst) log.info("reloaded the Corefile");
     } catch (error) {
       if (!(error instanceof CorefileError)) throw error;
-      const meanwhile = isFirst ? "the usual one is served until it is mended" : "the one before it is served on";
-      log.error("the Corefile cannot be served", { error: error.message, meanwhile });
+      const meanwhile = isFirst ? "using the default Corefile until it is fixed" : "keeping the previous Corefile";
+      log.error("failed to load the Corefile", { error: error.message, meanwhile });
       deps.refused(`${error.message}; ${meanwhile}`);
       if (isFirst) await deps.apply(readCorefile(defaultCorefile));
     }
@@ -54,7 +54,7 @@ export async function watchCorefile(first: string, deps: WatcherDeps): Promise<C
   const changed = ({ data }: Readonly<ConfigMap>) => {
     const text = data?.["Corefile"];
     if (text === undefined) return;
-    mutex.run(() => serve(text)).catch((error) => log.error("cannot serve by the Corefile", { error }));
+    mutex.run(() => serve(text)).catch((error) => log.error("failed to apply the Corefile", { error }));
   };
   informer.subscribe({ added: changed, updated: (_, now) => changed(now) });
   informer.start();

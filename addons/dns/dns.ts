@@ -64,7 +64,10 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     const all = await Promise.all(targets.map(async (target) => {
       if (target.kind === "server") return [{ host: target.host, port: target.port }];
       const text = await textOf(target.path).catch((error) => {
-        log.warn("nobody is asked for other names", { path: target.path, error: String(error) });
+        log.warn("failed to read the upstream resolvers: external names will not resolve", {
+          path: target.path,
+          error: String(error),
+        });
         return "";
       });
       return readServers(text).map((host) => ({ host, port: 53 }));
@@ -167,7 +170,7 @@ export function startDns(config: DnsConfig, deps: DnsDeps): Component {
     await Promise.race([view.synced, late.promise]);
     timer.cancel();
     listener = await listenForQueries(config, { ...deps, metrics, answer, version: () => view.changes + reloads });
-    log.info("answers questions", { at: `${config.host}:${config.port}` });
+    log.info("serving DNS", { at: `${config.host}:${config.port}` });
   }
 
   const ready = start();

@@ -44,8 +44,8 @@ export class Forwarder {
   /** The first answer of any server. @throws {NetworkError} when none answers in time */
   async ask(question: Question, options: AskOptions): Promise<Exchanged> {
     const { clock, random } = this.#deps;
-    if (this.#servers.length === 0) throw new NetworkError("there is no server to ask");
-    if (this.#underWay >= this.#settings.maxConcurrent) throw new NetworkError("too many questions are under way");
+    if (this.#servers.length === 0) throw new NetworkError("no upstream resolver is configured");
+    if (this.#underWay >= this.#settings.maxConcurrent) throw new NetworkError("too many queries in flight");
     const key = nameKey(question.name);
     if ((this.#failedUntil.get(key) ?? -Infinity) > clock.monotonic()) {
       throw new NetworkError("no server answered for this name a moment ago");

@@ -42,7 +42,7 @@ export async function listenForQueries(
     underWay++;
     respond(datagram, false, deps, replies).then((answer) => {
       if (answer !== null) socket.send(answer, from);
-    }, (error) => log.error("no answer", { error })).finally(() => underWay--);
+    }, (error) => log.error("failed to answer a query", { error })).finally(() => underWay--);
   });
 
   async function serve(connection: ByteConnection): Promise<void> {

@@ -22,11 +22,11 @@ const rcodeNames = new Map<number, string>([
 
 /** By the names that dashboards for CoreDNS know. */
 export function dnsMetrics(metrics: Metrics): DnsMetrics {
-  const requests = metrics.counter("coredns_dns_requests_total", "Questions by type and protocol.");
-  const responses = metrics.counter("coredns_dns_responses_total", "Answers by their code.");
+  const requests = metrics.counter("coredns_dns_requests_total", "Queries by type and protocol.");
+  const responses = metrics.counter("coredns_dns_responses_total", "Responses by response code.");
   const duration = metrics.histogram("coredns_dns_request_duration_seconds", "Time to answer.", buckets);
-  const hits = metrics.counter("coredns_cache_hits_total", "Questions to other servers answered from memory.");
-  const misses = metrics.counter("coredns_cache_misses_total", "Questions that other servers were asked.");
+  const hits = metrics.counter("coredns_cache_hits_total", "Forwarded queries answered from the cache.");
+  const misses = metrics.counter("coredns_cache_misses_total", "Queries forwarded to upstream resolvers.");
   const reloads = metrics.gauge("coredns_reload_failed", "1 while the Corefile cannot be served as it is written.");
   return {
     answered({ type }, proto, rcode) {

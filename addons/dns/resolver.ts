@@ -145,7 +145,11 @@ export class Resolver {
     } catch (error) {
       if (block.errors) {
         const servers = forwarder.servers.map(({ host }) => host).join(" ");
-        log.warn("no server answers", { name: nameText(question.name), servers, error: String(error) });
+        log.warn("failed to forward a query: no upstream responded", {
+          name: nameText(question.name),
+          servers,
+          error: String(error),
+        });
       }
       const stale = block.kept?.get(question, { now: clock.monotonic(), dnssecOk, stale: true }) ?? null;
       return stale === null ? serverFailure : answerOf(stale);

@@ -77,7 +77,7 @@ export function startScraper<State>(
 
 async function textOf(response: Response): Promise<string> {
   const bytes = await readUpTo(response.body, limits.scrapeBytesMax);
-  if (bytes === null) throw new Error(`the answer is larger than ${limits.scrapeBytesMax} bytes`);
+  if (bytes === null) throw new Error(`the response is larger than ${limits.scrapeBytesMax} bytes`);
   const text = fromUtf8(bytes);
   if (response.status !== 200) throw new Error(`status ${response.status}: ${text.slice(0, 200)}`);
   return text;

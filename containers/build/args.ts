@@ -49,5 +49,5 @@ export function latestOf(args: ReadonlyMap<string, string>): number | null {
   const text = args.get("SOURCE_DATE_EPOCH");
   if (text === undefined || text === "") return null;
   if (/^\d{1,11}$/.test(text)) return Number(text);
-  throw new BuildError(0, `SOURCE_DATE_EPOCH=${text} is no number of seconds since 1970`);
+  throw new BuildError(0, `SOURCE_DATE_EPOCH=${text} is not a number of seconds since 1970`);
 }

@@ -278,7 +278,7 @@ class Build {
     if (machine === null) {
       throw new BuildError(
         instruction.line,
-        "RUN needs Linux, and root or the users that cluster doctor tells of: or COPY what the command would make",
+        "RUN needs Linux, and either root or user namespaces (see cluster doctor); otherwise COPY what the command would produce",
       );
     }
     const all = { ...machine, disk, directory, onOutput: (bytes: Uint8Array) => report.output(bytes) };

@@ -197,7 +197,7 @@ Deno.test("errors of a build name the line, and what to do", () =>
       "ADD --checksum=sha256:1 a /": /line 2: --checksum is that of one file/,
       "EXPOSE http": /line 2: EXPOSE http: a port is 80/,
       "USER ${X": /line 2: \$\{X: a \} is missing/,
-      "RUN id": /line 2: RUN needs Linux, and root or the users/,
+      "RUN id": /line 2: RUN needs Linux, and either root or user namespaces/,
     };
     for (const [line, message] of Object.entries(cases)) {
       const error = await builds.build(`FROM scratch\n${line}`, { ignore: "hidden" }).then(() => "", String);

@@ -60,7 +60,7 @@ export class Content {
   async readDocument(digest: Digest): Promise<Uint8Array> {
     const size = await this.blobSize(digest);
     if (size === null) {
-      throw new ImageError("damaged", `a part of the image is missing: ${digest}; pull or load it again`);
+      throw new ImageError("damaged", `a blob of the image is missing: ${digest}; pull or load it again`);
     }
     if (size > maxDocumentBytes) {
       throw new ImageError("invalid", `${digest} is ${size} bytes long, too much for a manifest`);

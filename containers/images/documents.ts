@@ -103,7 +103,7 @@ function platformOf(value: unknown): DescribedPlatform | null {
 
 function descriptorOf(value: unknown, what: string): Descriptor {
   if (!isRecord(value) || !isDigest(value.digest) || !Number.isSafeInteger(value.size) || Number(value.size) < 0) {
-    throw new ImageError("invalid", `${what} names a part without a valid digest and size`);
+    throw new ImageError("invalid", `${what} has a descriptor without a valid digest and size`);
   }
   return {
     mediaType: textOf(value.mediaType),
@@ -120,7 +120,7 @@ export function parseManifest(bytes: Uint8Array, what: string): Manifest {
   if (json.schemaVersion !== 2) {
     throw new ImageError(
       "invalid",
-      `${what} is of docker's schema ${String(json.schemaVersion)}, which has been given up: ` +
+      `${what} is of docker's schema ${String(json.schemaVersion)}, which is no longer supported: ` +
         `build and push the image again with a current tool`,
     );
   }

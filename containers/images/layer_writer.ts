@@ -152,7 +152,7 @@ export class LayerWriter implements TarSink {
     let made: Made | undefined = this.#root;
     for (const part of parts) made = made?.children.get(part);
     if (made?.kind !== "other") {
-      throw refused(`${shown(entry.path)} is another name of ${shown(entry.link)}, which is no file in it`);
+      throw refused(`${shown(entry.path)} is a hard link to ${shown(entry.link)}, which is not a file in the layer`);
     }
     return parts.join("/");
   }

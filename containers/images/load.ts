@@ -201,7 +201,7 @@ async function imageManifest(
   if (parsed.kind === "image") return { digest, config: parsed.config.digest };
   const chosen = chooseManifest(parsed.manifests, storage.machine, what);
   const inner = parseManifest(await storage.content.readDocument(chosen.digest), `the manifest of ${what}`);
-  if (inner.kind === "index") throw new ImageError("invalid", `${what} is a list within a list of images`);
+  if (inner.kind === "index") throw new ImageError("invalid", `${what} is a nested image index`);
   return { digest: chosen.digest, config: inner.config.digest };
 }
 

@@ -89,7 +89,7 @@ class Pull {
     if (parsed.kind === "index") {
       manifest = chooseManifest(parsed.manifests, machine, what).digest;
       parsed = parseManifest(await this.#document(manifest), `the manifest of ${what}`);
-      if (parsed.kind === "index") throw new ImageError("invalid", `${what} is a list within a list of images`);
+      if (parsed.kind === "index") throw new ImageError("invalid", `${what} is a nested image index`);
     }
     const { config, layers } = parsed;
     const progress = this.#progressOf([config, ...layers]);

@@ -177,7 +177,7 @@ simulated("ImageStore.pull says why it will not take an image", async (world) =>
   });
   await assert.rejects(store.pull("hub:5000/first:first"), {
     kind: "invalid",
-    message: /schema 1, which has been given up/,
+    message: /schema 1, which is no longer supported/,
   });
   await assert.rejects(store.pull("hub:5000/App"), { kind: "invalidName", message: /couldn't parse image name/ });
   await assert.rejects(store.pull("nobody:5000/app"), { kind: "unreachable" });

@@ -78,7 +78,7 @@ async function upload(
   const placeOf = async (answer: Response) => {
     await answer.body?.cancel();
     const place = answer.headers.get("location");
-    if (place === null) throw new ImageError("failed", "the registry does not say where to send the image's parts");
+    if (place === null) throw new ImageError("failed", "the registry returned no upload location");
     return place;
   };
   const headers = { "content-type": "application/octet-stream" };

@@ -59,7 +59,7 @@ export async function* archiveOf(
 async function sizeOf(content: Content, digest: Digest): Promise<number> {
   const size = await content.blobSize(digest);
   if (size === null) {
-    throw new ImageError("damaged", `a part of the image is missing: ${digest}; pull or load it again`);
+    throw new ImageError("damaged", `a blob of the image is missing: ${digest}; pull or load it again`);
   }
   return size;
 }

@@ -33,7 +33,7 @@ export function findRecord({ images }: Catalog, fullName: string | null, asked: 
   if (named !== undefined || !/^[0-9a-f]{4,64}$/.test(digits)) return named ?? null;
   const meant = images.filter(({ id }) => hexOf(id).startsWith(digits));
   if (meant.length > 1) {
-    throw new ImageError("invalidName", `${asked} may be any of ${meant.length} images: say more digits`);
+    throw new ImageError("invalidName", `${asked} may be any of ${meant.length} images: give more digits of the ID`);
   }
   return meant[0] ?? null;
 }
@@ -44,7 +44,7 @@ export async function readImage(
   what: string,
 ): Promise<Manifest & { readonly kind: "image"; readonly document: ConfigDocument }> {
   const parsed = parseManifest(await content.readDocument(manifest), `the manifest of ${what}`);
-  if (parsed.kind === "index") throw new ImageError("invalid", `${what} is a list of images within another one`);
+  if (parsed.kind === "index") throw new ImageError("invalid", `${what} is a nested image index`);
   const config = await content.readDocument(parsed.config.digest);
   return { ...parsed, document: parseConfig(config, `the configuration of ${what}`) };
 }
@@ -102,6 +102,6 @@ export async function admit(
       .map((each) => ({ ...each, names: each.names.filter((name) => !names.includes(name)) }));
     return { images: [...others, image], holds };
   });
-  if (stored === null) throw new ImageError("failed", `${what} was not written down`);
+  if (stored === null) throw new ImageError("failed", `${what} was not saved`);
   return storedImage(content, stored);
 }

@@ -80,7 +80,7 @@ class Unpacker {
     const { value, done } = await this.#answers.next();
     if (!done) return answerOf(value);
     const { code } = await this.#child.exited;
-    throw new ImageError("failed", `the program that unpacks layers ended with ${code}: ${await this.#complaints}`);
+    throw new ImageError("failed", `the layer unpacker exited with ${code}: ${await this.#complaints}`);
   }
 
   kill(): void {
@@ -106,7 +106,7 @@ async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<stri
 
 function answerOf(line: string): UnpackedLayer {
   const answer: unknown = JSON.parse(line);
-  if (!isRecord(answer)) throw new ImageError("failed", `the program that unpacks layers said ${line}`);
+  if (!isRecord(answer)) throw new ImageError("failed", `unexpected output from the layer unpacker: ${line}`);
   if (isDigest(answer.diffId)) {
     return { diffId: answer.diffId, sizeBytes: Number(answer.sizeBytes), implied: textsOf(answer.implied) };
   }

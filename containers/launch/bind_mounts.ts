@@ -54,7 +54,7 @@ export function openTree(steps: Steps, bind: BindMount): Call {
   change(label, recursive, words(0, 0, propagations[propagation], 0));
   change(label, below === "with attributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
   if (below === "as it is") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
-  if (mapped) change(`map the owners of ${source}`, 0, idmapAttr);
+  if (mapped) change(`create an ID-mapped mount of ${source}`, 0, idmapAttr);
   return tree;
 }
 
@@ -123,7 +123,7 @@ export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostR
   if (layers === undefined) return volume;
   const [only, ...others] = layers;
   if (only !== undefined && others.length === 0) return { ...volume, within: only };
-  const label = `lay the layers of ${target} over each other`;
+  const label = `mount an overlay for ${target}`;
   const overlay = { lower: layers, directory: spec.directory, isWritable: false, flags: 0, label };
   return { ...volume, mapped: false, within: { ...overlay, isRoot: isHostRoot, isMapped: mapped } };
 }

@@ -33,16 +33,16 @@ function execFailureMessage(program: string, code: string): string {
 }
 
 function hintFor(step: string, code: string): string | null {
-  if (code === "ENOSYS") return "this kernel does not know it; Linux 5.12 and later do";
+  if (code === "ENOSYS") return "the kernel lacks this system call; Linux 5.12 or later is required";
   if (step === layersStep && code === "EINVAL") {
-    return "the directory lies on an overlay itself, as the files of a container do; give it a volume or another disk";
+    return "the directory is itself on overlayfs, as inside a container; use a volume or another disk";
   }
   if (step === procStep && code === "EPERM") {
-    return "parts of /proc are hidden here, as in a container; that one must be privileged to start others";
+    return "parts of /proc are masked, as inside a container; that container must be privileged to start others";
   }
   if (/^(become (user|group) \d|set groups$)/.test(step) && code === "EINVAL") {
-    return "it is none of the ids that this user may give: apt install uidmap, and longer ranges in /etc/subuid and " +
-      "/etc/subgid, bring more";
+    return "the ID is not mapped in the user namespace: apt install uidmap, and widen the ranges in /etc/subuid and " +
+      "/etc/subgid";
   }
   if (step.startsWith("mount /") && code === "EXDEV") return "a symbolic link on the way leads out of the image";
   if (/^(make|enter) \//.test(step) && code === "ELOOP") {

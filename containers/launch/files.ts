@@ -30,7 +30,7 @@ export function socketPair(steps: Steps): [here: Argument, there: Argument] {
  * machine's (CVE-2024-21626).
  */
 export function closeFrom(steps: Steps, lowest: number): void {
-  steps.must("close what is not the program's", "close_range", lowest, 0xffff_ffff, 0);
+  steps.must("close inherited file descriptors", "close_range", lowest, 0xffff_ffff, 0);
 }
 
 /**

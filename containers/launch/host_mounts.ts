@@ -24,7 +24,7 @@ export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
     async mountMemory(directory, { sizeBytes, mode }) {
       const steps = beginList();
       const options = `mode=${mode.toString(8)}${sizeBytes === undefined ? "" : `,size=${sizeBytes}`}`;
-      steps.must(`mount memory at ${directory}`, "mount", "tmpfs", directory, "tmpfs", MS.NOSUID | MS.NODEV, options);
+      steps.must(`mount a tmpfs at ${directory}`, "mount", "tmpfs", directory, "tmpfs", MS.NOSUID | MS.NODEV, options);
       await lists.run(steps.finish());
     },
     async share(directory) {

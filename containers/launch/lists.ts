@@ -51,7 +51,7 @@ export class Lists {
     const program = await this.#readyProgram();
     await disk.mkdir(directory);
     const bytes = encode(list, listAddress, this.#processor);
-    if (bytes.length > maxListBytes) throw new LaunchError("write down arguments and environment", errorName(7));
+    if (bytes.length > maxListBytes) throw new LaunchError("encode the arguments and environment", errorName(7));
     const path = `${directory}/list`;
     await disk.remove(path); // a process that was started from it still reads it: that file must not change
     const file = await disk.open(path, { create: true });

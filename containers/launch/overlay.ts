@@ -37,7 +37,7 @@ export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): voi
   const options = `lowerdir=${names.map(escaped).join(":")}` +
     (isWritable ? `,upperdir=${own}/upper,workdir=${own}/work` : "") + (isRoot ? "" : ",userxattr");
   if (options.length > maxOptionBytes) {
-    throw new LaunchError(`lay ${names.length} directories over each other`, "E2BIG");
+    throw new LaunchError(`mount an overlay of ${names.length} layers`, "E2BIG");
   }
   steps.must(`enter ${shared}`, "chdir", from ?? shared);
   steps.must(label, "mount", "overlay", mergedOf(overlay), "overlay", flags, options);
@@ -49,11 +49,11 @@ export function mergedOf({ directory }: Pick<Overlay, "directory">): string {
 
 /** Mounts it in a mount namespace that goes with a helper. @param take of what is there, a descriptor, which stays */
 export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => Call): Call {
-  const label = "map the owners of the layers";
+  const label = "create an ID-mapped mount of the layers";
   const from = overlay.isMapped ? `${overlay.directory}/lower` : undefined;
   return steps.inHelper("start a helper for the layers", () => {
-    steps.must("make a place for the layers", "unshare", CLONE.NEWNS);
-    steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
+    steps.must("create a mount namespace for the layers", "unshare", CLONE.NEWNS);
+    steps.must("set mount propagation to rslave", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
     if (from !== undefined) {
       steps.must(label, "mkdirat", AT_FDCWD, from, 0o755);
       steps.unless("EEXIST");

@@ -24,7 +24,7 @@ interface ExecOptions {
 
 export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec }: ExecOptions): void {
   for (const { resource, soft, hard } of spec.rlimits ?? []) {
-    steps.must(`limit resource ${resource}`, "prlimit64", 0, resource, words(soft, hard), 0);
+    steps.must(`set rlimit ${resource}`, "prlimit64", 0, resource, words(soft, hard), 0);
   }
   enterDirectory(steps, spec.cwd);
   steps.may("umask", 0o022);

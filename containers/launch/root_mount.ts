@@ -62,7 +62,7 @@ export function enterRoot(steps: Steps, host: HostInfo): { detachOldRoot: () => 
   steps.must("enter the root", "pivot_root", ".", ".");
   return {
     detachOldRoot() {
-      steps.must("leave the machine's files", "umount2", ".", MNT_DETACH);
+      steps.must("unmount the old root", "umount2", ".", MNT_DETACH);
       steps.must("enter the root", "chdir", "/");
     },
   };

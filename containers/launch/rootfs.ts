@@ -67,7 +67,7 @@ export function prepareRootfs(steps: Steps, spec: ContainerSpec, surroundings: R
   const attachAll = (files: readonly DetachedMount[]) =>
     files.forEach(({ file, tree }) => attachMount(steps, file, tree));
   const root = `${spec.directory}/merged`;
-  steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
+  steps.must("set mount propagation to rslave", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
   if (layers === null) mountLayers(steps, spec, host);
   else steps.must("mount the layers", "move_mount", layers, "", AT_FDCWD, root, MOVE_MOUNT.F_EMPTY_PATH);
   steps.must(`enter ${root}`, "chdir", root);

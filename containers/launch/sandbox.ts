@@ -88,7 +88,7 @@ function configureNetwork(steps: Steps, self: Call, { network }: SandboxSpec): v
   if (network.length === 0) return;
   const outside = openSockets(steps, network, "host");
   const namespace = openFile(steps, "ns/net", O.RDONLY, self);
-  steps.must("hold the sandbox's network", "dup3", namespace, sandboxNetworkFd, O.CLOEXEC);
+  steps.must("open the sandbox's network namespace", "dup3", namespace, sandboxNetworkFd, O.CLOEXEC);
   steps.must("enter the sandbox's network", "setns", sandboxNetworkFd, CLONE.NEWNET);
   addNetworkCalls(steps, network, new Map([...outside, ...openSockets(steps, network, "sandbox")]));
 }
@@ -106,7 +106,7 @@ function sysctlPath(name: string): string {
  */
 function mountRoot(steps: Steps, directory: string): Call {
   steps.must("make a mount namespace", "unshare", CLONE.NEWNS);
-  steps.must("let no mount out", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
+  steps.must("set mount propagation to rslave", "mount", 0, "/", 0, MS.REC | MS.SLAVE, 0);
   mountSharedMemory(steps, directory);
   return openFile(steps, directory, O.PATH);
 }

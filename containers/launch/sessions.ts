@@ -69,7 +69,7 @@ export function openInput(lists: Lists, directory: string): WritableStream<Uint8
     steps.may("fcntl", input, F.SETFL, 0);
     steps.relay(0, input);
     const child = await lists.start(steps.finish(), run, { stdin: "piped" });
-    if (child.stdin === null) throw new Error("A copier without input");
+    if (child.stdin === null) throw new Error("The stdin relay has no input pipe");
     await Promise.all([child.stdout.cancel(), child.stderr.cancel()]);
     return { child, writer: child.stdin.getWriter() };
   }

@@ -72,8 +72,8 @@ function pipeStreams(steps: Steps, spec: ContainerSpec, idMapping: IdMapping, in
   let copies: Call[] = [];
   return {
     connect(steps) {
-      if (input !== null) steps.must("use stdin", "dup3", input.reader, 0, 0);
-      for (const { fd, writer } of outputs) steps.must("use its output", "dup3", writer, fd, 0);
+      if (input !== null) steps.must("redirect stdin", "dup3", input.reader, 0, 0);
+      for (const { fd, writer } of outputs) steps.must("redirect stdout and stderr", "dup3", writer, fd, 0);
     },
     copy(steps) {
       for (const { writer } of outputs) steps.may("close", writer);

@@ -62,7 +62,7 @@ export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () 
     }
   }
   steps.must(
-    `protect ${directory}`,
+    `remount ${directory} read-only`,
     "mount",
     0,
     directory,
@@ -107,16 +107,16 @@ export function applyMaskedAndReadOnlyPaths(steps: Steps): void {
 
 /** A file by /dev/null, a directory by an empty one. Not every kernel has every path. */
 function maskPath(steps: Steps, path: string): void {
-  const file = steps.must(`hide ${path}`, "mount", "/dev/null", path, 0, MS.BIND, 0);
+  const file = steps.must(`mask ${path}`, "mount", "/dev/null", path, 0, MS.BIND, 0);
   steps.unless("ENOTDIR", "ENOENT");
-  steps.must(`hide ${path}`, "mount", "tmpfs", path, "tmpfs", MS.RDONLY, 0);
+  steps.must(`mask ${path}`, "mount", "tmpfs", path, "tmpfs", MS.RDONLY, 0);
   steps.unless("ENOENT");
   file.next.zero = steps.add(new Call("getpid"));
 }
 
 function makePathReadOnly(steps: Steps, path: string): void {
-  steps.must(`protect ${path}`, "mount", path, path, 0, MS.BIND | MS.REC, 0);
+  steps.must(`remount ${path} read-only`, "mount", path, path, 0, MS.BIND | MS.REC, 0);
   steps.unless("ENOENT");
-  steps.must(`protect ${path}`, "mount", 0, path, 0, MS.BIND | MS.REMOUNT | MS.RDONLY | restrictedFlags, 0);
+  steps.must(`remount ${path} read-only`, "mount", 0, path, 0, MS.BIND | MS.REMOUNT | MS.RDONLY | restrictedFlags, 0);
   steps.unless("ENOENT");
 }

@@ -36,7 +36,7 @@ export function openFirstTerminal(steps: Steps, pid: number): Call {
 
 /** The process must lead a session that has no terminal yet. */
 export function setControllingTerminal(steps: Steps, inner: Call): void {
-  steps.must("take the terminal", "ioctl", inner, TIOC.SCTTY, 0);
+  steps.must("set the controlling terminal", "ioctl", inner, TIOC.SCTTY, 0);
   for (const fd of [0, 1, 2]) steps.must("use the terminal", "dup3", inner, fd, 0);
 }
 
@@ -47,7 +47,7 @@ export function resizeTerminal(steps: Steps, terminal: Argument, { rows, columns
 
 /** Hands the outer side to the process at the other end of a socket (unix(7), SCM_RIGHTS), and lets go of it. */
 export function sendTerminal(steps: Steps, socket: Argument): void {
-  steps.must("hand the terminal out", "sendmsg", socket, message(rights(terminalFd)), 0);
+  steps.must("send the terminal to the shim", "sendmsg", socket, message(rights(terminalFd)), 0);
   steps.may("close", terminalFd);
 }
 

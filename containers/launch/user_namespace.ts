@@ -43,7 +43,7 @@ const userNamespaceFd = 101;
 
 export function openUserNamespace(steps: Steps, sandboxPid: number): void {
   const users = openFile(steps, `/proc/${sandboxPid}/ns/user`, O.RDONLY);
-  steps.must("hold the sandbox's users", "dup3", users, userNamespaceFd, O.CLOEXEC);
+  steps.must("open the sandbox's user namespace", "dup3", users, userNamespaceFd, O.CLOEXEC);
   steps.may("close", users);
 }
 

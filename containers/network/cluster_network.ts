@@ -91,18 +91,20 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   const table = tables.shared;
   const cidrs = ownCidrs(config);
   const unreachable = (cidr: string): Route => ({ kind: "unreachable", to: parseRange(cidr) });
-  const unreachableRoutes = cidrs.map((cidr) => routeCall(`keep ${cidr} inside`, routeMessage(unreachable(cidr))));
+  const unreachableRoutes = cidrs.map((cidr) =>
+    routeCall(`add an unreachable route for ${cidr}`, routeMessage(unreachable(cidr)))
+  );
   const local = (cidr: string): Route => ({ kind: "local", to: parseRange(cidr) });
   return {
     addUnreachableRoutes: () =>
       launcher.changeNetwork([
-        routeCall("switch the loopback on", linkUpMessage(loopbackIndex)), // a network namespace begins without it
+        routeCall("set lo up", linkUpMessage(loopbackIndex)), // a network namespace begins without it
         ...unreachableRoutes,
       ]),
     async setUp() {
       await launcher.changeNetwork([
         ...unreachableRoutes,
-        ...served.map((cidr) => routeCall(`answer for ${cidr}`, routeMessage(local(cidr)))),
+        ...served.map((cidr) => routeCall(`add a local route for ${cidr}`, routeMessage(local(cidr)))),
       ]);
       const isRouter = await allowForwarding(disk).then((found) => found.isRouter, () => null);
       const lacking = isRouter === null
@@ -117,9 +119,9 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const names = [...Object.values(tables), ...workers.map((worker) => nodeTableOf(range, worker))];
       await launcher.changeNetwork([
         ...await linkRemovals(linksOf(range), { disk }),
-        ...served.map((cidr) => removal(`no longer answer for ${cidr}`, deleteRouteMessage(local(cidr)))),
+        ...served.map((cidr) => removal(`remove the local route for ${cidr}`, deleteRouteMessage(local(cidr)))),
         ...(await readGatewayRoutes(disk)).filter(({ to }) => overlaps(to, range))
-          .map((route) => removal("forget pods of another machine", deleteRouteMessage(route))),
+          .map((route) => removal("remove a route to another host's pods", deleteRouteMessage(route))),
       ]);
       try {
         await launcher.changeNetwork([
@@ -132,7 +134,9 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       if (!others) await endForwarding(disk).catch(() => {}); // where it cannot be written to it was never set
     },
     removeUnreachableRoutes: () =>
-      launcher.changeNetwork(cidrs.map((cidr) => removal(`forget ${cidr}`, deleteRouteMessage(unreachable(cidr))))),
+      launcher.changeNetwork(
+        cidrs.map((cidr) => removal(`remove the unreachable route for ${cidr}`, deleteRouteMessage(unreachable(cidr)))),
+      ),
   };
 
   /** Rules that a kernel lacks a part for are left out, the least needed first. */

@@ -9,7 +9,7 @@ const testWorkers = [238, 239] as const;
 const port = 9;
 
 /** The same for Docker, ufw, firewalld and rules by hand: whatever drops packets does so where all of them pass. */
-const labels = { machine: "ask the machine", pod: "ask another pod" } as const;
+const labels = { machine: "connect to the host", pod: "connect to another pod" } as const;
 
 /**
  * Whether another firewall of the machine keeps pods from Services or from each other. It is tried, not read: there are many

@@ -110,7 +110,7 @@ function split(
   for (let at = 0; at < bytes.length;) {
     const [length, type] = at + headerBytes > bytes.length ? [0, 0] : readHeader(view, at);
     if (length < headerBytes || at + length > bytes.length) {
-      throw new NetlinkError(`Cannot read the kernel's answer: a wrong length at byte ${at} of ${bytes.length}`);
+      throw new NetlinkError(`Invalid netlink response: wrong length at byte ${at} of ${bytes.length}`);
     }
     parts.push([type, bytes.subarray(at + headerBytes, at + length)]);
     at += aligned(length);

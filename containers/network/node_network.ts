@@ -101,17 +101,22 @@ export function createNodeNetwork({ podCidr, servedPorts }: NodeNetworkConfig, {
   return {
     calls: [
       routeCall(`connect the node's eth0 to ${link.name}`, vethMessage(link, eth0)),
-      routeCall(`forward what comes by ${link.name}`, forwardingMessage(link.index)),
-      { ...routeCall(`keep ${link.name} to IPv4`, noIpv6Message(link.index)), unless: ["EAFNOSUPPORT"] },
-      inside("switch lo on", linkUpMessage(loopbackIndex)),
-      inside("switch eth0 on", linkUpMessage(innerIndex)),
-      routeCall(`switch ${link.name} on`, linkUpMessage(link.index)),
+      routeCall(`enable forwarding on ${link.name}`, forwardingMessage(link.index)),
+      { ...routeCall(`disable IPv6 on ${link.name}`, noIpv6Message(link.index)), unless: ["EAFNOSUPPORT"] },
+      inside("set lo up", linkUpMessage(loopbackIndex)),
+      inside("set eth0 up", linkUpMessage(innerIndex)),
+      routeCall(`set ${link.name} up`, linkUpMessage(link.index)),
       routeCall("route to the node", addressMessage(link.index, gateway, inner.address)),
-      inside("let eth0 send", startSendingMessage(innerIndex)),
+      inside("start the transmit queue of eth0", startSendingMessage(innerIndex)),
       // The first is the source of what the namespace sends.
-      ...[inner, node].map((each) => inside(`give eth0 ${each.address.join(".")}`, addressMessage(innerIndex, each))),
-      inside("find the host at eth0", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
-      inside("route by eth0", routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address })),
+      ...[inner, node].map((each) =>
+        inside(`add address ${each.address.join(".")} to eth0`, addressMessage(innerIndex, each))
+      ),
+      inside("add a route to the host", routeMessage({ kind: "link", to: gateway, index: innerIndex })),
+      inside(
+        "add the default route",
+        routeMessage({ kind: "gateway", to: parseRange("0.0.0.0/0"), gateway: gateway.address }),
+      ),
       {
         ...tableCall("translate the node's address", replaceTableMessage("sauropod-node", insideRules)),
         side: "sandbox",

@@ -27,5 +27,5 @@ function callFor(
   encode: (route: Route) => Uint8Array,
 ): NetworkCall {
   const route = { kind: "gateway", to: parseRange(podCidr), gateway: ipv4Bytes(machine) } as const;
-  return call(`the way to ${podCidr} by ${machine}`, encode(route));
+  return call(`change the route to ${podCidr} via ${machine}`, encode(route));
 }

@@ -76,25 +76,25 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
     podCidr: config.podCidr,
     ...(config.plugins === undefined ? {} : { plugins: config.plugins }),
     callsFor(text) {
-      if (config.plugins !== undefined) return [routeCall("switch lo on", linkUpMessage(loopbackIndex), "sandbox")];
+      if (config.plugins !== undefined) return [routeCall("set lo up", linkUpMessage(loopbackIndex), "sandbox")];
       const address = ipv4Bytes(text);
       const outer = ownLink(address);
       const inner = { index: innerIndex, name: "eth0", hardwareAddress: hardwareAddress("sandbox", address) };
       const everywhere = { address: ipv4Bytes("0.0.0.0"), bits: 0 };
       return [
         routeCall(`connect eth0 to ${outer.name}`, vethMessage(outer, inner)),
-        routeCall(`pass on what comes by ${outer.name}`, forwardingMessage(outer.index)),
+        routeCall(`enable forwarding on ${outer.name}`, forwardingMessage(outer.index)),
         // Policies speak of IPv4 alone: a link-local address would be a way around them.
-        { ...routeCall(`keep ${outer.name} to IPv4`, noIpv6Message(outer.index)), unless: ["EAFNOSUPPORT"] },
-        routeCall("switch lo on", linkUpMessage(loopbackIndex), "sandbox"),
-        routeCall("switch eth0 on", linkUpMessage(innerIndex), "sandbox"),
-        routeCall(`switch ${outer.name} on`, linkUpMessage(outer.index)),
-        routeCall(`lead to ${text}`, addressMessage(outer.index, node, address)),
-        routeCall("let eth0 send", startSendingMessage(innerIndex), "sandbox"),
-        routeCall(`give eth0 ${text}`, addressMessage(innerIndex, { address, bits: 32 }), "sandbox"),
-        routeCall("find others at eth0 soon", neighbourMessage(innerIndex, neighbourRetryMs), "sandbox"),
-        routeCall("find the node at eth0", routeMessage({ kind: "link", to: node, index: innerIndex }), "sandbox"),
-        routeCall("route by eth0", routeMessage({ kind: "gateway", to: everywhere, gateway }), "sandbox"),
+        { ...routeCall(`disable IPv6 on ${outer.name}`, noIpv6Message(outer.index)), unless: ["EAFNOSUPPORT"] },
+        routeCall("set lo up", linkUpMessage(loopbackIndex), "sandbox"),
+        routeCall("set eth0 up", linkUpMessage(innerIndex), "sandbox"),
+        routeCall(`set ${outer.name} up`, linkUpMessage(outer.index)),
+        routeCall(`add a route to ${text}`, addressMessage(outer.index, node, address)),
+        routeCall("start the transmit queue of eth0", startSendingMessage(innerIndex), "sandbox"),
+        routeCall(`add address ${text} to eth0`, addressMessage(innerIndex, { address, bits: 32 }), "sandbox"),
+        routeCall("set the ARP retry time of eth0", neighbourMessage(innerIndex, neighbourRetryMs), "sandbox"),
+        routeCall("add a route to the node", routeMessage({ kind: "link", to: node, index: innerIndex }), "sandbox"),
+        routeCall("add the default route", routeMessage({ kind: "gateway", to: everywhere, gateway }), "sandbox"),
       ];
     },
     async release(text) {
@@ -107,13 +107,13 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       await launcher.changeNetwork([
         { ...routeCall(`make ${bridge.name}`, bridgeMessage(bridge)), unless: ["EEXIST"] },
         routeCall(
-          `give ${bridge.name} ${nodeAddress}`,
+          `add address ${nodeAddress} to ${bridge.name}`,
           addressMessage(bridge.index, { address: gateway, bits: range.bits }),
         ),
-        routeCall(`find pods at ${bridge.name} soon`, neighbourMessage(bridge.index, neighbourRetryMs)),
+        routeCall(`set the ARP retry time of ${bridge.name}`, neighbourMessage(bridge.index, neighbourRetryMs)),
         // Pods that an earlier version started are ports of the bridge, and look for their neighbours there.
-        routeCall(`answer for pods at ${bridge.name}`, proxyArpMessage(bridge.index)),
-        routeCall(`switch ${bridge.name} on`, linkUpMessage(bridge.index)),
+        routeCall(`enable proxy ARP on ${bridge.name}`, proxyArpMessage(bridge.index)),
+        routeCall(`set ${bridge.name} up`, linkUpMessage(bridge.index)),
       ]);
       return facts;
     },

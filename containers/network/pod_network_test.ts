@@ -54,12 +54,12 @@ Deno.test("callsFor() writes the kernel's own structures, byte by byte", () => {
   ];
   assert.equal(hex(calls, "connect eth0 to sp-64-1-7"), parts.join("").replaceAll(" ", ""));
   assert.equal(
-    hex(calls, "give eth0 10.64.1.7"),
+    hex(calls, "add address 10.64.1.7 to eth0"),
     "28000000140005050000000000000000" + "0220000064000000" +
       "080001000a400107" + "080002000a400107",
   );
   assert.equal(
-    hex(calls, "route by eth0"),
+    hex(calls, "add the default route"),
     "24000000180005050000000000000000" + "02000000fe04000100000000" + "080005000a400101",
   );
 });

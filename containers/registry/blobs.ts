@@ -83,7 +83,7 @@ export class Blobs {
 
   #upload(id: string): Upload {
     const upload = this.#uploads.get(id);
-    if (upload === undefined) throw new RegistryError("BLOB_UPLOAD_UNKNOWN", "this upload is not known, or no longer");
+    if (upload === undefined) throw new RegistryError("BLOB_UPLOAD_UNKNOWN", "unknown or expired upload");
     if (upload.busy) throw new RegistryError("BLOB_UPLOAD_INVALID", "another request writes to this upload");
     this.#uploads.delete(id);
     this.#uploads.set(id, upload);

@@ -206,7 +206,7 @@ function unknownName(name: string): never {
 function withBody(request: Request): boolean {
   if (request.method === "GET") return true;
   if (request.method === "HEAD") return false;
-  throw new RegistryError("UNSUPPORTED", `${request.method} is not for this`);
+  throw new RegistryError("UNSUPPORTED", `${request.method} is not allowed here`);
 }
 
 function created(name: string, digest: Digest): Response {

@@ -117,7 +117,7 @@ export class EvictionManager {
   }
 
   #warn(error: unknown): void {
-    this.#deps.log.warn("cannot tell what the node has left", { error: String(error) });
+    this.#deps.log.warn("failed to read the eviction signals", { error: String(error) });
   }
 
   async #observe(): Promise<{ met: readonly Threshold[]; observations: Observations }> {

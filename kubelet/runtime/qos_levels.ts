@@ -38,7 +38,7 @@ export class QosLevels {
   #apply(): Promise<void> {
     return this.#mutex.run(() => this.#write()).catch((error) => {
       // Pods have their own limits all the same.
-      this.#log.warn("QoS classes are not weighed", { error: String(error) });
+      this.#log.warn("failed to update the QoS cgroups", { error: String(error) });
     });
   }
 

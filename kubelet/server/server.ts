@@ -93,13 +93,13 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
 async function measured(path: string, { metrics, usage }: KubeletServerDeps): Promise<Response> {
   const exposed = (text: string) => new Response(text, { headers: { "content-type": metricsContentType } });
   if (path === "/metrics") return exposed(metrics.text());
-  if (usage === null) return plain(501, "the runtime of this node does not tell what its containers use");
+  if (usage === null) return plain(501, "the runtime of this node reports no container stats");
   try {
     if (path === "/stats/summary") return Response.json(await usage.summary());
     if (path === "/metrics/node") return exposed(await usage.nodeMetrics());
     return exposed(await (path === "/metrics/resource" ? usage.resourceMetrics() : usage.cadvisorMetrics()));
   } catch (error) {
-    return plain(500, `cannot read what containers use: ${errorMessage(error)}`);
+    return plain(500, `failed to read container stats: ${errorMessage(error)}`);
   }
 }
 

@@ -57,7 +57,7 @@ export class Manifests {
       await disk.mkdir(directory);
       this.#watch = disk.watch?.(directory, () => this.#schedule(limits.manifestSettleMs)) ?? null;
     } catch (error) {
-      log.warn("changes of static pods are noticed late", { directory, error: String(error) });
+      log.warn("failed to watch the static pod directory: polling it instead", { directory, error: String(error) });
     }
     await this.#read();
     if (this.#stopped) this.stop();

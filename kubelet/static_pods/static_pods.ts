@@ -57,7 +57,7 @@ export class StaticPods {
   }
 
   stop(): void {
-    this.#abort.abort(new Error("the kubelet stops"));
+    this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
   /** All that are wanted now. */
@@ -151,7 +151,7 @@ export class StaticPods {
       } catch (error) {
         if (signal.aborted) break;
         const waitMs = backoffMs(limits.apiRetry, retries++);
-        log.warn("mirror pod not written, will try again", { pod: state.name, waitMs, error: String(error) });
+        log.warn("failed to sync the mirror pod, will retry", { pod: state.name, waitMs, error: String(error) });
         await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
       }
     }

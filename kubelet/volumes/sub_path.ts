@@ -24,7 +24,7 @@ export async function resolveSubPath(disk: Disk, volume: string, subPath: string
       await disk.pinned(next, (made) => disk.setMode(made, mode));
     }
     const resolved = await resolveLinks(disk, next);
-    if (resolved === null) throw new Error(`subPath ${subPath} is a link to nothing`);
+    if (resolved === null) throw new Error(`subPath ${subPath} is a dangling symbolic link`);
     if (resolved !== root && !resolved.startsWith(`${root}/`)) {
       throw new Error(`subPath ${subPath} leads out of the volume through a symbolic link`);
     }

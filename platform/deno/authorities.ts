@@ -22,7 +22,7 @@ export function identifyBy(ca: string, proxyCa: string): (socket: TLSSocket) => 
   const [roots, proxyRoots] = [certificatesOf(ca), certificatesOf(proxyCa)];
   const known = new Set(roots.map(({ fingerprint256 }) => fingerprint256));
   if (proxyRoots.some(({ fingerprint256 }) => known.has(fingerprint256))) {
-    throw new NetworkError("The front proxy's authority must not be the clients' authority");
+    throw new NetworkError("The front proxy CA must differ from the client CA");
   }
   return (socket) => {
     const peer = peerOf(socket);

@@ -70,13 +70,15 @@ export async function askForUpgrade(conn: ByteConnection, request: Uint8Array): 
   let length: number | null = null;
   while (length === null) {
     const count = await conn.read(buffer);
-    if (count === null) throw new NetworkError("The connection closed before an answer came");
+    if (count === null) throw new NetworkError("The connection closed before a response arrived");
     bytes = concatBytes([bytes, buffer.subarray(0, count)]);
     length = headLength(bytes);
-    if (length === null && bytes.length > maxUpgradeHeadBytes) throw new NetworkError("The answer's head is too long");
+    if (length === null && bytes.length > maxUpgradeHeadBytes) {
+      throw new NetworkError("The response headers are too long");
+    }
   }
   const head: HttpHead | null = parseHead(bytes.subarray(0, length));
-  if (head === null || !head.first[0].startsWith("HTTP/1.")) throw new NetworkError("The answer is not HTTP/1.1");
+  if (head === null || !head.first[0].startsWith("HTTP/1.")) throw new NetworkError("The response is not HTTP/1.1");
   const { headers } = head;
   const status = Number(head.first[1]);
   const rest = bytes.slice(length);

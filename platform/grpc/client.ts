@@ -60,7 +60,7 @@ export class GrpcClient {
         onEnd(error) {
           timer.cancel();
           if (error !== null) reject(error);
-          else if (answer === null) reject(new GrpcError(grpcCode.internal, "the answer is missing"));
+          else if (answer === null) reject(new GrpcError(grpcCode.internal, "the response message is missing"));
           else resolve(answer);
         },
       });
@@ -177,7 +177,7 @@ class ClientCall implements GrpcClientCall {
     this.#status = map.get("grpc-status") ?? "";
     if (!ended) return;
     if (!/^[0-9]{1,4}$/.test(this.#status)) {
-      return this.#finish(new GrpcError(grpcCode.internal, "the answer ended without a status"));
+      return this.#finish(new GrpcError(grpcCode.internal, "the response ended without a status"));
     }
     const code = Number(this.#status);
     if (code === grpcCode.ok) return this.#finish(null);
@@ -192,7 +192,7 @@ class ClientCall implements GrpcClientCall {
       return this.#finish(error);
     }
     this.#stream.taken(bytes.length);
-    if (ended) this.#finish(new GrpcError(grpcCode.internal, "the answer ended without a status"));
+    if (ended) this.#finish(new GrpcError(grpcCode.internal, "the response ended without a status"));
   }
 
   #finish(error: GrpcError | null): void {

@@ -172,11 +172,11 @@ class DatagramPlane implements DatagramDataplane {
     for (const each of portsFor(binding, this.#deps.node)) {
       try {
         const socket = await datagrams.bind({ host: ip, port: each }, receive);
-        log.info("serves datagrams", { service: route, ip, port, ...(each === port ? {} : { at: each }) });
+        log.info("serving UDP Services", { service: route, ip, port, ...(each === port ? {} : { at: each }) });
         return socket;
       } catch (error) {
         if (error instanceof NetworkError && error.addressInUse) {
-          log.debug("another proxy serves the datagrams", { service: route, ip, port: each });
+          log.debug("another proxy serves this UDP port", { service: route, ip, port: each });
           return null;
         }
         reason = error;
@@ -257,7 +257,7 @@ class DatagramPlane implements DatagramDataplane {
         bound.socket.send(datagram, flow.client);
       });
     } catch (error) {
-      log.warn("no socket for a client's datagrams", { client: flow.key, error: String(error) });
+      log.warn("failed to open a UDP socket for a client", { client: flow.key, error: String(error) });
       this.#drop(this.#flows.retain((each) => each !== flow));
       return;
     }

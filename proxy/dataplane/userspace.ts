@@ -145,7 +145,7 @@ class Userspace implements Dataplane {
         );
         if (each === port + limits.lowPortOffset) {
           this.mapped.set(key, each);
-          log.info("a port below 1024 cannot be bound here and answers elsewhere", {
+          log.info("cannot bind a privileged port: listening on a higher one", {
             service: route,
             ip,
             port,
@@ -224,7 +224,11 @@ class Userspace implements Dataplane {
         return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), { signal: abort.signal });
       } catch (error) {
         tried.add(endpointKey(endpoint));
-        log.debug("endpoint refused", { service: route.name, endpoint: endpointKey(endpoint), error: String(error) });
+        log.debug("failed to connect to an endpoint", {
+          service: route.name,
+          endpoint: endpointKey(endpoint),
+          error: String(error),
+        });
       } finally {
         timer.cancel();
       }

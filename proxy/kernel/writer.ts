@@ -109,7 +109,7 @@ export class KernelWriter {
     } catch (error) {
       kept.table = null;
       if (wasWritten) {
-        log.warn("a table is not as it was left, and is written anew", { error: String(error) });
+        log.warn("failed to update an nftables table: rewriting it", { error: String(error) });
         return this.#try(kept, isNeeded, act);
       }
       kept.retryAt = clock.monotonic() + limits.kernelRetryMs;

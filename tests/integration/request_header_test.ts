@@ -117,5 +117,5 @@ Deno.test("a server that is to trust one authority for users and for front proxi
   const { network } = createDenoPlatform({ component: "test", logSink: () => {} });
   const tls = { ...serving, ca: authority.cert, proxyCa: authority.cert, clientCertificates: true };
   const serve = network.http.serve({ address: "tcp:127.0.0.1:0", tls, handler: () => new Response() });
-  await assert.rejects(serve, { name: "NetworkError", message: /must not be the clients' authority/ });
+  await assert.rejects(serve, { name: "NetworkError", message: /must differ from the client CA/ });
 });

@@ -38,7 +38,9 @@ export function decodeMessage(bytes: Uint8Array): Message {
   const counts = [reader.uint16(), reader.uint16(), reader.uint16()];
   const bit = (at: number) => (flags >> at & 1) === 1;
   const promised = counts.reduce((sum, count) => sum + count * optBytes, asked * 5);
-  if (promised > bytes.length - headerBytes) throw new MessageError("more records are promised than there are");
+  if (promised > bytes.length - headerBytes) {
+    throw new MessageError("the header counts more records than the message has");
+  }
   const questions = times(asked, () => reader.question());
   const [answers = [], authorities = [], rest = []] = counts.map((count) => times(count, () => reader.record()));
   const opt = rest.find((record) => record.type === recordTypes.OPT);
@@ -131,7 +133,7 @@ class Reader {
         if (low === undefined) throw new MessageError("a name is longer than the message");
         end ??= at + 2;
         at = (byte & 0x3f) << 8 | low;
-        if (at >= before) throw new MessageError("a name leads in a circle");
+        if (at >= before) throw new MessageError("a name has a compression loop");
         before = at;
         continue;
       }

@@ -29,13 +29,15 @@ export class Http1Pool {
       const text = wire.takeText("head", headBytesMax);
       if (text === null) {
         if (await wire.fill()) isHeard = true;
-        else if (isHeard) throw new Error("its answer breaks off");
+        else if (isHeard) throw new Error("its response is truncated");
         else throw new UnansweredError("lost", "it closed the connection");
         continue;
       }
       const read = readResponse(text);
       if (read.status === 101) {
-        if (request.upgrade === "" || read.upgrade === "") throw new Error("it changes the protocol unasked");
+        if (request.upgrade === "" || read.upgrade === "") {
+          throw new Error("it switched protocols without an upgrade request");
+        }
         return { head: read, body: wire.take(0), tunnel: wire.rest(() => call.touch()) };
       }
       if (read.status < 200) continue;

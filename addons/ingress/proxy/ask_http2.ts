@@ -74,7 +74,7 @@ function answerOn(stream: Http2Stream, method: string, call: Call): Promise<Answ
     stream.onHeaders = (fields, ended) => {
       try {
         const status = Number(/^[2-9]\d\d$/.exec(valueOf(fields, ":status") ?? "")?.[0]);
-        if (Number.isNaN(status)) throw new Error("its status is no number");
+        if (Number.isNaN(status)) throw new Error("its status is not a number");
         const head = { status, ...headOf(fields) };
         if (ended || hasNoBody(method, status)) return resolve({ head, body: emptyBytes });
         const body = new Http2Body(stream, call);

@@ -80,7 +80,7 @@ export class Backends {
   #complain(endpoint: Endpoint, { service }: Target, error: unknown): void {
     if (endpoint.quietUntil > this.#watchdog.now) return;
     endpoint.quietUntil = this.#watchdog.now + limits.shunMs;
-    this.#deps.log.warn("a backend fails", { service, endpoint: endpoint.place, error: String(error) });
+    this.#deps.log.warn("backend request failed", { service, endpoint: endpoint.place, error: String(error) });
   }
 
   #choose(target: Target, tried: readonly Endpoint[]): Endpoint | undefined {

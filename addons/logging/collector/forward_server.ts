@@ -72,7 +72,7 @@ export function serveForward({ address, sharedKey }: ForwardOptions, deps: Deps)
     if (held.size >= limits.forwardConnectionsMax) return connection.close();
     held.set(connection, 0);
     serveConnection(connection).catch((error) => {
-      deps.log.warn("a forward connection ends", { from: connection.remote, error: String(error) });
+      deps.log.warn("forward protocol connection failed", { from: connection.remote, error: String(error) });
     }).finally(() => {
       held.delete(connection);
       connection.close();

@@ -79,12 +79,12 @@ export class Shipper {
     for (let failures = 0; entries.length > 0 && !this.#stopped.aborted; failures++) {
       const { again, refused, reason } = await this.#send(entries)
         .catch((error) => ({ again: entries, refused: 0, reason: String(error) }));
-      if (refused > 0) log.error("the output refuses lines, which are dropped", { atMost: refused, reason });
-      if (again.length === 0 && failures > 1) log.info("the output takes lines again");
+      if (refused > 0) log.error("dropping lines that the output rejected", { atMost: refused, reason });
+      if (again.length === 0 && failures > 1) log.info("the output accepts lines again");
       entries = again;
       // The first try again is at once: for lines that were made plainer, and for a connection that had gone stale.
       if (again.length === 0 || failures === 0) continue;
-      if (failures === 1) log.warn("cannot send lines, and keeps trying", { reason });
+      if (failures === 1) log.warn("failed to send lines, will retry", { reason });
       const pauseMs = backoffMs(limits.retry, failures - 1);
       await timers.sleep(pauseMs, this.#stopped).catch(() => {});
     }

@@ -69,7 +69,7 @@ export class Reader {
       const stored = line.stored();
       this.#answerLength += stored.source.length;
       if (this.#answerLength > limits.answerLengthMax) {
-        throw illegal("the answer is too large: ask for a smaller [size]");
+        throw illegal("the response is too large: ask for a smaller [size]");
       }
       return { ...write(line, stored), _score: score, sort: score === null ? rank : undefined };
     });

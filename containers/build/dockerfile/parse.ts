@@ -35,7 +35,7 @@ export function parseDockerfile(text: string): Dockerfile {
     const stage = stages.at(-1);
     if (stage !== undefined) stage.instructions.push(instruction);
     else if (instruction.kind === "arg") args.push(...instruction.args);
-    else reader.fail(`${statement.keyword} stands before the first FROM, where only ARG may`);
+    else reader.fail(`${statement.keyword} comes before the first FROM, where only ARG is allowed`);
   }
   if (stages.length === 0) throw new BuildError(0, "the Dockerfile has no FROM: begin with FROM scratch, or an image");
   return { escape, args, stages, notes };
@@ -109,7 +109,7 @@ class Reader {
     const said = this.#statement.flags.map(({ name, value }) => `--${name}${value === "" ? "" : `=${value}`}`);
     const below = this.#statement.heredocs.map(({ name, content }) => `\n${content}${name}`);
     const text = [keyword, ...said, rest].join(" ").trim() + below.join("");
-    if (rest === "") this.fail(`${keyword} wants something after it`);
+    if (rest === "") this.fail(`${keyword} requires an argument`);
     const instruction: Instruction = { line, text, ...this.#meaning(keyword) };
     this.#noMoreFlags();
     return instruction;
@@ -169,7 +169,7 @@ class Reader {
   /** Taken once: what is left at the end is not known. */
   #flag(name: string): string {
     const [value = "", ...others] = this.#allOf(name);
-    if (others.length > 0) this.fail(`--${name} stands there twice`);
+    if (others.length > 0) this.fail(`--${name} is given twice`);
     return value;
   }
 
@@ -275,7 +275,7 @@ class Reader {
     for (const [flag, name] of Object.entries(healthDurations)) {
       const value = this.#flag(flag);
       if (value === "") continue;
-      if (!/^([0-9.]+(ns|us|µs|ms|s|m|h))+$/.test(value)) this.fail(`--${flag}=${value} is no duration such as 30s`);
+      if (!/^([0-9.]+(ns|us|µs|ms|s|m|h))+$/.test(value)) this.fail(`--${flag}=${value} is not a duration such as 30s`);
       numbers[name] = Math.round(goDurationMs(value) * 1e6);
     }
     const retries = this.#flag("retries");

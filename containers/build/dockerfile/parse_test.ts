@@ -63,10 +63,10 @@ Deno.test("parseDockerfile says what to write in the place of what it refuses, a
     "FROM a b": /line 3: FROM takes an image/,
     "ENV A=1 B": /line 3: B has no = /,
     "SHELL sh -c": /line 3: SHELL takes a list/,
-    "HEALTHCHECK --interval=soon CMD id": /line 3: --interval=soon is no duration/,
+    "HEALTHCHECK --interval=soon CMD id": /line 3: --interval=soon is not a duration/,
   };
   for (const [text, message] of Object.entries(refused)) throws(() => instructions(`\n${text}`), message, text);
-  throws(() => parseDockerfile("RUN id"), /line 1: RUN stands before the first FROM/);
+  throws(() => parseDockerfile("RUN id"), /line 1: RUN comes before the first FROM/);
   throws(() => parseDockerfile("# nothing"), /has no FROM/);
 });
 

@@ -91,7 +91,7 @@ export async function* unpackedInto(
       const isDirectory = found.kind === "directory";
       const place = placeOf(found.path, isDirectory);
       if (place.slice(place.lastIndexOf("/") + 1).startsWith(whiteoutPrefix)) {
-        throw new CopyError(`${textOfTar(path)} holds ${textOfTar(place)}, which means in images that a file is gone`);
+        throw new CopyError(`${textOfTar(path)} holds ${textOfTar(place)}, which is a whiteout name in an image`);
       }
       const link = found.kind === "name" ? placeOf(found.link, false) : found.link;
       entry = { ...found, path: isDirectory ? `${place}/` : place, link, ...(owner ?? {}) };

@@ -114,7 +114,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     const name = to.slice(to.lastIndexOf("/") + 1);
     if (name.startsWith(whiteoutPrefix)) {
       throw new CopyError(
-        `${textOfTar(from)}: names that begin with ${whiteoutPrefix} mean in images that a file is gone`,
+        `${textOfTar(from)}: names that begin with ${whiteoutPrefix} are whiteouts in an image`,
       );
     }
     // A directory over a link to one is what that leads to; anything else takes the link's place.

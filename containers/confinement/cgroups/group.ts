@@ -131,7 +131,7 @@ async function killBySignals(context: GroupContext, path: string): Promise<void>
     const pids = await openGroup(context, path).pids();
     if (pids.length === 0) return;
     if (waitedMs >= cgroupEmptyMs) {
-      throw new CgroupError(`Cannot end the processes ${pids.slice(0, 5).join(", ")} of the cgroup ${path}`);
+      throw new CgroupError(`Cannot kill the processes ${pids.slice(0, 5).join(", ")} of the cgroup ${path}`);
     }
     await signal(pids, "SIGKILL");
     await timers.sleep(cgroupPollMs);

@@ -57,7 +57,7 @@ export function cgroupMounts(mountinfo: string): CgroupMount[] {
 /** Finds out which cgroups there are, and where this process may make some below `name`. */
 export async function findHierarchies(disk: Disk, name: string): Promise<Hierarchies> {
   const mountinfo = await textOf(disk, "/proc/self/mountinfo");
-  if (mountinfo === null) return none("Cgroups are Linux's, and there is no /proc here: pods run without limits");
+  if (mountinfo === null) return none("Cgroups need Linux, and there is no /proc here: pods run without limits");
   const mounts = cgroupMounts(mountinfo);
   const unified = mounts.find(({ version }) => version === 2);
   if (unified !== undefined) {
@@ -86,7 +86,7 @@ async function findV1(disk: Disk, mounts: readonly CgroupMount[], name: string):
     return none("No cgroups are mounted at /sys/fs/cgroup: pods run without limits of CPU and memory");
   }
   if (hierarchies.length === 0) return none(`No cgroup can be made in ${refused.join(", ")}: ${limitsNeedRights}`);
-  const notes = refused.map((at) => `No cgroup can be made in ${at}: what it limits stays without limits`);
+  const notes = refused.map((at) => `No cgroup can be made in ${at}: the limits of its controllers are not enforced`);
   notes.push(...missingControllers(hierarchies.flatMap((each) => each.controllers)));
   return { version: 1, hierarchies, others, notes };
 }
@@ -101,7 +101,7 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
     const offered = controllersIn(await textOf(disk, `${base}/cgroup.controllers`) ?? "");
     const controllers = wantedControllers.filter((each) => offered.includes(each));
     if (!await enableControllers(disk, base, controllers)) {
-      return none(`The cgroup ${base} cannot hand its controllers down: ${limitsNeedRights}`);
+      return none(`The cgroup ${base} cannot enable controllers for its children: ${limitsNeedRights}`);
     }
     // Version 2 counts CPU time everywhere.
     const notes = missingControllers(

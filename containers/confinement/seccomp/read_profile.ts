@@ -61,7 +61,7 @@ function listOf(value: unknown, where: string): readonly unknown[] {
 function namesOf(value: unknown, where: string): string[] {
   return listOf(value, where).map((each) => {
     if (typeof each === "string") return each;
-    throw new SeccompError(`${where} must hold texts`);
+    throw new SeccompError(`${where} must contain only strings`);
   });
 }
 
@@ -84,7 +84,7 @@ function actionOf(value: unknown, errno: number | undefined, where: string): num
   if (value === "SCMP_ACT_ERRNO") return errno === undefined ? notPermitted : seccompActions.errno | errno;
   if (value === "SCMP_ACT_TRACE") return seccompActions.trace + (errno ?? 1);
   if (value === "SCMP_ACT_NOTIFY") {
-    throw new SeccompError(`${where} is SCMP_ACT_NOTIFY, which needs a program that answers: there is none here`);
+    throw new SeccompError(`${where} is SCMP_ACT_NOTIFY, which needs a seccomp agent: that is not supported`);
   }
   const action = typeof value === "string" && Object.hasOwn(plainActions, value) ? plainActions[value] : undefined;
   if (action !== undefined) return action;

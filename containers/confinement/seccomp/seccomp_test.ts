@@ -173,7 +173,7 @@ Deno.test("readSeccompProfile() names the field that is wrong", () => {
   const withCall = (call: string) => `{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [${call}]}`;
   rejected(withCall("{}"), /syscalls\[0\] names no system call/);
   rejected(withCall(`{"names": ["a"], "action": "toString"}`), /syscalls\[0\]\.action .* not "toString"/);
-  rejected(withCall(`{"names": ["a"], "action": "SCMP_ACT_NOTIFY"}`), /needs a program that answers/);
+  rejected(withCall(`{"names": ["a"], "action": "SCMP_ACT_NOTIFY"}`), /needs a seccomp agent/);
   rejected(
     withCall(`{"names": ["a"], "action": "SCMP_ACT_LOG", "args": [{"index": 9}]}`),
     /syscalls\[0\]\.args\[0\]\.index must be a number from 0 to 5/,

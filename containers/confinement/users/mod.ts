@@ -79,5 +79,5 @@ function groupOf(group: string, groups: readonly Group[]): number {
 function checkedId(text: string): number {
   const id = idIn(text);
   if (id !== null) return id;
-  throw new UserError(`${text.slice(0, 32)} is no id of a user or group: they go from 0 to ${maxId}`);
+  throw new UserError(`${text.slice(0, 32)} is not a valid user or group ID: they range from 0 to ${maxId}`);
 }

@@ -101,7 +101,7 @@ Deno.test("resolveUser() names the user or group that is in no file", () => {
   };
   message("web", "unable to find user web: no matching entries in passwd file");
   message("0:staff", "unable to find group staff: no matching entries in group file");
-  message("99999999999", "99999999999 is no id of a user or group: they go from 0 to 2147483647");
+  message("99999999999", "99999999999 is not a valid user or group ID: they range from 0 to 2147483647");
 });
 
 Deno.test("parsePasswd() and parseGroups() find every good line among any others", () => {

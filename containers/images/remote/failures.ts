@@ -37,7 +37,7 @@ export async function failureOf(response: Response, path: string, server: string
       if (!server.startsWith("http:")) break;
       return new ImageError(
         "failed",
-        `unexpected status from ${host}: ${status}${quoted}: if it speaks TLS, put its authority into certs.d/${host}/ca.crt`,
+        `unexpected status from ${host}: ${status}${quoted}: if it speaks TLS, put its CA certificate into certs.d/${host}/ca.crt`,
       );
     case 401:
     case 403:
@@ -53,7 +53,7 @@ export async function failureOf(response: Response, path: string, server: string
     case 429:
       return new ImageError(
         "failed",
-        `429 Too Many Requests: ${host} limits how often it is asked: wait, or log in${quoted}`,
+        `429 Too Many Requests: ${host} is rate-limiting requests: wait, or log in${quoted}`,
       );
   }
   return new ImageError("failed", `unexpected status from ${host}: ${status}${quoted}`);
@@ -68,7 +68,7 @@ export function unreachable(url: URL, error: unknown): ImageError {
   if (error instanceof ImageError) return error;
   const why = errorMessage(error);
   const certificate = /certificate|UnknownIssuer/i.test(why)
-    ? `: if ${url.host} has an authority of its own, put it into certs.d/${url.host}/ca.crt`
+    ? `: if ${url.host} uses a private CA, put the CA certificate into certs.d/${url.host}/ca.crt`
     : `: is ${url.host} running, and can this machine reach it?`;
   const refused = /refused/i.test(why) ? "connection refused" : why;
   return new ImageError("unreachable", `failed to do request to ${url.origin}: ${refused}${certificate}`, {

@@ -43,7 +43,7 @@ export async function endpointsOf(
         if ((await disk.stat(directory))?.isDirectory) return await readHosts(disk, directory, registry);
       } catch (error) {
         if (!(error instanceof DiskError && error.kind === "permission")) throw error;
-        note(`${parent} was passed over: permission denied`);
+        note(`${parent} was skipped: permission denied`);
       }
     }
   }
@@ -95,7 +95,7 @@ export function parseHosts(text: string, path: string): HostsFile {
   function checked(table: unknown, name: string): Readonly<Record<string, unknown>> {
     if (!isRecord(table)) throw new ImageError("failed", `${path}: ${name} must be a table`);
     if (table.skip_verify !== true) return table;
-    throw new ImageError("failed", `${path}: skip_verify is not supported: name the server's authority in "ca"`);
+    throw new ImageError("failed", `${path}: skip_verify is not supported: name the server's CA certificate in "ca"`);
   }
   const [server] = strings(checked(file, "the file"), "server") ?? [];
   return {

@@ -25,5 +25,5 @@ Deno.test("endpointsOf() passes over a directory that the user may not read, and
   const notes = new Set<string>();
   const endpoints = await endpointsOf(disk as Disk, ["/etc/docker/certs.d"], "r.example", (text) => notes.add(text));
   assert.deepEqual(endpoints.map(({ url }) => url), ["https://r.example"]);
-  assert.deepEqual([...notes], ["/etc/docker/certs.d was passed over: permission denied"]);
+  assert.deepEqual([...notes], ["/etc/docker/certs.d was skipped: permission denied"]);
 });

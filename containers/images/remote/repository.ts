@@ -151,7 +151,7 @@ export class Repository {
       if (next === null || !["http:", "https:"].includes(next.protocol)) break;
       url = next;
     }
-    throw new ImageError("failed", `${start.host} sends us around in circles`);
+    throw new ImageError("failed", `${start.host} redirects too many times`);
   }
 
   /** Waits so long for an answer's head, from when all has been sent; its body is the caller's to watch. */

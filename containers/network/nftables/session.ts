@@ -39,7 +39,7 @@ export function hasRules(session: Session, table: string, chain: string): boolea
  */
 export function ask(session: Session, messages: Uint8Array, unless?: string): Uint8Array[] {
   return decodeMessages(session.exchange(messages)).flatMap(([type, body]) => {
-    if (body.length < 4) throw new NetlinkError("Cannot read the kernel's answer: a message has no head");
+    if (body.length < 4) throw new NetlinkError("Invalid netlink response: a message has no header");
     if (type !== answerTypes.error && type !== answerTypes.done) return [body.subarray(4)];
     const errno = -new DataView(body.buffer, body.byteOffset).getInt32(0, true);
     if (errno <= 0 || errorName(errno) === unless) return [];

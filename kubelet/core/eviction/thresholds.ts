@@ -45,7 +45,7 @@ export function parseThresholds(text: string): Threshold[] {
     const [, signal = "", value = ""] = /^([^<]+)<([^<]+)$/.exec(part) ?? [];
     if (signal === "") {
       throw new RangeError(
-        `${JSON.stringify(part)} is no threshold: write memory.available<100Mi or nodefs.available<5%`,
+        `${JSON.stringify(part)} is not a valid threshold: write memory.available<100Mi or nodefs.available<5%`,
       );
     }
     if (!isSignal(signal)) {
@@ -74,7 +74,7 @@ function shareOf(signal: Signal, value: string): Threshold {
 function amountOf(signal: Signal, value: string): Threshold {
   const quantity = tryParseQuantity(value);
   if (quantity === undefined) {
-    throw new RangeError(`eviction threshold ${signal} is no quantity, such as 100Mi: ${value}`);
+    throw new RangeError(`eviction threshold ${signal} must be a quantity, such as 100Mi: ${value}`);
   }
   if (quantity.nanos <= 0n) throw new RangeError(`eviction threshold ${signal} must be positive: ${value}`);
   return { signal, amount: parseInteger(value), isShare: false };

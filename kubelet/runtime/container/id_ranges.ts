@@ -41,7 +41,7 @@ export function sameIds(map: string): UserMapping["uids"] {
   if (ids.reduce((sum, [, , count]) => sum + count, 0) === idsOfPod) return ids;
   throw new RuntimeError(
     "unsupported",
-    "a pod with hostUsers: false needs 65,536 users, which root has, or whoever has as many in /etc/subuid and " +
+    "a pod with hostUsers: false needs 65,536 users, which takes root, or that many subordinate IDs in /etc/subuid and " +
       "/etc/subgid (apt install uidmap, then stop and start the cluster)",
   );
 }

@@ -79,7 +79,7 @@ function decode<N extends CriName>(name: N, bytes: Uint8Array): CriMessage<N> {
     return criCodec.decode(name, bytes);
   } catch (error) {
     if (!(error instanceof ProtobufError)) throw error;
-    throw new GrpcError(grpcCode.internal, `the answer is no ${name}: ${error.message}`, { cause: error });
+    throw new GrpcError(grpcCode.internal, `the response is not a valid ${name}: ${error.message}`, { cause: error });
   }
 }
 

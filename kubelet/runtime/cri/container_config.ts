@@ -105,5 +105,5 @@ function signalOf(name: string): number {
   const known: Readonly<Record<string, number>> = signals;
   const number = known[name.replace("+", "PLUS").replace("-", "MINUS")];
   if (number !== undefined) return number;
-  throw new RuntimeError("unsupported", `The container runtime interface has no signal ${name}`);
+  throw new RuntimeError("unsupported", `CRI does not support the signal ${name}`);
 }

@@ -118,7 +118,7 @@ export class ContainerWatch {
       this.#failing = false;
     } catch (error) {
       if (!this.#failing && !this.#stopped) {
-        this.#deps.log.warn("container runtime not reached", { error: String(error) });
+        this.#deps.log.warn("failed to reach the container runtime", { error: String(error) });
       }
       this.#failing = true;
     }

@@ -33,7 +33,7 @@ export async function pullImage(
       const { image_ref: reference } = await client.call("PullImage", { image: { image }, ...auth }, criPullMs);
       const found = await imageStatus(client, reference === "" ? image : reference);
       if (found !== null) return found;
-      failure = new RuntimeError("imagePull", `${image} was pulled and is not there`);
+      failure = new RuntimeError("imagePull", `${image} was pulled, but the runtime does not list it`);
     } catch (error) {
       failure ??= refusal(error, /invalid reference format/i.test(String(error)) ? "invalidImage" : "imagePull");
     }

@@ -128,7 +128,7 @@ export class CriRuntime implements ContainerRuntime {
 
   runPodSandbox(config: SandboxConfig): Promise<Sandbox> {
     if (config.isolation?.hostUsers === false) {
-      throw new RuntimeError("unsupported", "hostUsers: false is not offered with a runtime of its own, --runtime cri");
+      throw new RuntimeError("unsupported", "hostUsers: false is not supported with --runtime cri");
     }
     return this.#sandboxes.run(config);
   }
@@ -237,7 +237,7 @@ export class CriRuntime implements ContainerRuntime {
 
   async dialPort(podUid: string, port: number): Promise<ByteConnection> {
     const ready = (await this.listPodSandboxes(podUid)).find(({ state }) => state === "ready");
-    if (ready === undefined) throw new RuntimeError("notFound", `the pod ${podUid} does not run`);
+    if (ready === undefined) throw new RuntimeError("notFound", `pod ${podUid} is not running`);
     const call = this.#client.call("PortForward", { pod_sandbox_id: ready.id, port: [port] });
     const { url } = await this.#asRuntimeError(call);
     return await forwardedPort(this.#http, url, port);
@@ -325,7 +325,7 @@ export class CriRuntime implements ContainerRuntime {
     if (this.#stopped) return;
     this.#rotation = this.#deps.timers.schedule(logRotationMs, () => {
       this.#rotating = this.#rotateLogs().catch((error) => {
-        this.#deps.log.warn("container logs not rotated", { error: String(error) });
+        this.#deps.log.warn("failed to rotate container logs", { error: String(error) });
       }).finally(() => this.#scheduleRotation());
     });
   }

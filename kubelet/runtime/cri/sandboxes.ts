@@ -35,7 +35,7 @@ export class Sandboxes {
     try {
       const { pod_sandbox_id: id } = await this.#client.call("RunPodSandbox", { config: this.criConfig(config) });
       const { status } = await this.#client.call("PodSandboxStatus", { pod_sandbox_id: id });
-      if (status === undefined) throw new TypeError(`the runtime tells nothing of its sandbox ${id}`);
+      if (status === undefined) throw new TypeError(`the runtime returned no status for sandbox ${id}`);
       return await this.#sandboxOf(status);
     } catch (error) {
       // Of the plugin that gives addresses out, host-local.

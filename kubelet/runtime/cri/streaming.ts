@@ -146,7 +146,9 @@ async function readAll(stream: SpdyStream): Promise<Uint8Array> {
 /** From the Status that ends a command. @throws {RuntimeError} when it could not be run */
 export function exitCodeOf(bytes: Uint8Array): number {
   const text = fromUtf8(bytes);
-  if (text === "") throw new RuntimeError("failed", "the container runtime hung up before the command had ended");
+  if (text === "") {
+    throw new RuntimeError("failed", "the container runtime closed the stream before the command exited");
+  }
   const { status, message, details } = parseStatus(text);
   if (status === "Success") return 0;
   const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message ?? "";

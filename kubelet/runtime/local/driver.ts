@@ -61,7 +61,7 @@ export interface Handle {
   attachStdin(): WritableStream<Uint8Array> | null;
   /** Absent: its terminal keeps the size that it began with. */
   resizeTerminal?(size: TerminalSize): Promise<void>;
-  /** How it ended, once it has; null when that was not written down. */
+  /** How it ended, once it has; null when that was not saved. */
   end(): Promise<ContainerEnd | null>;
   /** Ends what it started and left behind. */
   sweep(): Promise<void>;

@@ -148,7 +148,7 @@ export class LogPump {
     this.#timer = this.#deps.timers.schedule(this.#quietMs, () => {
       this.flush().catch((error) => {
         // A full disk, most likely. The output stays in its file; the next look tries again.
-        this.#deps.log.warn("container output not logged", { directory: this.#directory, error: String(error) });
+        this.#deps.log.warn("failed to write the container log", { directory: this.#directory, error: String(error) });
       }).finally(() => this.#schedule());
     });
   }

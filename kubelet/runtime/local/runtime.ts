@@ -122,7 +122,10 @@ export class LocalRuntime implements ContainerRuntime {
     const found = await readPods(disk, this.#config.dataDirectory);
     // What is wrong with one pod must not keep the kubelet from starting.
     const report = (pod: Sandbox) => (error: unknown) => {
-      this.#deps.log.error("cannot take over a pod", { pod: `${pod.namespace}/${pod.name}`, error: String(error) });
+      this.#deps.log.error("failed to adopt a running pod", {
+        pod: `${pod.namespace}/${pod.name}`,
+        error: String(error),
+      });
     };
     for (const sandbox of found.sandboxes) await this.#adoptSandbox({ ...sandbox }).catch(report(sandbox));
     for (const { stored, process, directory } of found.containers) {
@@ -386,7 +389,7 @@ export class LocalRuntime implements ContainerRuntime {
     const target = instance.config.isolation?.processesOf;
     if (target === undefined) return instance;
     const process = this.#find(target).handle?.process;
-    if (process === undefined) throw new RuntimeError("start", `its target container ${target} does not run`);
+    if (process === undefined) throw new RuntimeError("start", `its target container ${target} is not running`);
     return { ...instance, processesOf: process.first ?? process.pid };
   }
 
@@ -505,7 +508,10 @@ export class LocalRuntime implements ContainerRuntime {
     if (sandbox.holder === undefined || await isAlive(this.#deps.disk, sandbox.holder)) {
       const fault = await this.#driver.findFault?.(sandbox, podDirectory(root, sandbox.podUid)) ?? null;
       if (fault === null) return void this.#addresses.take(sandbox.reserved ?? sandbox.ip);
-      this.#deps.log.warn("a pod gets a new sandbox", { pod: `${sandbox.namespace}/${sandbox.name}`, why: fault });
+      this.#deps.log.warn("pod sandbox is unusable and will be re-created", {
+        pod: `${sandbox.namespace}/${sandbox.name}`,
+        why: fault,
+      });
     }
     sandbox.state = "notReady";
     await this.#driver.endSandbox(sandbox, podDirectory(root, sandbox.podUid));
@@ -541,7 +547,7 @@ export class LocalRuntime implements ContainerRuntime {
       if (process !== null) live.handle = await this.#driver.adopt(instance, process);
     } catch (error) {
       // Its image has gone, say. Without a handle it counts as killed, and its restart policy decides.
-      log.warn("cannot take over a container: killing it", { id: container.id, error: String(error) });
+      log.warn("failed to adopt a container: killing it", { id: container.id, error: String(error) });
       await this.#driver.sweepUnstarted(instance);
     }
     await live.pump.open();
@@ -594,7 +600,7 @@ export class LocalRuntime implements ContainerRuntime {
     } catch (error) {
       // The data directory has gone, or the disk is full; the container has ended all the same.
       Object.assign(live.container, { state: "exited", ...end, finishedAtMs: clock.now() });
-      log.warn("container's end not written down", { id: live.container.id, error: String(error) });
+      log.warn("failed to record a container's exit", { id: live.container.id, error: String(error) });
     }
     live.ended.resolve();
     this.onChange(live.container.podUid);

@@ -96,7 +96,9 @@ class ProcessDriver implements Driver {
     for (;;) {
       const left = await processesWith(disk, "SAUROPOD_SANDBOX_ID", sandbox.id);
       if (left.length === 0) return;
-      if (clock.monotonic() > deadline) return log.warn("processes do not end", { pod: sandbox.name, pids: left });
+      if (clock.monotonic() > deadline) {
+        return log.warn("timed out waiting for a pod's processes to exit", { pod: sandbox.name, pids: left });
+      }
       await signal(processes, left, "KILL");
       await timers.sleep(10);
     }

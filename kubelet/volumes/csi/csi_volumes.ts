@@ -91,7 +91,10 @@ export class CsiVolumes {
         () => hasPod(publication.podUid) ? this.#refresh(id) : this.#unpublish(publication),
       )
         .catch((error) =>
-          this.#deps.log.warn("will ask the driver again", { volume: publication.name, error: describeFailure(error) })
+          this.#deps.log.warn("CSI call failed, will retry", {
+            volume: publication.name,
+            error: describeFailure(error),
+          })
         )
         .finally(() => this.#busy.delete(id));
     }

@@ -31,7 +31,7 @@ export async function openCsi(
     volumes: new CsiVolumes({ ...deps, root, plugins, records, signal: life.signal }),
     start: () => plugins.start(),
     stop() {
-      life.abort(new Error("the kubelet stops"));
+      life.abort(new Error("the kubelet is stopping"));
       plugins.stop();
     },
   };

@@ -88,7 +88,7 @@ export class Plugins {
   async #look(): Promise<void> {
     const { log, timers } = this.#deps;
     await this.#scan().catch((error) => {
-      if (!this.#stopped) log.warn("drivers not announced, will try again", { error: String(error) });
+      if (!this.#stopped) log.warn("failed to update the CSINode, will retry", { error: String(error) });
     });
     if (!this.#stopped) this.#timer = timers.schedule(limits.pluginPollMs, () => void this.#look());
   }
@@ -123,7 +123,7 @@ export class Plugins {
   }
 
   #connect(path: string, socket: Socket): Csi {
-    if (this.#stopped) throw new Error("the kubelet stops");
+    if (this.#stopped) throw new Error("the kubelet is stopping");
     const connection = this.#deps.connect(path, () => {
       if (socket.connections.includes(connection)) socket.isCurrent = false;
     });
@@ -166,7 +166,7 @@ export class Plugins {
       throw new Error(`${JSON.stringify(name)} is not a driver's name`);
     }
     const node = await call("NodeGetInfo", {});
-    if (node.node_id === "") throw new Error("the driver gives the node no id");
+    if (node.node_id === "") throw new Error("the driver returned no node ID");
     const { capabilities } = await call("NodeGetCapabilities", {});
     const plugin: Plugin = {
       name,
