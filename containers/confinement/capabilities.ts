@@ -1,6 +1,6 @@
 import { capabilityNames } from "../syscalls/constants.ts";
 
-/** What containerd and Docker leave root in a container that asks for nothing. */
+/** The default capabilities of containerd and Docker. */
 export const defaultCapabilities: readonly string[] = [
   "AUDIT_WRITE",
   "CHOWN",
@@ -25,10 +25,10 @@ export interface CapabilityRequest {
 }
 
 /**
- * The capabilities of a container, in the kernel's order. `ALL` goes first on either side, so that `drop: [ALL]` with an
- * `add` leaves what is added, and `add: [ALL]` with a `drop` all but that.
- * @param held those that can be given at all: a machine may have fewer than its kernel knows
- * @throws {RangeError} for a name that the kernel does not know
+ * Returns a container's capabilities in the kernel's order. `ALL` is applied before single names, so `drop: [ALL]` with
+ * an `add` leaves only what is added, and `add: [ALL]` with a `drop` leaves everything else.
+ * @param held the capabilities that can be granted; the host's bounding set may lack some that its kernel knows
+ * @throws {RangeError} for an unknown name
  */
 export function containerCapabilities({ privileged, add, drop }: CapabilityRequest, held: readonly string[]): string[] {
   if (privileged) return [...held];
@@ -45,7 +45,7 @@ function checkedName(name: string): string {
   throw new RangeError(`There is no capability ${JSON.stringify(name)}: names are like NET_ADMIN, or ALL`);
 }
 
-/** Those of a process that may be passed on, by the text of its /proc/PID/status. */
+/** Parses the bounding set from the text of /proc/PID/status. */
 export function heldCapabilities(status: string): string[] {
   const bits = BigInt(`0x${/^CapBnd:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? "0"}`);
   return capabilityNames.filter((_, number) => (bits >> BigInt(number) & 1n) === 1n);

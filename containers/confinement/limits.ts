@@ -1,13 +1,15 @@
-/** Every bound of what confines containers, in one place. */
+/** The limits of container confinement. */
 
-/** How long the processes of a cgroup may take to be gone after SIGKILL, and how often is looked. */
+/** How long a cgroup's processes may take to exit after SIGKILL, and how often that is polled. */
 export const cgroupEmptyMs = 5_000;
 export const cgroupPollMs = 10;
-/** Levels of cgroups below a node's that are walked: QoS class, pod, container, and what a container made itself. */
+/**
+ * How many levels of cgroups are walked below a node's: QoS class, pod, container, and those that a container created.
+ */
 export const maxCgroupDepth = 16;
-/** The longest name of a cgroup, that of a file. */
+/** The longest cgroup name, which is NAME_MAX. */
 export const maxCgroupNameBytes = 255;
-/** The file of a seccomp profile. Docker's own takes 15 KiB. */
+/** The largest seccomp profile file. Docker's default profile is 15 KiB. */
 export const maxSeccompProfileBytes = 1024 * 1024;
-/** What is read of a container's /etc/passwd and /etc/group. */
+/** How much of a container's /etc/passwd and /etc/group is read. */
 export const maxAccountsBytes = 1024 * 1024;

@@ -1,7 +1,7 @@
 /**
- * What a container is shown of the machine: files, directories, devices. Each is taken while the machine's files are in
- * reach, as a mount that hangs nowhere, and hung up inside when they no longer are. So no path of a container, and no
- * symbolic link of its image, can ever lead out.
+ * Bind mounts from the host into a container (OCI `mounts` of type `bind`). Each source is cloned as a detached mount
+ * with open_tree while the host's root is still reachable, and attached with move_mount after the old root is gone. A
+ * mount target, or a symbolic link in the image, therefore cannot resolve to a path on the host.
  */
 import {
   AT_EMPTY_PATH,
@@ -26,15 +26,18 @@ export interface BindMount {
   readonly source: string;
   readonly target: string;
   readonly isFile: boolean;
-  /** MOUNT_ATTR */
+  /** The MOUNT_ATTR_* flags to set. */
   readonly attributes: number;
-  /** Whether what is mounted below the source comes along, and gets the attributes, too. It always gets NODEV. */
-  readonly below: "left" | "as it is" | "with attributes";
+  /**
+   * How submounts of the source are treated: left out (`bind`), included (`rbind`), or included with `attributes`
+   * applied recursively. NODEV, if set, always applies to included submounts.
+   */
+  readonly submounts: "excluded" | "included" | "includedWithAttributes";
   readonly propagation: "private" | "slave" | "shared";
-  /** Its owners are the container's users, not the machine's. */
+  /** Whether this is an ID-mapped mount that uses the sandbox's user namespace. */
   readonly mapped: boolean;
   readonly withoutLinks?: boolean;
-  /** A directory, or several over each other, in which `source` is, wherever its links would lead on the machine. */
+  /** A directory or overlay beneath which `source` is resolved. Symbolic links cannot lead out of it. */
   readonly within?: string | Overlay;
 }
 
@@ -43,17 +46,20 @@ const propagations = { private: MS.PRIVATE, slave: MS.SLAVE, shared: MS.SHARED }
 const openWithoutLinks = openHow(O.PATH, RESOLVE.NO_SYMLINKS);
 const openBelow = openHow(O.PATH, RESOLVE.BENEATH);
 
-/** @return the mount, for {@linkcode attachMount} */
+/**
+ * Clones the source and sets its propagation and attributes.
+ * @return the descriptor of the detached mount, for {@linkcode attachMount}
+ */
 export function openTree(steps: Steps, bind: BindMount): Call {
-  const { source, attributes, below, propagation, mapped } = bind;
-  const recursive = below === "left" ? 0 : AT_RECURSIVE;
+  const { source, attributes, submounts, propagation, mapped } = bind;
+  const recursive = submounts === "excluded" ? 0 : AT_RECURSIVE;
   const label = labelOf(bind);
   const tree = treeOf(steps, bind, OPEN_TREE_CLONE | O.CLOEXEC | recursive);
   const change = (label: string, depth: number, attr: Words) =>
     steps.must(label, "mount_setattr", tree, "", AT_EMPTY_PATH | depth, attr, bytesOfMountAttr);
   change(label, recursive, words(0, 0, propagations[propagation], 0));
-  change(label, below === "with attributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
-  if (below === "as it is") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
+  change(label, submounts === "includedWithAttributes" ? AT_RECURSIVE : 0, words(attributes, 0, 0, 0));
+  if (submounts === "included") change(label, AT_RECURSIVE, words(attributes & MOUNT_ATTR.NODEV, 0, 0, 0));
   if (mapped) change(`create an ID-mapped mount of ${source}`, 0, idmapAttr);
   return tree;
 }
@@ -72,7 +78,8 @@ function treeOf(steps: Steps, bind: BindMount, flags: number): Call {
   };
   const treeBelow = (directory: string) => {
     const top = openFile(steps, directory, O.PATH);
-    const pathFd = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow); // no file ends so
+    // The trailing `/.` requires a directory.
+    const pathFd = steps.must(label, "openat2", top, `./${source}/.`, ...openBelow);
     steps.may("close", top);
     return treeAt(pathFd);
   };
@@ -82,7 +89,7 @@ function treeOf(steps: Steps, bind: BindMount, flags: number): Call {
   return treeAt(steps.must(label, "openat2", AT_FDCWD, source, ...openWithoutLinks));
 }
 
-/** Makes the place where it is missing. */
+/** Attaches a detached mount at its target, and creates the mount point if it is missing. */
 export function attachMount(steps: Steps, bind: BindMount, tree: Call): void {
   const { target, isFile } = bind;
   makeDirectories(steps, isFile ? target.slice(0, target.lastIndexOf("/")) : target);
@@ -91,13 +98,16 @@ export function attachMount(steps: Steps, bind: BindMount, tree: Call): void {
   steps.must(labelOf(bind), "move_mount", tree, "", AT_FDCWD, target, flags);
 }
 
-/** Through a symbolic link, as images have them in the place of /etc/resolv.conf. */
+/** Creates a file as a mount point. It follows symbolic links, because in some images /etc/resolv.conf is one. */
 function makeFile(steps: Steps, path: string): void {
   const file = steps.may("openat2", AT_FDCWD, path, ...openHow(O.CREAT | O.NONBLOCK | O.NOCTTY, 0, 0o644));
   steps.may("close", file);
 }
 
-/** Who is not the machine's root mounts /sys for a network of its own alone, and is shown the machine's with that one's. */
+/**
+ * Returns a read-only bind mount of the host's /sys for a rootless container on the host's network. The kernel lets a
+ * user namespace mount a new sysfs only for a network namespace that it owns.
+ */
 export function sysBindMounts({ keepsNetwork = false }: ContainerSpec, { isHostRoot }: HostInfo): BindMount[] {
   if (!keepsNetwork || isHostRoot) return [];
   return [{
@@ -105,21 +115,24 @@ export function sysBindMounts({ keepsNetwork = false }: ContainerSpec, { isHostR
     target: "/sys",
     isFile: false,
     attributes: MOUNT_ATTR.RDONLY | MOUNT_ATTR.NOSUID | MOUNT_ATTR.NODEV | MOUNT_ATTR.NOEXEC,
-    below: "as it is",
+    submounts: "included",
     propagation: "private",
     mapped: false,
   }];
 }
 
-/** Without devices: making one is among the usual capabilities, and what it opens would be the machine's disk. */
+/**
+ * Returns the bind mount for a volume. It is `nodev` unless it is a device or the container is privileged: CAP_MKNOD is
+ * a default capability, and a node created in the volume could open the host's disk.
+ */
 export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostRoot }: HostInfo): BindMount {
   const { source, target, isFile, readOnly, recursiveReadOnly, propagation, withoutLinks = false, layers } = mount;
-  // A device can be written to through a read-only mount; the host's node cannot be changed.
+  // A device remains writable through a read-only mount, but the host's node cannot be modified.
   const attributes = (readOnly || mount.isDevice ? MOUNT_ATTR.RDONLY : 0) |
     (spec.privileged || mount.isDevice ? 0 : MOUNT_ATTR.NODEV);
-  const below = isFile ? "left" : recursiveReadOnly ? "with attributes" : "as it is";
+  const submounts = isFile ? "excluded" : recursiveReadOnly ? "includedWithAttributes" : "included";
   const mapped = spec.hasOwnUsers && isHostRoot;
-  const volume = { source, target, isFile, attributes, below, propagation, mapped, withoutLinks } as const;
+  const volume = { source, target, isFile, attributes, submounts, propagation, mapped, withoutLinks } as const;
   if (layers === undefined) return volume;
   const [only, ...others] = layers;
   if (only !== undefined && others.length === 0) return { ...volume, within: only };
@@ -129,8 +142,8 @@ export function volumeBindMount(mount: MountSpec, spec: ContainerSpec, { isHostR
 }
 
 /**
- * The container's own cgroups, which programs read their limits from. Version 1 has a directory for each kind of limit:
- * /sys/fs/cgroup/memory.
+ * Returns the bind mounts of the container's own cgroups, from which programs read their limits. Cgroup v1 has one per
+ * hierarchy, such as /sys/fs/cgroup/memory.
  */
 export function cgroupBindMounts(spec: ContainerSpec): BindMount[] {
   const root = "/sys/fs/cgroup";
@@ -140,7 +153,7 @@ export function cgroupBindMounts(spec: ContainerSpec): BindMount[] {
     target: spec.cgroupVersion === 2 ? root : `${root}/${controllers.join(",")}`,
     isFile: false,
     attributes: restrictedFlags | (spec.privileged ? 0 : MOUNT_ATTR.RDONLY),
-    below: "left",
+    submounts: "excluded",
     propagation: "private",
     mapped: false,
   }));

@@ -1,7 +1,9 @@
 /**
- * The list that starts a container. Three processes have a part in it: the shim, which the launcher starts, opens what is
- * needed of the machine; a helper enters the sandbox, because who does so cannot come back; its child is the shim's, builds
- * the container's world around itself (world.ts), and becomes its program.
+ * Builds the system-call list that starts a container: OCI `create` and `start` in one step. Three processes run parts
+ * of it. The shim, which the launcher spawns, opens what is needed from the host and later waits for the container. A
+ * short-lived helper joins the sandbox's namespaces, so that the shim stays outside them. The helper clones the
+ * container's init process as a child of the shim; that process prepares the rootfs (rootfs.ts) and executes the
+ * program (program.ts).
  */
 import { AT_FDCWD, AT_REMOVEDIR, CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
 import type { Processor } from "../syscalls/numbers.ts";
@@ -22,7 +24,7 @@ import { openBindMounts, prepareRootfs } from "./rootfs.ts";
 
 const launcherFd = stateFd + 1;
 
-/** @param owners what ids of the sandbox are on the machine */
+/** @param idMapping maps the sandbox's user and group IDs to those of the host */
 export function containerList(
   spec: ContainerSpec,
   host: HostInfo,
@@ -31,14 +33,15 @@ export function containerList(
 ): Call[] {
   const steps = beginList((steps) => restartSealed(steps, processor, spec.marks));
   setOomScore(steps, spec.oomScoreAdj);
-  // The launcher's pipe ends when the program runs: until then somebody holds it, through all that may fail.
+  // The launcher waits for this pipe to close. It is close-on-exec, so it stays open through every step that can fail.
   steps.must("keep the launcher's pipe", "dup3", 1, launcherFd, O.CLOEXEC);
   const streams = openStreams(steps, spec, idMapping);
   const cgroupDirectories = spec.cgroups.map(({ directory }) => directory);
-  // The process has one thread. To move a thread, the kernel needs no lock that waits for an RCU grace period.
+  // The process is single-threaded, so `tasks` is enough on cgroup v1. Moving one thread avoids a kernel lock that
+  // waits for an RCU grace period.
   const members = spec.cgroupVersion === 1 ? "tasks" : "cgroup.procs";
   const cgroups = cgroupDirectories.map((directory) => openFile(steps, `${directory}/${members}`, O.WRONLY));
-  // Programs size heaps and thread pools by these files, whichever user they run as.
+  // The cgroup must be readable by any user, because language runtimes size heaps and thread pools from its files.
   for (const directory of cgroupDirectories) steps.may("fchmodat", AT_FDCWD, directory, 0o755);
   if (host.isHostRoot && !spec.privileged) restrictDevices(steps, spec);
   if (spec.endsWithLauncher) watchLauncher(steps);
@@ -46,7 +49,7 @@ export function containerList(
   const isMapped = spec.hasOwnUsers && host.isHostRoot;
   if (isMapped) openUserNamespace(steps, spec.sandboxPid);
   const layers = isMapped ? mountMappedLayers(steps, spec) : null;
-  // Who is not root may take files only where the container's process is root.
+  // An unprivileged shim cannot call open_tree. The container's process then does it, as root of its user namespace.
   const detached = host.isRoot ? openBindMounts(steps, spec, host) : null;
   const shm = openSharedMemoryTree(steps, spec, host);
   const sandbox = openNamespaces(steps, spec);
@@ -66,13 +69,13 @@ export function containerList(
         connectStreams: () => streams.connect(steps),
       });
       closeFrom(steps, launcherFd + 1);
-      // Its descriptors are not for the other processes of a shared PID namespace.
+      // In a shared PID namespace, other processes must not reach this one's file descriptors through /proc.
       if (spec.pidNamespace !== "own" && !host.hasSingleId) steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       execProgram(steps, spec, { host });
     });
   });
 
-  // From here on this is the shim: it outlives the launcher, and keeps nothing but the container's streams and state.
+  // The rest runs in the shim. It outlives the launcher and keeps only the container's streams and state file open.
   recordState(steps, "pid", pid);
   const trees = Object.values(detached ?? {}).flat().map(({ tree }) => tree);
   const namespaces = sandbox.map(({ file }) => file);
@@ -85,7 +88,7 @@ export function containerList(
   const waitStatus = new Uint8Array(8);
   steps.may("wait4", pid, waitStatus, 0, 0);
   streams.finish(steps);
-  // An overlay leaves a directory that its owner may not read, and an ordinary user could not remove.
+  // Overlayfs leaves this directory with mode 0, which would keep a rootless user from removing it.
   steps.may("fchmodat", AT_FDCWD, `${spec.directory}/work/work`, 0o700);
   for (const directory of spec.endsWithLauncher ? cgroupDirectories : []) {
     steps.may("unlinkat", AT_FDCWD, directory, AT_REMOVEDIR);
@@ -102,9 +105,12 @@ function watchLauncher(steps: Steps): void {
   steps.may("close", process);
 }
 
-/** Not by PR_SET_PDEATHSIG, which a program loses when it changes its user. */
+/**
+ * Kills the container when the launcher exits. PR_SET_PDEATHSIG would not do: it is cleared when the program changes
+ * its user.
+ */
 function killWithLauncher(steps: Steps, pid: Call): void {
-  const readable = 1; // POLLIN: a pidfd's process has ended
+  const readable = 1; // POLLIN on a pidfd means that the process has exited
   steps.thread("watch the launcher", () => {
     const wait = steps.may("ppoll", bytesOf([launcherPidFd, readable]), 1, 0, 0, 0);
     wait.next.failed = wait;
@@ -112,7 +118,10 @@ function killWithLauncher(steps: Steps, pid: Call): void {
   });
 }
 
-/** The container inherits it. Only root may lower it. */
+/**
+ * Sets OCI `process.oomScoreAdj` on the shim, from which the container inherits it. Errors are ignored, since lowering
+ * it needs root.
+ */
 function setOomScore(steps: Steps, score: number): void {
   const text = String(score);
   const file = steps.may("openat", AT_FDCWD, "/proc/self/oom_score_adj", O.WRONLY | O.CLOEXEC, 0);
@@ -120,7 +129,10 @@ function setOomScore(steps: Steps, score: number): void {
   steps.may("close", file);
 }
 
-/** The sandbox's. Those that a container has for itself are made with its process. */
+/**
+ * Opens the existing namespaces that the container joins (OCI `linux.namespaces` with a `path`). New ones are created
+ * with its process.
+ */
 function openNamespaces(steps: Steps, spec: ContainerSpec): { readonly kind: string; readonly file: Call }[] {
   const { pidNamespace, sandboxPid, hasOwnUsers, keepsNetwork = false } = spec;
   const shared = [...(hasOwnUsers ? ["user"] : []), ...(keepsNetwork ? [] : ["net"]), "ipc", "uts"];

@@ -1,6 +1,7 @@
 /**
- * The allow-list of devices in a container's cgroup: a second barrier behind `nodev`. Cgroup v1 takes it as text, v2 as an
- * eBPF program (the kernel's Documentation/admin-guide/cgroup-v2.rst, "Device controller").
+ * Writes the device allow-list of a container's cgroup (OCI `linux.resources.devices`), a second barrier behind `nodev`
+ * mounts. Cgroup v1 takes it as text and v2 as an eBPF program (see "Device controller" in the kernel's
+ * Documentation/admin-guide/cgroup-v2.rst).
  */
 import { O } from "../syscalls/constants.ts";
 import { words } from "../syscalls/program.ts";
@@ -12,10 +13,10 @@ import type { ContainerSpec } from "./types.ts";
 
 export interface DeviceRule {
   readonly type: "b" | "c";
-  /** Null: any. */
+  /** The major number. Here and in `minor`, null matches any number. */
   readonly major: number | null;
   readonly minor: number | null;
-  /** Letters of read, write and mknod. */
+  /** The allowed access: `r` is read, `w` is write and `m` is mknod. */
   readonly access: "m" | "rm" | "rwm";
 }
 
@@ -23,7 +24,7 @@ const [ptmx, pseudoTerminals] = [[5, 2], [136, null]] as const;
 
 export function deviceRules({ devices }: Pick<ContainerSpec, "devices">): DeviceRule[] {
   return [
-    // Creating a node is harmless, and package managers do it; so runc allows it, too.
+    // Creating a device node is harmless and package managers do it, so it is allowed, as in runc.
     { type: "b", major: null, minor: null, access: "m" },
     { type: "c", major: null, minor: null, access: "m" },
     ...[...Object.values(standardDevices), ptmx, pseudoTerminals].map(([major, minor]): DeviceRule => (
@@ -33,7 +34,10 @@ export function deviceRules({ devices }: Pick<ContainerSpec, "devices">): Device
   ];
 }
 
-/** Needs the host's root. Does nothing for a container without a cgroup that controls devices. */
+/**
+ * Applies the allow-list, which needs root on the host. Does nothing if none of the container's cgroups controls
+ * devices.
+ */
 export function restrictDevices(steps: Steps, spec: ContainerSpec): void {
   const cgroup = spec.cgroups.find(({ controllers }) => spec.cgroupVersion === 2 || controllers.includes("devices"));
   if (cgroup === undefined) return;
@@ -49,7 +53,7 @@ export function restrictDevices(steps: Steps, spec: ContainerSpec): void {
 }
 
 const BPF = { PROG_LOAD: 5, PROG_ATTACH: 8, PROG_TYPE_CGROUP_DEVICE: 15, CGROUP_DEVICE: 6, F_ALLOW_MULTI: 2 } as const;
-/** Fixed, because they stand in a structure that is written before the list runs. */
+/** These descriptor numbers are fixed because `bpf_attr` is encoded before the list runs. */
 const [cgroupFd, filterFd] = [102, 103];
 
 function attachFilter(steps: Steps, directory: string, filter: Uint8Array): void {
@@ -68,10 +72,13 @@ type Instruction = readonly [opcode: number, destination: number, source: number
 const op = { load32: 0x61, and: 0x57, shiftRight: 0x77, set: 0xb7, ifAnyBit: 0x45, ifNotEqual: 0x55, exit: 0x95 };
 const register = { result: 0, context: 1, type: 2, access: 3, major: 4, minor: 5 };
 const deviceTypes = { b: 1, c: 2 };
-/** Bits of the access that a rule refuses: 1 is mknod, 2 read, 4 write. */
+/** The access bits that each kind of rule denies: 1 is mknod, 2 is read and 4 is write. */
 const refusedBits = { m: 6, rm: 4, rwm: 0 };
 
-/** Gets a struct bpf_cgroup_dev_ctx (`access << 16 | type`, major, minor), and returns 1 if a rule matches. */
+/**
+ * Assembles the eBPF program. It receives a struct bpf_cgroup_dev_ctx (`access << 16
+ *  type`, major, minor) and returns 1 if a rule matches.
+ */
 function deviceFilter(rules: readonly DeviceRule[]): Uint8Array {
   const give = (result: number): Instruction[] => [[op.set, register.result, 0, 0, result], [op.exit, 0, 0, 0, 0]];
   const program: Instruction[] = [

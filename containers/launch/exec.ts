@@ -1,4 +1,6 @@
-/** The list that starts a command in a running container, and waits for it outside. */
+/**
+ * Builds the system-call list that runs a command in a running container (CRI `Exec`) and waits for it from outside.
+ */
 import { CLONE, O, PR, SIGKILL } from "../syscalls/constants.ts";
 import type { Processor } from "../syscalls/numbers.ts";
 import type { Call } from "../syscalls/program.ts";
@@ -14,16 +16,17 @@ import { openTerminal, resizeTerminal, setControllingTerminal, terminalFd } from
 import type { ExecSpec } from "./types.ts";
 import type { IdMapping } from "./user_namespace.ts";
 
-/** @param owners what ids of the container are on the machine */
+/** @param idMapping maps the container's user and group IDs to those of the host */
 export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, processor: Processor): Call[] {
   const steps = beginList((steps) => restartSealed(steps, processor, {}));
-  // A container that an earlier release started is in fewer hierarchies of cgroup v1.
+  // A container started by an earlier release may be missing from some cgroup v1 hierarchies.
   const cgroups = spec.cgroups.map(({ directory }) => {
     const file = openFile(steps, `${directory}/cgroup.procs`, O.WRONLY);
     steps.unless("ENOENT");
     return file;
   });
-  // Who is not root opens /dev/stdout, too. Without input, what is there is the host's /dev/null, whose owner must stay.
+  // The pipes are chowned so that a non-root user can reopen /dev/stdout. Without stdin, descriptor 0 is the host's
+  // /dev/null, whose owner must not change.
   for (const fd of spec.stdin ? [0, 1, 2] : [1, 2]) {
     steps.may("fchown", fd, idMapping.uid(spec.uid) ?? 0, idMapping.gid(spec.gid) ?? 0);
   }
@@ -33,7 +36,7 @@ export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, p
     const terminal = spec.terminal === null ? null : openTerminal(steps);
     if (spec.terminal !== null) resizeTerminal(steps, terminalFd, spec.terminal);
     const pid = steps.fork("start the command's process", CLONE.PARENT, () => {
-      // Its descriptors are not for those who are in the container already.
+      // Processes already in the container must not reach this one's file descriptors through /proc.
       steps.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0);
       steps.may("setsid");
       for (const cgroup of cgroups) {
@@ -54,7 +57,7 @@ export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, p
     for (const fd of [0, 1, 2]) steps.may("close", fd);
     steps.may("wait4", pid, waitStatus, 0, 0);
   } else {
-    steps.may("close", terminal); // it ends when the last inner side is closed, and this is one
+    steps.may("close", terminal); // the master reads EOF only once every slave descriptor is closed
     steps.thread("copy input", () => steps.relay(0, terminalFd));
     const output = steps.thread("copy output", () => steps.relay(terminalFd, 1));
     steps.may("wait4", pid, waitStatus, 0, 0);
@@ -64,7 +67,10 @@ export function execList(spec: ExecSpec, host: HostInfo, idMapping: IdMapping, p
   return steps.finish();
 }
 
-/** Its users come first: they decide what may be done to the others. */
+/**
+ * Opens the container's namespaces. The user namespace comes first, because it grants the capabilities to join the
+ * others.
+ */
 function openNamespaces(
   steps: Steps,
   { pid, hasOwnUsers }: ExecSpec,

@@ -1,7 +1,7 @@
-/** What people are told when a step has failed. */
+/** Turns a failed step and its errno into an error message. */
 import { LaunchError } from "./types.ts";
 
-/** How the step that starts a program is called, before the program's name. */
+/** The label of the execve step. The program's name follows it. */
 export const execStep = "exec ";
 export const layersStep = "mount the layers";
 export const procStep = "mount /proc";
@@ -14,7 +14,7 @@ export function launchError(step: string, code: string): LaunchError {
   return hint === null ? new LaunchError(step, code) : new LaunchError(step, code, `${step}: ${code}: ${hint}`);
 }
 
-/** In the words of runc, which people look for, and other tools, too. */
+/** Returns runc's message for a failed exec, because people and tools search for those words. */
 function execFailureMessage(program: string, code: string): string {
   const quoted = `exec: ${JSON.stringify(program)}`;
   if (!program.includes("/") && ["ENOENT", "ENOTDIR", "EACCES"].includes(code)) {

@@ -1,24 +1,30 @@
-/** Steps with files that several lists take. */
+/** File operations that several system-call lists share. */
 import { AF, AT_FDCWD, O, RESOLVE, SOCK } from "../syscalls/constants.ts";
 import { type Argument, type Call, valueAt, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 
-/** struct mount_attr: what to set, what to clear, the propagation, and whose users. */
+/** The size of struct mount_attr, whose fields are attr_set, attr_clr, propagation and userns_fd. */
 export const bytesOfMountAttr = 32;
 
-/** @param directory where a path that is not absolute begins */
+/**
+ * Opens a file with O_CLOEXEC.
+ * @param directory the directory descriptor against which a relative path is resolved
+ */
 export function openFile(steps: Steps, path: string, flags: number, directory: Argument = AT_FDCWD): Call {
   return steps.must(`open ${path}`, "openat", directory, path, flags | O.CLOEXEC, 0);
 }
 
-/** Of a file that is there. Kernels take the text of /proc and cgroup files in one piece. */
+/** Writes to an existing file in a single write(2), as /proc and cgroup files require. */
 export function writeFile(steps: Steps, path: string, text: string, directory: Argument = AT_FDCWD): void {
   const file = openFile(steps, path, O.WRONLY, directory);
   steps.must(`write ${text} to ${path}`, "write", file, text, text.length);
   steps.may("close", file);
 }
 
-/** Between this process and one that it starts. Each closes the other's end, and learns so when that one has ended. */
+/**
+ * Creates a socket pair for this process and a child. Each closes the other's end, and so reads EOF when the other
+ * exits.
+ */
 export function socketPair(steps: Steps): [here: Argument, there: Argument] {
   const ends = new Uint8Array(16);
   steps.must("make a socket pair", "socketpair", AF.UNIX, SOCK.STREAM | SOCK.CLOEXEC, 0, ends);
@@ -26,22 +32,23 @@ export function socketPair(steps: Steps): [here: Argument, there: Argument] {
 }
 
 /**
- * Before a program's working directory is entered: /proc/self/fd/9 may be given for it, and must not be anything of the
- * machine's (CVE-2024-21626).
+ * Closes every descriptor from `lowest` up. This must precede entering the working directory, which could be given as
+ * /proc/self/fd/9 and must not lead to the host (CVE-2024-21626).
  */
 export function closeFrom(steps: Steps, lowest: number): void {
   steps.must("close inherited file descriptors", "close_range", lowest, 0xffff_ffff, 0);
 }
 
 /**
- * How a path is opened that an image or a volume has a say in. The launcher follows it with all privileges, so a magic link
- * such as /proc/7/root could lead into a process that still has the host's files: none is ever followed.
+ * Returns the struct open_how for a path that an image or a volume can influence. It never follows magic links: the
+ * path is resolved with full privileges, and a link such as /proc/7/root could lead to a process that still has the
+ * host's root.
  */
 export function openHow(flags: number, resolve = 0, mode = 0): [how: Words, bytes: number] {
   return [words(flags | O.CLOEXEC, mode, resolve | RESOLVE.NO_MAGICLINKS), 24];
 }
 
-/** Inside the container. */
+/** Creates a directory and its parents inside the container, like `mkdir -p`. */
 export function makeDirectories(steps: Steps, path: string): void {
   const parts = path.split("/").filter((part) => part !== "");
   for (const [index, name] of parts.entries()) {

@@ -3,17 +3,19 @@ import { mountPoint } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { MS } from "../syscalls/constants.ts";
 
-/** What lists must know of the machine, and of who runs them. */
+/** What the system-call lists need to know about the host and the launcher's privileges. */
 export interface HostInfo {
-  /** As on a machine that has just begun to start: such a root cannot be left by `pivot_root`. */
+  /** Whether the host's root is an initramfs, which `pivot_root` cannot leave. */
   readonly rootIsRamfs: boolean;
-  /** Who is not may mount nothing before it is in a sandbox with users of its own. */
+  /** Whether the effective UID is 0. Otherwise nothing can be mounted before joining a sandbox's user namespace. */
   readonly isRoot: boolean;
-  /** Not only of a user namespace. */
+  /** Whether the launcher is root in the initial user namespace, that is, not rootless. */
   readonly isHostRoot: boolean;
-  /** An ordinary user may give a container the one id that is the user's own. */
+  /** Whether only one ID can be mapped: the launcher is rootless and has no subordinate IDs. */
   readonly hasSingleId: boolean;
-  /** MS flags for access times. In a user namespace a new /proc or /sys must have those of the host's. */
+  /**
+   * The MS_* access-time flags of the host's /proc and /sys. In a user namespace, new mounts of them must use the same.
+   */
   readonly atime: { readonly proc: number; readonly sys: number };
 }
 

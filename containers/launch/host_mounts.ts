@@ -1,4 +1,4 @@
-/** Mounts on the machine itself, which volumes need before any container is there. */
+/** Mounts in the host's mount namespace, which volumes need before any container exists. */
 import { fromUtf8 } from "../../base/bytes.ts";
 import { mountPoint, mountsBelow } from "../../base/mountinfo.ts";
 import type { Disk } from "../../platform/mod.ts";
@@ -7,15 +7,18 @@ import type { Lists } from "./lists.ts";
 import { beginList } from "./state.ts";
 
 export interface HostMounter {
-  /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
+  /** Mounts a tmpfs on an existing directory. Without `sizeBytes`, the kernel's default size applies. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
-  /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
+  /**
+   * Puts `directory` on a shared mount, so that mounts made below it by containers propagate to the host. It is
+   * idempotent.
+   */
   share(directory: string): Promise<void>;
-  /** Whether mounts propagate from the mount that `path` lies on: it is shared, or the slave of one that is. */
+  /** Whether the mount that contains `path` takes part in propagation, as a shared or a slave mount. */
   isShared(path: string): Promise<boolean>;
-  /** Where something is mounted at or below `directory`, the deepest first. */
+  /** Lists the mount points at or below `directory`, deepest first. */
   below(directory: string): Promise<string[]>;
-  /** Detaches each at once, in this order, though files may still be open. What is not mounted is not an error. */
+  /** Unmounts the paths lazily (MNT_DETACH) in the given order. A path that is not mounted is not an error. */
   unmount(...paths: readonly string[]): Promise<void>;
 }
 
@@ -30,7 +33,7 @@ export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
     async share(directory) {
       const lines = fromUtf8(await disk.readFile("/proc/self/mountinfo")).split("\n");
       if (/ shared:\d/.test(mountOf(lines, directory))) return;
-      // What is mounted there already would stay hidden under the new mount, where nobody could remove it.
+      // A bind mount of the directory would hide the existing mounts, which then could not be removed.
       if (lines.some((line) => mountPoint(line).startsWith(`${directory}/`))) {
         throw new Error(`Cannot share ${directory} with a container while volumes are mounted in it`);
       }
@@ -49,7 +52,7 @@ export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
     },
     async unmount(...paths) {
       if (paths.length === 0) return;
-      // One process for all: on a busy machine, one for each would outlast the deadline of `down`.
+      // One process unmounts all paths. On a busy host, one process per path would exceed the deadline of `down`.
       const steps = beginList();
       for (const path of paths) {
         steps.must(`unmount ${path}`, "umount2", path, MNT_DETACH);
@@ -60,7 +63,7 @@ export function createHostMounter(lists: Lists, disk: Disk): HostMounter {
   };
 }
 
-/** The line of mountinfo for the mount that `path` lies on. */
+/** Returns the mountinfo line of the mount that contains `path`. */
 function mountOf(lines: readonly string[], path: string): string {
   const around = lines.filter((line) => line !== "" && `${path}/`.startsWith(mountPoint(line).replace(/\/?$/, "/")));
   return around.sort((a, b) => mountPoint(a).length - mountPoint(b).length).at(-1) ?? "";

@@ -1,12 +1,15 @@
 /**
- * A root that holds the host's installed programs and nothing else of it: a skeleton directory, with read-only bind mounts of
- * the directories that packages install to.
+ * Builds a rootfs that contains the host's installed programs and none of its other files. It is a skeleton directory
+ * with read-only bind mounts of the directories that packages install to.
  */
 import { type Disk, DiskError } from "../../platform/mod.ts";
 import type { MountSpec, RootSpec } from "./types.ts";
 
 const programDirectories = ["bin", "sbin", "lib", "lib32", "lib64", "libx32", "libexec", "share"];
-/** Not /opt, /usr/local/etc or /etc/ssl/private: people keep private files there, and root in a container could read them. */
+/**
+ * The directories that are bind-mounted. /opt, /usr/local/etc and /etc/ssl/private are left out, because they hold
+ * private files that root in a container could read.
+ */
 const directories = [
   ...["", "usr/", "usr/local/"].flatMap((prefix) => programDirectories.map((name) => prefix + name)),
   "nix/store",
@@ -17,7 +20,7 @@ const directories = [
   "etc/pki/tls/certs",
   "etc/ssl/certs",
 ].filter((name) => name !== "share" && name !== "libexec");
-/** Copied. */
+/** The files of /etc that are copied into the skeleton. */
 const files = ["passwd", "group", "nsswitch.conf", "ld.so.cache", "ld.so.conf", "services", "protocols", "os-release"];
 
 export interface HostRootfs {
@@ -25,7 +28,7 @@ export interface HostRootfs {
   readonly mounts: readonly MountSpec[];
 }
 
-/** A read-only bind mount of a host's path. */
+/** Returns a recursively read-only bind mount of a host path. */
 export function readOnlyMount(source: string, target: string, isFile: boolean): MountSpec {
   return { source, target, isFile, readOnly: true, recursiveReadOnly: true, propagation: "private" };
 }
@@ -39,7 +42,7 @@ export async function makeSkeletonDirectory(disk: Disk, directory: string, path:
   }
 }
 
-/** @param directory for the skeleton: absolute, its own; may be there already, under running containers */
+/** @param directory the absolute path of the skeleton; it may already exist and be in use by running containers */
 export async function prepareHostRootfs(disk: Disk, directory: string): Promise<HostRootfs> {
   const mounts: MountSpec[] = [];
   await makeSkeletonDirectory(disk, directory, "etc");
@@ -56,7 +59,7 @@ export async function prepareHostRootfs(disk: Disk, directory: string): Promise<
       await disk.writeFileAtomic(`${directory}/etc/${name}`, await disk.readFile(`/etc/${name}`));
       await disk.setMode(`${directory}/etc/${name}`, 0o644);
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error; // Programs do without it, as they do on this host.
+      if (!(error instanceof DiskError)) throw error; // programs cope without the file, as on the host
     }
   }));
   return { root: { kind: "layers", lower: [directory] }, mounts };

@@ -18,14 +18,14 @@ import { type ContainerSpec, type ContainerState, type Launcher, LaunchError } f
 import { identityMapping, type IdMapping, parseIdMapping } from "./user_namespace.ts";
 
 export interface LauncherOptions {
-  /** Absolute, its own, on a file system that programs may be run from. */
+  /** An absolute directory that only this launcher uses. Its file system must not be mounted `noexec`. */
   readonly directory: string;
   readonly processor: Processor;
 }
 
 /**
- * Starts containers with nothing installed: each start is a list of system calls, written down in TypeScript, that one
- * program of a few hundred bytes carries out.
+ * Creates the low-level container runtime, the counterpart of runc. It needs nothing installed: each operation is a
+ * list of system calls, built in TypeScript and executed by a boot program of a few hundred bytes.
  */
 export function createLauncher(
   platform: ListsPlatform,
@@ -93,10 +93,13 @@ export function createLauncher(
     return parseIdMapping({ uids: fromUtf8(uids ?? emptyBytes), gids: fromUtf8(gids ?? emptyBytes) });
   }
 
-  /** Both pipes end when the list has come to where nothing can fail any more, or has failed. */
+  /**
+   * Waits for the start to succeed or fail. Both pipes close when the list has failed or has passed its last step that
+   * can fail.
+   */
   async function waitUntilStarted(child: ChildProcess, directory: string): Promise<ContainerState> {
     await Promise.all([drained(child.stdout), drained(child.stderr)]);
-    await platform.disk.remove(`${directory}/list`); // it holds the environment, where people keep their secrets
+    await platform.disk.remove(`${directory}/list`); // it contains the environment, which may hold secrets
     const state = await lists.state(directory);
     if (state.failure === null && state.pid !== 0) return state;
     await child.exited;

@@ -1,4 +1,4 @@
-/** Runs lists of system calls. */
+/** Writes system-call lists to disk and runs them with the boot program. */
 import { errorName } from "../syscalls/errors.ts";
 import { bootProgram, listAddress, maxListBytes } from "../syscalls/executable.ts";
 import type { Processor } from "../syscalls/numbers.ts";
@@ -27,7 +27,10 @@ export interface RunOptions {
   readonly stdin?: "piped" | "null";
 }
 
-/** While another thread starts a process, that has the new program file open for writing, for a moment. */
+/**
+ * Exec can briefly fail with ETXTBSY: a child that another thread has just forked may still have the new program open
+ * for writing.
+ */
 const busyFileRetries = 20;
 const busyFileDelayMs = 5;
 
@@ -38,14 +41,14 @@ export class Lists {
   #program: Promise<string> | null = null;
   #runs = 0;
 
-  /** @param directory for the program, and for what runs once */
+  /** @param directory holds the boot program and the working directories of one-off lists */
   constructor(platform: ListsPlatform, directory: string, processor: Processor) {
     this.#platform = platform;
     this.#directory = directory;
     this.#processor = processor;
   }
 
-  /** Starts the list in `directory`, where its state will be. */
+  /** Starts a list in `directory`, where it writes its state file. */
   async start(list: readonly Call[], directory: string, options: RunOptions = {}): Promise<ChildProcess> {
     const { disk } = this.#platform;
     const program = await this.#readyProgram();
@@ -53,19 +56,23 @@ export class Lists {
     const bytes = encode(list, listAddress, this.#processor);
     if (bytes.length > maxListBytes) throw new LaunchError("encode the arguments and environment", errorName(7));
     const path = `${directory}/list`;
-    await disk.remove(path); // a process that was started from it still reads it: that file must not change
+    // A running process may still have the old file mapped, so it is unlinked and not overwritten.
+    await disk.remove(path);
     const file = await disk.open(path, { create: true });
     await file.writeAt(0, bytes).finally(() => file.close());
     return await this.#spawn(program, directory, options);
   }
 
-  /** Carries the list out to its end, in a directory that goes with it. @throws {LaunchError} */
+  /**
+   * Runs a list to completion in a temporary directory.
+   * @throws {LaunchError} if a step fails
+   */
   async run(list: readonly Call[]): Promise<void> {
     try {
       await this.#runIn(list, this.newDirectory());
     } catch (error) {
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
-      // The container that has filled the disk must still be killed, and its network and mounts removed.
+      // A container that has filled the disk must still be killed, and its network and mounts removed.
       await this.#runIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
     }
   }
@@ -86,14 +93,16 @@ export class Lists {
     return `${this.#directory}/runs/${++this.#runs}`;
   }
 
-  /** What a list has left that ran in a directory of its own. */
+  /** Returns the final state of a one-off list and removes its directory. */
   async finish(directory: string): Promise<ListState> {
     const state = await this.state(directory);
     await this.#remove(directory);
     return state;
   }
 
-  /** File by file: a recursive removal first reads the mount table, which grows with every pod. */
+  /**
+   * Removes the files one by one, because a recursive removal first reads the mount table, which grows with every pod.
+   */
   async #remove(directory: string): Promise<void> {
     const { disk } = this.#platform;
     await Promise.all(["list", "state"].map((name) => disk.remove(`${directory}/${name}`)));
@@ -117,7 +126,10 @@ export class Lists {
     return this.#program;
   }
 
-  /** Once, and only if it is another than an earlier launcher's: what runs from that goes on. */
+  /**
+   * Writes the boot program unless an identical one exists. It is replaced atomically, so running processes keep the
+   * old one.
+   */
   async #writeProgram(): Promise<string> {
     const { disk } = this.#platform;
     const path = `${this.#directory}/boot`;

@@ -1,17 +1,23 @@
-/** Carries out network calls, each in the network that it is meant for: a socket keeps the one it was opened in. */
+/**
+ * Adds network calls to a list. A socket stays in the network namespace in which it was opened, so one process can
+ * configure both the host and the sandbox.
+ */
 import { AF, SO_RCVTIMEO, SO_SNDTIMEO, SOCK, SOL_SOCKET } from "../syscalls/constants.ts";
 import { addressOf, type Call, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import type { NetworkCall } from "./types.ts";
 
-/** An acknowledgement comes at once; a message that asks for none must not hold everything up for ever. */
+/** The receive timeout. Acknowledgements arrive at once, but a message that requests none must not block for ever. */
 const ackTimeoutSeconds = 5;
-/** Long enough for TCP to ask a second time, after a second. */
+/** The connect timeout. It leaves time for TCP's first retransmission, which comes after one second. */
 const connectTimeoutSeconds = 3;
 
 type Sockets = ReadonlyMap<string, Call>;
 
-/** @param side whose network the process is in now */
+/**
+ * Opens the sockets that the calls of one side need.
+ * @param side the network namespace that the process is in at this point
+ */
 export function openSockets(steps: Steps, calls: readonly NetworkCall[], side: NetworkCall["side"]): Sockets {
   const sockets = new Map<string, Call>();
   for (const call of calls) {
@@ -42,7 +48,8 @@ export function addNetworkCalls(steps: Steps, calls: readonly NetworkCall[], soc
 }
 
 function sendMessage(steps: Steps, socket: Call, { label, message }: NetworkCall & { kind: "netlink" }): void {
-  // struct nlmsghdr and the error, which is 0 in an acknowledgement; what was asked follows, and is dropped.
+  // The buffer holds struct nlmsghdr and the error code, which is 0 in an acknowledgement. The echoed request is
+  // dropped.
   const answer = new Uint8Array(20);
   const errorOffset = 16;
   steps.must(label, "sendto", socket, message, message.length, 0, 0, 0);
@@ -50,7 +57,7 @@ function sendMessage(steps: Steps, socket: Call, { label, message }: NetworkCall
   steps.mustBeZero(label, addressOf(answer, errorOffset));
 }
 
-/** Calls of one kind share a socket, but for those that connect it. */
+/** Returns the key under which calls share a socket. A call that connects gets its own. */
 function kindOf(call: NetworkCall): string {
   const own = call.kind === "netlink" ? call.family : call.kind === "reach" ? call.label : "";
   return `${call.side} ${call.kind} ${own}`;

@@ -1,37 +1,43 @@
 /**
- * Bounds the files to which a shim copies a container's output. At the limit the shim stops reading, so the container blocks as
- * on any full pipe, until whoever reads the file truncates it. If nobody does, output is dropped: a container must keep running
- * while its kubelet is away.
+ * Limits the size of the files to which the shim copies a container's output. At the limit the shim stops reading, so
+ * the container blocks on a full pipe until the reader truncates the file. If that does not happen, output is dropped,
+ * because a container must keep running while its kubelet is down.
  */
 import { utf8 } from "../../base/bytes.ts";
 import { O } from "../syscalls/constants.ts";
 import { type Argument, type Call, valueAt, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 
-/** Pauses before the file is checked again: some 20 s in all. Each is shorter than the shim's wait for last output. */
+/**
+ * The pauses between checks of a full file, about 20 s in total. Each is shorter than the shim's wait for the final
+ * output.
+ */
 const pausesMs = [5, 20, 75, 300, 600, ...new Array<number>(13).fill(1_500)];
 const bufferBytes = 8192;
-/** The most that a pipe holds (fs.pipe-max-size), and the shim's buffer. */
+/** The most output that can be in flight: a full pipe (fs.pipe-max-size) plus the shim's buffer. */
 const pipeBytes = 1024 * 1024 + bufferBytes;
 
 export const droppedOutputNotice = "\n[output dropped from here on: nobody was reading the container's log]\n";
 
 export class OutputLimit {
   readonly #maxBytes: number | undefined;
-  /** The offset of the last byte that a full file has, as the list reads it at run time. */
+  /** The offset of the last byte of a full file. The list reads it from memory at run time. */
   readonly #lastOffset: Uint8Array;
 
-  /** @param maxBytes absent: no limit */
+  /** @param maxBytes the limit, or undefined for none */
   constructor(maxBytes: number | undefined) {
     this.#maxBytes = maxBytes;
     this.#lastOffset = offsetBytes((maxBytes ?? 0) - 1);
   }
 
-  /** Copies until `from` ends. What cannot be written is lost. @param file opened for reading and appending */
+  /**
+   * Copies from `from` until EOF. Output that cannot be written is lost.
+   * @param file a descriptor opened for reading and appending
+   */
   copy(steps: Steps, from: Argument, file: Call): void {
     if (this.#maxBytes === undefined) return steps.relay(from, file, { lossy: true });
     const [buffer, probe, notice] = [new Uint8Array(bufferBytes), new Uint8Array(8), utf8(droppedOutputNotice)];
-    // A list cannot compare sizes. Reading one byte at the limit gives 0 while the file is shorter.
+    // A list cannot compare sizes. Reading one byte at the limit returns 0 while the file is shorter.
     const isFull = () => steps.may("pread64", file, probe, 1, valueAt(this.#lastOffset));
 
     const read = steps.may("read", from, buffer, buffer.length);
@@ -53,10 +59,10 @@ export class OutputLimit {
     for (const call of [read, discard]) call.next.zero = call.next.failed = end;
   }
 
-  /** Once the container has ended: makes room for what its pipes still hold. */
+  /** Raises the limit after the container has exited, so that the output still in its pipes fits. */
   admitRest(steps: Steps): void {
     if (this.#maxBytes === undefined) return;
-    // A list changes its memory only through a system call: the new offset goes through a pipe.
+    // A list can change its memory only through a system call, so the new offset is sent through a pipe.
     const ends = new Uint8Array(16);
     const pipe = steps.may("pipe2", ends, O.CLOEXEC);
     steps.may("write", valueAt(ends, 4), offsetBytes(this.#maxBytes + pipeBytes), 8);

@@ -1,4 +1,4 @@
-/** Directories that lie over each other, as the layers of an image do, and what they show together. */
+/** Mounts image layers with overlayfs. */
 import { AT_EMPTY_PATH, AT_FDCWD, CLONE, MOVE_MOUNT, MS, O, OPEN_TREE_CLONE } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -6,30 +6,36 @@ import { bytesOfMountAttr } from "./files.ts";
 import { LaunchError } from "./types.ts";
 import { idmapAttr } from "./user_namespace.ts";
 
-/** The kernel takes no more for the options of a mount. */
+/** The kernel's limit on the length of mount options: one page, less the terminating zero. */
 const maxOptionBytes = 4095;
 
 export interface Overlay {
-  /** The uppermost first. */
+  /** The lower directories, uppermost first. */
   readonly lower: readonly string[];
-  /** A container's: it is mounted at `merged/` there. */
+  /** The container's directory. The overlay is mounted at `merged/` inside it. */
   readonly directory: string;
-  /** What is written goes to `upper/` there; otherwise nobody may. */
+  /** Whether the overlay has an upper directory, `upper/`. Without one it is read-only. */
   readonly isWritable: boolean;
-  /** MS */
+  /** The MS_* mount flags. */
   readonly flags: number;
-  /** Of its mount, in an error. */
+  /** The name of the mount step in error messages. */
   readonly label: string;
-  /** Who is not the machine's root keeps an overlay's notes in attributes of another kind. */
+  /**
+   * Whether root of the host mounts it. Otherwise overlayfs must keep its metadata in `user.*` attributes
+   * (`userxattr`).
+   */
   readonly isRoot: boolean;
   /**
-   * The sandbox has users of its own: the layers' files belong to the machine's root, so they are looked at through a mount
-   * that maps owners, which only the machine's root can make.
+   * Whether the layers are accessed through an ID-mapped mount, which only root of the host can create. A sandbox with
+   * its own user namespace needs that, because the layers' files are owned by host IDs.
    */
   readonly isMapped: boolean;
 }
 
-/** @param from where the directories are found that the layers have in common; absent: where they lie */
+/**
+ * Mounts the overlay, and changes the working directory to do so.
+ * @param from where the layers' common parent is mounted, if not at its own path
+ */
 export function mountOverlay(steps: Steps, overlay: Overlay, from?: string): void {
   const { lower, directory, isWritable, flags, label, isRoot } = overlay;
   const { shared, names } = commonParent(lower);
@@ -47,7 +53,10 @@ export function mergedOf({ directory }: Pick<Overlay, "directory">): string {
   return `${directory}/merged`;
 }
 
-/** Mounts it in a mount namespace that goes with a helper. @param take of what is there, a descriptor, which stays */
+/**
+ * Mounts the overlay in the temporary mount namespace of a helper process.
+ * @param openTree clones a detached mount from the overlay; its descriptor outlives the helper
+ */
 export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => Call): Call {
   const label = "create an ID-mapped mount of the layers";
   const from = overlay.isMapped ? `${overlay.directory}/lower` : undefined;
@@ -73,7 +82,7 @@ export function openOverlayTree(steps: Steps, overlay: Overlay, openTree: () => 
   });
 }
 
-/** Named from the directory that they have in common, 127 layers find room in the options of a mount. */
+/** Splits the layers into their common parent and relative names. With those, 127 layers fit in the mount options. */
 function commonParent(lower: readonly string[]): { readonly shared: string; readonly names: readonly string[] } {
   let [shared = "/"] = lower.map((path) => path.slice(0, path.lastIndexOf("/") + 1));
   while (!lower.every((path) => path.startsWith(shared))) {

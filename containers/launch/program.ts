@@ -1,4 +1,7 @@
-/** The end of every list that starts a program: its limits, its rights, its user, and then itself. */
+/**
+ * Applies the OCI `process` settings and executes the program. The order is rlimits, working directory, bounding set,
+ * groups, user, capabilities, no_new_privs and execve. The seccomp filter is loaded as late as the kernel permits.
+ */
 import {
   AT_FDCWD,
   capabilityNames,
@@ -28,23 +31,23 @@ export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec 
   }
   enterDirectory(steps, spec.cwd);
   steps.may("umask", 0o022);
-  // The launcher's session keyring may hold its user's credentials.
+  // A new session keyring replaces the launcher's, which may hold its user's credentials.
   const joinSessionKeyring = 1;
   steps.may("keyctl", joinSessionKeyring, 0);
 
   if (host.hasSingleId) emulateMultipleIds(steps, spec, (filter) => loadFilter(steps, filter));
-  // Without no_new_privs only who may administer the system may load a filter, which ends with the next lines.
+  // Without no_new_privs, loading a filter needs CAP_SYS_ADMIN, which is dropped below.
   if (!spec.noNewPrivileges) loadFilter(steps, spec.seccomp);
   const kept = new Set(spec.capabilities.map((name) => capabilityNumber(name)));
   for (const [number, name] of capabilityNames.entries()) {
     if (kept.has(number)) continue;
     steps.must(`drop CAP_${name}`, "prctl", PR.CAPBSET_DROP, number, 0, 0, 0);
-    steps.unless("EINVAL"); // a kernel that does not know it yet
+    steps.unless("EINVAL"); // the kernel is too old to know this capability
   }
   if (!host.hasSingleId) steps.must("set groups", "setgroups", spec.groups.length, bytesOf(spec.groups));
   steps.must(`become group ${spec.gid}`, "setresgid", spec.gid, spec.gid, spec.gid);
   steps.must(`become user ${spec.uid}`, "setresuid", spec.uid, spec.uid, spec.uid);
-  // Whoever is not root now has none left, and would lose them with the exec.
+  // For any other UID, setresuid has already cleared the permitted and effective sets.
   if (spec.uid === 0) setCapabilities(steps, kept);
   if (spec.noNewPrivileges) {
     steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
@@ -54,7 +57,7 @@ export function execProgram(steps: Steps, spec: ProgramSpec, { host, beforeExec 
   exec(steps, spec);
 }
 
-/** Makes what is missing of it, as every runtime does. */
+/** Enters the working directory, and creates it if it is missing, as runc does. */
 function enterDirectory(steps: Steps, path: string): void {
   makeDirectories(steps, path);
   const directory = steps.must(`enter ${path}`, "openat2", AT_FDCWD, path, ...openHow(O.PATH));
@@ -75,7 +78,10 @@ function loadFilter(steps: Steps, filter: Uint8Array | null): void {
   );
 }
 
-/** Effective and permitted; none is inherited, so that what is no root's cannot gain any (CVE-2022-24769). */
+/**
+ * Sets the effective and permitted capabilities. The inheritable set stays empty, so that a non-root process cannot
+ * gain capabilities from a file's inheritable set (CVE-2022-24769).
+ */
 export function setCapabilities(steps: Steps, kept: ReadonlySet<number>): void {
   let mask = 0n;
   for (const number of kept) mask |= 1n << BigInt(number);
@@ -103,7 +109,7 @@ function exec(steps: Steps, { argv, env }: ProgramSpec): void {
   }
 }
 
-/** 32-bit numbers, as the kernel's structures have them. */
+/** Encodes 32-bit integers in host byte order, for kernel structures. */
 export function bytesOf(numbers: readonly number[]): Uint8Array {
   return new Uint8Array(Uint32Array.from(numbers).buffer);
 }

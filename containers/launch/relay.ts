@@ -1,6 +1,7 @@
 /**
- * The list that takes the connections of a network which leads nowhere, and has somebody outside go on with them. The kernel
- * leads them here (nftables), and remembers whom they were for. Each has a process of its own, of 16 KB.
+ * A transparent TCP relay for a network namespace that has no default route. An nftables rule redirects outgoing
+ * connections to it. It reads each one's original destination (SO_ORIGINAL_DST) and forwards it over a unix socket to a
+ * process outside the namespace. Each connection is served by its own process of about 16 KB.
  */
 import {
   AF,
@@ -20,33 +21,34 @@ import { beginList, recordState } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
 export interface RelaySpec {
-  /** Absolute, its own. */
+  /** An absolute directory that only this relay uses. */
   readonly directory: string;
-  /** Of every address of this network. */
+  /** The port on which the relay listens, on all addresses. */
   readonly port: number;
   /**
-   * The unix socket of whoever goes on, as a path from `directory`. Each connection begins with whom it is for (struct
-   * sockaddr_in); a byte in return says that it is there, an end without one that it cannot be.
+   * The unix socket of the outside process, relative to `directory`. Each connection starts with the original
+   * destination as a struct sockaddr_in. The other end replies with one byte once it has connected, or closes the
+   * socket if it cannot.
    */
   readonly outlet: string;
   readonly marks: Readonly<Record<string, string>>;
 }
 
 export interface RelayStarter {
-  /** Resolves when it listens. */
+  /** Starts a relay, and resolves when it is listening. */
   startRelay(spec: RelaySpec): Promise<{ readonly pid: number; readonly ended: Promise<void> }>;
 }
 
 const waitingConnections = 1024;
 const bytesOfAddress = 16;
-/** Of one direction, when the other has ended. */
+/** How long the response direction may continue after the client has finished sending. */
 const restSeconds = 24 * 3600;
 const [ignoreSignal, bytesOfSignalSet] = [1, 8];
 const sendNoMore = 1; // SHUT_WR
 
 export function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[] {
   const steps = beginList();
-  steps.may("rt_sigaction", SIGCHLD, words(ignoreSignal, 0, 0, 0), 0, bytesOfSignalSet); // nobody waits for the others
+  steps.may("rt_sigaction", SIGCHLD, words(ignoreSignal, 0, 0, 0), 0, bytesOfSignalSet); // the kernel reaps children
   const label = `listen at port ${port}`;
   const socket = steps.must(label, "socket", AF.INET, SOCK.STREAM | SOCK.CLOEXEC, 0);
   const everywhere = Uint8Array.of(AF.INET, 0, port >> 8, port & 0xff, ...new Array(12).fill(0));
@@ -63,7 +65,7 @@ export function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">):
   const done = steps.may("close", client);
   done.next.failed = done.next.zero = client;
   process.next.failed = process.next.more = done;
-  // Out of descriptors, or of memory: others end meanwhile.
+  // Accept fails when descriptors or memory run out. Pause, so that other connections can finish.
   const rest = steps.may("ppoll", 0, 0, words(0, 10_000_000), 0, 0);
   rest.next.failed = rest.next.zero = client;
   client.next.failed = rest;
@@ -93,7 +95,7 @@ function relayConnection(steps: Steps, client: Call, outlet: string): void {
   steps.may("shutdown", outside, sendNoMore);
   steps.join(back, restSeconds);
   steps.may("exit_group", 0);
-  // Whoever asked is told at once, as by a host that refuses: the connection is reset.
+  // On failure the client's connection is reset at once (SO_LINGER with a timeout of 0).
   const reset = steps.may("setsockopt", client, SOL_SOCKET, SO_LINGER, Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0), 8);
   steps.may("exit_group", 0);
   for (const call of [asked, outside, connected, answer]) call.next.failed = reset;
@@ -104,7 +106,7 @@ export function createRelayStarter(lists: Lists): RelayStarter {
   return {
     async startRelay({ directory, marks, ...spec }) {
       const child = await lists.start(relayList(spec), directory, { env: marks });
-      for (const stream of [child.stdout, child.stderr]) for await (const _ of stream); // they end when it listens
+      for (const stream of [child.stdout, child.stderr]) for await (const _ of stream); // both close once it is listening
       let state = await lists.state(directory);
       if (state.pid === 0 || state.failure !== null) {
         await child.exited;

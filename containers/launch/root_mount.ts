@@ -1,4 +1,6 @@
-/** The root file system of a container: its image's layers, and over them the one that it writes to. */
+/**
+ * Mounts and enters a container's root file system (OCI `root`): an overlay of the image's layers and a writable layer.
+ */
 import { AT_FDCWD, MNT_DETACH, MS, O, OPEN_TREE_CLONE, RESOLVE } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -9,7 +11,9 @@ import { mergedOf, mountOverlay, openOverlayTree, type Overlay } from "./overlay
 import type { ContainerSpec } from "./types.ts";
 import type { IdMapping } from "./user_namespace.ts";
 
-/** What the container writes goes to `upper/`, and all that it sees is at `merged/`. */
+/**
+ * Creates the overlay's directories. `upper/` is the writable layer, and `merged/` is the mount point of the rootfs.
+ */
 export function makeRootDirectories(steps: Steps, { directory }: ContainerSpec, idMapping: IdMapping): void {
   for (const name of ["upper", "work", "merged"]) {
     steps.must(`make ${directory}/${name}`, "mkdirat", AT_FDCWD, name, 0o755);
@@ -27,7 +31,10 @@ export function mountLayers(steps: Steps, spec: ContainerSpec, { isHostRoot }: H
   mountOverlay(steps, { ...rootOf(spec), isRoot: isHostRoot, isMapped: false });
 }
 
-/** For a sandbox with users of its own. @return all layers as one mount, for the container's process to hang up */
+/**
+ * Mounts the rootfs from ID-mapped layers, for a sandbox with its own user namespace.
+ * @return a detached mount, which the container's process attaches
+ */
 export function mountMappedLayers(steps: Steps, spec: ContainerSpec): Call {
   const overlay = { ...rootOf(spec), isRoot: true, isMapped: true };
   return openOverlayTree(steps, overlay, () => {
@@ -36,8 +43,9 @@ export function mountMappedLayers(steps: Steps, spec: ContainerSpec): Call {
 }
 
 /**
- * A bind mount that stays writable when the root is made read-only. It must come before the volumes, which it would hide.
- * A path on another mount is passed over: a second mount of /proc/sys/kernel would stay writable, too.
+ * Bind-mounts a directory on itself, so that it stays writable when the root is remounted read-only. This must precede
+ * the volumes, which it would hide. A path on another mount is skipped, or a second mount of /proc/sys/kernel would
+ * stay writable.
  */
 export function keepWritable(steps: Steps, path: string): void {
   makeDirectories(steps, path);
@@ -46,15 +54,21 @@ export function keepWritable(steps: Steps, path: string): void {
   onRoot.next.failed = steps.may("close", onRoot);
 }
 
-/** To make device files is among the usual capabilities; to open the machine's disk by one is not. */
+/**
+ * Returns MS_NODEV unless the container is privileged. CAP_MKNOD is a default capability, and a created node must not
+ * open the host's disk.
+ */
 export function deviceFlag(privileged: boolean): number {
   return privileged ? 0 : MS.NODEV;
 }
 
-/** Makes the working directory the root. The old one lies over it, out of the way of absolute paths, until `detachOldRoot`. */
+/**
+ * Makes the working directory the root with `pivot_root(".", ".")`. The old root stays mounted on top of the new one,
+ * where absolute paths do not reach it, until `detachOldRoot` is called.
+ */
 export function enterRoot(steps: Steps, host: HostInfo): { detachOldRoot: () => void } {
   if (host.rootIsRamfs) {
-    // pivot_root refuses the first root that a kernel has: the container's is laid over it, and nothing leads below.
+    // pivot_root does not work on an initramfs. The new root is moved over the old one, which no path then reaches.
     steps.must("move the root", "mount", ".", "/", 0, MS.MOVE, 0);
     steps.must("enter the root", "chroot", ".");
     return { detachOldRoot: () => {} };

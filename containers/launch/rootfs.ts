@@ -1,4 +1,8 @@
-/** Everything that a container's process sees, built by itself around itself. */
+/**
+ * Prepares a container's mount namespace from inside its init process. The order is the rootfs and pivot_root, /proc
+ * and /sys, detaching the old root, cgroups, /dev, masked and read-only paths, volumes, and last the read-only remount
+ * of the root.
+ */
 import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -24,7 +28,7 @@ import {
 import type { ContainerSpec } from "./types.ts";
 import { becomeRoot } from "./user_namespace.ts";
 
-/** A file of the machine, and the mount that it has been taken as. */
+/** A bind mount and the descriptor of its detached clone. */
 interface DetachedMount {
   readonly file: BindMount;
   readonly tree: Call;
@@ -39,7 +43,7 @@ export interface DetachedMounts {
 
 export function openBindMounts(steps: Steps, spec: ContainerSpec, host: HostInfo): DetachedMounts {
   const openAll = (files: readonly BindMount[]) => files.map((file) => ({ file, tree: openTree(steps, file) }));
-  // What lies in another volume comes after that.
+  // Volumes are sorted by depth, so that a nested one is attached after its parent.
   const depth = ({ target }: { target: string }) => target.split("/").filter((part) => part !== "").length;
   const volumes = spec.mounts.map((mount) => volumeBindMount(mount, spec, host)).sort((a, b) => depth(a) - depth(b));
   const system = openAll(sysBindMounts(spec, host));
@@ -54,16 +58,16 @@ export function openBindMounts(steps: Steps, spec: ContainerSpec, host: HostInfo
 interface RootfsParts {
   readonly host: HostInfo;
   readonly detached: DetachedMounts;
-  /** All layers as one mount, where only the machine's root can make it. */
+  /** The rootfs as a detached mount if the shim had to create it for ID mapping, and otherwise null. */
   readonly layers: Call | null;
-  /** The /dev/shm of the sandbox, as a detached mount. */
+  /** The sandbox's /dev/shm as a detached mount. */
   readonly shm: Call;
-  /** Called as soon as there are terminals. */
+  /** Connects stdio. It is called once /dev/pts is mounted. */
   readonly connectStreams: () => void;
 }
 
-export function prepareRootfs(steps: Steps, spec: ContainerSpec, surroundings: RootfsParts): void {
-  const { host, detached, layers, shm, connectStreams } = surroundings;
+export function prepareRootfs(steps: Steps, spec: ContainerSpec, parts: RootfsParts): void {
+  const { host, detached, layers, shm, connectStreams } = parts;
   const attachAll = (files: readonly DetachedMount[]) =>
     files.forEach(({ file, tree }) => attachMount(steps, file, tree));
   const root = `${spec.directory}/merged`;
@@ -86,7 +90,7 @@ export function prepareRootfs(steps: Steps, spec: ContainerSpec, surroundings: R
   fillDev(steps, { oneGroup: host.hasSingleId, shm });
   if (!spec.stdin) reopenNullInput(steps);
   connectStreams();
-  // Before the volumes, whose files must have no say in what /dev/null or /proc/sys is (CVE-2025-31133).
+  // Masking precedes the volumes, so that they cannot replace /dev/null or /proc/sys first (CVE-2025-31133).
   if (!spec.privileged && !spec.unmasked) applyMaskedAndReadOnlyPaths(steps);
   attachAll(detached.volumes);
   if (spec.readOnlyRoot) {

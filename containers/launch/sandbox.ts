@@ -1,7 +1,7 @@
 /**
- * The list that makes a sandbox: one small process that holds the namespaces which its containers share. It cannot do all of
- * it by itself, because who has entered a namespace has left another: a helper stays outside, on the machine, until the
- * ids of its users and its network are arranged.
+ * Builds the system-call list that creates a pod sandbox: one small process that holds the namespaces which the pod's
+ * containers share. A helper stays in the host's namespaces to write the ID maps and configure the network, because the
+ * sandbox can do neither once it has unshared.
  */
 import { AT_EMPTY_PATH, AT_FDCWD, CLONE, MS, O, OPEN_TREE_CLONE, PR, SIGCHLD, SIGKILL } from "../syscalls/constants.ts";
 import { executable } from "../syscalls/executable.ts";
@@ -65,7 +65,7 @@ export function sandboxList(spec: SandboxSpec, host: HostInfo, processor: Proces
   return steps.finish();
 }
 
-/** Two processes wait for each other, and each gives up when the other one has. */
+/** Wakes the other process from {@linkcode waitForPeer}, which aborts instead if this process exits first. */
 function notifyPeer(steps: Steps, end: Argument): void {
   steps.may("write", end, "!", 1);
 }
@@ -75,11 +75,15 @@ function waitForPeer(steps: Steps, end: Argument): void {
   read.next.failed = read.next.zero = steps.abort;
 }
 
-/** Of the process whose directory in /proc `self` is. */
+/**
+ * Writes the sandbox's uid_map and gid_map.
+ * @param self a descriptor of the sandbox's directory in /proc
+ */
 function mapUsers(steps: Steps, self: Call, { uids, gids }: UserMapping, { isRoot }: HostInfo): void {
   const text = (ranges: UserMapping["uids"]) => ranges.map((range) => range.join(" ")).join("\n");
   writeFile(steps, "uid_map", text(uids), self);
-  // Who could leave a group could read what is closed to it: the kernel trusts root alone with that.
+  // Dropping a group can grant access to files that deny that group. So the kernel lets an unprivileged process write
+  // gid_map only after setgroups is denied.
   if (!isRoot) writeFile(steps, "setgroups", "deny", self);
   writeFile(steps, "gid_map", text(gids), self);
 }
@@ -94,15 +98,15 @@ function configureNetwork(steps: Steps, self: Call, { network }: SandboxSpec): v
 }
 
 function sysctlPath(name: string): string {
-  // As sysctl(8): whichever separator comes first is the one, so that an interface may have a dot in its name.
+  // As in sysctl(8), the first separator decides between dots and slashes, so an interface name may contain a dot.
   const path = /^[^/]*\./.test(name) ? name.replace(/[./]/g, (separator) => separator === "." ? "/" : ".") : name;
   if (path.split("/").includes("..")) throw new LaunchError(`set sysctl ${name}`, "EINVAL");
   return `/proc/sys/${path}`;
 }
 
 /**
- * The sandbox's root is the /dev/shm that its containers share. So it needs no mount on the host, and a container that may
- * trace the sandbox finds nothing else through /proc/1/root.
+ * Mounts the sandbox's root, which is the tmpfs that its containers share as /dev/shm. That needs no mount on the host,
+ * and a container that may trace the sandbox finds nothing else under /proc/1/root.
  */
 function mountRoot(steps: Steps, directory: string): Call {
   steps.must("make a mount namespace", "unshare", CLONE.NEWNS);
@@ -111,7 +115,10 @@ function mountRoot(steps: Steps, directory: string): Call {
   return openFile(steps, directory, O.PATH);
 }
 
-/** @return a detached mount of it; no descriptor for a sandbox of an earlier release, whose root is read-only */
+/**
+ * Clones the sandbox's /dev/shm as a detached mount.
+ * @return its descriptor, or an error for a sandbox of an earlier release, whose root is read-only
+ */
 export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot }: HostInfo): Call {
   const kinds = isRoot ? ["mnt"] : ["user", "mnt"];
   const namespaces = kinds.map((kind) => openFile(steps, `/proc/${spec.sandboxPid}/ns/${kind}`, O.RDONLY));
@@ -119,7 +126,7 @@ export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot
     for (const file of namespaces) steps.must("enter the sandbox for its /dev/shm", "setns", file, 0);
     const mayWrite = 2; // W_OK
     const check = steps.may("faccessat", AT_FDCWD, "/", mayWrite);
-    // It gets the check's result as its flags: 0 for a writable root, else an error number, which it refuses.
+    // The result of the check is passed as the flags. It is 0 for a writable root; an error number makes the call fail.
     const root = steps.may("open_tree", AT_FDCWD, "/", check);
     const tree = steps.may("open_tree", root, "", OPEN_TREE_CLONE | O.CLOEXEC | AT_EMPTY_PATH);
     steps.may("close", root);
@@ -129,7 +136,7 @@ export function openSharedMemoryTree(steps: Steps, spec: ContainerSpec, { isRoot
   return tree;
 }
 
-/** As containerd 2 and Docker: any user may listen on any port, and ping. */
+/** Lets any user bind low ports and send pings, as containerd 2 and Docker do. */
 function openPortsAndPing(steps: Steps): void {
   const write = (name: string, ...values: string[]) => {
     const file = steps.may("openat", AT_FDCWD, `/proc/sys/net/ipv4/${name}`, O.WRONLY | O.CLOEXEC, 0);
@@ -137,23 +144,28 @@ function openPortsAndPing(steps: Steps): void {
     steps.may("close", file);
   };
   write("ip_unprivileged_port_start", "0");
-  // The kernel refuses a range that the user namespace does not map: the widest that it takes stays.
+  // The kernel refuses a range that the user namespace does not map, so the widest accepted range remains.
   write("ping_group_range", "0 0", "0 65535", "0 2147483647");
 }
 
-/** Process 1 of containers that share a PID namespace. With SYS_PTRACE they may trace it, so it keeps no privilege. */
+/**
+ * Executes the pause process, PID 1 of a shared PID namespace. It drops all capabilities, because a container with
+ * CAP_SYS_PTRACE can trace it.
+ */
 function execPause(steps: Steps, { marks }: SandboxSpec, processor: Processor): void {
   steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   setCapabilities(steps, new Set());
   const pause = new Steps(-1);
-  pause.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0); // it is outside their cgroups and seccomp filters
+  pause.may("prctl", PR.SET_DUMPABLE, 0, 0, 0, 0); // it runs outside the containers' cgroups and seccomp filters
   pause.may("prctl", PR.SET_NAME, "pause", 0, 0, 0);
   sleepForever(pause);
   execSealed(steps, { name: "/pause", program: executable(pause.finish(), processor), env: marks });
   sleepForever(steps);
 }
 
-/** Does nothing, for ever. Whoever is orphaned in its pid namespace goes without a trace. */
+/**
+ * Closes all descriptors and sleeps for ever. SIGCHLD is ignored, so the kernel reaps orphans that are reparented here.
+ */
 function sleepForever(steps: Steps): void {
   const [ignore, bytesOfSignalSet] = [1, 8];
   steps.may("rt_sigaction", SIGCHLD, words(ignore, 0, 0, 0), 0, bytesOfSignalSet);

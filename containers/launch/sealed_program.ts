@@ -1,6 +1,6 @@
 /**
- * Runs a program from a sealed memfd. A container can reach the executable of a process that enters it, through
- * /proc/self/exe (CVE-2019-5736): that must not be a file of the host.
+ * Executes a program from a sealed memfd. A container can reach the executable of a process that enters it through
+ * /proc/self/exe, so that executable must not be a file on the host (CVE-2019-5736).
  */
 import { AT_EMPTY_PATH, F, PR } from "../syscalls/constants.ts";
 import { bootProgram } from "../syscalls/executable.ts";
@@ -10,7 +10,7 @@ import type { Steps } from "../syscalls/steps.ts";
 
 const allowSealing = 2; // MFD_ALLOW_SEALING
 const allSeals = 15; // F_SEAL_SEAL, SHRINK, GROW and WRITE
-/** Stays open over the exec: that is how the list knows that it runs for the second time. */
+/** The memfd's descriptor. It stays open across the exec, which tells the list that it is on its second run. */
 const sealedFd = 199;
 
 interface Launch {
@@ -19,7 +19,10 @@ interface Launch {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** The list goes on where a kernel forbids it (vm.memfd_noexec=2). */
+/**
+ * Executes `program` from a sealed memfd. If the kernel forbids that (vm.memfd_noexec=2), the list continues with its
+ * next step.
+ */
 export function execSealed(steps: Steps, { name, program, env }: Launch): void {
   const file = steps.may("memfd_create", name.slice(name.lastIndexOf("/") + 1), allowSealing);
   steps.may("write", file, program, program.length);
@@ -32,7 +35,7 @@ export function execSealed(steps: Steps, { name, program, env }: Launch): void {
 
 const bootPrograms: Partial<Record<Processor, Uint8Array>> = {};
 
-/** At the very start of a list: starts it again under a sealed copy of the boot program. */
+/** Re-executes the list under a sealed copy of the boot program. This must be the first thing that the list does. */
 export function restartSealed(steps: Steps, processor: Processor, env: Launch["env"]): void {
   const probe = steps.may("fcntl", sealedFd, F.GETFD);
   execSealed(steps, { name: "sauropod-shim", program: bootPrograms[processor] ??= bootProgram(processor), env });

@@ -1,4 +1,4 @@
-/** Commands in containers, and the input of containers, as streams. */
+/** Exposes exec sessions and a container's stdin as streams. */
 import { AT_FDCWD, F, O } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { ChildProcess } from "../../platform/mod.ts";
@@ -8,7 +8,10 @@ import { beginList } from "./state.ts";
 import { resizeTerminal, terminalFd } from "./terminal.ts";
 import type { ExecProcess, ExecSpec } from "./types.ts";
 
-/** @param list as execList has made it */
+/**
+ * Starts an exec session.
+ * @param list the result of `execList`
+ */
 export async function startCommand(lists: Lists, list: readonly Call[], { stdin }: ExecSpec): Promise<ExecProcess> {
   const directory = lists.newDirectory();
   const child = await lists.start(list, directory, { stdin: stdin ? "piped" : "null" });
@@ -25,14 +28,14 @@ export async function startCommand(lists: Lists, list: readonly Call[], { stdin 
     }),
     resize: (rows, columns) => resizeCommand(lists, child, { rows, columns }),
     kill() {
-      if (!isOver) killCommand(lists, child, directory).catch(() => {}); // it has ended meanwhile
+      if (!isOver) killCommand(lists, child, directory).catch(() => {}); // the command has already exited
     },
   };
 }
 
 /**
- * Not the process that waits for it: the command would become a child of the machine's first process, and a container cannot
- * end before all that was in it has been waited for.
+ * Kills the command and not the process that waits for it. Otherwise the command would be reparented to the host's
+ * init, and a container cannot exit until every process in its PID namespace has been reaped.
  */
 async function killCommand(lists: Lists, child: ChildProcess, directory: string): Promise<void> {
   const { pid } = await lists.state(directory);
@@ -40,7 +43,7 @@ async function killCommand(lists: Lists, child: ChildProcess, directory: string)
   else await lists.run(signalList([pid], "SIGKILL"));
 }
 
-/** By the outer side of its terminal, which the process has that waits for the command. */
+/** Resizes the command's terminal through the pty master, which is copied from the waiting process with pidfd_getfd. */
 async function resizeCommand(lists: Lists, { pid }: ChildProcess, size: { rows: number; columns: number }) {
   const steps = beginList();
   const process = steps.must("find the command", "pidfd_open", pid, 0);
@@ -50,8 +53,8 @@ async function resizeCommand(lists: Lists, { pid }: ChildProcess, size: { rows: 
 }
 
 /**
- * A small process copies into the container's FIFO, so that a container which does not read holds up nobody but its own
- * stream. Closing the stream closes the container's input; aborting it leaves that open for the next.
+ * Opens a container's stdin. A small process copies into the FIFO, so a container that does not read blocks only this
+ * stream. Closing the stream closes the container's stdin; aborting it leaves stdin open for the next client.
  */
 export function openInput(lists: Lists, directory: string): WritableStream<Uint8Array> {
   let copier: Promise<{ child: ChildProcess; writer: WritableStreamDefaultWriter<Uint8Array> }> | null = null;

@@ -3,7 +3,7 @@ import type { Call } from "../syscalls/program.ts";
 import { beginList } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
-/** Signals whoever of these is still there. */
+/** Builds a list that signals the given processes, and skips those that have exited. */
 export function signalList(pids: readonly number[], signal: string): Call[] {
   const number = signalNumber(signal);
   if (number === null) throw new LaunchError(`send ${signal}`, "EINVAL");

@@ -1,34 +1,38 @@
 /**
- * Containers of an ordinary user have one id, which all their files belong to. Programs that were made for more ask to give
- * files away, or to become somebody: they are told that it is done, and go on.
+ * Support for rootless containers that have a single mapped ID, which owns all their files. Programs often call chown
+ * or setuid with other IDs, so a seccomp filter makes those calls succeed without doing anything.
  */
 import { AT_FDCWD, CLONE, O } from "../syscalls/constants.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { writeFile } from "./files.ts";
 import type { ProgramSpec } from "./types.ts";
 
-/** Numbers of system calls, by the kernel's name for the processor (AUDIT_ARCH_*). */
+/** System call numbers, keyed by architecture (AUDIT_ARCH_*). */
 type Calls = ReadonlyMap<number, readonly number[]>;
 const [x86, arm] = [0xc000_003e, 0xc000_00b7];
 
-/** chown, fchown, lchown, fchownat */
+/** The numbers of chown, fchown, lchown and fchownat. Arm64 has only fchown and fchownat. */
 const chownCalls: Calls = new Map([[x86, [92, 93, 94, 260]], [arm, [55, 54]]]);
 /**
- * setuid, setgid, setgroups: as servers call them for their workers. Not setresuid and setreuid, which setpriv uses to start a
- * program that then looks who it is.
+ * The numbers of setuid, setgid and setgroups, which servers call for their workers. setresuid and setreuid are not
+ * faked, because setpriv uses them to start a program that then checks its own UID.
  */
 const setIdCalls: Calls = new Map([[x86, [105, 106, 116]], [arm, [146, 144, 159]]]);
 
 /**
- * With these an image's script starts itself again as somebody else. If that seemed to succeed, it would do so for ever; as
- * it is, they say what they cannot, and `runAsUser` is the way out.
+ * Tools with which an entrypoint script re-executes itself as another user. If setuid only appeared to succeed, the
+ * script would loop for ever. So it is not faked in images that have one: the tool reports an error, and `runAsUser` is
+ * the fix.
  */
 const privilegeDropTools = [
   ...["/usr/local/bin", "/usr/bin", "/usr/sbin"].map((directory) => `${directory}/gosu`),
   ...["/sbin", "/usr/bin", "/usr/local/bin"].map((directory) => `${directory}/su-exec`),
 ];
 
-/** The one id gets the names that the program wants. Comes before filters, which forbid it. */
+/**
+ * Maps the single ID to the requested UID and GID in a nested user namespace, and loads the filters that fake success.
+ * This must precede the container's own seccomp filter, which may forbid unshare.
+ */
 export function emulateMultipleIds(
   steps: Steps,
   { uid, gid }: Pick<ProgramSpec, "uid" | "gid">,
@@ -48,11 +52,11 @@ export function emulateMultipleIds(
   for (const program of found) program.next.more = after;
 }
 
-/** Classic BPF, 8 bytes an instruction: these calls return 0 and do nothing, all others are made. */
+/** Assembles a classic BPF filter under which the given calls return 0 without running. All other calls are allowed. */
 export function fakeSuccessFilter(calls: Calls): Uint8Array {
   const [load, ifEqual, ret] = [0x20, 0x15, 0x06];
   const [numberOffset, architectureOffset] = [0, 4];
-  const [allow, success] = [0x7fff_0000, 0x0005_0000]; // SECCOMP_RET_ALLOW, and SECCOMP_RET_ERRNO without an error
+  const [allow, success] = [0x7fff_0000, 0x0005_0000]; // SECCOMP_RET_ALLOW, and SECCOMP_RET_ERRNO with errno 0
   const program: [code: number, ifTrue: number, ifFalse: number, k: number][] = [[load, 0, 0, architectureOffset]];
   for (const [architecture, numbers] of calls) {
     program.push([ifEqual, 0, numbers.length + 3, architecture], [load, 0, 0, numberOffset]);

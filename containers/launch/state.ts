@@ -1,6 +1,6 @@
 /**
- * The file `state`, which every list writes in its working directory: how what it does stands, for whoever asks, also
- * after the launcher's end.
+ * The `state` file, which every list writes in its working directory. It records PIDs, the wait status and the first
+ * failure, and can be read after the launcher has restarted.
  */
 import { fromUtf8 } from "../../base/bytes.ts";
 import { AT_FDCWD, O } from "../syscalls/constants.ts";
@@ -10,13 +10,18 @@ import { Steps } from "../syscalls/steps.ts";
 import { launchError } from "./failures.ts";
 import type { ContainerState, LaunchError } from "./types.ts";
 
-/** Where in the file is what. The wait status is that of wait(2); the failure is the last, because its length varies. */
+/**
+ * The byte offsets of the fields. The wait status is that of wait(2). The failure comes last, because its length
+ * varies.
+ */
 const offsets = { shimPid: 0, pid: 8, waitStatus: 16, failure: 24 } as const;
 
-/** Of the file, in every process of a list: whatever was open is closed before, so it gets the lowest number. */
+/**
+ * The state file's descriptor in every process of a list. All descriptors above 2 are closed first, so it is always 3.
+ */
 export const stateFd = 3;
 
-/** What every list begins with: nothing inherited but its three pipes, a session of its own, and its state. */
+/** Starts a list: it creates a new session, closes inherited descriptors other than stdio, and opens the state file. */
 export function beginList(first?: (steps: Steps) => void): Steps {
   const steps = new Steps(stateFd);
   first?.(steps);
@@ -30,15 +35,15 @@ export function beginList(first?: (steps: Steps) => void): Steps {
   return steps;
 }
 
-/** Writes down a pid, or how one ended. */
+/** Writes a PID or a wait status to the state file. */
 export function recordState(steps: Steps, what: "shimPid" | "pid" | "waitStatus", value: Call | Uint8Array): void {
   steps.may("pwrite64", stateFd, addressOf(value), what === "waitStatus" ? 4 : 8, offsets[what]);
 }
 
 export interface ListState extends ContainerState {
-  /** The process that the launcher started; 0 when it did not come so far. */
+  /** The PID of the process that the launcher spawned, or 0 if the list did not get as far as recording it. */
   readonly shimPid: number;
-  /** Why it did not come to what it was to do. */
+  /** The first step that failed, or null. */
   readonly failure: LaunchError | null;
 }
 
@@ -54,13 +59,16 @@ export function readState(bytes: Uint8Array): ListState {
   };
 }
 
-/** Of a wait status: 128 + the signal when one ended the process, as shells say it. */
+/** Converts a wait status to an exit code. As in a shell, death by a signal gives 128 plus its number. */
 function exitCode(waitStatus: number): number {
   const signal = waitStatus & 0x7f;
   return signal === 0 ? (waitStatus >> 8) & 0xff : 128 + signal;
 }
 
-/** What {@linkcode Steps} write: the error as a negative number of 4 bytes, and the step. The first failure counts. */
+/**
+ * Decodes the first failure that {@linkcode Steps} wrote: a negative errno in 4 bytes, then the step's label and a zero
+ * byte.
+ */
 function readFailure(bytes: Uint8Array): LaunchError {
   const errno = -new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, true);
   const end = bytes.indexOf(0, 4);

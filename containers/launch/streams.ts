@@ -1,7 +1,7 @@
 /**
- * What connects a container with whoever reads its output and writes its input. Its program sees pipes or a terminal, as
- * programs expect (a file as output would be emptied by `echo > /dev/stdout`); the shim copies to the files `stdout` and
- * `stderr`. Its input is a FIFO, `stdin`, which the shim holds open until somebody opens `stdin-end`.
+ * Connects a container's stdio. The program gets pipes or a terminal and not files, which `echo > /dev/stdout` would
+ * truncate. The shim copies the output to the files `stdout` and `stderr`. Input comes from the FIFO `stdin`, which the
+ * shim holds open until the FIFO `stdin-end` is opened.
  */
 import { AT_FDCWD, O, S } from "../syscalls/constants.ts";
 import { type Call, valueAt } from "../syscalls/program.ts";
@@ -19,15 +19,18 @@ import {
 import type { ContainerSpec } from "./types.ts";
 import type { IdMapping } from "./user_namespace.ts";
 
-/** Something of the container's may hold its output open after its end; the shim does not wait for it for ever. */
+/**
+ * How long the shim waits for the remaining output after the container exits. Another process may still hold the pipes
+ * open.
+ */
 export const lastOutputSeconds = 2;
 
 export interface Streams {
-  /** In the container's process, inside its files. */
+  /** Connects stdio. It runs in the container's process, after the root has changed. */
   connect(steps: Steps): void;
-  /** In the shim: goes on copying beside what follows. */
+  /** Starts the threads that copy the streams. It runs in the shim. */
   copy(steps: Steps): void;
-  /** In the shim, when the container has ended. */
+  /** Waits for the remaining output. It runs in the shim, after the container has exited. */
   finish(steps: Steps): void;
 }
 
@@ -48,7 +51,7 @@ function openInput(steps: Steps, { directory }: ContainerSpec): Input {
     steps.unless("EEXIST");
   }
   const open = (flags: number) => steps.must("open stdin", "openat", AT_FDCWD, "stdin", flags | O.CLOEXEC, 0);
-  const both = open(O.RDWR); // either end alone would wait for the other
+  const both = open(O.RDWR); // opening only one end of a FIFO would block until the other is opened
   const [reader, writer] = [open(O.RDONLY), open(O.WRONLY)];
   steps.may("close", both);
   return { directory, reader, writer };
@@ -65,7 +68,7 @@ function pipeStreams(steps: Steps, spec: ContainerSpec, idMapping: IdMapping, in
     const ends = new Uint8Array(16);
     const file = openOutput(steps, name);
     steps.must(`make a pipe for ${name}`, "pipe2", ends, O.CLOEXEC);
-    steps.may("fchown", valueAt(ends, 4), uid, gid); // who is not root opens /dev/stdout, too
+    steps.may("fchown", valueAt(ends, 4), uid, gid); // lets a non-root user reopen /dev/stdout
     return { fd: index + 1, file, reader: valueAt(ends, 0), writer: valueAt(ends, 4) };
   });
   const limit = new OutputLimit(spec.maxOutputBytes);

@@ -1,4 +1,6 @@
-/** /proc, /sys and /dev of a container, and what of them it may not see or change. */
+/**
+ * Mounts a container's /proc, /sys and /dev (OCI "Default Filesystems"), and applies the masked and read-only paths.
+ */
 import { AT_FDCWD, MOVE_MOUNT, MS, O, RESOLVE } from "../syscalls/constants.ts";
 import { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -8,7 +10,7 @@ import type { ContainerSpec } from "./types.ts";
 
 const restrictedFlags = MS.NOSUID | MS.NODEV | MS.NOEXEC;
 
-/** What containerd gives to a container that asks for nothing. */
+/** OCI `linux.maskedPaths`. This list and `readOnlyPaths` are containerd's defaults. */
 export const maskedPaths: readonly string[] = [
   "/proc/acpi",
   "/proc/asound",
@@ -31,7 +33,10 @@ export const readOnlyPaths: readonly string[] = [
   "/proc/sysrq-trigger",
 ];
 
-/** As runc, it refuses links: what one leads to can change before the masks are mounted (CVE-2023-27561). */
+/**
+ * Creates the mount points. Like runc, it refuses symbolic links, whose targets could change before the masks are
+ * mounted (CVE-2023-27561).
+ */
 export function makeSystemDirectories(steps: Steps): void {
   for (const path of ["/proc", "/sys", "/dev"]) {
     steps.may("mkdirat", AT_FDCWD, path, 0o755);
@@ -48,8 +53,8 @@ export function mountSys(steps: Steps, { writable, atime }: { writable: boolean;
 }
 
 /**
- * Version 1 has a directory for each kind of limit, and a name for each that one directory has several of:
- * /sys/fs/cgroup/cpu is that of /sys/fs/cgroup/cpu,cpuacct.
+ * Sets up /sys/fs/cgroup, in which `fill` attaches the cgroups. Cgroup v1 gets a read-only tmpfs with one directory per
+ * hierarchy and a link for each co-mounted controller, such as `cpu` for `cpu,cpuacct`.
  */
 export function fillCgroupDirectory(steps: Steps, spec: ContainerSpec, fill: () => void): void {
   if (spec.cgroups.length === 0 || spec.cgroupVersion === 2) return fill();
@@ -79,13 +84,13 @@ export function mountSharedMemory(steps: Steps, path: string): void {
 
 export function fillDev(steps: Steps, { oneGroup, shm }: { oneGroup: boolean; shm: Call }): void {
   for (const name of ["pts", "shm", "mqueue"]) steps.may("mkdirat", AT_FDCWD, `/dev/${name}`, 0o755);
-  const ttyGroup = oneGroup ? "" : ",gid=5"; // Debian's, and everybody's
+  const ttyGroup = oneGroup ? "" : ",gid=5"; // the conventional GID of the group tty
   const terminals = `newinstance,ptmxmode=0666,mode=0620${ttyGroup}`;
   steps.must("mount /dev/pts", "mount", "devpts", "/dev/pts", "devpts", MS.NOSUID | MS.NOEXEC, terminals);
   const shared = steps.may("move_mount", shm, "", AT_FDCWD, "/dev/shm", MOVE_MOUNT.F_EMPTY_PATH);
-  mountSharedMemory(steps, "/dev/shm"); // in a sandbox of an earlier release, which has none
+  mountSharedMemory(steps, "/dev/shm"); // runs only if the sandbox is of an earlier release and has none
   shared.next.zero = steps.must("mount /dev/mqueue", "mount", "mqueue", "/dev/mqueue", "mqueue", restrictedFlags, 0);
-  steps.unless("ENODEV"); // a kernel without message queues
+  steps.unless("ENODEV"); // the kernel has no POSIX message queues
   for (const [name, target] of Object.entries(links)) {
     steps.must(`make /dev/${name}`, "symlinkat", target, AT_FDCWD, `/dev/${name}`);
     steps.unless("EEXIST");
@@ -105,7 +110,7 @@ export function applyMaskedAndReadOnlyPaths(steps: Steps): void {
   for (const path of readOnlyPaths) makePathReadOnly(steps, path);
 }
 
-/** A file by /dev/null, a directory by an empty one. Not every kernel has every path. */
+/** Masks a file with /dev/null, or a directory with an empty read-only tmpfs. A path that does not exist is skipped. */
 function maskPath(steps: Steps, path: string): void {
   const file = steps.must(`mask ${path}`, "mount", "/dev/null", path, 0, MS.BIND, 0);
   steps.unless("ENOTDIR", "ENOENT");

@@ -1,4 +1,4 @@
-/** Terminals that lie in a container, with their other side outside of it. */
+/** Pseudoterminals (OCI `process.terminal`). The slave is in the container's devpts, and the master is held outside. */
 import { AT_FDCWD, O, RESOLVE, SCM_RIGHTS, SOL_SOCKET, TIOC } from "../syscalls/constants.ts";
 import { type Argument, type Call, valueAt, type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
@@ -10,10 +10,13 @@ export interface TerminalSize {
   readonly columns: number;
 }
 
-/** The outer side's descriptor, so that whoever resizes the terminal finds it. */
+/** The pty master's descriptor. It is fixed so that a resize can find it. */
 export const terminalFd = 100;
 
-/** In the container's files. @return the inner side */
+/**
+ * Opens a pty from the container's /dev/ptmx, and keeps the master at {@linkcode terminalFd}.
+ * @return the slave
+ */
 export function openTerminal(steps: Steps): Call {
   const outer = steps.must("open /dev/ptmx", "openat2", AT_FDCWD, "/dev/ptmx", ...openHow(O.RDWR | O.NOCTTY));
   steps.must("keep the terminal", "dup3", outer, terminalFd, O.CLOEXEC);
@@ -22,7 +25,7 @@ export function openTerminal(steps: Steps): Call {
   return steps.must("open the terminal", "ioctl", terminalFd, TIOC.GPTPEER, O.RDWR | O.NOCTTY | O.CLOEXEC);
 }
 
-/** From the host. A container's own terminal is the first that was opened there. */
+/** Opens a container's terminal from the host. It is /dev/pts/0, the first pty of the container's devpts. */
 export function openFirstTerminal(steps: Steps, pid: number): Call {
   const root = openFile(steps, `/proc/${pid}/root`, O.PATH);
   return steps.must(
@@ -34,7 +37,7 @@ export function openFirstTerminal(steps: Steps, pid: number): Call {
   );
 }
 
-/** The process must lead a session that has no terminal yet. */
+/** Makes the slave the controlling terminal and stdio. The process must lead a session that has no terminal yet. */
 export function setControllingTerminal(steps: Steps, inner: Call): void {
   steps.must("set the controlling terminal", "ioctl", inner, TIOC.SCTTY, 0);
   for (const fd of [0, 1, 2]) steps.must("use the terminal", "dup3", inner, fd, 0);
@@ -45,13 +48,16 @@ export function resizeTerminal(steps: Steps, terminal: Argument, { rows, columns
   steps.must("resize the terminal", "ioctl", terminal, TIOC.SWINSZ, size);
 }
 
-/** Hands the outer side to the process at the other end of a socket (unix(7), SCM_RIGHTS), and lets go of it. */
+/** Sends the pty master over a unix socket (SCM_RIGHTS, see unix(7)) and closes it here. */
 export function sendTerminal(steps: Steps, socket: Argument): void {
   steps.must("send the terminal to the shim", "sendmsg", socket, message(rights(terminalFd)), 0);
   steps.may("close", terminalFd);
 }
 
-/** @return where to go on if none comes, because the other process has ended */
+/**
+ * Receives the pty master at {@linkcode terminalFd}.
+ * @return the recvmsg call, which yields no descriptor if the sender has exited
+ */
 export function receiveTerminal(steps: Steps, socket: Argument): Call {
   const received = rights(0);
   const receive = steps.may("recvmsg", socket, message(received), 0);
@@ -60,17 +66,17 @@ export function receiveTerminal(steps: Steps, socket: Argument): Call {
   return receive;
 }
 
-/** struct cmsghdr with one descriptor: 20 bytes, and 4 that align it. */
+/** Encodes a struct cmsghdr with one descriptor: 20 bytes plus 4 of padding. */
 function rights(fd: number): Uint8Array {
   return bytesOf([20, 0, SOL_SOCKET, SCM_RIGHTS, fd, 0]);
 }
 
-/** struct msghdr. A message that carries a descriptor carries a byte, too. */
+/** Encodes a struct msghdr. A message that carries a descriptor must also carry one byte of data. */
 function message(control: Uint8Array): Words {
   return words(0, 0, words(new Uint8Array(1), 1), 1, control, control.length, 0);
 }
 
-/** /dev/console, which some programs write to instead of their output. */
+/** Bind-mounts the pty slave on /dev/console, as the OCI spec requires for a container with a terminal. */
 export function mountConsole(steps: Steps): void {
   const console = steps.may("openat", AT_FDCWD, "/dev/console", O.CREAT | O.NOCTTY | O.CLOEXEC, 0o600);
   steps.may("close", console);

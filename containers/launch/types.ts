@@ -1,101 +1,108 @@
 /**
- * What the kernel is told of a sandbox and its containers: directories, ids, limits. Nothing here knows of pods, images or
- * clusters; whoever does has worked them out.
+ * The specs of sandboxes and containers in the kernel's terms: directories, IDs and limits. They correspond to an OCI
+ * config.json. Nothing here knows about pods, images or clusters.
  */
 
-/** A program and what it may do. */
+/** A program and its privileges (OCI `process`). */
 export interface ProgramSpec {
-  /** Not empty. A name without a slash is looked for along PATH, inside the container. */
+  /**
+   * The program and its arguments; it must not be empty. A name without a slash is looked up in PATH inside the
+   * container.
+   */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Inside the container; made when it is missing. */
+  /** The working directory inside the container. It is created if it is missing. */
   readonly cwd: string;
   readonly uid: number;
   readonly gid: number;
   readonly groups: readonly number[];
-  /** Names without CAP_. */
+  /** The capabilities to keep, named without the CAP_ prefix. */
   readonly capabilities: readonly string[];
   readonly noNewPrivileges: boolean;
-  /** Instructions of classic BPF, 8 bytes each; null: no filter. */
+  /** The seccomp filter as classic BPF, 8 bytes per instruction, or null for none. */
   readonly seccomp: Uint8Array | null;
   readonly rlimits?: readonly { readonly resource: number; readonly soft: bigint; readonly hard: bigint }[];
 }
 
-/** Network calls are data, made by `containers/network` and carried out by the list that makes the sandbox. */
+/** One network operation as data. `containers/network` builds it, and a system-call list executes it. */
 export type NetworkCall =
   & {
-    /** What it is for, in an error: `make eth0`. */
+    /** The name of the step in error messages, such as `set eth0 up`. */
     readonly label: string;
-    /** Whose network the socket is opened in. */
+    /** The network namespace in which the socket is opened. */
     readonly side: "host" | "sandbox";
-    /** Errors after which the next call is made all the same: `EEXIST`. */
+    /** The errors to ignore, such as `EEXIST`. */
     readonly unless?: readonly string[];
   }
   & (
-    /** One netlink message that asks for an acknowledgement. `family`: 0 routes, 12 netfilter. */
+    /**
+     * One netlink message that requests an acknowledgement. `family` is 0 for NETLINK_ROUTE or 12 for
+     * NETLINK_NETFILTER.
+     */
     | { readonly kind: "netlink"; readonly family: number; readonly message: Uint8Array }
     | { readonly kind: "ioctl"; readonly request: number; readonly argument: Uint8Array }
-    /** Somebody answers at this address (struct sockaddr_in) by TCP, and be it that nobody listens. */
+    /** A TCP connect to a struct sockaddr_in, to test reachability. A refused connection counts as success. */
     | { readonly kind: "reach"; readonly address: Uint8Array }
   );
 
 /**
- * In a netlink message that moves one end of a link into the sandbox, its network namespace is this descriptor
- * (IFLA_NET_NS_FD).
+ * The descriptor of the sandbox's network namespace, for IFLA_NET_NS_FD in a netlink message that moves a link into it.
  */
 export const sandboxNetworkFd = 30;
 
 export interface SandboxSpec {
-  /** Absolute, its own. */
+  /** An absolute directory that only this sandbox uses. */
   readonly directory: string;
   readonly hostname: string;
   readonly hostNetwork: boolean;
-  /** With `hostNetwork`: a process whose network namespace it joins, in the place of the launcher's. */
+  /** With `hostNetwork`, the PID of a process whose network namespace is joined instead of the launcher's. */
   readonly networkOf?: number;
   readonly hostIpc: boolean;
-  /** Containers see each other's processes; the sandbox's is the first and reaps them. */
+  /** Whether the containers share a PID namespace, in which the sandbox is PID 1 and reaps orphans. */
   readonly sharePid: boolean;
-  /** Names with dots, as `sysctl` takes them. */
+  /** The sysctls to set (OCI `linux.sysctl`), named as for sysctl(8). */
   readonly sysctls: Readonly<Record<string, string>>;
-  /** In this order, once its network namespace is there. */
+  /** The calls that configure the network. They run in order, once the network namespace exists. */
   readonly network: readonly NetworkCall[];
-  /** An own user namespace; null: that of the launcher. */
+  /** The ID mappings of a new user namespace, or null to stay in the launcher's. */
   readonly users: UserMapping | null;
-  /** `cgroup.procs` files to join. */
+  /** The `cgroup.procs` files of the cgroups to join. */
   readonly cgroups: readonly string[];
-  /** It is killed when the launcher's process ends. */
+  /** Whether the sandbox is killed when the launcher's process exits. */
   readonly endsWithLauncher?: boolean;
-  /** Put into the environment of the sandbox's own process, by which sweeps find it. */
+  /** Environment variables of the sandbox's process, by which clean-up finds it. */
   readonly marks: Readonly<Record<string, string>>;
 }
 
-/** Ranges of ids: inside, outside, how many. */
+/** The lines of uid_map and gid_map (OCI `linux.uidMappings` and `linux.gidMappings`). */
 export interface UserMapping {
   readonly uids: readonly (readonly [inside: number, outside: number, count: number])[];
   readonly gids: readonly (readonly [inside: number, outside: number, count: number])[];
 }
 
 export interface MountSpec {
-  /** Absolute, on the machine. */
+  /** The absolute path on the host. */
   readonly source: string;
-  /** Absolute, in the container; made when it is missing, as a file when `source` is one. */
+  /** The absolute path in the container. If it is missing, it is created as a file or a directory to match `source`. */
   readonly target: string;
   readonly isFile: boolean;
   readonly readOnly: boolean;
   readonly recursiveReadOnly: boolean;
   readonly propagation: "private" | "slave" | "shared";
-  /** A block device that the container may open. */
+  /** Whether the source is a block device that the container may open. */
   readonly isDevice?: boolean;
-  /** A symbolic link anywhere in `source` is refused: somebody may have put it there since the path was looked at. */
+  /**
+   * Whether a symbolic link anywhere in `source` is refused. One may have been put there since the path was checked.
+   */
   readonly withoutLinks?: boolean;
   /**
-   * Directories that lie over each other, the uppermost first, as those of an image: `source` is a directory in them, "" for
-   * all. Nobody can write to it.
+   * The layers of an image volume, uppermost first. `source` is then a directory inside them, or "" for their root, and
+   * the mount is read-only.
    */
   readonly layers?: readonly string[];
 }
 
-/** A cgroup in one hierarchy. Version 1 has several hierarchies, version 2 one. */
+/** A cgroup's directory in one hierarchy. Cgroup v1 has several hierarchies, and v2 has one. */
 export interface CgroupDirectory {
   readonly directory: string;
   readonly controllers: readonly string[];
@@ -109,73 +116,73 @@ export interface AllowedDevice {
 }
 
 export type RootSpec =
-  /** An overlay over directories, the uppermost first. What is written goes to `upper/` of the container's directory. */
+  /** An overlay of the given layers, uppermost first. Writes go to `upper/` in the container's directory. */
   | { readonly kind: "layers"; readonly lower: readonly string[] }
-  /** The host's installed programs, read-only, and none of its other files. */
+  /** The host's installed programs, mounted read-only, and none of its other files. */
   | { readonly kind: "host" };
 
 export interface ContainerSpec extends ProgramSpec {
-  /** Absolute, its own: state, output, the layer that it writes to. */
+  /** An absolute directory that only this container uses, for its state, output and writable layer. */
   readonly directory: string;
   readonly root: RootSpec;
   readonly readOnlyRoot: boolean;
-  /** Directories of the root that can be written to all the same. */
+  /** The directories that stay writable despite `readOnlyRoot`. */
   readonly writable?: readonly string[];
   readonly mounts: readonly MountSpec[];
-  /** The process whose network, ipc and uts namespaces it joins. */
+  /** The PID of the sandbox, whose network, IPC and UTS namespaces the container joins. */
   readonly sandboxPid: number;
   /**
-   * The sandbox has the launcher's own network, which is not to be joined: only the machine's root may, where the network is
-   * the machine's.
+   * Whether to skip joining the network namespace, because the sandbox is in the launcher's. Only root of the host may
+   * call setns on the host's network namespace.
    */
   readonly keepsNetwork?: boolean;
-  /** `of`: that of another container's process. */
+  /** The PID namespace. `of` selects that of another container, by the PID of its process. */
   readonly pidNamespace: "own" | "sandbox" | "host" | { readonly of: number };
   readonly hasOwnUsers: boolean;
   readonly cgroups: readonly CgroupDirectory[];
   readonly cgroupVersion: 1 | 2;
   readonly oomScoreAdj: number;
-  /** Every device, nothing masked, a /sys that can be written to. */
+  /** Whether the container gets every device, no masked or read-only paths, and a writable /sys. */
   readonly privileged: boolean;
-  /** All of /proc, as `procMount: Unmasked` asks. */
+  /** Whether the masked and read-only paths are left out (`procMount: Unmasked`). */
   readonly unmasked: boolean;
-  /** What its cgroup lets it open beside the standard devices; mounts with `isDevice` bring the nodes. */
+  /** The devices that the cgroup allows besides the standard ones. Mounts with `isDevice` provide their nodes. */
   readonly devices: readonly AllowedDevice[];
   readonly terminal: boolean;
-  /** Its input stays open, for whoever attaches. */
+  /** Whether stdin stays open for clients that attach. */
   readonly stdin: boolean;
   /**
-   * The files `stdout` and `stderr` stop growing once they have this size, until their reader truncates them. Absent: no
-   * limit.
+   * The size at which the files `stdout` and `stderr` stop growing until their reader truncates them. There is no limit
+   * by default.
    */
   readonly maxOutputBytes?: number;
-  /** It is killed, and its cgroups are removed, when the launcher's process ends. */
+  /** Whether the container is killed, and its cgroups removed, when the launcher's process exits. */
   readonly endsWithLauncher?: boolean;
   readonly marks: Readonly<Record<string, string>>;
 }
 
-/** How a container stands, as its shim wrote it down. */
+/** A container's state, as recorded by its shim. */
 export interface ContainerState {
-  /** The container's first process, by the machine's numbers; 0 before it was started. */
+  /** The host PID of the container's init process, or 0 before it has started. */
   readonly pid: number;
-  /** Null while it runs. 128 + the signal that ended it. */
+  /** The exit code, or null while the container runs. Death by a signal gives 128 plus its number. */
   readonly exitCode: number | null;
 }
 
 export interface StartedContainer {
-  /** The container's first process, by the machine's numbers. */
+  /** The host PID of the container's init process. */
   readonly pid: number;
-  /** The process that waits for it and writes down its end. It ends a moment later. */
+  /** The PID of the shim, which waits for the container, records its exit and then exits. */
   readonly shimPid: number;
   /**
-   * Resolves when the shim has ended, and the state says how the container did. For a container that an earlier launcher
-   * started nobody says so: look at `state` and at the shim's pid.
+   * Resolves when the shim has exited, at which point the state has the exit code. A container started by an earlier
+   * launcher has no such promise: poll `state` and the shim's PID instead.
    */
   readonly ended: Promise<void>;
 }
 
 export interface ExecSpec extends ProgramSpec {
-  /** Of the container. */
+  /** The host PID of the container's init process. */
   readonly pid: number;
   readonly cgroups: readonly CgroupDirectory[];
   readonly hasOwnUsers: boolean;
@@ -183,23 +190,23 @@ export interface ExecSpec extends ProgramSpec {
   readonly stdin: boolean;
 }
 
-/** What a started command is to its caller, who reads both outputs to their end or cancels them. */
+/** A running exec session. The caller must read both outputs to the end or cancel them. */
 export interface ExecProcess {
   readonly stdin: WritableStream<Uint8Array> | null;
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
   /** Rejects with {@linkcode LaunchError} when the command could not be started. */
   readonly exitCode: Promise<number>;
-  /** Of its terminal. */
+  /** Resizes the command's terminal. */
   resize(rows: number, columns: number): Promise<void>;
   kill(): void;
 }
 
-/** The step that failed, and why: `mount /data on /srv: ENOENT`. For a program that cannot be started, runc's words. */
+/** A failed step and its errno, such as `mount /data on /srv: ENOENT`. A failed exec has runc's message instead. */
 export class LaunchError extends Error {
   override readonly name = "LaunchError";
   readonly step: string;
-  /** `ENOENT` */
+  /** The errno's name, such as `ENOENT`. */
   readonly code: string;
   constructor(step: string, code: string, message = `${step}: ${code}`) {
     super(message);
@@ -208,23 +215,26 @@ export class LaunchError extends Error {
   }
 }
 
-/** Starts what the specs say. Everything it starts outlives it. */
+/** Starts sandboxes and containers. They outlive the launcher unless their spec sets `endsWithLauncher`. */
 export interface Launcher {
-  /** Its process holds its namespaces until it is killed; `ended` resolves then. */
+  /** Starts a sandbox. Its process holds the namespaces until it is killed, and `ended` resolves then. */
   runSandbox(spec: SandboxSpec): Promise<{ readonly pid: number; readonly ended: Promise<void> }>;
-  /** Resolves when the program runs: its exec has succeeded. @throws {LaunchError} */
+  /**
+   * Starts a container, and resolves once its execve has succeeded.
+   * @throws {LaunchError} if a step fails
+   */
   start(spec: ContainerSpec): Promise<StartedContainer>;
   state(directory: string): Promise<ContainerState>;
   exec(spec: ExecSpec): Promise<ExecProcess>;
   /**
-   * The input of a container whose spec asked for one, also of one that an earlier launcher started. Closing it closes the
-   * container's; aborting it leaves that open for whoever comes next.
+   * Opens the stdin of a container whose spec has `stdin`, even if an earlier launcher started it. Closing the stream
+   * closes the container's stdin; aborting it leaves stdin open for the next client.
    */
   attachStdin(directory: string): WritableStream<Uint8Array>;
-  /** Of a container that has one. */
+  /** Resizes the terminal of a container whose spec has `terminal`. */
   resizeTerminal(pid: number, rows: number, columns: number): Promise<void>;
-  /** Network calls of the machine alone: bridges, routes, address translation. */
+  /** Runs network calls in the host's namespace, for bridges, routes and NAT. */
   changeNetwork(calls: readonly NetworkCall[]): Promise<void>;
-  /** Signals processes that are nobody's child here; those that have gone are passed over. */
+  /** Signals processes that need not be children of this one. Those that have exited are skipped. */
   signal(pids: readonly number[], signal: string): Promise<void>;
 }

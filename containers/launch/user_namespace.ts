@@ -1,10 +1,10 @@
-/** Users that a sandbox has for itself: root there is nobody on the machine. */
+/** The user namespace of a sandbox (`hostUsers: false`), whose root is an unprivileged user on the host. */
 import { MOUNT_ATTR, O } from "../syscalls/constants.ts";
 import { type Words, words } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
 import { openFile } from "./files.ts";
 
-/** What ids of a container are on the machine. Null for one that has none there. */
+/** Maps a container's IDs to host IDs. An unmapped ID gives null. */
 export interface IdMapping {
   uid(inside: number): number | null;
   gid(inside: number): number | null;
@@ -12,7 +12,7 @@ export interface IdMapping {
 
 export const identityMapping: IdMapping = { uid: (id) => id, gid: (id) => id };
 
-/** @param maps `/proc/PID/uid_map` and `gid_map` */
+/** @param maps the contents of `/proc/PID/uid_map` and `/proc/PID/gid_map` */
 export function parseIdMapping(maps: { readonly uids: string; readonly gids: string }): IdMapping {
   const [uids, gids] = [parseMap(maps.uids), parseMap(maps.gids)];
   return { uid: (id) => outside(uids, id), gid: (id) => outside(gids, id) };
@@ -32,13 +32,16 @@ function outside(ranges: readonly Range[], id: number): number | null {
   return range === undefined ? null : range[1] + id - range[0];
 }
 
-/** Of the user namespace that the process is in: before, it was somebody who is nobody there. */
+/**
+ * Switches to UID and GID 0 of the current user namespace. Until then the process has host IDs that are not mapped
+ * there.
+ */
 export function becomeRoot(steps: Steps): void {
   steps.must("become the sandbox's root", "setresgid", 0, 0, 0);
   steps.must("become the sandbox's root", "setresuid", 0, 0, 0);
 }
 
-/** Of a sandbox's user namespace, for {@linkcode idmapAttr}. */
+/** The descriptor of the sandbox's user namespace. It is fixed because {@linkcode idmapAttr} contains it. */
 const userNamespaceFd = 101;
 
 export function openUserNamespace(steps: Steps, sandboxPid: number): void {
@@ -51,5 +54,8 @@ export function closeUserNamespace(steps: Steps): void {
   steps.may("close", userNamespaceFd);
 }
 
-/** As struct mount_attr: through such a mount, files of the machine's root belong to the sandbox's, and so on. */
+/**
+ * The struct mount_attr for an ID-mapped mount, through which files of host UID n appear to belong to the sandbox's UID
+ * n.
+ */
 export const idmapAttr: Words = words(MOUNT_ATTR.IDMAP, 0, 0, userNamespaceFd);

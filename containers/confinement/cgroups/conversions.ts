@@ -1,21 +1,21 @@
-/** From the numbers of Kubernetes to those of the kernel. */
+/** Converts Kubernetes resource quantities to cgroup values. */
 
 const sharesPerCpu = 1024;
 const minShares = 2;
 const maxShares = 262_144;
-/** Of the CPU's quota, in microseconds, and the shortest quota that the kernel takes. */
+/** The CFS period, and below it the smallest quota that the kernel accepts, both in microseconds. */
 export const cpuPeriodMicros = 100_000;
 const minQuotaMicros = 1_000;
 
-/** `cpu.shares` of version 1. Nothing requested: the fewest. */
+/** Converts millicores to `cpu.shares` of cgroup v1. A request of 0 gives the minimum. */
 export function cpuShares(millis: number): number {
   return Math.min(maxShares, Math.max(minShares, Math.floor((millis * sharesPerCpu) / 1000)));
 }
 
 /**
- * `cpu.weight` of version 2. Shares of 2, 1024 and 262144 become 1, 100 and 10000, each the least, the default and the most
- * of its version; the older, linear conversion gave a container that asks for one CPU less than half of what a process
- * outside of all cgroups gets.
+ * Converts shares to `cpu.weight` of cgroup v2. The minimum, default and maximum (2, 1024 and 262144) map to their
+ * counterparts (1, 100 and 10000). A linear conversion would give a container that requests one CPU less than half of
+ * the default weight.
  */
 export function cpuWeight(shares: number): number {
   if (shares <= minShares) return 1;
@@ -24,12 +24,14 @@ export function cpuWeight(shares: number): number {
   return Math.ceil(10 ** ((log * log + 125 * log) / 612 - 7 / 34));
 }
 
-/** Microseconds of CPU time in each period. */
+/** Converts millicores to the CFS quota, in microseconds per period. */
 export function cpuQuotaMicros(millis: number): number {
   return Math.max(minQuotaMicros, Math.floor((millis * cpuPeriodMicros) / 1000));
 }
 
-/** `2Mi` is `2MB` in the names of files, though both mean the same. Null: not a size of pages. */
+/**
+ * Converts a huge page size to its spelling in cgroup file names, such as `2Mi` to `2MB`. An invalid size gives null.
+ */
 export function hugePageFileSize(size: string): string | null {
   const match = /^([1-9]\d*)(Ki|Mi|Gi)$/.exec(size);
   return match === null ? null : `${match[1]}${match[2]?.[0]}B`;

@@ -2,8 +2,8 @@ import type { Disk } from "../../../platform/mod.ts";
 import { textOf, write } from "./hierarchies.ts";
 
 /**
- * A new cpuset of cgroup v1 has no CPUs and no memory nodes, and takes no process. Those on the way to `path` get their
- * parent's, and hand them to later children by themselves.
+ * Initialises the cpusets along `path`. A new cgroup v1 cpuset has no CPUs or memory nodes and accepts no process, so
+ * each one copies its parent's values and sets `cgroup.clone_children` for later children.
  */
 export async function fillCpuset(disk: Disk, base: string, path: string): Promise<void> {
   const read = async (directory: string, file: string) => (await textOf(disk, `${directory}/${file}`) ?? "").trim();
@@ -11,7 +11,7 @@ export async function fillCpuset(disk: Disk, base: string, path: string): Promis
   let parent = base;
   for (const name of path.split("/")) {
     const directory = `${parent}/${name}`;
-    // The CPUs last: others take them for the sign that all is done.
+    // `cpuset.cpus` is written last, because concurrent callers take it as the sign that the cpuset is ready.
     for (const file of ["cpuset.mems", "cpuset.cpus"]) {
       if (await read(directory, file) === "") await write(disk, `${directory}/${file}`, await read(parent, file));
     }

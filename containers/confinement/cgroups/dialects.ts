@@ -2,23 +2,30 @@ import { cpuPeriodMicros, cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize
 import type { Controller } from "./hierarchies.ts";
 import type { CgroupResources, CgroupStats } from "./types.ts";
 
-/** One file to write. */
+/** A value to write to one cgroup file. */
 export interface Setting {
   readonly controller: Controller;
   readonly file: string;
   readonly value: string;
-  /** `missing`: the file may not be there. `refused`: nor need the kernel take the value. */
+  /**
+   * The errors to ignore: `missing` allows the file to be absent, and `refused` also allows the kernel to reject the
+   * value.
+   */
   readonly tolerate?: "missing" | "refused";
 }
 
-/** What one version calls its files. */
+/** The file names and formats of one cgroup version. */
 export interface Dialect {
-  /** @param isNew what is not limited need not be written @param pageSizes that the machine has, as `2Mi` */
+  /**
+   * Returns the writes that apply `resources` (OCI `linux.resources`), in order.
+   * @param isNew whether the cgroup was just created, so that absent limits need not be reset
+   * @param pageSizes the host's huge page sizes, such as `2Mi`
+   */
   settings(resources: CgroupResources, isNew: boolean, pageSizes: readonly string[]): Setting[];
   readonly memoryUsage: string;
-  /** Where `oom_kill` is counted. */
+  /** The file that has the `oom_kill` counter. */
   readonly memoryEvents: string;
-  /** @param read null for a file that is not there */
+  /** @param read returns a file's text, or null if it does not exist */
   stats(read: (controller: Controller, file: string) => Promise<string | null>): Promise<CgroupStats>;
 }
 
@@ -46,7 +53,8 @@ export const version1: Dialect = {
     if (memoryLimitBytes !== undefined || !isNew) {
       const value = String(memoryLimitBytes ?? -1);
       const both = { controller: "memory", file: "memory.memsw.limit_in_bytes", value } as const;
-      // Memory and swap together may never be less than memory alone: what grows must grow first, what shrinks last.
+      // The memory+swap limit may never be below the memory limit, so it is written first when growing and last when
+      // shrinking.
       if (!isNew) settings.push({ ...both, tolerate: "refused" });
       settings.push({ controller: "memory", file: "memory.limit_in_bytes", value });
       settings.push({ ...both, tolerate: "missing" });
@@ -137,7 +145,7 @@ function numberIn(text: string | null): number | null {
   return text !== null && /^\d+\s*$/.test(text) ? Number(text) : null;
 }
 
-/** Of a file with a name and a number on each line. */
+/** Returns one value from a flat-keyed cgroup file, which has a name and a number on each line. */
 export function fieldOf(text: string | null, name: string): number | null {
   if (text === null) return null;
   const at = `\n${text}`.indexOf(`\n${name} `);

@@ -7,14 +7,14 @@ import { type Cgroup, CgroupError, type CgroupResources, type CgroupStats } from
 export interface CgroupDeps {
   readonly disk: Disk;
   readonly timers: Timers;
-  /** Signals processes that are nobody's child; those that have gone are passed over. */
+  /** Signals processes that need not be children of this one. Those that have exited are skipped. */
   readonly signal: (pids: readonly number[], signal: string) => Promise<void>;
 }
 
 export interface GroupContext extends CgroupDeps {
   readonly found: Hierarchies & { readonly version: 1 | 2 };
   readonly dialect: Dialect;
-  /** Of the machine's huge pages, as `2Mi`. */
+  /** The host's huge page sizes, such as `2Mi`. */
   readonly pageSizes: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export function openGroup(context: GroupContext, path: string): Cgroup {
     async update(resources) {
       const { memoryLimitBytes } = resources;
       if (memoryLimitBytes !== undefined) {
-        // Version 2 would take the limit, and kill.
+        // Cgroup v2 would accept a limit below the current usage and then OOM-kill.
         const used = Number(await read("memory", dialect.memoryUsage) ?? 0);
         if (used > memoryLimitBytes) {
           throw new CgroupError(`Cannot limit the memory of ${path} to ${memoryLimitBytes} bytes: it uses ${used}`);
@@ -62,14 +62,17 @@ export function openGroup(context: GroupContext, path: string): Cgroup {
 }
 
 function directoryOf({ found }: GroupContext, path: string, controller: Controller): string | null {
-  // Version 2 counts CPU time without any controller.
+  // Cgroup v2 accounts CPU time without a controller.
   const holder = found.version === 2
     ? found.hierarchies[0]
     : found.hierarchies.find(({ controllers }) => controllers.includes(controller));
   return holder === undefined ? null : `${holder.base}/${path}`;
 }
 
-/** Each hierarchy by itself, the files of one in their order. Files of controllers that are not there are left out. */
+/**
+ * Writes the settings, in order within a hierarchy and concurrently across them. Those of missing controllers are
+ * skipped.
+ */
 export async function applySettings(
   context: GroupContext,
   path: string,
@@ -96,7 +99,7 @@ async function applySetting(disk: Disk, directory: string, { file, value, tolera
 
 async function childrenOf(disk: Disk, directory: string): Promise<string[]> {
   const names = await disk.directories(directory).catch((error) => {
-    if (error instanceof DiskError) return []; // gone meanwhile
+    if (error instanceof DiskError) return []; // the cgroup was removed concurrently
     throw error;
   });
   return names.map((name) => `${directory}/${name}`);
@@ -106,10 +109,12 @@ async function pidsBelow(disk: Disk, directory: string, depth = 0): Promise<numb
   const own = (await textOf(disk, `${directory}/cgroup.procs`) ?? "").split("\n").map(Number);
   if (depth >= maxCgroupDepth) return own.filter((pid) => pid > 0);
   const below = await Promise.all((await childrenOf(disk, directory)).map((each) => pidsBelow(disk, each, depth + 1)));
-  return [...own, ...below.flat()].filter((pid) => pid > 0); // 0: of another pid namespace
+  return [...own, ...below.flat()].filter((pid) => pid > 0); // 0 stands for a process in another PID namespace
 }
 
-/** All of them at once, by the kernel. False: it cannot (before Linux 5.14), or not for this user. */
+/**
+ * Kills all processes through `cgroup.kill`. Returns false if the file is missing (before Linux 5.14) or not writable.
+ */
 async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean> {
   try {
     await write(disk, `${directory}/cgroup.kill`, "1");
@@ -120,7 +125,10 @@ async function killByCgroupFile(disk: Disk, directory: string): Promise<boolean>
   }
 }
 
-/** Round by round, for what forks faster than it is killed; without new processes the first round is the last. */
+/**
+ * Sends SIGKILL in rounds until the cgroup is empty. `pids.max` is set to 0 first, where possible, to stop further
+ * forks.
+ */
 async function killBySignals(context: GroupContext, path: string): Promise<void> {
   const { disk, timers, signal } = context;
   const limiter = directoryOf(context, path, "pids");
@@ -152,11 +160,14 @@ async function removeDirectory(context: GroupContext, directory: string, depth =
         `Cannot remove the cgroup ${directory}: ${pids.slice(0, 5).join(", ") || "something"} in it`,
       );
     }
-    await timers.sleep(cgroupPollMs); // a killed process is in its cgroup until it has wholly ended
+    await timers.sleep(cgroupPollMs); // a killed process stays in its cgroup until it has fully exited
   }
 }
 
-/** Only the directory itself: the files in it are the kernel's. False: something is in it. */
+/**
+ * Removes a cgroup with rmdir, which also removes its interface files. Returns false if that fails, as when it is not
+ * empty.
+ */
 export async function removeEmpty(disk: Disk, directory: string): Promise<boolean> {
   try {
     await disk.remove(directory);

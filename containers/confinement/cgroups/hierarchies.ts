@@ -1,23 +1,29 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 
-/** What a container's limits and figures need. */
+/** The controllers that container limits and statistics need. */
 export const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
-/** Cgroup v2 controls devices by eBPF. A JVM ignores the limits of v1 unless cpuset is mounted beside them. */
+/**
+ * The controllers used on cgroup v1. `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset`
+ * is mounted too.
+ */
 const version1Controllers = [...wantedControllers, "devices", "cpuset"] as const;
 export type Controller = typeof version1Controllers[number];
 
-/** One tree of cgroups. Version 1 has one for each controller, or for a few. */
+/** One cgroup hierarchy. Cgroup v1 has one per controller or group of co-mounted controllers. */
 export interface Hierarchy {
   readonly controllers: readonly Controller[];
-  /** The directory below which cgroups may be made. */
+  /** The directory below which this process may create cgroups. */
   readonly base: string;
 }
 
 export interface Hierarchies {
   readonly version: 1 | 2 | null;
   readonly hierarchies: readonly Hierarchy[];
-  /** Where other runtimes make cgroups of the same paths, which go with ours. */
+  /**
+   * The hierarchies that are not used here. Other runtimes create the same paths in them, which are removed along with
+   * ours.
+   */
   readonly others: readonly string[];
   readonly notes: readonly string[];
 }
@@ -25,19 +31,24 @@ export interface Hierarchies {
 const limitsNeedRights =
   "pods run without limits of CPU and memory. Limits need root, or cgroup v2 and a systemd user " +
   "manager, which a login by ssh or at the console starts";
-/** The leaf for a cluster's own processes in a cgroup that is delegated to the cluster: pods go beside it. */
+/**
+ * The leaf cgroup for a cluster's own processes, inside a cgroup delegated to the cluster. Pod cgroups are its
+ * siblings.
+ */
 export const componentsCgroup = "sauropod-components";
-/** Where the processes go that were in a cgroup which is to hand its controllers down; the name that others use, too. */
+/**
+ * The leaf to which processes are moved so that their cgroup can enable controllers. Other runtimes use the same name.
+ */
 const evacuated = "init";
 
 interface CgroupMount {
   readonly version: 1 | 2;
   readonly at: string;
-  /** Names of controllers among them. */
+  /** The superblock options, which include the names of the controllers. */
   readonly options: readonly string[];
 }
 
-/** The cgroup mounts in the text of /proc/PID/mountinfo, each hierarchy once. */
+/** Parses the cgroup mounts from the text of /proc/PID/mountinfo, and returns each hierarchy once. */
 export function cgroupMounts(mountinfo: string): CgroupMount[] {
   const mounts: CgroupMount[] = [];
   const seen = new Set<string>();
@@ -54,7 +65,7 @@ export function cgroupMounts(mountinfo: string): CgroupMount[] {
   return mounts;
 }
 
-/** Finds out which cgroups there are, and where this process may make some below `name`. */
+/** Detects the cgroup version, and the hierarchies in which this process may create cgroups below `name`. */
 export async function findHierarchies(disk: Disk, name: string): Promise<Hierarchies> {
   const mountinfo = await textOf(disk, "/proc/self/mountinfo");
   if (mountinfo === null) return none("Cgroups need Linux, and there is no /proc here: pods run without limits");
@@ -62,7 +73,8 @@ export async function findHierarchies(disk: Disk, name: string): Promise<Hierarc
   const unified = mounts.find(({ version }) => version === 2);
   if (unified !== undefined) {
     const offered = controllersIn(await textOf(disk, `${unified.at}/cgroup.controllers`) ?? "");
-    // The hybrid layout keeps an empty version 2 beside version 1: what limits containers is where memory and CPU are.
+    // The hybrid layout mounts an empty v2 hierarchy beside v1. The version that has the memory or CPU controller is
+    // used.
     if (offered.includes("memory") || offered.includes("cpu")) return await findV2(disk, unified.at, name);
   }
   return await findV1(disk, mounts, name);
@@ -93,7 +105,8 @@ async function findV1(disk: Disk, mounts: readonly CgroupMount[], name: string):
 
 async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarchies> {
   const own = /^0::(.*)$/m.exec(await textOf(disk, "/proc/self/cgroup") ?? "")?.[1] ?? "/";
-  // From the top down: as root that is the top, as a user the first cgroup that systemd has handed down.
+  // The first writable ancestor from the top is used: the root for root, and the cgroup that systemd delegated for a
+  // user.
   const parts = own.split("/").filter((each) => each !== "" && each !== "..");
   const ancestors = [mount, ...parts.map((_, i) => [mount, ...parts.slice(0, i + 1)].join("/"))];
   for (const base of parts.at(-1) === componentsCgroup ? ancestors.slice(-2, -1) : ancestors) {
@@ -103,7 +116,7 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
     if (!await enableControllers(disk, base, controllers)) {
       return none(`The cgroup ${base} cannot enable controllers for its children: ${limitsNeedRights}`);
     }
-    // Version 2 counts CPU time everywhere.
+    // Cgroup v2 always accounts CPU time.
     const notes = missingControllers(
       [...controllers, "cpuacct"],
       controllersIn(await textOf(disk, `${mount}/cgroup.controllers`) ?? ""),
@@ -114,9 +127,9 @@ async function findV2(disk: Disk, mount: string, name: string): Promise<Hierarch
 }
 
 /**
- * A sentence for each kind of limit that does not hold. Huge pages are left out: few pods ask for them, and systemd never
- * delegates their controller.
- * @param held what the machine has, and perhaps keeps from this user
+ * Returns one sentence for each kind of limit that cannot be enforced. Huge pages are left out, because few pods
+ * request them and systemd never delegates their controller.
+ * @param held the controllers that the host has, including those not delegated to this user
  */
 export function missingControllers(present: readonly string[], held: readonly string[] = []): string[] {
   const what = {
@@ -132,7 +145,10 @@ export function missingControllers(present: readonly string[], held: readonly st
   });
 }
 
-/** Lets cgroups below `directory` have these controllers. False: the kernel refuses. */
+/**
+ * Enables controllers for the children of `directory` through `cgroup.subtree_control`. Returns false if the kernel
+ * refuses.
+ */
 export async function enableControllers(
   disk: Disk,
   directory: string,
@@ -141,7 +157,8 @@ export async function enableControllers(
   const words = controllers.map((each) => `+${each}`).join(" ");
   const file = `${directory}/cgroup.subtree_control`;
   if (await tryWrite(disk, file, words)) return true;
-  // A container's own top, or a service's cgroup: what runs in it must move down first, for only leaves hold processes.
+  // Only leaves may contain processes. In a container's root cgroup or a service's cgroup, they must first move to a
+  // child.
   const pids = await textOf(disk, `${directory}/cgroup.procs`) ?? "";
   if (!await allowed(disk.mkdir(`${directory}/${evacuated}`))) return false;
   for (const pid of pids.split("\n").filter((each) => each !== "" && each !== "0")) {
@@ -150,7 +167,9 @@ export async function enableControllers(
   return await tryWrite(disk, file, words);
 }
 
-/** The directory may be there already, and another user's: root's clusters have one of the same name. */
+/**
+ * Whether this process can create and use the cgroup. It may already exist and belong to another user, such as root.
+ */
 async function canCreate(disk: Disk, directory: string): Promise<boolean> {
   const open = () => disk.open(`${directory}/cgroup.procs`, {});
   return await allowed(disk.mkdir(directory).then(open).then((file) => file.close()));
@@ -174,7 +193,7 @@ function controllersIn(text: string): string[] {
   return text.trim().split(/\s+/);
 }
 
-/** Into a file of the kernel's: one write, which is a command. */
+/** Writes to a cgroup file in a single write(2), which the kernel treats as one command. */
 export async function write(disk: Disk, path: string, text: string): Promise<void> {
   const file = await disk.open(path, {});
   try {
@@ -184,12 +203,12 @@ export async function write(disk: Disk, path: string, text: string): Promise<voi
   }
 }
 
-/** Null when it cannot be read. */
+/** Returns a file's text, or null if it cannot be read. */
 export async function textOf(disk: Disk, path: string): Promise<string | null> {
   try {
     return fromUtf8(await disk.readFile(path));
   } catch (error) {
-    if (error instanceof DiskError) return null; // also ENODEV, of a cgroup that is removed while it is read
+    if (error instanceof DiskError) return null; // includes ENODEV, if the cgroup is removed during the read
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import type { CgroupResources } from "./types.ts";
 
 export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 
-/** Whose cgroup it is; a cluster's without a node, a node's without a pod. */
+/** Identifies a cgroup. Without `node` it is the cluster's cgroup, and without `pod` the node's. */
 export interface CgroupOwner {
   readonly cluster: string;
   readonly node?: string;
@@ -11,8 +11,8 @@ export interface CgroupOwner {
 }
 
 /**
- * The tree as the kubelet keeps it: pods that are guaranteed their resources lie beside the group of those that are
- * guaranteed a part, and that of those which get what is left.
+ * Returns a cgroup's path in the kubelet's layout. Guaranteed pods are directly below the node, and other pods are
+ * below `burstable` or `besteffort`.
  */
 export function podCgroup({ cluster, node, pod, container }: CgroupOwner): string {
   const parts = ["sauropod", cluster];
@@ -25,14 +25,14 @@ export function podCgroup({ cluster, node, pod, container }: CgroupOwner): strin
   return parts.join("/");
 }
 
-/** The group of all pods of a class; null: they lie beside such groups. */
+/** Returns the cgroup of a QoS class, or null for Guaranteed, which has none. */
 export function qosCgroup({ cluster, node }: { cluster: string; node: string }, qosClass: QosClass): string | null {
   return qosClass === "Guaranteed" ? null : `${podCgroup({ cluster, node })}/${qosClass.toLowerCase()}`;
 }
 
 /**
- * What the groups of a node's QoS classes are given whenever its pods change: `burstable` weighs as much as all its pods
- * asked for, `besteffort` next to nothing.
+ * Returns the resources of a node's QoS cgroups. The CPU weight of `burstable` is the sum of its pods' requests, and
+ * `besteffort` gets the minimum.
  */
 export function qosResources(
   pods: readonly { readonly qosClass: QosClass; readonly resources: CgroupResources }[],

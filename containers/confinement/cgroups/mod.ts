@@ -12,13 +12,13 @@ export type { CgroupDeps } from "./group.ts";
 export * from "./types.ts";
 export { podCgroup, qosCgroup, qosResources } from "./layout.ts";
 
-/** The topmost cgroup of all that this product makes. */
+/** The top-level cgroup, which contains all that Sauropod creates. */
 const top = "sauropod";
 
 /**
- * The machine's cgroups, of whichever version. Where there are none, or none for this user, groups limit nothing: what
- * is missing is said in `notes`.
- * @param root the topmost cgroup, below which all paths must lie
+ * Opens the host's cgroups, v1 or v2. If this user cannot create any, the returned cgroups enforce nothing and `notes`
+ * says why.
+ * @param root the top-level cgroup, below which all paths must lie
  */
 export async function openCgroups(deps: CgroupDeps, root: string = top): Promise<Cgroups> {
   const { version, hierarchies, others, notes } = await findHierarchies(deps.disk, root);
@@ -30,7 +30,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
     dialect: version === 1 ? version1 : version2,
     pageSizes: hierarchies.some(({ controllers }) => controllers.includes("hugetlb")) ? await pageSizes(deps.disk) : [],
   };
-  /** Cgroups of version 2 that hand their controllers down. As many as there are pods. */
+  /** The v2 cgroups whose `cgroup.subtree_control` has been written. There is about one per pod. */
   const controllersEnabled = new Set<string>();
 
   async function make(path: string, resources: CgroupResources): Promise<void> {
@@ -69,7 +69,7 @@ export async function openCgroups(deps: CgroupDeps, root: string = top): Promise
         await make(path, resources);
       } catch (error) {
         if (!(error instanceof DiskError || error instanceof CgroupError)) throw error;
-        // Somebody may have removed an empty cgroup above just now, and with it what it handed down.
+        // Another process may have just removed an empty ancestor, and its enabled controllers with it.
         for (const above of pathsAbove(path)) controllersEnabled.delete(above);
         await make(path, resources);
       }
@@ -104,13 +104,13 @@ async function enableControllersAbove(
   }
 }
 
-/** `a`, `a/b` for `a/b/c`. */
+/** Returns the ancestors of a path: `a` and `a/b` for `a/b/c`. */
 function pathsAbove(path: string): string[] {
   const parts = path.split("/");
   return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join("/"));
 }
 
-/** A path is made of names that others have chosen: it must not lead out of the tree. */
+/** Validates a cgroup path. It contains names that users chose, and must not lead out of `root`. */
 function checked(path: string, root: string): string {
   const parts = path.split("/");
   const isName = (part: string) => part !== "" && part !== "." && part !== ".." && part.length <= maxCgroupNameBytes;
@@ -118,7 +118,7 @@ function checked(path: string, root: string): string {
   throw new CgroupError(`${JSON.stringify(path)} is not the path of a cgroup below ${root}`);
 }
 
-/** `hugepages-2048kB` -> `2Mi` */
+/** Lists the host's huge page sizes, converting `hugepages-2048kB` to `2Mi`. */
 async function pageSizes(disk: Disk): Promise<string[]> {
   const names = await disk.list("/sys/kernel/mm/hugepages").catch(() => []);
   return names.flatMap((name) => {

@@ -1,6 +1,6 @@
 import type { Cgroup, Cgroups, CgroupStats } from "./types.ts";
 
-/** What pods are given where cgroups cannot be used: groups that neither limit nor count. */
+/** Returns a no-op implementation for hosts without usable cgroups. It enforces no limits and reports no statistics. */
 export function noCgroups(notes: readonly string[]): Cgroups {
   const nothing: CgroupStats = {
     cpuNanoseconds: null,

@@ -1,32 +1,39 @@
-/** What a cgroup is held to, in the words of Kubernetes; absent: no limit. */
+/** A cgroup's requests and limits in Kubernetes units. An absent limit means unlimited. */
 export interface CgroupResources {
-  /** Thousandths of a CPU that are guaranteed when the CPUs are busy. Absent: the limit, if there is one. */
+  /** The CPU request in millicores, which sets the weight under contention. It defaults to the limit. */
   readonly cpuRequestMillis?: number;
   readonly cpuLimitMillis?: number;
-  /** Kept from being reclaimed when `memoryProtection` says so. */
+  /** The memory request. It is protected from reclaim if `memoryProtection` is set. */
   readonly memoryRequestBytes?: number;
   readonly memoryLimitBytes?: number;
   readonly pidsLimit?: number;
-  /** Bytes by page size: `2Mi`, `1Gi`. Sizes that are not named may not be used at all. */
+  /** The huge page limits in bytes, by page size such as `2Mi`. Sizes that are not listed get a limit of 0. */
   readonly hugePages?: Readonly<Record<string, number>>;
   /**
-   * Upstream's `memoryReservationPolicy`: absent for `None`; with `TieredReservation` `hard` for Guaranteed pods, `soft` for
-   * Burstable ones. Version 2 only.
+   * Selects `memory.min` (`hard`) or `memory.low` (`soft`), on cgroup v2 only. With the kubelet's
+   * `memoryReservationPolicy: TieredReservation`, Guaranteed pods get `hard` and Burstable pods `soft`. With `None` it
+   * is absent.
    */
   readonly memoryProtection?: "hard" | "soft";
-  /** One process out of memory ends all of the group, as upstream wants it of containers. Version 2 only. */
+  /**
+   * Whether an OOM kill ends every process in the cgroup (`memory.oom.group`), as Kubernetes sets for containers. It
+   * applies on cgroup v2 only.
+   */
   readonly oomKillsAll?: boolean;
 }
 
-/** Null: the kernel counts that nowhere, for want of a controller. */
+/** A cgroup's statistics. A field is null if its controller is unavailable. */
 export interface CgroupStats {
   readonly cpuNanoseconds: number | null;
-  /** Periods in which it could run, in which it had used up its quota, and how long it waited then. */
+  /**
+   * The number of CFS periods in which the cgroup was runnable. The next two fields count the throttled periods and
+   * time.
+   */
   readonly cpuPeriods: number | null;
   readonly cpuThrottledPeriods: number | null;
   readonly cpuThrottledNanoseconds: number | null;
   readonly memoryUsageBytes: number | null;
-  /** What cannot be reclaimed easily: the usage without inactive file pages, as the kubelet's evictions count. */
+  /** The working set, on which evictions are based: the usage minus inactive file pages. */
   readonly memoryWorkingSetBytes: number | null;
   readonly memoryRssBytes: number | null;
   readonly pageFaults: number | null;
@@ -35,34 +42,40 @@ export interface CgroupStats {
 }
 
 export interface Cgroup {
-  /** Null: cgroups cannot be used here, `Cgroups.notes` says why; nothing is limited or counted. */
+  /**
+   * The cgroup version, or null if cgroups are unusable. Nothing is then limited or counted, and `Cgroups.notes` says
+   * why.
+   */
   readonly version: 1 | 2 | null;
-  /** Relative to where cgroups may be made. */
+  /** The path relative to the base of each hierarchy. */
   readonly path: string;
-  /** One for each hierarchy. A process joins by writing `0` to `cgroup.procs` in each. */
+  /** The cgroup's directory in each hierarchy. A process joins by writing `0` to every `cgroup.procs`. */
   readonly directories: readonly { readonly directory: string; readonly controllers: readonly string[] }[];
-  /** Replaces all limits. @throws {CgroupError} when more memory is in use than it would be allowed */
+  /**
+   * Replaces all limits.
+   * @throws {CgroupError} if the new memory limit is below the current usage
+   */
   update(resources: CgroupResources): Promise<void>;
   stats(): Promise<CgroupStats>;
-  /** Processes that the kernel killed because the group was out of memory. */
+  /** Returns the number of processes in the cgroup that the OOM killer has killed. */
   oomKills(): Promise<number>;
-  /** Processes in it and in cgroups below it, by the numbers of the caller's namespace. */
+  /** Lists the processes in the cgroup and its descendants, by their PIDs in the caller's namespace. */
   pids(): Promise<readonly number[]>;
-  /** Ends every process in it and below it. Nothing can be started there afterwards. */
+  /** Kills every process in the cgroup and its descendants. The cgroup must not be reused afterwards. */
   kill(): Promise<void>;
-  /** Removes it with all cgroups below. Its processes must have ended, or be ending. Idempotent. */
+  /** Removes the cgroup and its descendants, whose processes must have exited or be exiting. It is idempotent. */
   remove(): Promise<void>;
 }
 
 export interface Cgroups {
   readonly version: 1 | 2 | null;
-  /** What cannot be had here, and the way out: a sentence each. */
+  /** One sentence for each feature that is unavailable on this host, with the remedy if there is one. */
   readonly notes: readonly string[];
-  /** Makes the group, and those above it where they are missing. An existing one is given these limits. */
+  /** Creates a cgroup and any missing ancestors. If it exists, the limits are applied to it. */
   create(path: string, resources: CgroupResources): Promise<Cgroup>;
-  /** One that was made earlier; nothing is looked at. */
+  /** Returns a handle for an existing cgroup, without checking that it exists. */
   open(path: string): Cgroup;
-  /** Ends and removes all that is in and below `path`, and what is above it when that is empty then. Idempotent. */
+  /** Kills and removes everything at and below `path`, and then removes empty ancestors. It is idempotent. */
   removeTree(path: string): Promise<void>;
 }
 

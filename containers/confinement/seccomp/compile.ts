@@ -8,7 +8,7 @@ import {
 import { type Decision, type Range, rangesOf, type SeccompContext } from "./resolve.ts";
 import type { Abi } from "./system_calls.ts";
 
-/** One of classic BPF: jumps count from the instruction that follows. */
+/** A classic BPF instruction. Jump offsets are relative to the next instruction. */
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, k: number];
 
 const load = 0x20;
@@ -19,12 +19,12 @@ const ifAtLeast = 0x35;
 const and = 0x54;
 const ret = 0x06;
 
-/** Where the kernel shows a filter what the call is (struct seccomp_data). */
+/** The offsets of the fields of struct seccomp_data. */
 const numberOffset = 0;
 const architectureOffset = 4;
 const argumentsOffset = 16;
 
-/** AUDIT_ARCH_* of the kernel. */
+/** The kernel's AUDIT_ARCH_* values. */
 const architectures: Readonly<Record<Abi, number>> = {
   x86_64: 0xc000_003e,
   aarch64: 0xc000_00b7,
@@ -35,13 +35,14 @@ const companions = { x86_64: "i386", aarch64: "arm" } as const;
 
 /** The kernel's BPF_MAXINSNS. */
 const maxInstructions = 4096;
-/** What a conditional jump can skip. */
+/** The largest offset of a conditional jump. */
 const maxJump = 255;
 
 /**
- * The filter as the kernel takes it, 8 bytes an instruction. Calls are found by bisection: ten comparisons at most, where
- * a list of what is allowed would take hundreds.
- * @throws {SeccompError} when the profile is too long for the kernel
+ * Compiles a profile (OCI `linux.seccomp`) to classic BPF, 8 bytes per instruction. The filter finds a system call by
+ * binary search, in at most ten comparisons where a linear allow-list would take hundreds. A call from an unlisted ABI
+ * kills the process.
+ * @throws {SeccompError} if the filter is too long for the kernel
  */
 export function compileSeccomp(profile: SeccompProfile, context: SeccompContext): Uint8Array {
   const { processor } = context;
@@ -62,7 +63,7 @@ export function compileSeccomp(profile: SeccompProfile, context: SeccompContext)
   return encode(program);
 }
 
-/** With the call's number in the accumulator. Every path ends in a verdict. */
+/** Emits the binary search. It expects the system call's number in the accumulator, and every path ends in a return. */
 function search(ranges: readonly Range[]): Instruction[] {
   const middle = ranges.length >> 1;
   const at = ranges[middle];
@@ -101,7 +102,7 @@ function link([code, ifTrue, ifFalse, k]: Step, distances: Readonly<Record<"hold
 
 const opposites = { LT: "GE", LE: "GT", NE: "EQ" } as const;
 
-/** Arguments are 64 bits, the accumulator 32: the upper half decides, unless it is equal. */
+/** Emits one condition. Arguments have 64 bits and the accumulator 32, so the upper halves are compared first. */
 function test({ index, op, value, valueTwo }: SeccompCondition): Step[] {
   if (op === "LT" || op === "LE" || op === "NE") {
     return test({ index, op: opposites[op], value, valueTwo }).map(([code, ifTrue, ifFalse, k]) => {

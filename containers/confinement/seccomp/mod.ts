@@ -13,13 +13,16 @@ export { readSeccompProfile } from "./read_profile.ts";
 export type { SeccompContext } from "./resolve.ts";
 export { runtimeDefault } from "./runtime_default.ts";
 
-/** A container's `seccompProfile`, with the absolute path of a `Localhost` one. */
+/** A container's `seccompProfile`. For `Localhost`, `path` is absolute. */
 export type SeccompSetting = { readonly type: "RuntimeDefault" | "Unconfined" } | {
   readonly type: "Localhost";
   readonly path: string;
 };
 
-/** The filter that a container's programs run under; null: none. @throws {SeccompError} naming the profile's file */
+/**
+ * Returns a container's compiled seccomp filter, or null for `Unconfined`.
+ * @throws {SeccompError} with the name of the profile's file
+ */
 export async function seccompFilter(
   setting: SeccompSetting,
   disk: Disk,

@@ -1,6 +1,6 @@
 import type { Abi } from "./system_calls.ts";
 
-/** What a filter returns for a call: one of these, with 16 bits of data. The kernel's SECCOMP_RET_*. */
+/** The kernel's SECCOMP_RET_* actions. A filter returns one of them, with data in the low 16 bits. */
 export const seccompActions = {
   killProcess: 0x8000_0000,
   killThread: 0x0000_0000,
@@ -14,12 +14,12 @@ export const seccompActions = {
 const EPERM = 1;
 const ENOSYS = 38;
 export const notPermitted = seccompActions.errno | EPERM;
-/** What programs take for an older kernel, and do without. */
+/** Returns ENOSYS, which programs take for an older kernel, so that they fall back to another call. */
 export const notImplemented = seccompActions.errno | ENOSYS;
 
 export type Comparison = "NE" | "LT" | "LE" | "EQ" | "GE" | "GT" | "MASKED_EQ";
 
-/** Of the call's argument `index`. For `MASKED_EQ` `value` is the mask, and `valueTwo` what must be left. */
+/** A condition on the argument at `index`. For `MASKED_EQ`, `value` is the mask and `valueTwo` the expected result. */
 export interface SeccompCondition {
   readonly index: number;
   readonly op: Comparison;
@@ -27,11 +27,11 @@ export interface SeccompCondition {
   readonly valueTwo: bigint;
 }
 
-/** Where a rule applies. */
+/** The circumstances in which a rule applies, as in the `includes` and `excludes` of Docker's profiles. */
 export interface SeccompScope {
-  /** Without CAP_. */
+  /** Capability names without the CAP_ prefix. */
   readonly capabilities?: readonly string[];
-  /** By Go's names: `amd64`, `arm64`. */
+  /** Architectures by their Go names, such as `amd64` and `arm64`. */
   readonly architectures?: readonly string[];
   readonly minKernel?: readonly [major: number, minor: number];
 }
@@ -39,17 +39,17 @@ export interface SeccompScope {
 export interface SeccompRule {
   readonly names: readonly string[];
   readonly action: number;
-  /** All must hold. */
+  /** The conditions on the arguments, all of which must hold. */
   readonly conditions: readonly SeccompCondition[];
-  /** All of it must be so. */
+  /** The rule applies only if all of this scope matches. */
   readonly includes?: SeccompScope;
-  /** None of it may be so. */
+  /** The rule does not apply if any of this scope matches. */
   readonly excludes?: SeccompScope;
 }
 
 export interface SeccompProfile {
   readonly defaultAction: number;
-  /** Whose programs may run beside those of the processor itself. */
+  /** The 32-bit ABIs that are allowed besides the native one. */
   readonly abis: readonly Abi[];
   readonly rules: readonly SeccompRule[];
 }

@@ -14,8 +14,9 @@ import type { Abi } from "./system_calls.ts";
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Reads a profile as OCI runtimes and Docker have it in JSON. System calls that no processor of ours has are passed over,
- * as profiles are written for many kernels. @throws {SeccompError} naming the field
+ * Parses a seccomp profile in the JSON format of OCI runtimes and Docker. Unknown system calls are not an error,
+ * because profiles are written for many kernels and architectures.
+ * @throws {SeccompError} with the name of the invalid field
  */
 export function readSeccompProfile(text: string): SeccompProfile {
   const root = fieldsOf(parse(text), "the profile");
@@ -37,7 +38,10 @@ function parse(text: string): unknown {
   }
 }
 
-/** Arguments are 64 bits wide: `18446744073709551615` is not a number of JavaScript's. */
+/**
+ * Revives large integers as bigints. Arguments have 64 bits, and a JavaScript number cannot hold
+ * `18446744073709551615`.
+ */
 function exactInteger(_key: string, value: unknown, context?: { source?: string }): unknown {
   const source = context?.source ?? "";
   return typeof value === "number" && !Number.isSafeInteger(value) && /^\d+$/.test(source) ? BigInt(source) : value;
@@ -91,7 +95,7 @@ function actionOf(value: unknown, errno: number | undefined, where: string): num
   throw new SeccompError(`${where} must be an action like SCMP_ACT_ERRNO, not ${shown(value)}`);
 }
 
-/** Docker names, for each processor, the kinds of programs that run beside its own. */
+/** Returns the additional ABIs, from OCI's `architectures` and the sub-architectures in Docker's `archMap`. */
 function abisOf(root: Fields): Abi[] {
   const names = namesOf(root.architectures, "architectures");
   for (const [index, value] of listOf(root.archMap, "archMap").entries()) {
@@ -117,7 +121,7 @@ function rulesOf(value: unknown, where: string): SeccompRule[] {
     ...isFields(fields.includes) ? { includes: scopeOf(fields.includes, `${where}.includes`) } : {},
     ...isFields(fields.excludes) ? { excludes: scopeOf(fields.excludes, `${where}.excludes`) } : {},
   };
-  // All conditions must hold, but two on one argument are alternatives: so runc reads them, and profiles rely on it.
+  // Conditions are ANDed, but if two test the same argument, all are ORed. runc reads them so, and profiles rely on it.
   const isRepeated = new Set(conditions.map(({ index }) => index)).size < conditions.length;
   return isRepeated ? conditions.map((each) => ({ ...rule, conditions: [each] })) : [{ ...rule, conditions }];
 }

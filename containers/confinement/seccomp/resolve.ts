@@ -8,40 +8,42 @@ import {
 } from "./profile.ts";
 import { type Abi, systemCallNumber } from "./system_calls.ts";
 
-/** Whom the filter is for. */
+/** The container and host for which a filter is compiled. */
 export interface SeccompContext {
   readonly processor: "x86_64" | "aarch64";
-  /** Those that the container can have at all, without CAP_. */
+  /** The container's bounding set, named without the CAP_ prefix. */
   readonly capabilities: readonly string[];
-  /** Absent: new enough for everything. */
+  /** The kernel version. If it is absent, every `minKernel` is satisfied. */
   readonly kernel?: readonly [major: number, minor: number];
 }
 
-/** What becomes of a call: the first case whose conditions hold, else `otherwise`. */
+/** The action for one system call: that of the first case whose conditions hold, or else `otherwise`. */
 export interface Decision {
   readonly cases: readonly { readonly conditions: readonly SeccompCondition[]; readonly action: number }[];
   readonly otherwise: number;
 }
 
-/** Holds for the call `from` and those after it, up to the next range. */
+/** A decision that applies from the system call number `from` up to the next range. */
 export interface Range {
   readonly from: number;
   readonly decision: Decision;
 }
 
-/** Calls of x86-64 with 32-bit pointers have this bit. Few kernels know them, and no image has been seen to need them. */
+/** The bit that marks x32 system calls. They return ENOSYS: few kernels support them, and no known image needs them. */
 const x32 = 0x4000_0000;
-/** ARM's own calls, far from all others. */
+/** The first of ARM's private system call numbers, which lie far above all others. */
 const armPrivate = 0xf_0000;
 
-/** The profile for programs of one kind, by number. Starts at 0; neighbours differ. */
+/**
+ * Resolves a profile for one ABI into ranges of system call numbers. They start at 0, and equal neighbours are merged.
+ */
 export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompContext): Range[] {
   const byNumber = new Map<number, SeccompRule[]>();
   for (const rule of profile.rules) {
     if (!applies(rule, context)) continue;
     for (const name of rule.names) {
       const number = systemCallNumber(name, abi);
-      if (number === null) continue; // of another processor, or of a kernel that nobody has yet
+      if (number === null) continue; // the call belongs to another architecture or a newer kernel
       const rules = byNumber.get(number);
       if (rules === undefined) byNumber.set(number, [rule]);
       else rules.push(rule);
@@ -60,7 +62,7 @@ export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompCont
     add(number, decisionOf(byNumber.get(number) ?? [], profile.defaultAction));
     add(number + 1, otherwise);
   }
-  // A call that is newer than the profile: programs try it and go on without, but only when told that there is none.
+  // Calls newer than the profile return ENOSYS, as in runc, because programs fall back on that error and not on EPERM.
   const newest = numbers.findLast((each) => each < armPrivate) ?? 0;
   if (!isPermissive(profile.defaultAction)) add(newest + 1, always(notImplemented));
   for (const number of numbers.filter((each) => each >= armPrivate)) {
@@ -83,7 +85,10 @@ function isPermissive(action: number): boolean {
   return action === seccompActions.allow || action === seccompActions.log;
 }
 
-/** As libseccomp has it, a rule without conditions wins over those with some, whichever came first. */
+/**
+ * Combines the rules for one call. As in libseccomp, an unconditional rule overrides conditional ones, whatever their
+ * order.
+ */
 function decisionOf(rules: readonly SeccompRule[], defaultAction: number): Decision {
   const whole = rules.find(({ conditions }) => conditions.length === 0);
   return whole === undefined ? { cases: rules, otherwise: defaultAction } : always(whole.action);

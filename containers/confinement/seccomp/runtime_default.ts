@@ -1,6 +1,6 @@
 import { notImplemented, notPermitted, seccompActions, type SeccompProfile, type SeccompRule } from "./profile.ts";
 
-/** Whatever containers commonly need. What is new in a kernel is added here once it is known to respect namespaces. */
+/** The system calls that are always allowed. A new one is added once it is known to respect namespaces. */
 const always = `
 _llseek _newselect accept accept4 access adjtimex alarm bind brk cachestat capget capset chdir chmod chown chown32
 clock_adjtime clock_adjtime64 clock_getres clock_getres_time64 clock_gettime clock_gettime64 clock_nanosleep
@@ -43,7 +43,10 @@ const byArchitecture: Readonly<Record<string, string>> = {
   arm64: "arm_fadvise64_64 arm_sync_file_range breakpoint cacheflush set_tls",
 };
 
-/** What the kernel would refuse without the capability anyway, and has had holes in. */
+/**
+ * The system calls that are allowed only with a capability. The kernel checks it too, but these calls have had
+ * vulnerabilities.
+ */
 const byCapability: Readonly<Record<string, string>> = {
   BPF: "bpf",
   DAC_READ_SEARCH: "open_by_handle_at",
@@ -63,11 +66,14 @@ const byCapability: Readonly<Record<string, string>> = {
   SYS_TTY_CONFIG: "vhangup",
 };
 
-/** CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID, NEWNET */
+/** The mask of CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET. */
 const newNamespaces = 0x7e02_0000n;
-/** PER_LINUX, PER_LINUX32, UNAME26 with each, and the question which it is. */
+/** The allowed arguments of personality(2): PER_LINUX, PER_LINUX32, each of them with UNAME26, and the query value. */
 const personalities = [0x0n, 0x8n, 0x2_0000n, 0x2_0008n, 0xffff_ffffn];
-/** Reaches the machine's cryptography, and other machines of its host, past every namespace. */
+/**
+ * The denied socket families. They reach the kernel's crypto API and the hypervisor or its other guests, past all
+ * namespaces.
+ */
 const AF_ALG = 38n;
 const AF_VSOCK = 40n;
 
@@ -79,7 +85,9 @@ function allowIf(name: string, op: "EQ" | "LT" | "GT" | "MASKED_EQ", value: bigi
   return allow(name, { conditions: [{ index: 0, op, value, valueTwo: 0n }] });
 }
 
-/** `RuntimeDefault`: the calls that containerd and Docker allow, on the same conditions. */
+/**
+ * The `RuntimeDefault` profile. It allows the same system calls as containerd and Docker, under the same conditions.
+ */
 export const runtimeDefault: SeccompProfile = {
   defaultAction: notPermitted,
   abis: ["i386", "arm"],
@@ -92,7 +100,7 @@ export const runtimeDefault: SeccompProfile = {
     ...Object.entries(byArchitecture).map(([name, names]) => allow(names, { includes: { architectures: [name] } })),
     ...Object.entries(byCapability).map(([name, names]) => allow(names, { includes: { capabilities: [name] } })),
     { ...allowIf("clone", "MASKED_EQ", newNamespaces), excludes: { capabilities: ["SYS_ADMIN"] } },
-    // Its flags lie in memory, where no filter looks. Told that there is no clone3, every libc takes clone.
+    // A filter cannot inspect the flags of clone3, which are in memory. On ENOSYS every libc falls back to clone.
     { names: ["clone3"], action: notImplemented, conditions: [], excludes: { capabilities: ["SYS_ADMIN"] } },
   ],
 };

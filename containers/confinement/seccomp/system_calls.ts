@@ -1,11 +1,12 @@
-/** Sets of system-call numbers that programs on one of our processors may use: its own, and the one of its 32-bit programs. */
+/** A system-call ABI. Each supported processor has its native one and one for 32-bit programs. */
 export type Abi = "x86_64" | "aarch64" | "i386" | "arm";
 
 const abis: readonly Abi[] = ["x86_64", "aarch64", "i386", "arm"];
 
 /**
- * Every system call by name: one number where all have the same, else those of x86_64, aarch64, i386 and arm, none where there
- * is no such call. From the kernel's tables (arch/x86/entry/syscalls, arch/arm/tools/syscall.tbl, asm-generic/unistd.h).
+ * The system calls by name. Each has one number if all ABIs agree, and otherwise those of x86_64, aarch64, i386 and arm,
+ * with a gap where an ABI lacks the call. The numbers are from the kernel's tables
+ * (arch/x86/entry/syscalls, arch/arm/tools/syscall.tbl, asm-generic/unistd.h).
  */
 const table = `
 _llseek=,,140,140 _newselect=,,142,142 _sysctl=156,,149,149 accept=43,202,,285 accept4=288,242,364,366
@@ -116,7 +117,7 @@ const numbers: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-/** Null: there is no such call for these programs, or none at all. */
+/** Returns a system call's number, or null if the ABI does not have it. */
 export function systemCallNumber(name: string, abi: Abi): number | null {
   const number = numbers.get(name)?.[abis.indexOf(abi)] ?? "";
   return number === "" ? null : Number(number);

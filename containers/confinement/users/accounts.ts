@@ -1,4 +1,4 @@
-/** The largest id that programs agree on; runc's bound. */
+/** The largest valid user or group ID, as in runc. */
 export const maxId = 0x7fff_ffff;
 
 export interface Account {
@@ -14,7 +14,7 @@ export interface Group {
   readonly members: readonly string[];
 }
 
-/** The lines of /etc/passwd that make sense; all others are passed over, as every C library does. */
+/** Parses /etc/passwd. Malformed lines are skipped, as C libraries do. */
 export function parsePasswd(text: string): Account[] {
   return linesOf(text).flatMap((line) => {
     const [name = "", , uid, gid, , home = ""] = line.split(":");
@@ -23,7 +23,7 @@ export function parsePasswd(text: string): Account[] {
   });
 }
 
-/** Those of /etc/group. */
+/** Parses /etc/group. Malformed lines are skipped. */
 export function parseGroups(text: string): Group[] {
   return linesOf(text).flatMap((line) => {
     const [name = "", , id, members = ""] = line.split(":");
@@ -38,7 +38,7 @@ function linesOf(text: string): string[] {
   return text.split("\n").map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
 }
 
-/** Null: not an id. */
+/** Parses a numeric user or group ID. Any other text gives null. */
 export function idIn(text: string | undefined): number | null {
   if (text === undefined || !/^\d{1,10}$/.test(text)) return null;
   const id = Number(text);

@@ -1,30 +1,32 @@
-/** One layer of an image, or what a container has written: `FileTree` of platform/ in so far as it is needed here. */
+/**
+ * An image layer or a container's writable layer. It is the subset of the platform's `FileTree` that is needed here.
+ */
 export interface LayerFiles {
-  /** Of a link itself; null: nothing of that name here. */
+  /** Returns an entry without following links, as lstat does, or null if this layer does not have it. */
   stat(path: string): { readonly kind: string; readonly major: number; readonly minor: number } | null;
   readLink(path: string): string;
   readExtended(path: string): ReadonlyMap<string, Uint8Array>;
   read(path: string, offset: number, length: number): Uint8Array;
 }
 
-/** As many as the kernel follows. */
+/** The most symbolic links that the kernel follows in one path (MAXSYMLINKS). */
 const maxLinks = 40;
 const opaqueNames = ["trusted.overlay.opaque", "user.overlay.opaque"];
 
 /**
- * A file as the container would see it: the layers as overlayfs stacks them, links as they lead inside of it. Null when there
- * is no such file.
- * @param layers the uppermost first
- * @param path absolute
+ * Reads a file as the container would see it, without mounting anything. Layers are merged as by overlayfs, and
+ * symbolic links are resolved inside the rootfs. Returns null if there is no such file.
+ * @param layers the layers, uppermost first
+ * @param path an absolute path
  */
 export function readInLayers(layers: readonly LayerFiles[], path: string, maxBytes: number): Uint8Array | null {
-  /** Names of the directories down to the one where the next name is looked for, and the layers that have it. */
+  /** The components of the current directory. For each level, `places` has the layers that contribute to it. */
   let names: string[] = [];
   let places = [layers];
   const left = partsOf(path).reverse();
   for (let links = 0;;) {
     const name = left.pop();
-    if (name === undefined) return null; // it is a directory
+    if (name === undefined) return null; // the path names a directory
     if (name === "..") {
       if (names.length > 0) [names, places] = [names.slice(0, -1), places.slice(0, -1)];
       continue;
@@ -51,13 +53,13 @@ function partsOf(path: string): string[] {
   return path.split("/").filter((part) => part !== "" && part !== ".");
 }
 
-/** The layer whose entry is seen and, for a directory, those below that add to it. */
+/** Returns the layer whose entry is visible and, for a directory, the lower layers that are merged into it. */
 function holdersOf(layers: readonly LayerFiles[], path: string): LayerFiles[] {
   const holders: LayerFiles[] = [];
   for (const layer of layers) {
     const entry = layer.stat(path);
     if (entry === null) continue;
-    if (entry.kind === "character" && entry.major === 0 && entry.minor === 0) break; // taken away here
+    if (entry.kind === "character" && entry.major === 0 && entry.minor === 0) break; // a whiteout
     if (entry.kind !== "directory") return holders.length > 0 ? holders : [layer];
     holders.push(layer);
     const attributes = layer.readExtended(path);

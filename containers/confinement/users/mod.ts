@@ -6,23 +6,23 @@ import { type LayerFiles, readInLayers } from "./layers.ts";
 export { parseGroups, parsePasswd } from "./accounts.ts";
 export { type LayerFiles, readInLayers } from "./layers.ts";
 
-/** Whom a pod wants its container to run as. */
+/** The user and groups that a pod's security context requests. */
 export interface UserRequest {
-  /** Absent: the image's. */
+  /** `runAsUser`. It defaults to the image's user. */
   readonly uid?: number;
   readonly gid?: number;
-  /** Added to all others. */
+  /** The supplementary groups, which are added to any others. */
   readonly groups: readonly number[];
-  /** `Merge`: also those that the container's /etc/group has the user in. */
+  /** `supplementalGroupsPolicy`. `Merge` adds the groups that list the user in the image's /etc/group. */
   readonly groupsPolicy: "Merge" | "Strict";
 }
 
 export interface ContainerUser {
   readonly uid: number;
   readonly gid: number;
-  /** With `gid`. */
+  /** The supplementary groups, including `gid`. */
   readonly groups: readonly number[];
-  /** For HOME, where nobody has set it. */
+  /** The default value of HOME. */
   readonly home: string;
 }
 
@@ -31,10 +31,11 @@ export class UserError extends Error {
 }
 
 /**
- * Who a container's first process is. Names are those of its own files, which need not be there for numbers.
- * @param imageUser `USER` of the image: "", `nginx`, `nginx:www`, `1000:1000`
- * @param layers what the container's root is made of, the uppermost first
- * @throws {UserError} for a name that is in no file
+ * Resolves the user of a container's process (OCI `process.user`). Names are looked up in the image's /etc/passwd and
+ * /etc/group; numeric IDs need no entry there.
+ * @param imageUser the image's `USER`, such as "", `nginx`, `nginx:www` or `1000:1000`
+ * @param layers the layers of the rootfs, uppermost first
+ * @throws {UserError} for an unknown name
  */
 export function resolveUser(imageUser: string, requested: UserRequest, layers: readonly LayerFiles[]): ContainerUser {
   const read = (path: string) => fromUtf8(readInLayers(layers, path, maxAccountsBytes) ?? new Uint8Array(0));
@@ -46,7 +47,7 @@ export function resolveUser(imageUser: string, requested: UserRequest, layers: r
     : [String(requested.uid)];
   const account = accountOf(userPart === "" ? "0" : userPart, accounts);
   const gid = requested.gid ?? (groupPart === "" ? account.gid : groupOf(groupPart, groups));
-  // An image that names the group means that one alone; so do those who ask for `Strict`.
+  // Memberships from /etc/group are ignored if the image names a group or the policy is `Strict`.
   const isMember = ({ members }: Group) => members.includes(account.name);
   const own = groupPart !== "" || requested.groupsPolicy === "Strict" || account.name === ""
     ? []
