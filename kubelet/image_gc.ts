@@ -10,11 +10,13 @@ export interface ImageGcDeps {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
-  /** Of the disk that images lie on. */
+  /** Returns the space of the image file system. */
   readonly space: () => ReturnType<Disk["space"]>;
-  /** Images that pods ask for, in any spelling, beside those that containers were made of. */
+  /**
+   * Returns the images that pod specs name, in any spelling. They count as in use, like those of existing containers.
+   */
   readonly wanted: () => Iterable<string>;
-  /** The node's images have changed, the largest first, as many as its status holds. */
+  /** Receives the list for `status.images`, largest first, whenever it changes. */
   readonly onImages: (images: ContainerImage[]) => void;
   readonly warn: (reason: string, message: string) => void;
 }
@@ -24,7 +26,7 @@ interface Seen {
   lastUsedMs: number;
 }
 
-/** Tells which images are on the node, and removes unused ones when its disk fills up. */
+/** Reports the node's images, and garbage collects unused ones when the disk fills up. */
 export class ImageGcManager {
   readonly #deps: ImageGcDeps;
   readonly #seen = new Map<string, Seen>();
@@ -46,7 +48,7 @@ export class ImageGcManager {
     this.#timer?.cancel();
   }
 
-  /** Removes unused images, the longest unused first, until there is room. */
+  /** Removes unused images, least recently used first, until `isEnough` says so. */
   async reclaim(isEnough: () => Promise<boolean>): Promise<void> {
     const { clock, runtime, log } = this.#deps;
     const swept = (await this.#images()).map(({ swept }) => swept);
@@ -120,7 +122,7 @@ function inFull(image: string): string {
   return name === null ? image : fullName(name);
 }
 
-/** As the node's status has them. */
+/** Converts images to the form of `status.images`. */
 function listed(images: readonly ImageInfo[]): ContainerImage[] {
   return images.toSorted((a, b) => b.sizeBytes - a.sizeBytes).slice(0, limits.maxStatusImages)
     .map(({ names = [], sizeBytes }) => ({ names: names.slice(0, limits.maxStatusImageNames), sizeBytes }));

@@ -31,13 +31,13 @@ export interface NodeStatusDeps {
 
 export interface NodeStatusTimers {
   readonly heartbeatMs: number;
-  /** Stated in the lease; who watches nodes has a timeout of its own. */
+  /** The Lease's `leaseDurationSeconds`, in milliseconds. The node lifecycle controller has its own timeout. */
   readonly leaseDurationMs: number;
-  /** After the node is registered; at once when left out. */
+  /** The delay between registration and the first heartbeat. The default is none. */
   readonly firstBeatMs?: number;
 }
 
-/** Registers the Node, keeps its status true, and renews its Lease (KEP-589). */
+/** Registers the Node, keeps its status up to date and renews its Lease (KEP-589). */
 export class NodeStatusManager {
   readonly registered: Promise<void>;
   readonly #node: NodeDescription;
@@ -74,30 +74,30 @@ export class NodeStatusManager {
     this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
-  /** The API's Node changed: a controller may have called it unready, which it is not. */
+  /** Handles an update of the Node. A controller may have marked it not ready, which must be corrected. */
   nodeChanged(node: Readonly<NodeObject>): void {
     this.#current = node;
     void this.#report();
   }
 
-  /** Somebody deleted the Node. That is obeyed, as upstream does: the next kubelet registers again. */
+  /** Handles the Node's deletion. As upstream, the node registers again only when the kubelet restarts. */
   nodeDeleted(): void {
     if (this.#current === null) return;
     this.#current = null;
     this.#deps.log.warn("the node was deleted: restart its kubelet to register it again", { node: this.#node.name });
   }
 
-  /** As the API has it; null before it is registered, and after it was deleted. */
+  /** The Node as last seen in the API, or null before registration and after deletion. */
   get registeredNode(): Readonly<Node> | null {
     return this.#current;
   }
 
-  /** As the API has it; before it is registered, and after it was deleted, as it would be registered. */
+  /** The registered Node or, if there is none, the Node that would be registered. */
   get node(): Readonly<Node> {
     return this.#current ?? nodeObject(this.#node, this.#deps.clock.now());
   }
 
-  /** What is true of the node now; the rest stays as it was. */
+  /** Updates the given parts of the node's status. */
   changed(news: Partial<NodeNews>): void {
     this.#news = { ...this.#news, ...news };
     void this.#report();
@@ -131,7 +131,7 @@ export class NodeStatusManager {
     if (!due && !nodeStatusDiffers(current.status, status)) return;
     const target = { name: this.#node.name, subresource: "status" };
     const patched = await client.patch<NodeObject>(nodes, target, "strategic", { status });
-    // Deleted meanwhile: the answer is older than that.
+    // The Node may have been deleted since this response was sent.
     if (this.#current !== null) this.#current = patched;
     this.#reportedAtMs = clock.monotonic();
   }
@@ -160,7 +160,7 @@ export class NodeStatusManager {
       delayMs = Math.min(delayMs, limits.apiRetry.initialMs * (1 + random.next()));
     }
     if (this.#abort.signal.aborted) return;
-    // A tenth of jitter keeps thousands of kubelets from beating as one.
+    // Jitter keeps thousands of kubelets from sending heartbeats at the same moment.
     delayMs *= 0.95 + random.next() * 0.1;
     const dueAtMs = clock.monotonic() + delayMs;
     this.#timer = timers.schedule(delayMs, () => {
@@ -183,7 +183,7 @@ export class NodeStatusManager {
     try {
       if (this.#lease === null) {
         const uid = this.#current?.metadata?.uid;
-        // Without a node nobody would ever remove it.
+        // A Lease without an owning Node would never be garbage collected.
         if (uid === undefined) return;
         const ownerReferences = [{ apiVersion: "v1", kind: "Node", name, uid }];
         const metadata = { name, namespace: leaseNamespace, ownerReferences };

@@ -20,7 +20,6 @@ import {
   type StepInput,
 } from "./core/types.ts";
 import { runHook } from "./handlers.ts";
-import { TerminationMessages } from "./termination_messages.ts";
 import * as limits from "./limits.ts";
 import type { SyncType } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
@@ -30,14 +29,16 @@ import { resizeContainers } from "./resize.ts";
 import { runPodSandbox } from "./run_sandbox.ts";
 import { fieldPathOf, startContainer } from "./start_container.ts";
 import { StatusWriter } from "./status_writer.ts";
+import { TerminationMessages } from "./termination_messages.ts";
 
 type PodObject = Pod & KubeObject;
 
 const probeNames = { startup: "Startup", liveness: "Liveness", readiness: "Readiness" } as const;
 
 /**
- * Makes one pod true. Steps run one after the other; what takes time (starts, kills, status writes) runs beside them and
- * pokes when it ends. The runtime goes on without the API: only a finished deletion waits for its status to be written.
+ * Reconciles one pod. Sync steps run one at a time; slow work (starts, kills, status writes) runs in the background and
+ * triggers another step when it finishes. The pod keeps running without the API server: only the final deletion waits
+ * for a status write.
  */
 export class PodWorker {
   readonly uid: string;
@@ -45,9 +46,9 @@ export class PodWorker {
   readonly #onDone: (uid: string) => void;
   readonly #memory: PodMemory;
   readonly #prober: Prober;
-  /** The newest of what the informer brought and what our own writes answered. */
+  /** The newest version of the pod, from the informer or from the response to our own write. */
   #pod: Readonly<PodObject>;
-  /** Of the API's object, which is a mirror where the pod is static; null: it has none now. */
+  /** The UID of the API object, which is the mirror pod for a static pod, or null if there is none. */
   #apiUid: string | null;
   #gone = false;
   #stepping = false;
@@ -60,9 +61,9 @@ export class PodWorker {
   #finished = false;
   #released: Promise<void> | null = null;
   #observed: ObservedPod = { sandboxes: [], containers: [] };
-  /** Why the next step is taken. */
+  /** The reason for the next sync. */
   #syncType: SyncType = "create";
-  /** When it was first seen; null once it runs, or when it did so before. Monotonic. */
+  /** The monotonic time at which the pod was first seen, or null once it has run. */
   #startingSince: number | null;
   readonly #abort = new AbortController();
   readonly #terminationMessages: TerminationMessages;
@@ -97,15 +98,15 @@ export class PodWorker {
     return this.#observed;
   }
 
-  /** Gives the pod up before anything of it is started: it becomes Failed. */
+  /** Rejects the pod at admission, which makes it Failed. */
   reject(reason: string, message: string): void {
     this.#memory.failure = { reason, message: `Pod was rejected: ${message}` };
     this.#node.events.event(referenceTo(pods, this.#pod), "Warning", reason, message);
   }
 
   /**
-   * Ends a pod that runs: it becomes Failed.
-   * @return false: it ends already
+   * Evicts a running pod, which makes it Failed.
+   * @return false if it is already terminating
    */
   evict(failure: PodFailure): boolean {
     if (this.#memory.failure !== null) return false;
@@ -115,7 +116,7 @@ export class PodWorker {
     return true;
   }
 
-  /** Gives back what a pod that has ended keeps on the disk, its logs too. */
+  /** Frees the disk space of a terminated pod, including its logs. */
   async clear(): Promise<void> {
     const { sandboxes, containers } = this.#observed;
     if (!isPodTerminal(this.#pod) || containers.some(({ state }) => state === "running")) return;
@@ -123,16 +124,16 @@ export class PodWorker {
     this.poke();
   }
 
-  /** What the API shows of a static pod: its status goes there. Null: nothing, for now. */
+  /** Sets the mirror pod to which a static pod's status is written, or null if there is none. */
   mirrored(mirror: Readonly<PodObject> | null): void {
     if (mirror === null) this.#apiUid = null;
     else this.update(mirror);
   }
 
-  /** @param pod as the API has it */
+  /** Handles an update of the pod from the API server. */
   update(pod: Readonly<PodObject>): void {
     const [known = "", seen = ""] = [this.#pod.metadata?.resourceVersion, pod.metadata?.resourceVersion];
-    // The informer may be behind what our own write answered.
+    // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;
     this.#apiUid = pod.metadata?.uid ?? null;
     this.#pod = isStaticPod(this.#pod) ? reflected(this.#pod, pod) : pod;
@@ -140,7 +141,7 @@ export class PodWorker {
     this.poke();
   }
 
-  /** The API no longer has it. */
+  /** Handles the pod's deletion from the API server. */
   remove(): void {
     this.#gone = true;
     this.#syncType = "kill";
@@ -148,7 +149,7 @@ export class PodWorker {
     this.poke();
   }
 
-  /** Something may have changed: step soon. */
+  /** Schedules a sync. */
   poke(): void {
     if (this.#stopped) return;
     if (this.#stepping) {
@@ -181,7 +182,7 @@ export class PodWorker {
       } while (this.#again && !this.#stopped);
     } catch (error) {
       this.#failed(error);
-      // A pod that cannot even be stepped must still be deletable.
+      // A pod that cannot be synced must still be deletable.
       if (!this.#finished && (this.#gone || this.#pod.metadata?.deletionTimestamp !== undefined)) {
         this.#finished = true;
         this.#task(() => this.#finish(!this.#gone), false);
@@ -221,8 +222,8 @@ export class PodWorker {
       const latest = latestOf(this.#observed, name);
       if (latest?.attempt === start.attempt && latest.state === "exited") start.abort.abort(new Error("it ended"));
     }
-    // Before the step: a container must not count as ready only because its probes were not set up yet. Those whose
-    // postStart hook still runs are not probed.
+    // Probes are set up before the step, so that a container is not ready merely for lack of them. Containers whose
+    // postStart hook is still running are not probed.
     const started = containers.filter(({ name }) => !this.#starting.has(name));
     this.#prober.sync(this.#pod, started, currentSandbox(this.#observed)?.ip ?? "");
     const { status, effects, wakeAtMs } = step(this.#input(), this.#memory);
@@ -231,7 +232,7 @@ export class PodWorker {
       this.#status.recordEvent(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
     }
     for (const effect of effects) this.#begin(effect);
-    // The volumes of a pod that has ended are free for pods elsewhere, though its object stays.
+    // A terminated pod releases its volumes for other pods, although its object remains.
     const isAtRest = this.#memory.inFlight.size === 0 && !containers.some(({ state }) => state === "running");
     if (isAtRest && isPodTerminal(this.#pod)) void this.#release();
     if (wakeAtMs !== Infinity) this.#wakeAfter(wakeAtMs - clock.now());
@@ -279,21 +280,24 @@ export class PodWorker {
       case "stopSandbox":
         return this.#task(() => this.#node.runtime.stopPodSandbox(effect.id));
       case "finish":
-        // The last word on the pod has to be with the API before its object goes.
+        // The final status must be written before the object is deleted.
         if (effect.deleteObject && !this.#gone && !this.#status.isWritten) return;
         this.#finished = true;
         return this.#task(() => this.#finish(effect.deleteObject), false);
     }
   }
 
-  /** @param poke step again afterwards */
+  /**
+   * Runs `work` in the background.
+   * @param poke whether to sync again afterwards
+   */
   #task(work: () => Promise<void>, poke = true): void {
     work().then(() => {
       if (poke) this.poke();
     }, (error) => this.#failed(error));
   }
 
-  /** An exception that nothing expected: it concerns this pod alone, which is stepped again after a growing pause. */
+  /** Handles an unexpected exception. It affects only this pod, which is synced again after a back-off. */
   #failed(error: unknown): void {
     if (this.#stopped) return;
     const { log, events, clock, timers } = this.#node;
@@ -384,7 +388,7 @@ export class PodWorker {
     this.#memory.prepared.set(effect.id, true);
   }
 
-  /** Tells everybody, the container by its preStop hook. */
+  /** Records the Killing Event, aborts a start in progress and runs the preStop hook. */
   async #announceStop(
     { id, name, graceSeconds, message }: { id: string; name: string; graceSeconds: number; message: string },
   ): Promise<void> {
@@ -413,7 +417,7 @@ export class PodWorker {
         try {
           await client.delete(pods, name, namespace, { gracePeriodSeconds: 0, preconditions: { uid: this.uid } });
         } catch (error) {
-          // Gone already, or the name is another pod's by now.
+          // The pod is already gone, or its name has been reused.
           if (!isNotFound(error) && !isConflict(error)) throw error;
         }
       });
@@ -421,7 +425,7 @@ export class PodWorker {
     if (this.#gone) this.#end();
   }
 
-  /** Until it works or the kubelet stops: what the API must learn is not given up. */
+  /** Retries `work` with back-off until it succeeds or the kubelet stops. */
   async retry(work: () => Promise<void>): Promise<void> {
     const { timers, random, log } = this.#node;
     for (let retries = 0; !this.#stopped; retries++) {
@@ -437,7 +441,7 @@ export class PodWorker {
   }
 }
 
-/** A static pod is what its file says; the API keeps its status. */
+/** Combines a static pod's manifest with the status of its mirror pod. */
 function reflected(pod: Readonly<PodObject>, { metadata = {}, status }: Readonly<PodObject>): PodObject {
   const { resourceVersion, generation } = metadata;
   return {

@@ -6,7 +6,7 @@ import type { NodeContext } from "./node_context.ts";
 import type { RuntimeContainer } from "./runtime/types.ts";
 import { logEnd } from "./server/logs.ts";
 
-/** What the ended containers of one pod said last; each is read once. */
+/** Reads and caches the termination messages of one pod's exited containers. */
 export class TerminationMessages {
   readonly #node: Pick<NodeContext, "runtime" | "files" | "log">;
   readonly #known = new Map<string, string>();
@@ -15,7 +15,7 @@ export class TerminationMessages {
     this.#node = node;
   }
 
-  /** The same containers, with their messages. */
+  /** Returns the containers with their termination messages filled in. */
   async addTo(pod: Readonly<Pod>, containers: readonly RuntimeContainer[]): Promise<RuntimeContainer[]> {
     for (const id of this.#known.keys()) if (!containers.some((each) => each.id === id)) this.#known.delete(id);
     return await Promise.all(containers.map(async (container) => {

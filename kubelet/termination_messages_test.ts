@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Pod } from "../api/gen/types.ts";
 import { createWorld } from "../platform/sim/mod.ts";
-import { TerminationMessages } from "./termination_messages.ts";
 import { createPodFiles } from "./pod_files.ts";
 import type { ContainerRuntime, RuntimeContainer } from "./runtime/types.ts";
+import { TerminationMessages } from "./termination_messages.ts";
 
 /** Its log is 100 numbered lines, and containers have files of their own. */
 function talking(onRead: () => void): ContainerRuntime {

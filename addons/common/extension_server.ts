@@ -22,14 +22,16 @@ export interface ExtensionOptions {
   readonly serving: KeyPair;
 }
 
-/** What it takes to learn who asks, and whether they may. */
+/** What is needed to authenticate and authorize a request. */
 export interface RequestAuth {
   readonly auth: DelegatedAuth;
-  /** Common names of those who may say in headers who asks; none: every client of the front proxies' authority. */
+  /**
+   * The common names of the front proxies that may set identity headers. If it is empty, any client of their CA may.
+   */
   readonly proxyNames: readonly string[];
 }
 
-/** Listens with the authorities that the API server publishes for its users and for itself as a proxy. */
+/** Serves with the client CA and the front proxy CA that the API server publishes. */
 export async function serveExtension(
   { address, serving }: ExtensionOptions,
   handlerFor: (requestAuth: RequestAuth) => HttpHandler,
@@ -52,7 +54,11 @@ export async function serveExtension(
   });
 }
 
-/** @param what for the refusal: `get path "/x"` @throws ApiError unless the caller may */
+/**
+ * Authorizes a request.
+ * @param what the action for the error message, such as `get path "/x"`
+ * @throws ApiError if the caller is not allowed
+ */
 export async function demandAccess(
   { auth, proxyNames }: RequestAuth,
   { request, context }: { readonly request: Request; readonly context: RequestContext },

@@ -14,15 +14,15 @@ export interface CorefileWatcher {
 
 interface WatcherDeps extends InformerDeps {
   readonly client: RestClient;
-  /** Serves by `settings` from now on. */
+  /** Applies new settings. */
   readonly apply: (settings: Settings) => Promise<void>;
-  /** Told once of each text that cannot be served. */
+  /** Called once for each invalid Corefile. */
   readonly refused: (message: string) => void;
 }
 
 /**
- * Serves by `first`, and by what the ConfigMap says from then on: its mounted copy is up to a minute behind. A text that
- * cannot be served changes nothing; if there was none before, the names of the cluster are served all the same.
+ * Applies `first`, and then each change of the ConfigMap, which is watched because its mounted copy lags by up to a
+ * minute. An invalid Corefile is ignored; if it is the first, the default configuration is used.
  */
 export async function watchCorefile(first: string, deps: WatcherDeps): Promise<CorefileWatcher> {
   const { client, log } = deps;

@@ -1,13 +1,15 @@
 import type { DescribedPlatform, Descriptor } from "./documents.ts";
 import { ImageError } from "./types.ts";
 
-/** What this machine runs, in the words of images: `linux`, `amd64`, `arm64`. */
+/** The host's platform in OCI terms, such as `linux` and `amd64`. */
 export interface HostPlatform {
   readonly os: string;
   readonly architecture: string;
 }
 
-/** The first that fits, as containerd takes it; of several for one architecture the one without a variant, or its baseline. */
+/**
+ * Selects a manifest from an index as containerd does: the first match, preferring no variant or the baseline variant.
+ */
 export function chooseManifest(
   manifests: readonly Descriptor[],
   machine: HostPlatform,
@@ -27,7 +29,7 @@ export function chooseManifest(
   );
 }
 
-/** Some images say nothing about themselves; they are taken at their word. */
+/** Whether an image can run on the host. An image that names no platform is accepted. */
 export function fits({ os, architecture }: DescribedPlatform, machine: HostPlatform): boolean {
   return (os === "" || os === machine.os) && (architecture === "" || architecture === machine.architecture);
 }

@@ -14,8 +14,8 @@ import {
   textOf,
   textsOf,
 } from "./documents.ts";
-import { maxDocumentBytes } from "./limits.ts";
 import { chooseManifest, fits } from "./host_platform.ts";
+import { maxDocumentBytes } from "./limits.ts";
 import { admit, type ImageStorage } from "./storage.ts";
 import { TarReader } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";

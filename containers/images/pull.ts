@@ -5,8 +5,8 @@ import { type Disk, DiskError, type Network, type Processes, type Timers } from 
 import { asImageError } from "./content.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./documents.ts";
-import { maxDocumentBytes, maxDownloads } from "./limits.ts";
 import { chooseManifest, requireFit } from "./host_platform.ts";
+import { maxDocumentBytes, maxDownloads } from "./limits.ts";
 import { download } from "./remote/download.ts";
 import { readText } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";

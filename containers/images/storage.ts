@@ -5,11 +5,11 @@ import type { Content } from "./content.ts";
 import { type Digest, hexOf } from "./digest.ts";
 import { type ConfigDocument, type Manifest, parseConfig, parseManifest } from "./documents.ts";
 import type { Holds } from "./holds.ts";
-import { maxLayers, maxUnpackers } from "./limits.ts";
 import { type HostPlatform, requireFit } from "./host_platform.ts";
+import { maxLayers, maxUnpackers } from "./limits.ts";
 import { ImageError, type StoredImage } from "./types.ts";
 
-/** What loading, pulling, saving and sweeping stand on. */
+/** The parts of the image store that load, pull, save and garbage collection share. */
 export interface ImageStorage {
   readonly content: Content;
   readonly catalog: CatalogFile;
@@ -21,12 +21,13 @@ export interface ImageStorage {
 export function storedImage(content: Content, record: ImageRecord): StoredImage {
   const { id, names, sizeBytes, config, layers, createdAtMs, lastUsedAtMs } = record;
   const all = layers.map(({ diffId }) => content.layerPath(diffId));
-  // Overlayfs refuses a directory that comes twice, as empty layers often do. The upper one says all that the lower does.
+  // Overlayfs refuses a repeated directory, which empty layers often are. The upper occurrence makes the lower one
+  // redundant.
   const directories = all.filter((directory, index) => all.lastIndexOf(directory) === index);
   return { id, names, sizeBytes, config, layers: directories, createdAtMs, lastUsedAtMs };
 }
 
-/** By name in full, by id, or by the first digits of one. */
+/** Finds an image by its full name, its ID or a prefix of its ID. */
 export function findRecord({ images }: Catalog, fullName: string | null, asked: string): ImageRecord | null {
   const digits = asked.startsWith("sha256:") ? hexOf(asked) : asked;
   const named = images.find((image) => fullName !== null && image.names.includes(fullName));
@@ -49,7 +50,10 @@ export async function readImage(
   return { ...parsed, document: parseConfig(config, `the configuration of ${what}`) };
 }
 
-/** Unpacks an image whose parts are here, and gives it its names, which others lose. @throws {ImageError} */
+/**
+ * Unpacks an image whose blobs are stored, and tags it. The tags move from any other image.
+ * @throws {ImageError}
+ */
 export async function admit(
   { content, catalog, clock, machine }: ImageStorage,
   { manifest, names, what, signal }: {

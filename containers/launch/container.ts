@@ -14,13 +14,13 @@ import { closeFrom, openFile } from "./files.ts";
 import type { HostInfo } from "./host.ts";
 import { bytesOf, execProgram } from "./program.ts";
 import { makeRootDirectories, mountMappedLayers } from "./root_mount.ts";
+import { openBindMounts, prepareRootfs } from "./rootfs.ts";
 import { openSharedMemoryTree } from "./sandbox.ts";
 import { restartSealed } from "./sealed_program.ts";
 import { beginList, recordState, stateFd } from "./state.ts";
 import { openStreams } from "./streams.ts";
 import type { ContainerSpec } from "./types.ts";
 import { closeUserNamespace, type IdMapping, openUserNamespace } from "./user_namespace.ts";
-import { openBindMounts, prepareRootfs } from "./rootfs.ts";
 
 const launcherFd = stateFd + 1;
 

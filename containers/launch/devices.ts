@@ -4,9 +4,9 @@
  */
 import { AT_FDCWD, F, MOUNT_ATTR, MS, O, RESOLVE, S } from "../syscalls/constants.ts";
 import type { Steps } from "../syscalls/steps.ts";
+import type { BindMount } from "./bind_mounts.ts";
 import { openHow } from "./files.ts";
 import type { HostInfo } from "./host.ts";
-import type { BindMount } from "./bind_mounts.ts";
 import type { ContainerSpec } from "./types.ts";
 
 /** The character devices that every container gets, with their major and minor numbers. */

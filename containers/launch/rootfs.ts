@@ -6,8 +6,6 @@
 import { AT_FDCWD, MOVE_MOUNT, MS } from "../syscalls/constants.ts";
 import type { Call } from "../syscalls/program.ts";
 import type { Steps } from "../syscalls/steps.ts";
-import { hostDevices, mountDev, reopenNullInput, seesAllDevices } from "./devices.ts";
-import type { HostInfo } from "./host.ts";
 import {
   attachMount,
   type BindMount,
@@ -16,6 +14,8 @@ import {
   sysBindMounts,
   volumeBindMount,
 } from "./bind_mounts.ts";
+import { hostDevices, mountDev, reopenNullInput, seesAllDevices } from "./devices.ts";
+import type { HostInfo } from "./host.ts";
 import { deviceFlag, enterRoot, keepWritable, mountLayers } from "./root_mount.ts";
 import {
   applyMaskedAndReadOnlyPaths,

@@ -6,8 +6,8 @@ import { createProcesses } from "../../platform/deno/processes.ts";
 import { createTimers } from "../../platform/deno/clock.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { readableCopy } from "../testing/readable_copy.ts";
-import { createLauncher } from "./launcher.ts";
 import type { HostMounter } from "./host_mounts.ts";
+import { createLauncher } from "./launcher.ts";
 import type { RelayStarter } from "./relay.ts";
 import type { ContainerSpec, Launcher, MountSpec, SandboxSpec } from "./types.ts";
 

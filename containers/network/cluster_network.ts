@@ -1,14 +1,6 @@
 import { type Launcher, LaunchError, type NetworkCall } from "../launch/types.ts";
 import { ipv4Bytes, overlaps, parseRange, type Range } from "./addresses.ts";
 import {
-  deleteLinkMessage,
-  deleteRouteMessage,
-  linkUpMessage,
-  loopbackIndex,
-  type Route,
-  routeMessage,
-} from "./links.ts";
-import {
   allowForwarding,
   endForwarding,
   hasDefaultRoute,
@@ -16,6 +8,14 @@ import {
   readGatewayRoutes,
   readLinkNames,
 } from "./host.ts";
+import {
+  deleteLinkMessage,
+  deleteRouteMessage,
+  linkUpMessage,
+  loopbackIndex,
+  type Route,
+  routeMessage,
+} from "./links.ts";
 import { linkPrefix, networkName, ownLinkIndex } from "./own_links.ts";
 import {
   accept,
@@ -34,17 +34,19 @@ import {
 } from "./rules.ts";
 
 export interface ClusterNetworkConfig {
-  /** A /16, of pods, nodes and Services: `10.64.0.0/16`. */
+  /** The /16 for pods, nodes and Services, such as `10.64.0.0/16`. */
   readonly clusterCidr: string;
-  /** Inside it, `10.64.240.0/20`, or apart from it. */
+  /** The Service range. It lies either inside `clusterCidr`, as `10.64.240.0/20` does, or wholly outside it. */
   readonly serviceCidr: string;
-  /** Inside the /16: addresses of load balancers, for which the machine answers as for those of Services. */
+  /** The range of load balancer addresses, inside `clusterCidr`. Like the Service range, it is local to the host. */
   readonly balancerCidr?: string;
-  /** Pods have addresses of another range and links of somebody else's making, who says what may reach them. */
+  /** Whether another network provider, such as a CNI plug-in, addresses and connects pods and filters their traffic. */
   readonly podsElsewhere?: boolean;
-  /** Who takes what pods begin with other networks by TCP, while there is no default route. */
+  /** The relay that takes pods' outgoing TCP connections while there is no default route. */
   readonly relay?: { readonly address: string; readonly port: number };
-  /** Addresses of the cluster's other machines and ranges of their pods, as of now; absent: it has this machine alone. */
+  /**
+   * Returns the current addresses and pod CIDRs of the cluster's other hosts. It is absent in a single-host cluster.
+   */
   readonly peers?: () => Promise<readonly string[]>;
 }
 
@@ -53,29 +55,29 @@ export interface NetworkDeps {
   readonly disk: ProcFiles;
 }
 
-/** How the network came out on this machine. */
+/** The result of setting up the network on this host. */
 export interface NetworkFacts {
-  /** What will not work, in sentences. */
+  /** One sentence for each feature that will not work. */
   readonly lacking: readonly string[];
   /**
-   * Where a Service's port is to be listened on at its address. It is another one, to which the kernel leads: a program
-   * that has the port at every address of the machine, as web servers do, and a Service would not let each other listen.
+   * Maps a Service port to the port on which the proxy listens, and to which nftables redirects. They differ so that a
+   * Service does not conflict with a host program that is bound to the same port on the wildcard address.
    */
   readonly listenPort: (port: number) => number;
 }
 
 /**
- * What all workers of a cluster share on their machine. Whoever needs it makes it: every call may be repeated, by several
+ * The network state that all of a cluster's nodes on one host share. Every method is idempotent and may run in several
  * processes at once.
  */
 export interface ClusterNetwork {
   /**
-   * From here on no packet for the cluster's range leaves the machine, also when the pod or the bridge that it is for has
-   * gone. Comes before anything that dials such an address, and goes last.
+   * Adds `unreachable` routes for the cluster's ranges, so that their packets never leave the host, even when a pod or
+   * bridge is gone. They are added before anything dials such an address, and are removed last.
    */
   addUnreachableRoutes(): Promise<void>;
   setUp(): Promise<NetworkFacts>;
-  /** Takes everything but the fence away, also what is left of pods. */
+  /** Removes everything except the unreachable routes, including the leftover links of pods. */
   tearDown(): Promise<void>;
   removeUnreachableRoutes(): Promise<void>;
 }
@@ -98,7 +100,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   return {
     addUnreachableRoutes: () =>
       launcher.changeNetwork([
-        routeCall("set lo up", linkUpMessage(loopbackIndex)), // a network namespace begins without it
+        routeCall("set lo up", linkUpMessage(loopbackIndex)), // it is down in a new network namespace
         ...unreachableRoutes,
       ]),
     async setUp() {
@@ -131,7 +133,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
         if (!(error instanceof LaunchError)) throw error; // A kernel without nftables has no table.
       }
       const others = (await readLinkNames(disk)).some((name) => name.startsWith(linkPrefix));
-      if (!others) await endForwarding(disk).catch(() => {}); // where it cannot be written to it was never set
+      if (!others) await endForwarding(disk).catch(() => {}); // if it is read-only, it was never enabled
     },
     removeUnreachableRoutes: () =>
       launcher.changeNetwork(
@@ -139,12 +141,15 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       ),
   };
 
-  /** Rules that a kernel lacks a part for are left out, the least needed first. */
+  /**
+   * Writes the nftables table. If the kernel lacks a feature, it retries with fewer rules, dropping the least important
+   * first.
+   */
   async function makeTable(isRouter: boolean): Promise<NetworkFacts> {
     const outbound = [
       ...outboundRules(range),
       ...services.flatMap(servicePortRules),
-      // pasta's route goes with it, so the relay takes over when it fails.
+      // The default route disappears when pasta exits, and the relay then takes over.
       ...config.relay === undefined || await hasDefaultRoute(disk) ? [] : [relayRule(range, config.relay)],
     ];
     const peers = (await config.peers?.() ?? []).map(parseRange);
@@ -175,14 +180,14 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
   }
 }
 
-/** All addresses of a cluster: its /16, and the range of Services where that lies outside of it. */
+/** Returns the cluster's ranges: its /16, and the Service range if that lies outside it. */
 export function ownCidrs(
   { clusterCidr, serviceCidr }: Pick<ClusterNetworkConfig, "clusterCidr" | "serviceCidr">,
 ): string[] {
   return overlaps(parseRange(clusterCidr), parseRange(serviceCidr)) ? [clusterCidr] : [clusterCidr, serviceCidr];
 }
 
-/** Pods speak to the outside with the machine's address, among themselves with their own. */
+/** Masquerades traffic that leaves the cluster. Traffic between pods keeps its source address. */
 function outboundRules(range: Range): Rule[] {
   const expressions = [...address("from", "in", range), ...address("to", "outside", range), ...masquerade()];
   return [{ hook: "postrouting", expressions }];
@@ -193,23 +198,29 @@ function relayRule(range: Range, relay: NonNullable<ClusterNetworkConfig["relay"
   return redirect("prerouting", leaving, ipv4Bytes(relay.address), relay.port);
 }
 
-/** The cluster's tables: the one made here, and two that proxies write and that outlive them. */
+/**
+ * Returns the names of the cluster's nftables tables: the one written here, and two that the proxies write and leave
+ * behind.
+ */
 export function tablesOf({ address }: Range): Record<"shared" | "services" | "policies", string> {
   const shared = `sauropod-${networkName(address)}`;
   return { shared, services: `${shared}-services`, policies: `${shared}-policies` };
 }
 
-/** Of a worker that has a network namespace of its own. */
+/** Returns the name of the table for a node that has its own network namespace. */
 export function nodeTableOf(range: Range, worker: number): string {
   return `${tablesOf(range).shared}-node-${worker}`;
 }
 
-/** What the names of all the cluster's links begin with. */
+/** Returns the prefix of the names of the cluster's links. */
 export function linksOf({ address }: Range): string {
   return `${linkPrefix}${networkName(address)}-`;
 }
 
-/** 80 is served at 32848: few programs listen up there at every address. */
+/**
+ * The bit that is flipped in Service ports, so that 80 is served at 32848. Few programs bind the wildcard address up
+ * there.
+ */
 const servicePortBit = 0x8000;
 
 function servicePortRules(services: Range): Rule[] {
@@ -217,7 +228,7 @@ function servicePortRules(services: Range): Rule[] {
   return [...flipPort("prerouting", toService, servicePortBit), ...flipPort("output", toService, servicePortBit)];
 }
 
-/** The cluster's own machines, and the pods there, come first: what is below is for strangers. */
+/** Accepts traffic from the cluster's other hosts and their pods. These rules precede those that reject outsiders. */
 function peerRules(range: Range, peers: readonly Range[]): Rule[] {
   return (["forward", "input"] as const).flatMap((hook) =>
     peers.map((peer) => {
@@ -227,9 +238,8 @@ function peerRules(range: Range, peers: readonly Range[]): Rule[] {
 }
 
 /**
- * Other machines, and other clusters, begin no connection with pods, nodes or Services, though this one would answer for
- * them. And where nobody had asked for a router, this is none for anyone but pods,
- * though its links pass packets on.
+ * Rejects connections from other hosts and clusters to pods, nodes and Services. Unless the host was already a router,
+ * it also drops forwarded connections that do not come from a pod.
  */
 function inboundRules(range: Range, own: readonly Range[], { isRouter }: { readonly isRouter: boolean }): Rule[] {
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
@@ -242,12 +252,15 @@ function inboundRules(range: Range, own: readonly Range[], { isRouter }: { reado
   ];
 }
 
-/** A program that listens at every address of the machine does not answer at a Service's. It may ask one by UDP, though. */
+/**
+ * Rejects new connections to a Service address that a host program bound to the wildcard address would accept. Such a
+ * program can still receive replies from a UDP Service.
+ */
 function serviceRules(services: Range): Rule[] {
   return refusals("input", [...address("to", "in", services), ...beginsConnection(), ...forAnyAddressSocket()]);
 }
 
-/** For all links whose names begin so. */
+/** Returns the calls that delete all links whose names start with `prefix`. */
 export async function linkRemovals(prefix: string, { disk }: Pick<NetworkDeps, "disk">): Promise<NetworkCall[]> {
   return (await readLinkNames(disk)).filter((name) => name.startsWith(prefix)).flatMap((name) => {
     const index = ownLinkIndex(name);
@@ -255,7 +268,7 @@ export async function linkRemovals(prefix: string, { disk }: Pick<NetworkDeps, "
   });
 }
 
-/** One that finds nothing has nothing left to do. */
+/** Returns a delete call that succeeds if the object is already gone. */
 export function removal(label: string, message: Uint8Array): NetworkCall {
   return { ...routeCall(label, message), unless: ["ENODEV", "ESRCH", "ENOENT"] };
 }

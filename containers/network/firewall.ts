@@ -4,18 +4,21 @@ import { ipv4Bytes } from "./addresses.ts";
 import type { ClusterNetworkConfig, NetworkDeps } from "./cluster_network.ts";
 import { createPodNetwork } from "./pod_network.ts";
 
-/** Parts of the cluster's range that no worker has. */
+/** The numbers of two pod CIDRs that no node uses. */
 const testWorkers = [238, 239] as const;
 const port = 9;
 
-/** The same for Docker, ufw, firewalld and rules by hand: whatever drops packets does so where all of them pass. */
+/**
+ * The labels of the two probes. They detect any firewall that drops packets, whether Docker, ufw, firewalld or manual
+ * rules.
+ */
 const labels = { machine: "connect to the host", pod: "connect to another pod" } as const;
 
 /**
- * Whether another firewall of the machine keeps pods from Services or from each other. It is tried, not read: there are many
- * firewalls, and one way for packets. Takes some milliseconds when all is well, and three seconds when it is not.
- * @param directory for the sandboxes that try it; goes with them
- * @return what is wrong and the way out, in a sentence; null: nothing
+ * Tests whether a host firewall blocks pods from Services or from each other. It sends packets instead of reading
+ * rules, since there are many kinds of firewall. It takes milliseconds if they pass, and three seconds if not.
+ * @param directory a temporary directory for the test sandboxes
+ * @return a sentence with the problem and its remedy, or null if there is none
  */
 export async function findFirewall(
   config: ClusterNetworkConfig & Pick<SandboxSpec, "directory" | "marks">,

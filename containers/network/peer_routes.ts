@@ -3,20 +3,23 @@ import { ipv4Bytes, parseRange } from "./addresses.ts";
 import { type NetworkDeps, removal, routeCall } from "./cluster_network.ts";
 import { deleteRouteMessage, type Route, routeMessage } from "./links.ts";
 
-/** To pods of a cluster that run on another machine of the same network. */
+/** A route to the pods of another host on the same network. */
 export interface PeerRoute {
-  /** `10.64.237.0/24` */
+  /** The other host's pod CIDR, such as `10.64.237.0/24`. */
   readonly podCidr: string;
-  /** Of the other machine. */
+  /** The other host's address, which is the gateway. */
   readonly machine: string;
 }
 
-/** Idempotent. @throws {LaunchError} ENETUNREACH when the other machine is behind a router: that would not know the pods */
+/**
+ * Adds the route. It is idempotent.
+ * @throws {LaunchError} ENETUNREACH if the other host is behind a router, which would have no route to the pods
+ */
 export async function addPeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
   await launcher.changeNetwork([callFor(peer, routeCall, routeMessage)]);
 }
 
-/** Idempotent. */
+/** Removes the route. It is idempotent. */
 export async function removePeerRoute(peer: PeerRoute, { launcher }: Pick<NetworkDeps, "launcher">): Promise<void> {
   await launcher.changeNetwork([callFor(peer, removal, deleteRouteMessage)]);
 }

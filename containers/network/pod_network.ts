@@ -31,37 +31,43 @@ import { hardwareAddress, ownLink } from "./own_links.ts";
 import { deleteTableMessage } from "./rules.ts";
 
 export interface PodNetworkConfig extends ClusterNetworkConfig {
-  /** A /24 of the cluster's: `10.64.1.0/24`. The first address is the node's own. */
+  /** The node's /24 inside the cluster's range, such as `10.64.1.0/24`. Its first host address is the node's. */
   readonly podCidr: string;
-  /** Absent: pods have cables to the machine. */
+  /** The CNI plug-ins. Without them, each pod gets a veth pair to the host. */
   readonly plugins?: PodPlugins;
 }
 
 /**
- * One worker's pods: each has an address that every other pod and the machine reach without translation, and a cable of its own
- * to the machine, which routes, and so can filter, even between neighbours. A bridge without ports holds the node's address.
+ * The pod network of one node. Each pod has an address that other pods and the host reach without NAT, and its own veth
+ * pair. The host routes between pods, and so can filter even on the same node. A bridge without ports holds the node's
+ * address.
  */
 export interface PodNetwork {
   /** The node's InternalIP and the pods' gateway. */
   readonly nodeAddress: string;
-  /** Of pods; its first two addresses are never a pod's. */
+  /** The pod CIDR. Its first two addresses are reserved. */
   readonly podCidr: string;
-  /** Who connects pods, once their sandboxes are there; absent: the calls below do. */
+  /** The CNI plug-ins that connect a sandbox once it exists. Without them, `callsFor` does that. */
   readonly plugins?: PodPlugins;
-  /** For {@linkcode SandboxSpec.network}: eth0 with this address, a default route, loopback. */
+  /**
+   * Returns the calls for {@linkcode SandboxSpec.network}, which set up loopback, eth0 with this address and a default
+   * route.
+   */
   callsFor(address: string): readonly NetworkCall[];
   /**
-   * Takes a sandbox's interface away. The kernel would do so by itself some time after the sandbox's end; once this has
-   * resolved, the address may be another's. Idempotent.
+   * Deletes a sandbox's veth pair, so that its address can be reused at once. The kernel would delete it only some time
+   * after the sandbox exits. It is idempotent.
    */
   release(address: string): Promise<void>;
-  /** Makes what is missing, of the cluster's network too; pods are not disturbed. */
+  /** Creates whatever is missing, in the cluster's network too, without disturbing running pods. */
   setUp(): Promise<NetworkFacts>;
-  /** The bridge, and what is left of pods. Idempotent. */
+  /** Removes the bridge and the leftover links of pods. It is idempotent. */
   tearDown(): Promise<void>;
 }
 
-/** Inside every sandbox. Not 2: some kernels put tunnels of their own into a new network. */
+/**
+ * The interface index of eth0 in a sandbox. It is not 2, because some kernels create tunnel devices in a new namespace.
+ */
 const innerIndex = 100;
 
 export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): PodNetwork {
@@ -84,7 +90,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
       return [
         routeCall(`connect eth0 to ${outer.name}`, vethMessage(outer, inner)),
         routeCall(`enable forwarding on ${outer.name}`, forwardingMessage(outer.index)),
-        // Policies speak of IPv4 alone: a link-local address would be a way around them.
+        // NetworkPolicies are enforced for IPv4 only, so a link-local IPv6 address would bypass them.
         { ...routeCall(`disable IPv6 on ${outer.name}`, noIpv6Message(outer.index)), unless: ["EAFNOSUPPORT"] },
         routeCall("set lo up", linkUpMessage(loopbackIndex), "sandbox"),
         routeCall("set eth0 up", linkUpMessage(innerIndex), "sandbox"),
@@ -111,7 +117,7 @@ export function createPodNetwork(config: PodNetworkConfig, deps: NetworkDeps): P
           addressMessage(bridge.index, { address: gateway, bits: range.bits }),
         ),
         routeCall(`set the ARP retry time of ${bridge.name}`, neighbourMessage(bridge.index, neighbourRetryMs)),
-        // Pods that an earlier version started are ports of the bridge, and look for their neighbours there.
+        // Pods started by an earlier release are ports of the bridge, and send ARP requests for their neighbours there.
         routeCall(`enable proxy ARP on ${bridge.name}`, proxyArpMessage(bridge.index)),
         routeCall(`set ${bridge.name} up`, linkUpMessage(bridge.index)),
       ]);

@@ -1,23 +1,23 @@
-/** A list of system calls, and the bytes that it is for the machine. */
+/** System-call lists, and their encoding for the boot program. */
 import { rowBytes } from "./machine_code.ts";
 import { Memory } from "./memory.ts";
 import { numberOf, type Processor, type SystemCall } from "./numbers.ts";
 
-/** What a call can be given. */
+/** An argument of a system call. */
 export type Argument =
   | number
   | bigint
-  /** Its address, with a zero at the end. */
+  /** A string is passed as the address of its zero-terminated bytes. */
   | string
-  /** Its address. One array is one piece of memory, however many calls it is given to. */
+  /** An array is passed by address. All calls that are given the same array share its memory. */
   | Uint8Array
-  /** The result of that call, as it is when this one is made. */
+  /** A call is passed as its latest result. */
   | Call
   | Words
   | AddressOf
   | ValueAt;
 
-/** The address of 8-byte words: `argv`, and most of the kernel's small structures. */
+/** The address of an array of 8-byte words, such as `argv` or a small kernel structure. */
 export interface Words {
   readonly words: readonly Argument[];
 }
@@ -25,7 +25,7 @@ export interface AddressOf {
   readonly addressOf: Call | Uint8Array;
   readonly offset: number;
 }
-/** The 8 bytes that are there when the call is made. */
+/** The 8 bytes that are at an offset of the array when the call runs. */
 export interface ValueAt {
   readonly valueAt: Uint8Array;
   readonly offset: number;
@@ -35,13 +35,13 @@ export const words = (...words: readonly Argument[]): Words => ({ words });
 export const addressOf = (place: Call | Uint8Array, offset = 0): AddressOf => ({ addressOf: place, offset });
 export const valueAt = (place: Uint8Array, offset = 0): ValueAt => ({ valueAt: place, offset });
 
-/** A call, or an address where there is one already. */
+/** A jump target: a call, or the address of one that is already encoded. */
 export type Target = Call | number;
 
 export class Call {
   readonly name: SystemCall;
   readonly args: readonly Argument[];
-  /** Where to go on, by the result. Absent: with the next call of the list. */
+  /** The jump targets for a negative, zero and positive result. The default is the next call in the list. */
   readonly next: { failed?: Target; zero?: Target; more?: Target } = {};
 
   constructor(name: SystemCall, ...args: readonly Argument[]) {
@@ -50,7 +50,10 @@ export class Call {
   }
 }
 
-/** The list as it must lie in memory at `base`: rows, results, and all that they point to. The last call must not return. */
+/**
+ * Encodes a list as its memory image at `base`: rows, results and the data they point to. The last call must not
+ * return.
+ */
 export function encode(calls: readonly Call[], base: number, processor: Processor): Uint8Array {
   const memory = new Memory(base);
   const rows = memory.reserve(calls.length * rowBytes);
@@ -62,7 +65,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
     return index;
   }
 
-  /** Where the 8 bytes lie that the argument is worth. */
+  /** Returns the address of the 8 bytes that hold an argument's value. */
   function placeOf(argument: Argument): number {
     if (argument instanceof Call) return results + 8 * indexOf(argument);
     if (typeof argument === "object" && "valueAt" in argument) {
@@ -88,7 +91,7 @@ export function encode(calls: readonly Call[], base: number, processor: Processo
   const target = (to: Target | undefined, following: number): number =>
     to === undefined ? following : typeof to === "number" ? to : rows + indexOf(to) * rowBytes;
   const nothing = memory.constant(0);
-  // A container is some thousand rows, and a pod a few such lists: this loop makes nothing that is thrown away.
+  // A container takes about a thousand rows, so this loop avoids temporary allocations.
   for (let index = 0, row = rows; index < calls.length; index++, row += rowBytes) {
     const call = calls[index];
     if (call === undefined) break;

@@ -4,27 +4,27 @@ import { errorNumber } from "./errors.ts";
 import type { SystemCall } from "./numbers.ts";
 import { type AddressOf, addressOf, type Argument, Call, words } from "./program.ts";
 
-/** What a process ends with when a step of its list has failed. */
+/** The exit code of a process in which a step has failed. */
 export const failedStepCode = 125;
 
 const relayBytes = 8192;
 
 interface Step {
   readonly call: Call;
-  /** Of the call that follows it in the list. */
+  /** The index of the call that follows this one in the list. */
   readonly nextIndex: number;
   readonly label: string;
-  /** Where the error's number is, negative. */
+  /** The address of the negative errno. */
   readonly error: AddressOf;
   readonly tolerated: string[];
 }
 
 /**
- * Writes a list of system calls in which each step has a name. A step that fails writes its error and its name
- * (`readFailure` understands them) to the descriptor `reportTo`, and ends its process.
+ * Builds a list of system calls from labelled steps. A step that fails writes its errno and label to the descriptor
+ * `reportTo`, in the format that `readFailure` decodes, and exits the process.
  */
 export class Steps {
-  /** Ends the process without a word. */
+  /** Exits the process without reporting a step. */
   readonly abort: Call = new Call("exit_group", failedStepCode);
   readonly #calls: Call[] = [];
   readonly #steps: Step[] = [];
@@ -40,23 +40,23 @@ export class Steps {
     return call;
   }
 
-  /** The next step is made whatever comes of this one. */
+  /** Adds a call whose errors are ignored. `must` adds one that has to succeed. */
   may(name: SystemCall, ...args: readonly Argument[]): Call {
     return this.add(new Call(name, ...args));
   }
 
-  /** A call that others, earlier in the list, go on with. */
+  /** Adds an existing call, such as the target of an earlier jump. */
   add(call: Call): Call {
     this.#calls.push(call);
     return call;
   }
 
-  /** The list goes on after these errors of the latest step: `EEXIST`. */
+  /** Tolerates these errors of the latest `must` step, such as `EEXIST`. */
   unless(...errors: readonly string[]): void {
     this.#steps.at(-1)?.tolerated.push(...errors);
   }
 
-  /** Fails with the number that is in memory, when that is an error: kernels answer so through sockets. */
+  /** Fails unless the 4 bytes at `place` are zero. Netlink reports its errors in this way. */
   mustBeZero(label: string, place: AddressOf): void {
     this.#watch(this.add(compare(place, 0)), label, place);
   }
@@ -66,8 +66,8 @@ export class Steps {
   }
 
   /**
-   * The child does what `child` adds, which ends with an exec or an exit; the parent goes on after that.
-   * @return the child's pid, as the parent sees it
+   * Forks. The child runs the steps that `child` adds, which must end in an exec or an exit, and the parent skips them.
+   * @return the child's PID in the parent's namespace
    */
   fork(label: string, flags: number, child: () => void): Call {
     const clone = this.must(label, "clone", flags | SIGCHLD, 0, 0, 0, 0);
@@ -77,8 +77,9 @@ export class Steps {
   }
 
   /**
-   * Does what `work` adds in a process of its own, and waits for that: the namespaces that it enters are left with it, while
-   * results and descriptors remain. What it starts with CLONE_PARENT is this process's child.
+   * Runs the steps that `work` adds in a helper process, and waits for it. The helper shares memory and descriptors
+   * with this process, but namespaces that it joins do not affect this one. What it clones with CLONE_PARENT is a child
+   * of this process.
    */
   inHelper<Result>(label: string, work: () => Result): Result {
     const waitStatus = new Uint8Array(8);
@@ -86,33 +87,33 @@ export class Steps {
     const result = work();
     this.may("exit_group", 0);
     process.next.more = this.may("wait4", process, waitStatus, 0, 0);
-    this.add(compare(addressOf(waitStatus), 0)).next.failed = this.abort; // it has said why
+    this.add(compare(addressOf(waitStatus), 0)).next.failed = this.abort; // the helper has reported the error
     return result;
   }
 
   /**
-   * Does what `work` adds beside the steps that follow, in the same memory and with the same descriptors. Rows need no stack.
-   * @return for {@linkcode join}
+   * Runs the steps that `work` adds in a new thread, which needs no stack.
+   * @return the handle for {@linkcode join}
    */
   thread(label: string, work: () => void): Call {
     const shared = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SYSVSEM;
     const clone = this.must(label, "clone", shared, 0, 0, 0, 0);
     work();
-    const done = this.may("getpid"); // its result is no longer zero
+    const done = this.may("getpid"); // its non-zero result is the futex word
     this.may("futex", addressOf(done), FUTEX.WAKE_PRIVATE, 1);
     this.may("exit", 0);
     clone.next.more = this.may("getpid");
     return done;
   }
 
-  /** Waits until a thread has done its work, but not for ever. */
+  /** Waits for a thread to finish, up to a timeout. */
   join(thread: Call, timeoutSeconds: number): void {
     this.may("futex", addressOf(thread), FUTEX.WAIT_PRIVATE, 0, words(timeoutSeconds, 0));
   }
 
   /**
-   * Copies until one side has ended.
-   * @param options.lossy go on when nothing can be written: what is read is lost then, and its writer not held up
+   * Copies between two descriptors until EOF or an error.
+   * @param options.lossy whether to drop data that cannot be written and continue, so that the source never blocks
    */
   relay(from: Argument, to: Argument, { lossy = false }: { lossy?: boolean } = {}): void {
     const bytes = new Uint8Array(relayBytes);
@@ -124,7 +125,7 @@ export class Steps {
     write.next.failed = lossy ? read : end;
   }
 
-  /** The list, with what is said of each failure after its end. */
+  /** Returns the list, followed by the calls that report each step's failure. */
   finish(): Call[] {
     this.may("exit_group", 0);
     return [...this.#calls, ...this.#steps.flatMap((step) => this.#report(step)), this.abort];
@@ -143,8 +144,8 @@ export class Steps {
 }
 
 /**
- * Zero when the 4 bytes in memory are `value`, an error when not. It is the one system call that compares: it would move
- * those who wait for a futex to another one, if its value is still this, and here nobody waits.
+ * Returns a call that yields 0 if the 4 bytes at `place` equal `value`, and an error otherwise. A list has no
+ * comparison of its own, so this uses FUTEX_CMP_REQUEUE on a futex that has no waiters.
  */
 export function compare(place: AddressOf, value: number): Call {
   return new Call("futex", place, FUTEX.CMP_REQUEUE_PRIVATE, 0, 0, place, value);

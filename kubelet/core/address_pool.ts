@@ -1,15 +1,15 @@
 import { formatIpv4, parseIpv4Range, parseIpv4Sloppy } from "../../base/ip.ts";
 
-/** The IPv4 addresses of one CIDR, given out lowest first from where the last one was given; the first 2 are kept back. */
+/** Allocates the IPv4 addresses of one CIDR in round-robin order. The first two are reserved. */
 export interface AddressPool {
-  /** `wanted` when it is free and inside; otherwise any; null when all are taken. */
+  /** Allocates `wanted` if it is free and in range, and otherwise any address. Returns null if none is free. */
   take(wanted?: string): string | null;
-  /** Idempotent. */
+  /** Releases an address. It is idempotent. */
   free(address: string): void;
   readonly taken: number;
 }
 
-/** The network's own address and the one that a bridge would have. */
+/** The number of reserved addresses: the network address and the gateway. */
 const reserved = 2;
 
 /** @param cidr `127.64.16.0/24`; throws RangeError for anything else */

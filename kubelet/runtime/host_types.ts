@@ -1,14 +1,19 @@
-/** Mounts on the machine itself, which volumes need before any container is there. */
+/** Mounts in the host's mount namespace, which volumes need before any container exists. */
 export interface HostMounts {
-  /** A file system in memory over an existing directory. `sizeBytes` absent: as much as the kernel gives. */
+  /** Mounts a tmpfs on an existing directory. Without `sizeBytes`, the kernel's default size applies. */
   mountMemory(directory: string, options: { readonly sizeBytes?: number; readonly mode: number }): Promise<void>;
-  /** Lets mounts that containers make below `directory` reach the machine. Idempotent. */
+  /**
+   * Puts `directory` on a shared mount, so that mounts made below it by containers propagate to the host. It is
+   * idempotent.
+   */
   share(directory: string): Promise<void>;
-  /** Whether mounts propagate to and from `path`, which has no symbolic links. Absent: unknown. */
+  /**
+   * Whether mounts propagate at `path`, which must not contain symbolic links. Without this method, that is unknown.
+   */
   isShared?(path: string): Promise<boolean>;
-  /** Where something is mounted at or below `directory`, the deepest first. */
+  /** Lists the mount points at or below `directory`, deepest first. */
   below(directory: string): Promise<string[]>;
-  /** Detaches it at once, though files of it may still be open. What is not mounted is not an error. */
+  /** Unmounts a path lazily (MNT_DETACH). A path that is not mounted is not an error. */
   unmount(path: string): Promise<void>;
 }
 

@@ -9,12 +9,12 @@ import * as limits from "../limits.ts";
 
 type PodObject = Pod & KubeObject;
 
-/** What runs a static pod. */
+/** The pod worker of a static pod. */
 export interface StaticPodWorker {
   readonly uid: string;
-  /** What the API shows of it now; its status goes there. Null: nothing. */
+  /** Sets the mirror pod to which status is written, or null if there is none. */
   mirrored(mirror: Readonly<PodObject> | null): void;
-  /** Its file has gone, or describes another pod: ends it. */
+  /** Terminates the pod, because its manifest was removed or changed. */
   remove(): void;
 }
 
@@ -23,29 +23,29 @@ export interface StaticPodsDeps {
   readonly timers: Timers;
   readonly random: Random;
   readonly log: Log;
-  /** As the API has it; null: it does not know the node. */
+  /** Returns the registered Node, or null if there is none. */
   readonly node: () => Readonly<Node> | null;
   readonly run: (pod: Readonly<PodObject>) => StaticPodWorker;
 }
 
-/** A pod's name, and who has it. */
+/** The state of the static pod with one name. */
 interface StaticPodState {
   readonly name: string;
   readonly namespace: string;
-  /** What the node's files say; null: nothing any more. */
+  /** The pod that the manifests describe, or null if they no longer do. */
   wanted: Readonly<PodObject> | null;
   worker: StaticPodWorker | null;
-  /** `worker` was told to end. */
+  /** Whether `worker` has been told to terminate. */
   ending: boolean;
   mirror: Readonly<PodObject> | null;
-  /** There was a mirror, and is none now. */
+  /** Whether a mirror pod existed and has been deleted. */
   isMissed: boolean;
   syncingMirror: boolean;
 }
 
 /**
- * Runs what the node's files describe, with or without an API, and keeps a mirror of each pod there: somebody who deletes
- * the mirror gets a new one, and the pod goes on. A pod whose file has changed ends before the new one begins.
+ * Runs static pods, even without an API server, and keeps a mirror pod for each. A deleted mirror pod is re-created
+ * without affecting the pod. When a manifest changes, the old pod terminates before the new one starts.
  */
 export class StaticPods {
   readonly #deps: StaticPodsDeps;
@@ -60,7 +60,7 @@ export class StaticPods {
     this.#abort.abort(new Error("the kubelet is stopping"));
   }
 
-  /** All that are wanted now. */
+  /** Replaces the set of desired pods. */
   set(wanted: readonly Readonly<PodObject>[]): void {
     const left = new Set(this.#states.values());
     for (const pod of wanted) {
@@ -72,7 +72,7 @@ export class StaticPods {
     for (const state of [...this.#states.values()]) this.#syncWorker(state);
   }
 
-  /** A pod of a worker that has ended, with all that it held. */
+  /** Notes that a pod has terminated and released its resources. */
   ended(uid: string): void {
     for (const state of this.#states.values()) {
       if (state.worker?.uid !== uid) continue;
@@ -82,7 +82,7 @@ export class StaticPods {
     }
   }
 
-  /** The API has this mirror, which may be one that nobody wants any more. */
+  /** Handles an added or updated mirror pod, which may be an orphan. */
   mirrorChanged(mirror: Readonly<PodObject>): void {
     const state = this.#stateOf(mirror);
     state.mirror = mirror;
@@ -92,12 +92,12 @@ export class StaticPods {
 
   mirrorDeleted(mirror: Readonly<PodObject>): void {
     const state = this.#stateOf(mirror);
-    // The one after it may be there already.
+    // Its replacement may already exist.
     if (state.mirror?.metadata?.uid === mirror.metadata?.uid) this.#forgetMirror(state);
     this.#syncWorker(state);
   }
 
-  /** The API has come to know the node, or another one of its name. */
+  /** Handles the registration or re-creation of the Node. */
   nodeChanged(): void {
     for (const state of [...this.#states.values()]) this.#syncWorker(state);
   }
@@ -132,13 +132,13 @@ export class StaticPods {
     if (isEmpty) this.#states.delete(`${state.namespace}/${state.name}`);
   }
 
-  /** Whether the mirror is one of the pod that runs. */
+  /** Whether the mirror pod belongs to the running pod. */
   #isMirrorCurrent({ mirror, worker }: StaticPodState): boolean {
     return mirror !== null && mirror.metadata?.deletionTimestamp === undefined &&
       mirror.metadata?.annotations?.[mirrorAnnotation] === worker?.uid;
   }
 
-  /** Until the API shows what runs. It is tried again for as long as that takes. */
+  /** Reconciles the mirror pod, and retries until it matches the running pod. */
   async #syncMirror(state: StaticPodState): Promise<void> {
     if (state.syncingMirror) return;
     state.syncingMirror = true;
@@ -158,7 +158,7 @@ export class StaticPods {
     state.syncingMirror = false;
   }
 
-  /** @return whether something was done, after which it is to be looked at again */
+  /** @return whether it changed something, in which case another pass is needed */
   async #syncMirrorOnce(state: StaticPodState): Promise<boolean> {
     const { client, node } = this.#deps;
     const { mirror, worker, name, namespace } = state;
@@ -175,7 +175,7 @@ export class StaticPods {
     if (worker === null || state.ending || state.wanted === null || owner === null) return false;
     if (state.isMissed) {
       state.isMissed = false;
-      // Who deleted it and waits for its end, as kubectl does, has to see that there is none.
+      // A client that waits for the deletion, as kubectl does, must get to see that the pod is gone.
       await this.#deps.timers.sleep(limits.mirrorPauseMs, this.#abort.signal).catch(() => {});
       return true;
     }
@@ -190,7 +190,7 @@ export class StaticPods {
   }
 }
 
-/** As the API is to have it. It goes with the node. */
+/** Builds the mirror pod, which is owned by the Node. */
 function mirrorOf(pod: Readonly<PodObject>, { metadata }: Readonly<Node>): PodObject {
   const { uid = "", ...rest } = pod.metadata ?? {};
   const owner = { apiVersion: "v1", kind: "Node", name: metadata?.name ?? "", uid: metadata?.uid ?? "" };

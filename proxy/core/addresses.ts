@@ -25,13 +25,13 @@ export function isInSpan(value: number, { first, last }: Ipv4Range): boolean {
   return value >= first && value <= last;
 }
 
-/** A test for addresses of any of these ranges. */
+/** Returns a predicate for the addresses in any of these CIDRs. */
 export function inRanges(cidrs: readonly string[]): (address: string) => boolean {
   const spans = cidrs.flatMap((cidr) => spanOf(cidr) ?? []);
   return (address) => spans.some((span) => isInSpan(addressNumber(address), span));
 }
 
-/** What is left of `whole`, in ascending order. Holes may overlap. */
+/** Subtracts `holes`, which may overlap, from `whole`. The result is in ascending order. */
 export function spansWithout(whole: Ipv4Range, holes: readonly Ipv4Range[]): Ipv4Range[] {
   const left: Ipv4Range[] = [];
   let first = whole.first;

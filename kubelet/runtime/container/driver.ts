@@ -17,6 +17,7 @@ import { utf8 } from "../../../base/bytes.ts";
 import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
+import type { HostMounts, SandboxStats } from "../host_types.ts";
 import type {
   ContainerEnd,
   ContainerInstance,
@@ -44,7 +45,6 @@ import { BuiltInRoots } from "./built_in.ts";
 import { createFilterFinder } from "./filters.ts";
 import { type IdRange, oneUserProblem, usersOf } from "./id_ranges.ts";
 import { builtInInfo, findImage, type Found, infoOf } from "./images.ts";
-import type { HostMounts, SandboxStats } from "../host_types.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 import { devicesOf, mountsOf, startWithMounts } from "./mounts.ts";
 import { NodeNamespace } from "./node_namespace.ts";

@@ -1,3 +1,4 @@
+import type { ContainerStats, HostMounts, SandboxStats } from "../host_types.ts";
 import type {
   ContainerConfig,
   ExecOptions,
@@ -9,103 +10,115 @@ import type {
   SandboxConfig,
   TerminalSize,
 } from "../types.ts";
-import type { ContainerStats, HostMounts, SandboxStats } from "../host_types.ts";
 import type { ProcessId } from "./proc.ts";
 
-/** A sandbox as it is written down. */
+/** A sandbox as it is stored on disk. */
 export interface SandboxRecord extends Sandbox {
-  /** Of the node's range, taken for it though it has another one. */
+  /** An address of the pod CIDR that stays reserved for the sandbox, although it got another one. */
   readonly reserved?: string;
-  /** The process that holds its namespaces; absent: it has none. */
+  /** The process that holds the sandbox's namespaces, if it has any. */
   readonly holder?: ProcessId;
   readonly config?: SandboxConfig;
 }
 
-/** A container's place on this machine, and what it was told. */
+/** One container on this host: its ID, directory and configuration. */
 export interface ContainerInstance {
   readonly id: string;
-  /** Absolute, its own. Whoever runs it writes its output to the files `stdout` and `stderr` there. */
+  /** The container's own absolute directory. The driver writes its output to the files `stdout` and `stderr` there. */
   readonly directory: string;
   readonly config: ContainerConfig;
   readonly sandbox: Readonly<SandboxRecord>;
-  /** The first process of a running container, whose processes it is to see. */
+  /** The PID of a running container whose PID namespace this one joins. */
   readonly processesOf?: number;
 }
 
-/** The process whose end is the container's, as it is written down for the next kubelet. */
+/** The process whose exit marks that of the container. It is stored for the next kubelet. */
 export interface ContainerProcess extends ProcessId {
-  /** The container's own first process, when another one waits for it. */
+  /** The PID of the container's init process, if a shim waits for it. */
   readonly first?: number;
-  /** Nothing is added to a raw output file that has `maxRawOutputBytes`: it can be emptied while the container runs. */
+  /**
+   * Whether raw output files stop growing at `maxRawOutputBytes`, so that they can be truncated while the container
+   * runs.
+   */
   readonly boundsOutput?: boolean;
 }
 
 export interface ContainerEnd {
   readonly exitCode: number;
-  /** `OOMKilled`, ...; absent: the exit code says it all. */
+  /** The reason, such as `OOMKilled`, if there is more to say than the exit code. */
   readonly reason?: string;
-  /** What of this machine it failed for, and the way out, where that is known. */
+  /** The host limitation that made the container fail and its remedy, if known. */
   readonly cause?: string;
 }
 
-/** A started container. What speaks to it works on one that an earlier kubelet started, too. */
+/** A started container. The methods also work on one that an earlier kubelet started. */
 export interface Handle {
   readonly process: ContainerProcess;
-  /** Resolves when it has ended, with the code that its process itself showed; null: nobody says so, look for it. */
+  /** Resolves with the process's own exit code. It is null for an adopted container, which must be polled. */
   readonly ended: Promise<number> | null;
-  /** As all below: nothing happens when it has gone. */
+  /** Sends a signal. Like the methods below, it does nothing if the container has exited. */
   signal(signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void>;
-  /** Sends the signal that it, or its image, wants to hear: SIGTERM mostly. */
+  /** Sends the stop signal of the container or its image, which is SIGTERM by default. */
   askToEnd(): Promise<void>;
   exec(options: ExecOptions): Promise<ExecSession>;
   attachStdin(): WritableStream<Uint8Array> | null;
-  /** Absent: its terminal keeps the size that it began with. */
+  /** Resizes the terminal. A driver without this method keeps the initial size. */
   resizeTerminal?(size: TerminalSize): Promise<void>;
-  /** How it ended, once it has; null when that was not saved. */
+  /** Returns how the container exited, or null if that was not recorded. */
   end(): Promise<ContainerEnd | null>;
-  /** Ends what it started and left behind. */
+  /** Kills the processes that the container left behind. */
   sweep(): Promise<void>;
   updateResources(resources: Resources): Promise<void>;
-  /** Absent: nobody counts it. */
+  /** Returns resource usage, if the driver measures it. */
   stats?(): Promise<Omit<ContainerStats, "id" | "logBytes">>;
 }
 
-/** How containers are made of this machine: as plain processes, or isolated. Who they are and how they stand is kept apart. */
+/** Runs containers on this host, as plain processes or isolated. The local runtime keeps their identity and state. */
 export interface Driver {
   readonly name: string;
   readonly version: string;
   readonly isolates: boolean;
-  /** Absent: volumes in memory are directories on the disk. */
+  /** Host mounts. Without them, memory-backed volumes are directories on disk. */
   readonly mounts?: HostMounts;
   start(): Promise<void>;
-  /** Containers go on. */
+  /** Stops the driver. Containers keep running. */
   stop(): Promise<void>;
 
-  /** @param directory the pod's. @return what holds its namespaces, if anything does; its address, if it got another */
+  /**
+   * Starts a sandbox.
+   * @param directory the pod's directory
+   * @return the process that holds its namespaces, if any, and its address if that is not the reserved one
+   */
   runSandbox(
     sandbox: Sandbox,
     config: SandboxConfig,
     directory: string,
   ): Promise<ProcessId & { readonly ip?: string } | null>;
-  /** Why a running sandbox that an earlier kubelet made is of no use any more; null, or absent: it is. */
+  /** Returns why a sandbox of an earlier kubelet is unusable, or null if it can be adopted. */
   findFault?(sandbox: Readonly<SandboxRecord>, directory: string): Promise<string | null>;
-  /** Ends what belongs to it. Its containers have been killed. */
+  /** Releases a sandbox's resources, after its containers have been killed. */
   endSandbox(sandbox: Readonly<SandboxRecord>, directory: string): Promise<void>;
-  /** The bounds that its containers share. Absent: there are none. */
+  /** Updates the pod-level limits, if the driver has any. */
   updateSandbox?(sandbox: Readonly<SandboxRecord>, resources: Resources): Promise<void>;
-  /** Absent: nobody counts what pods use. */
+  /** Returns the pod's resource usage, if the driver measures it. */
   sandboxStats?(sandbox: Readonly<SandboxRecord>): Promise<Omit<SandboxStats, "id">>;
 
-  /** The imageID of a container to be made. @throws {RuntimeError} when it cannot be: there is no such image, say */
+  /**
+   * Returns the imageID that a new container would have.
+   * @throws {RuntimeError} if it cannot be created, as when the image is missing
+   */
   imageIdOf(config: ContainerConfig): Promise<string>;
-  /** Starts the program. What fails leaves nothing behind. @throws {RuntimeError} */
+  /**
+   * Starts the container. A failed start leaves nothing behind.
+   * @throws {RuntimeError}
+   */
   startContainer(instance: ContainerInstance): Promise<Handle>;
   adopt(instance: ContainerInstance, process: ContainerProcess): Promise<Handle>;
-  /** What a kubelet that died in the middle of a start may have left running. */
+  /** Kills whatever was left running by a kubelet that died while it started this container. */
   sweepUnstarted(instance: ContainerInstance): Promise<void>;
-  /** Where what the container writes outside of its volumes lies. */
+  /** Returns the directory of the container's writable layer. */
   writableDirectory(instance: ContainerInstance): string;
-  /** The file in which the container leaves its last words, on this machine; null: it has none. */
+  /** Returns the host path of the termination message file, or null if there is none. */
   terminationFile(instance: ContainerInstance): string | null;
   removeContainer(instance: ContainerInstance): Promise<void>;
 

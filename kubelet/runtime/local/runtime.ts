@@ -6,6 +6,7 @@ import { type AddressPool, createAddressPool } from "../../core/address_pool.ts"
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
 import { readEnd } from "../../files.ts";
 import * as limits from "../../limits.ts";
+import type { HostMounts, RuntimeStats } from "../host_types.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -23,7 +24,6 @@ import {
   type SandboxConfig,
   type TerminalSize,
 } from "../types.ts";
-import type { HostMounts, RuntimeStats } from "../host_types.ts";
 import { PodLogs } from "../pod_logs.ts";
 import type { ContainerEnd, ContainerInstance, ContainerProcess, Driver, Handle, SandboxRecord } from "./driver.ts";
 import { LogPump } from "./log_pump.ts";
