@@ -106,7 +106,7 @@ export const volumeReuseMs = 10_000;
 export const maxVolumeBytes = 4 * 1024 * 1024;
 /** The file system in memory that Secrets and tokens lie in: two versions of them, and what files cost. */
 export const secretMountBytes = 4 * maxVolumeBytes;
-/** The file a container leaves its last words in. Upstream's bound. */
+/** The limit on a container's termination message, as upstream. */
 export const maxTerminationMessageBytes = 4096;
 /** What stands in for it from the end of a failed container's log, where the pod wants that. Upstream's bounds. */
 export const maxLogMessageLines = 80;

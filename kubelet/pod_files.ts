@@ -19,7 +19,7 @@ export interface PodFiles {
   dns(pod: Readonly<Pod>): Promise<{ readonly dns: DnsSettings; readonly warnings: readonly DnsWarning[] }>;
   /** Writes the pod's /etc/hosts. @return where it lies */
   hosts(pod: Readonly<Pod>, podIP: string): Promise<string>;
-  /** Makes the empty file in which a container leaves its last words. @return where it lies */
+  /** Creates a container's empty termination message file. @return its path */
   terminationMessages(podUid: string, container: string, attempt: number): Promise<string>;
   /** The end of what it left; "" when there is nothing. */
   readTerminationMessage(podUid: string, container: string, attempt: number): Promise<string>;

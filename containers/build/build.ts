@@ -104,7 +104,7 @@ class Build {
   readonly #parts: BuildParts;
   readonly #request: BuildRequest;
   readonly #dockerfile: Dockerfile;
-  readonly #workshop: BuildContext;
+  readonly #buildContext: BuildContext;
   readonly #context: SourceFiles;
   readonly #done = new Map<Stage, StageState>();
   /** Declared so far, wherever. */
@@ -123,7 +123,7 @@ class Build {
     this.#parts = parts;
     this.#request = request;
     this.#dockerfile = dockerfile;
-    this.#workshop = buildContext;
+    this.#buildContext = buildContext;
     this.#context = context;
     const { args, stages } = dockerfile;
     const all = [...args, ...stages.flatMap(({ instructions }) => instructions.flatMap(argsIn))];
@@ -140,7 +140,7 @@ class Build {
       if (this.#declared.has(name)) continue;
       this.#parts.report.note(`--build-arg ${name}: there is no ARG ${name} in the Dockerfile`);
     }
-    return await this.#workshop.parts.finish(await this.#planOfStage(target, target), names);
+    return await this.#buildContext.parts.finish(await this.#planOfStage(target, target), names);
   }
 
   /** @param target its image is made by whoever asks, with its names */
@@ -159,7 +159,7 @@ class Build {
     } finally {
       // Also what a step that failed was based on: images hold their layers, and the next build goes on from there.
       if (!(isWhole && stage === target) && state.plan.layers.length > 0) {
-        await this.#workshop.parts.finish(state.plan, []);
+        await this.#buildContext.parts.finish(state.plan, []);
       }
     }
     this.#done.set(stage, state);
@@ -209,7 +209,7 @@ class Build {
   }
 
   #globalValue(word: string, line: number): string {
-    const { globalArgs, args, escape } = this.#workshop;
+    const { globalArgs, args, escape } = this.#buildContext;
     const isKnown = (name: string) => automaticArgs.has(name) ? args.get(name) : undefined;
     return expandAt(word, escape, (name) => globalArgs.get(name) ?? isKnown(name), line);
   }
@@ -230,7 +230,7 @@ class Build {
     for (const { name } of triggers.flatMap(argsIn)) this.#declared.add(name);
     const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));
     const args = base === undefined ? undefined : this.#done.get(base)?.args;
-    return { state: new StageState(this.#workshop, { document: { ...document, config }, layers }, args), triggers };
+    return { state: new StageState(this.#buildContext, { document: { ...document, config }, layers }, args), triggers };
   }
 
   /** Of a stage above this one, or of an image. */
@@ -249,14 +249,14 @@ class Build {
 
   async #planOf(image: string, line: number): Promise<ImagePlan> {
     const { os, architecture } = this.#parts.platform;
-    const created = new Date((this.#workshop.latest ?? 0) * 1000).toISOString().replace(".000", "");
+    const created = new Date((this.#buildContext.latest ?? 0) * 1000).toISOString().replace(".000", "");
     if (image === "scratch") {
       return { document: { created, architecture, os, config: emptyConfig, history: [] }, layers: [] };
     }
     const { images } = this.#parts;
     try {
       const { id } = await images.find(image) ?? await images.pull(image, optional({ signal: this.#request.signal }));
-      const { document, layers } = await this.#workshop.parts.planOf(id);
+      const { document, layers } = await this.#buildContext.parts.planOf(id);
       return { document: { ...document, created }, layers };
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
@@ -269,7 +269,13 @@ class Build {
     const filesOf = async (from: string) =>
       from === "" ? this.#context : await this.#filesOf(stage, from, instruction.line);
     if (instruction.kind === "copy" || instruction.kind === "add") {
-      return await copyStep(this.#workshop, state, instruction, await filesOf(instruction.from), this.#request.signal);
+      return await copyStep(
+        this.#buildContext,
+        state,
+        instruction,
+        await filesOf(instruction.from),
+        this.#request.signal,
+      );
     }
     if (instruction.kind !== "run") {
       await state.configure(instruction);
@@ -282,13 +288,13 @@ class Build {
       );
     }
     const all = { ...machine, disk, directory, onOutput: (bytes: Uint8Array) => report.output(bytes) };
-    return await runStep(this.#workshop, state, instruction, all, filesOf, this.#request.signal);
+    return await runStep(this.#buildContext, state, instruction, all, filesOf, this.#request.signal);
   }
 
   async #filesOf(stage: Stage, name: string, line: number): Promise<SourceFiles> {
     const { layers } = await this.#planNamed(name, stage, line);
-    const directories = this.#workshop.parts.directoriesOf(layers).reverse();
-    return new LayeredFiles(directories.map(this.#workshop.openLayer));
+    const directories = this.#buildContext.parts.directoriesOf(layers).reverse();
+    return new LayeredFiles(directories.map(this.#buildContext.openLayer));
   }
 }
 

@@ -188,7 +188,7 @@ Deno.test("errors of a build name the line, and what to do", () =>
       "COPY hidden/a /": /line 2: COPY: there is no hidden\/a/,
       "COPY ../../../etc/hostname /": /line 2: COPY: there is no etc\/hostname/,
       "COPY a .wh.a /x": /line 2: COPY: several files need a directory to go to: write \/x\//,
-      "COPY .wh.a /x/": /line 2: COPY: .wh.a: names that begin with .wh. mean/,
+      "COPY .wh.a /x/": /line 2: COPY: .wh.a: names that begin with .wh. are whiteouts/,
       "COPY --chown=nobody a /": /line 2: unable to find user nobody/,
       "COPY --chmod=u+q a /": /line 2: --chmod=u\+q is not understood/,
       "COPY http://127.0.0.1/a /": /line 2: COPY takes files: write ADD/,

@@ -40,7 +40,7 @@ export const proxyArgs = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", 
 
 /** An image in the making: its configuration and its layers so far. */
 export class StageState {
-  readonly #workshop: BuildContext;
+  readonly #buildContext: BuildContext;
   readonly #args: Map<string, string>;
   #document: Readonly<Record<string, unknown>>;
   #layers: readonly MadeLayer[];
@@ -49,7 +49,7 @@ export class StageState {
   /** @param args those of the stage that this one is based on */
   constructor(buildContext: BuildContext, plan: ImagePlan, args: Iterable<[string, string]> = []) {
     this.#args = new Map(args);
-    this.#workshop = buildContext;
+    this.#buildContext = buildContext;
     this.#document = plan.document;
     this.#layers = plan.layers;
   }
@@ -68,8 +68,8 @@ export class StageState {
 
   /** The uppermost first, as a container has them. */
   layers(): { readonly directory: string; readonly tree: FileTree }[] {
-    const directories = this.#workshop.parts.directoriesOf(this.#layers).reverse();
-    return directories.map((directory) => ({ directory, tree: this.#workshop.openLayer(directory) }));
+    const directories = this.#buildContext.parts.directoriesOf(this.#layers).reverse();
+    return directories.map((directory) => ({ directory, tree: this.#buildContext.openLayer(directory) }));
   }
 
   files(): LayeredFiles {
@@ -78,7 +78,7 @@ export class StageState {
 
   /** What a command finds in its environment: ENV goes before ARG. */
   environment(): Record<string, string> {
-    const proxies = [...this.#workshop.args].filter(([name]) => proxyArgs.includes(name));
+    const proxies = [...this.#buildContext.args].filter(([name]) => proxyArgs.includes(name));
     return Object.fromEntries([...proxies, ...this.#args, ...environmentOf(this.config)]);
   }
 
@@ -91,7 +91,7 @@ export class StageState {
   expand(word: string, line: number, options: { readonly keepsQuotes?: boolean } = {}): string {
     const values = environmentOf(this.config);
     try {
-      return expand(word, this.#workshop.escape, (name) => values.get(name) ?? this.#args.get(name), options);
+      return expand(word, this.#buildContext.escape, (name) => values.get(name) ?? this.#args.get(name), options);
     } catch (error) {
       if (error instanceof WordError) throw new BuildError(line, error.message, { cause: error });
       throw error;
@@ -102,7 +102,7 @@ export class StageState {
   async configure(instruction: Instruction): Promise<boolean> {
     const { line, text } = instruction;
     if (instruction.kind === "arg") {
-      const { args, globalArgs } = this.#workshop;
+      const { args, globalArgs } = this.#buildContext;
       for (const { name, value } of instruction.args) {
         const found = args.get(name) ?? (value === null ? globalArgs.get(name) : this.expand(value, line));
         if (found !== undefined) this.#args.set(name, found);
@@ -155,7 +155,7 @@ export class StageState {
 
   /** @param key all that the layer depends on, but for what lies below it */
   async step(text: string, key: unknown, make: () => Promise<MadeLayer | null>): Promise<"cached" | "made"> {
-    const { cache, noCache, archives, latest } = this.#workshop;
+    const { cache, noCache, archives, latest } = this.#buildContext;
     const hash = archives.sha256();
     hash.update(utf8(JSON.stringify([this.#layers.map(({ diffId }) => diffId), latest, key])));
     const digest = digestOf(hash);
@@ -168,7 +168,7 @@ export class StageState {
   }
 
   async add(tar: Iterable<Uint8Array>, text: string): Promise<void> {
-    this.#layers = [...this.#layers, await this.#workshop.parts.addLayer(tar, this.#layers)];
+    this.#layers = [...this.#layers, await this.#buildContext.parts.addLayer(tar, this.#layers)];
     this.note(text, false);
   }
 

@@ -55,7 +55,7 @@ export async function pullImage(
 }
 
 class Pull {
-  readonly #shelf: ImageStorage;
+  readonly #storage: ImageStorage;
   readonly #parts: PullParts;
   readonly #name: ImageName;
   readonly #options: PullOptions;
@@ -64,7 +64,7 @@ class Pull {
   #opened: readonly Repository[] = [];
 
   constructor(storage: ImageStorage, parts: PullParts, name: ImageName, options: PullOptions) {
-    this.#shelf = storage;
+    this.#storage = storage;
     this.#parts = parts;
     this.#name = name;
     this.#options = options;
@@ -81,7 +81,7 @@ class Pull {
   }
 
   async run(): Promise<StoredImage> {
-    const { content, machine } = this.#shelf;
+    const { content, machine } = this.#storage;
     const what = fullName(this.#name);
     const target = this.#name.digest === "" ? await this.#resolve() : this.#name.digest;
     let manifest = target;
@@ -106,7 +106,7 @@ class Pull {
       if (diffId !== undefined) await content.unpack(layer.digest, diffId, unpackers, this.#options.signal);
     }).finally(() => unpackers.close());
     const names = [...new Set([what, `${fullRepository(this.#name)}@${target}`])];
-    return await admit(this.#shelf, { manifest, names, what, signal: this.#options.signal });
+    return await admit(this.#storage, { manifest, names, what, signal: this.#options.signal });
   }
 
   /** Each server that may know, until one does. The kind of error is the last one's, the registry's; its text has the mirrors' too. */
@@ -139,12 +139,12 @@ class Pull {
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
     const whole = await this.#ask({ method: "GET", path, headers: { accept: accepted } }, servers);
-    return await this.#shelf.content.putDocument(await readText(whole, maxDocumentBytes));
+    return await this.#storage.content.putDocument(await readText(whole, maxDocumentBytes));
   }
 
   /** A manifest, from here when it is here. */
   async #document(digest: Digest): Promise<Uint8Array> {
-    const { content } = this.#shelf;
+    const { content } = this.#storage;
     if (!isDigest(digest)) throw new ImageError("invalid", `unsupported digest ${digest}: only sha256 is in use`);
     await content.addOnce(digest, async () => {
       const path = `manifests/${digest}`;
@@ -156,7 +156,7 @@ class Pull {
   }
 
   async #fetch(descriptor: Descriptor, progress: (bytes: number) => void): Promise<void> {
-    const { content } = this.#shelf;
+    const { content } = this.#storage;
     const { digest, size } = descriptor;
     const partial = content.partialPath(digest);
     let counted = 0;

@@ -49,7 +49,7 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * Two links that are one cable: `outer` on the machine, `inner` in the sandbox. Fails with EEXIST when either is there: then
+ * Creates a veth pair: `outer` on the host, `inner` in the sandbox. Fails with EEXIST when either is there: then
  * the address is still somebody's.
  */
 export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
@@ -119,7 +119,7 @@ export function startSendingMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** Both ends of a cable go with one. ENODEV when it is not there. */
+/** Deletes a link, and with it the peer of a veth. Fails with ENODEV if it does not exist. */
 export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
   return encodeMessage({
     type: messageTypes.deleteLink,
@@ -129,7 +129,7 @@ export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
   });
 }
 
-/** `address` with the range that is reached through the link directly. @param peer at the other end of a cable */
+/** `address` with the range that is reached through the link directly. @param peer the address at the other end of a veth pair */
 export function addressMessage(index: number, { address, bits }: Range, peer = address): Uint8Array<ArrayBuffer> {
   const head = new Uint8Array(8);
   head[0] = internet;

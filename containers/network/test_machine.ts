@@ -90,7 +90,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await serve(beyond.pid);
   equal(await until(outside), machine);
 
-  // Without the fence a packet for a pod that is not there leaves the machine; with it none does, at any time.
+  // Without the unreachable route a packet for a pod that is not there leaves the machine; with it none does, at any time.
   equal(await askFromMachine("10.64.3.4"), machine);
   await shared.addUnreachableRoutes();
   await rejects(askFromMachine("10.64.3.4"));

@@ -20,7 +20,7 @@ import type { ObservedContainer, PodMemory, StepInput } from "./types.ts";
 /** How long a failed pull shows as ErrImagePull before it shows as ImagePullBackOff, and a failed start as what it was. */
 const errorShownMs = 2000;
 
-/** All containers' last words together, which the API stores with the pod. */
+/** The limit on the termination messages of all of a pod's containers together. */
 const maxMessageBytes = 12 * 1024;
 
 /** A container's part of what all may say. */

@@ -45,7 +45,7 @@ export class Follower {
     if (!this.#isWorking) this.#working = this.#work();
   }
 
-  /** Resolves when an answer under way has ended: it has the container's last words. */
+  /** Resolves when the response in flight has ended, since it has the container's last lines. */
   async end(): Promise<void> {
     this.#container = null;
     await this.#working;

@@ -59,7 +59,7 @@ async function exited(runtime: LocalRuntime, id: string) {
   }
 }
 
-Deno.test("the process runtime keeps a program's exit code, output and last words", () =>
+Deno.test("the process runtime keeps a program's exit code, output and termination message", () =>
   withRuntime(async (runtime) => {
     const script = 'echo out; echo err >&2; printf tail; echo why >"$SAUROPOD_ROOT/dev/termination-log"; exit 3';
     const id = await started(runtime, ["sh", "-c", script], { GREETING: "hello" });

@@ -88,7 +88,7 @@ export class Plugins {
   async #look(): Promise<void> {
     const { log, timers } = this.#deps;
     await this.#scan().catch((error) => {
-      if (!this.#stopped) log.warn("failed to update the CSINode, will retry", { error: String(error) });
+      if (!this.#stopped) log.warn("failed to register CSI drivers, will retry", { error: String(error) });
     });
     if (!this.#stopped) this.#timer = timers.schedule(limits.pluginPollMs, () => void this.#look());
   }
