@@ -45,7 +45,7 @@ export async function mountsOf(
   }
   const messagePath = container.terminationMessagePath || defaultMessagePath;
   if (own(messagePath)) {
-    const hostPath = await files.terminationMessages(pod.metadata?.uid ?? "", container.name, attempt);
+    const hostPath = await files.terminationMessageFile(pod.metadata?.uid ?? "", container.name, attempt);
     mounts.push({ hostPath, containerPath: messagePath, readOnly: false });
   }
   return mounts;

@@ -20,7 +20,7 @@ export interface PodFiles {
   /** Writes the pod's /etc/hosts. @return where it lies */
   hosts(pod: Readonly<Pod>, podIP: string): Promise<string>;
   /** Creates a container's empty termination message file. @return its path */
-  terminationMessages(podUid: string, container: string, attempt: number): Promise<string>;
+  terminationMessageFile(podUid: string, container: string, attempt: number): Promise<string>;
   /** The end of what it left; "" when there is nothing. */
   readTerminationMessage(podUid: string, container: string, attempt: number): Promise<string>;
 }
@@ -71,7 +71,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);
       return path;
     },
-    async terminationMessages(podUid, container, attempt) {
+    async terminationMessageFile(podUid, container, attempt) {
       const path = wordsPath(podUid, container, attempt);
       // Any user of the container may write to it.
       await write(path, "", 0o666);

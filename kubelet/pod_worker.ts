@@ -229,7 +229,7 @@ export class PodWorker {
     const { status, effects, wakeAtMs } = step(this.#input(), this.#memory);
     if (status !== null) {
       this.#noteRunning(status);
-      this.#status.recordEvent(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
+      this.#status.report(status, status.phase === "Pending" && this.#memory.inFlight.size > 0);
     }
     for (const effect of effects) this.#begin(effect);
     // A terminated pod releases its volumes for other pods, although its object remains.

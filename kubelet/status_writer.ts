@@ -49,7 +49,7 @@ export class StatusWriter {
    * @param isPassing something of the pod is being started. Its status waits a moment: mostly the pod runs by then, and one
    * write says all, where several would have held that one up.
    */
-  recordEvent(status: PodStatus, isPassing: boolean): void {
+  report(status: PodStatus, isPassing: boolean): void {
     this.#desired = status;
     this.#unwrittenSince ??= this.#node.clock.monotonic();
     if (isPassing && this.#later !== null) return;

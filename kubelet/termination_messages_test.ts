@@ -55,7 +55,7 @@ Deno.test("TerminationMessages takes the end of the container's file, else of it
     words = new TerminationMessages({ runtime, files, log }),
   ) => (await words.addTo(pod, [container]))[0]?.message;
   await world.complete((async () => {
-    const path = await files.terminationMessages("u", "c", 0);
+    const path = await files.terminationMessageFile("u", "c", 0);
     assert.equal((await disk.inspect(path))?.mode, 0o666);
     assert.equal(await said(podOf("File"), ended), "");
     const words = new TerminationMessages({ runtime, files, log });
