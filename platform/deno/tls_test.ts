@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { createHash, X509Certificate } from "node:crypto";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import {
   type FrameConnection,
@@ -29,6 +30,10 @@ interface Served {
   readonly listener: HttpListener;
 }
 
+function fingerprintOf(pem: string): string {
+  return createHash("sha256").update(new X509Certificate(pem).raw).digest("hex");
+}
+
 /** A TLS server that asks for client certificates and answers with `handler`; closed afterwards. */
 async function withServer(handler: HttpHandler, use: (served: Served) => Promise<void>): Promise<void> {
   const p = platform();
@@ -56,7 +61,11 @@ for (const http2 of [true, false]) {
       const client = p.network.http.client({ tls, http2 });
       match(listener.url, /^https:\/\/127\.0\.0\.1:\d+$/);
       const answer = await (await client.fetch(`${listener.url}/who`)).json();
-      const peer = { commonName: "alice", organizations: ["system:masters", "devs"] };
+      const peer = {
+        commonName: "alice",
+        organizations: ["system:masters", "devs"],
+        fingerprint: fingerprintOf(tls.cert),
+      };
       deepEqual(answer, { peer, remoteAddress: "127.0.0.1", path: "/who" });
       client.close();
     });
@@ -278,7 +287,10 @@ Deno.test("Frames with TLS give the client's subject, and check the server's nam
     connection.close();
     await until(() => closed === 1);
   }
-  deepEqual(peers, Array(2).fill({ commonName: "store-1", organizations: ["peers"] }));
+  deepEqual(
+    peers,
+    Array(2).fill({ commonName: "store-1", organizations: ["peers"], fingerprint: fingerprintOf(client.cert) }),
+  );
   await rejects(frames.dial(listener.address, { tls: client, serverName: "elsewhere.test" }), NetworkError);
   await listener.close();
 });
