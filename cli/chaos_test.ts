@@ -35,6 +35,6 @@ Deno.test("selectComponent() finds by name, by kind and leadership, and skips wh
 
 Deno.test("selectComponent() says what there is when nothing matches, nothing leads or nothing runs", () => {
   assert.throws(() => selectComponent(all, "etcd", false), /No component "etcd"/);
-  assert.throws(() => selectComponent(all, "scheduler", true), /No scheduler leads now/);
+  assert.throws(() => selectComponent(all, "scheduler", true), /No scheduler is the leader/);
   assert.throws(() => selectComponent(all, "apiserver-0", false), /not running/);
 });

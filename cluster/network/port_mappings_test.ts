@@ -10,8 +10,8 @@ Deno.test("requireMappable() refuses a port that is another's, and a node that i
     [{ ...request, ports: [mapping] }, new RegExp(`Cannot listen on 127.0.0.1:${taken}: it is in use`)],
     [{ ...request, port: taken, ports: [mapping] }, /it is the API's/],
     [{ ...request, registry: taken, ports: [mapping] }, /it is the registry's/],
-    [{ ...request, ports: [{ ...mapping, node: "worker-3" }] }, /cannot lead to worker-3: there are 2 workers/],
-    [{ ...request, workers: 0, ports: [mapping] }, /cannot lead to a node: there are 0 workers/],
+    [{ ...request, ports: [{ ...mapping, node: "worker-3" }] }, /cannot be forwarded to worker-3: there are 2 workers/],
+    [{ ...request, workers: 0, ports: [mapping] }, /cannot be forwarded to a node: there are 0 workers/],
     [{ ...request, ports: [{ ...mapping, listenAddress: "198.51.100.7" }] }, /Cannot listen on 198\.51\.100\.7/],
   ];
   for (const [wrong, says] of cases) assert.throws(() => requireMappable(wrong), says);
