@@ -72,7 +72,8 @@ Deno.test("serveComponent() over TLS knows who shows a certificate of the cluste
     for (const { url } of [overTls, overHttp]) {
       assert.match(await (await http.fetch(`${url}/metrics`)).text(), /^a_total 1$/m);
     }
-    assert.deepEqual(peers, [{ commonName: "jane", organizations: ["monitors"] }]);
+    assert.partialDeepStrictEqual(peers, [{ commonName: "jane", organizations: ["monitors"] }]);
+    assert.equal(peers.length, 1);
   } finally {
     http.close();
     await overTls.close();

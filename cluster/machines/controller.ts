@@ -8,7 +8,7 @@ import type { RestClient } from "../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../platform/mod.ts";
 import { type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
 
-/** PodRoutes on this machine. */
+/** This machine's routes to the pods of other machines. */
 export interface PodRoutes {
   /** Adds the route. @returns why that is impossible, or null on success */
   open(neighbour: Neighbour): Promise<string | null>;
