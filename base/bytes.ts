@@ -13,6 +13,12 @@ export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
+/** At most `bytesMax` bytes of UTF-8, cut between characters. */
+export function clipUtf8(text: string, bytesMax: number): string {
+  if (text.length * 3 <= bytesMax) return text;
+  return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);
+}
+
 /** Byte-wise order, as etcd orders keys. JavaScript's `<` on strings disagrees beyond the BMP. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);

@@ -1,3 +1,4 @@
+import { clipUtf8 } from "../base/bytes.ts";
 import { Deque } from "../base/deque.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { apiVersionOf, events, type ResourceInfo } from "../api/resources.ts";
@@ -133,7 +134,13 @@ class Recorder implements EventRecorder {
       this.#dropped++;
       return;
     }
-    this.#queue.push({ object, type, reason, message: clip(message), at: this.#deps.clock.now() });
+    this.#queue.push({
+      object,
+      type,
+      reason,
+      message: clipUtf8(message, limits.maxEventMessageBytes),
+      at: this.#deps.clock.now(),
+    });
     if (!this.#writing) {
       this.#writing = true;
       this.#idle = this.#drain();
@@ -216,7 +223,7 @@ class Recorder implements EventRecorder {
       similar.messages.add(pending.message);
       return `${group}\n${pending.message}`;
     }
-    pending.message = clip(`(combined from similar events): ${pending.message}`);
+    pending.message = clipUtf8(`(combined from similar events): ${pending.message}`, limits.maxEventMessageBytes);
     return `${group}\n(combined)`;
   }
 
@@ -294,12 +301,4 @@ class Recent<V> {
 
 function identify(object: ObjectReference): string {
   return [object.kind, object.namespace, object.name, object.uid].map((part) => part ?? "").join("/");
-}
-
-/** At most `limits.maxEventMessageBytes` bytes of UTF-8, cut between characters. */
-function clip(message: string): string {
-  if (message.length * 3 <= limits.maxEventMessageBytes) return message;
-  const bytes = new Uint8Array(limits.maxEventMessageBytes);
-  const { read } = new TextEncoder().encodeInto(message, bytes);
-  return message.slice(0, read);
 }

@@ -30,6 +30,7 @@ import { nonNegativeQuantity } from "./resource_lists.ts";
 import { csiDriverNameAt } from "./volume_sources.ts";
 
 const mapBytesMax = 256 * 1024;
+export const volumeErrorBytesMax = 1024;
 
 function provisionerAt(name: string, path: string): FieldError[] {
   return requiredAt(name, path, () => qualifiedAt(name.toLowerCase(), path));
@@ -195,7 +196,7 @@ export function validateAttachmentStatus({ status }: VolumeAttachment): FieldErr
       const { message, errorCode = 0 } = status?.[field] ?? {};
       return [
         // The limit is a kilobyte; upstream's message names another.
-        ...maxBytes(message, 1024, "").map(() => tooLong(`status.${field}.message`, mapBytesMax)),
+        ...maxBytes(message, volumeErrorBytesMax, "").map(() => tooLong(`status.${field}.message`, mapBytesMax)),
         ...each(errorCode < 0 ? [rangeText(0, 2 ** 31 - 1)] : [], `status.${field}.errorCode`, errorCode),
       ];
     }),

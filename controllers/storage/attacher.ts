@@ -1,7 +1,9 @@
 import { volumeUse } from "../../api/csi.ts";
 import type { PersistentVolume, VolumeAttachment } from "../../api/gen/types.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
+import { volumeErrorBytesMax } from "../../api/rules/storage.ts";
 import { formatTime } from "../../api/time.ts";
+import { clipUtf8 } from "../../base/bytes.ts";
 import { keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { fromPairs, toPairs } from "../../platform/csi/mod.ts";
@@ -50,7 +52,7 @@ export function attacher(storage: Storage): Controller {
         await attempt(context, () => work(storage, volume, attachment), (message) => [
           patchStatus(volumeAttachments, attachment, {
             attached: attachment.status?.attached ?? false,
-            [field]: { message, time: formatTime(context.now) },
+            [field]: { message: clipUtf8(message, volumeErrorBytesMax), time: formatTime(context.now) },
           }),
         ]).catch((error) => failures.push(error));
       }
