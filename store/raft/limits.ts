@@ -41,7 +41,7 @@ export const electionTimeoutGaps = 3;
 export const silencePerSave = 3;
 /** Ticks for which a save as long as an election timeout is remembered: what caused it comes again with the next snapshot. */
 export const stalledDiskTicks = 4_800;
-/** Patience grows to this many of the shortest election timeouts at most. */
+/** The election timeout grows to at most this multiple of its minimum. */
 export const electionTimeoutCeiling = 8;
 /** How long a leader waits for its followers, in minimum election timeouts. */
 export const followerTimeoutFactor = 1.5;

@@ -25,7 +25,7 @@ export interface RaftConfig {
   readonly heartbeatTicks: number;
   /**
    * The shortest silence after which a follower campaigns; one drawn from up to half as much is added (paper §5.2), and
-   * where longer silences are usual more (see Patience).
+   * where longer silences are usual more (see ElectionTimer).
    */
   readonly electionTicks: number;
   readonly random: Prng;

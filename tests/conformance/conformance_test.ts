@@ -12,7 +12,7 @@ import { checks } from "./checks.ts";
 import { kubectlChecks } from "./checks/kubectl.ts";
 import { rolloutChecks } from "./checks/rollouts.ts";
 import { timedWebhookChecks } from "./checks/webhooks.ts";
-import type { Surroundings } from "./helpers.ts";
+import type { Environment } from "./helpers.ts";
 import { report, runCatalogue } from "./run.ts";
 
 /** Nodes, which nobody is here; kubectl, which dials; what the clock of the wall times. */
@@ -76,7 +76,7 @@ function startControllers(server: TestServer, time: VirtualTime): Component {
   }, { client, platform: { clock: time, timers: time, random: testRandom(7), log: quiet, metrics: createMetrics() } });
 }
 
-function around({ store }: TestServer): Surroundings {
+function around({ store }: TestServer): Environment {
   const refuse = () => Promise.reject(new Error("kubectl has nobody to dial"));
   return {
     kubectl: { run: refuse, start: refuse },

@@ -4,14 +4,14 @@ import { eventually } from "./eventually.ts";
 import { good, infoOf, pathIn } from "./lifecycle.ts";
 
 /** What a check may use besides the API. */
-export interface Surroundings {
+export interface Environment {
   readonly kubectl: Kubectl;
   /** Takes away the store's history up to now, as time does by itself. */
   compact(): Promise<void>;
 }
 
 /** Throws where the cluster does not do what the behaviour asks. `namespace` is the check's own. */
-export type Check = (api: Api, namespace: string, around: Surroundings) => Promise<void>;
+export type Check = (api: Api, namespace: string, around: Environment) => Promise<void>;
 
 export const core = (namespace: string) => `/api/v1/namespaces/${namespace}`;
 

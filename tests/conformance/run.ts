@@ -2,7 +2,7 @@ import { errorMessage } from "../../base/errors.ts";
 import type { Api } from "./api.ts";
 import { behaviours } from "./behaviours.ts";
 import { checks } from "./checks.ts";
-import { type Check, eventually, type Surroundings } from "./helpers.ts";
+import { type Check, type Environment, eventually } from "./helpers.ts";
 import { good } from "./lifecycle.ts";
 
 export interface Outcome {
@@ -23,7 +23,7 @@ export interface CatalogueOptions {
 /** Runs every behaviour that has a check, each in a namespace of its own; a check that several share runs once. */
 export async function runCatalogue(
   api: Api,
-  around: Surroundings,
+  around: Environment,
   { only = "", without = new Set() }: CatalogueOptions = {},
 ): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
@@ -45,7 +45,7 @@ export async function runCatalogue(
 }
 
 /** @returns "" or why it failed */
-async function runOne(api: Api, around: Surroundings, key: string, check: Check, serial: number): Promise<string> {
+async function runOne(api: Api, around: Environment, key: string, check: Check, serial: number): Promise<string> {
   const plain = key.toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const namespace = `c${serial}-${plain}`.slice(0, 40).replace(/-$/, "");
   try {
