@@ -3,7 +3,7 @@ import { ingress } from "../../addons/ingress/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 /** The add-ons ingress and metrics in containers, as kubectl and curl see them. */
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ControllersResult } from "../../bench/controllers/run.ts";
-import { run } from "./harness.ts";
+import { run } from "../e2e/harness.ts";
 
 Deno.test("bench controllers brings each step to its end, at a hundredth of its size", async () => {
   const ran = await run(Deno.execPath(), [

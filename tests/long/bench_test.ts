@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { FailoverResult } from "../../bench/failover.ts";
 import type { Summary } from "../../bench/histograms.ts";
 import type { SchedulingResult } from "../../bench/scheduling.ts";
-import { processesUnder, run } from "./harness.ts";
+import { processesUnder, run } from "../e2e/harness.ts";
 
 /** The benchmarks, tiny: that they run, that their numbers fit together, that nothing stays. Not how fast. */
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { badCommands, tryBadCommands } from "../commands/bad_values.ts";
 import { populate } from "../commands/fixture.ts";
 import { interrupt, scenarios } from "../commands/interruptions.ts";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 /** A slice of `deno task soak:commands`. */
 Deno.test("cluster: no refused or killed command loses anything", async (t) => {

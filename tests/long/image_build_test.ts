@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 /** From a root file system to a pod, as docs/images.md says it, with no registry. */
 

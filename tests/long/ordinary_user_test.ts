@@ -4,7 +4,7 @@ import { busybox, makeBusyboxRoot, until } from "../../containers/launch/testing
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
-import { findKubectl, type Ran, root, run, succeeded } from "./harness.ts";
+import { findKubectl, type Ran, root, run, succeeded } from "../e2e/harness.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
 
@@ -143,10 +143,10 @@ inOwnNetwork(import.meta.url, () => {
         },
       );
 
-      await t.step(
-        `images keep their owners, and step down from root${hasRanges ? "" : " (skipped: no uidmap)"}`,
+      const withRanges = (name: string, fn: () => Promise<void>) => t.step({ name, ignore: !hasRanges, fn });
+      await withRanges(
+        "images keep their owners, and step down from root",
         async () => {
-          if (!hasRanges) return;
           const inPod = (script: string) => ok("exec", "web", "--", "sh", "-c", script);
           assert.equal(await inPod("stat -c %u:%g /data; touch /x; chown 5:6 /x; stat -c %u:%g /x"), "999:998\n5:6\n");
           assert.equal(await inPod("su redis -c 'id -u; cat /data; echo own >/data; cat /data'"), "999\nown\n");
@@ -165,8 +165,7 @@ inOwnNetwork(import.meta.url, () => {
         },
       );
 
-      await t.step(`images are built${hasRanges ? "" : " (skipped: no uidmap)"}`, async () => {
-        if (!hasRanges) return;
+      await withRanges("images are built", async () => {
         await Deno.mkdir(`${home}/app`);
         const run = `RUN chown 999 /www/index.html && su redis -c "id -u >/www/index.html"`;
         await Deno.writeTextFile(`${home}/app/Dockerfile`, `FROM localhost:5000/web:1\n${run}\n`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
-import { TestHome } from "./harness.ts";
-import { connectMachine, homeAddress, tryMachine } from "./second_machine.ts";
+import { TestHome } from "../e2e/harness.ts";
+import { connectMachine, homeAddress, tryMachine } from "../e2e/second_machine.ts";
 
 const echo = {
   apiVersion: "apps/v1",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { becomes } from "../../proxy/testing/world.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 /** Two clusters side by side, one of each proxy mode and called so, asked by the machine's own curl, dig, etcd and nft. */
 

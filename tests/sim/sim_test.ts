@@ -2,7 +2,7 @@ import { deepEqual, equal, notEqual, ok } from "node:assert/strict";
 import { runBlocks } from "./blocks.ts";
 import { runSeed } from "./run.ts";
 
-const seeds = 1000;
+const seeds = Deno.env.get("CI") === "true" ? 1000 : 200;
 
 Deno.test(`the store simulator passes seeds 1 to ${seeds}: safe under faults, live once they end`, async () => {
   const processes = Math.max(1, navigator.hardwareConcurrency);
