@@ -104,7 +104,7 @@ export function validateClaimUpdate(next: PersistentVolumeClaim, old: Persistent
   const fixed = (spec: PersistentVolumeClaimSpec) => ({
     ...spec,
     ...unset(before.volumeName) ? { volumeName: now.volumeName } : {},
-    ...gainsClass ? { storageClassName: now.storageClassName } : {},
+    ...gainsClass ? { storageClassName: undefined } : {},
     ...isBound
       ? {
         volumeAttributesClassName: before.volumeAttributesClassName,

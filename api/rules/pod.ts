@@ -1,7 +1,7 @@
 /** Pods. */
 import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
-import type { Container, Pod, PodSpec } from "../gen/types.ts";
+import type { Pod, PodSpec } from "../gen/types.ts";
 import { clone, equalJson } from "../json_value.ts";
 import { rangeText } from "../names.ts";
 import { podQosClass } from "../qos.ts";
@@ -189,6 +189,7 @@ function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]
     errors.push(...validateOnlyNarrowed(spec, old));
     const others = ({ affinity }: PodSpec) => ({ ...affinity, nodeAffinity: undefined });
     if (equalJson(others(spec), others(old))) putBack(munged, old, "affinity");
+    else putBack(munged.affinity ??= {}, old.affinity, "nodeAffinity");
   }
   return munged;
 }
@@ -220,7 +221,7 @@ function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
   });
 }
 
-function putBack<T extends PodSpec | Container, K extends keyof T>(to: T, from: T | undefined, key: K): void {
+function putBack<T extends object, K extends keyof T>(to: T, from: T | undefined, key: K): void {
   const value = from?.[key];
   if (value === undefined) delete to[key];
   else to[key] = value;

@@ -88,6 +88,13 @@ export const objectDeviations: readonly KnownDifference[] = [
   },
   { cases: /metadata\.selfLink/, detail: /^metadata\.selfLink: /, reason: "`metadata.selfLink` is dropped." },
   {
+    cases: /^StatefulSet: .* spec\.volumeClaimTemplates/,
+    categories: ["causes", "message"],
+    detail: /spec\.template\.spec\.volumes\[/,
+    normalize: (text) => text.replace(/volumes\[\d+\]/g, "volumes[]"),
+    reason: "The volumes of claim templates are numbered in their order, not in that of a Go map.",
+  },
+  {
     cases: /^SelfSubjectRulesReview/,
     detail: /^status\.(nonR|r)esourceRules\[/,
     reason: "Rules come in the order of their bindings' names, not in that of a Go map.",
