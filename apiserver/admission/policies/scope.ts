@@ -75,7 +75,8 @@ export function evaluator(
   engine: ExpressionEngine,
 ): (expression: string) => Value {
   const budget = new Budget(limits.celObjectBudget);
-  const run = (expression: string): Value => evaluate(engine.parse(expression), scope, budget, engine);
+  // A stored policy may lack an expression, which then fails as an empty one does.
+  const run = (expression = ""): Value => evaluate(engine.parse(expression), scope, budget, engine);
   const scope: Scope = scopeOf({
     ...sources,
     params: fromJson(params),
