@@ -1,5 +1,5 @@
 import { decodeValue } from "../../api/codec/mod.ts";
-import type { FieldError } from "../../api/field_errors.ts";
+import { type FieldError, invalidBare } from "../../api/field_errors.ts";
 import { convertBetween, type Kind } from "../../api/kinds/kind.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
@@ -36,8 +36,17 @@ export function kindStrategy(
   const { prepareForApproval, validateApproval } = rules;
   const statusType = typeAt(info.type, "status")?.name;
   /** The kind's own rules come first: they overlap with those by type. */
-  function orByType(own: FieldError[], object: KubeObject, part: "status" | "rest"): FieldError[] {
-    return own.length > 0 ? own : validateByType(info.type, object, part);
+  function orByType(validate: () => FieldError[], object: KubeObject, part: "status" | "rest"): FieldError[] {
+    try {
+      const own = validate();
+      return own.length > 0 ? own : validateByType(info.type, object, part);
+    } catch (error) {
+      // The rules spread their lists into calls, which overflows the stack at about 100,000 errors.
+      if (error instanceof RangeError && /call stack/.test(error.message)) {
+        return [invalidBare(part === "status" ? "status" : "spec", "has too many errors to list")];
+      }
+      throw error;
+    }
   }
   function setDefaults(object: KubeObject): void {
     normalizeZeros(object, info.type);
@@ -75,10 +84,10 @@ export function kindStrategy(
       dropGatedFields(info.type, object, old, isServed);
       rules.prepareForStatusUpdate(object, old, context());
     },
-    validateCreate: (object) => orByType(rules.validate(object, context()), object, "rest"),
-    validateUpdate: (object, old) => orByType(rules.validateUpdate(object, old, context()), object, "rest"),
+    validateCreate: (object) => orByType(() => rules.validate(object, context()), object, "rest"),
+    validateUpdate: (object, old) => orByType(() => rules.validateUpdate(object, old, context()), object, "rest"),
     validateStatusUpdate: (object, old) =>
-      orByType(rules.validateStatusUpdate(object, old, context()), object, "status"),
+      orByType(() => rules.validateStatusUpdate(object, old, context()), object, "status"),
     ...(prepareForApproval === undefined || validateApproval === undefined ? {} : {
       prepareForApproval: (object, old) => prepareForApproval(object, old, context()),
       validateApproval: (object, old) => validateApproval(object, old, context()),

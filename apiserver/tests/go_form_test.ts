@@ -44,3 +44,9 @@ Deno.test("a Node that is created by apply keeps its status", async () => {
   const { body } = await server.patch("/api/v1/nodes/n?fieldManager=me", node, { headers });
   assert.deepEqual(body.status.capacity, { cpu: "4" });
 });
+
+Deno.test("an object with more errors than can be listed is invalid, not a panic", async () => {
+  await using server = await startWithAccount();
+  const spec = { containers, volumes: Array(150_000).fill({}) };
+  assert.equal((await server.post(pods, { metadata: { name: "p" }, spec })).code, 422);
+});
