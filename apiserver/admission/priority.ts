@@ -73,7 +73,8 @@ function priorityOf({ metadata, value, preemptionPolicy }: PriorityClass): Prior
   return {
     className: metadata?.name ?? "",
     value: value ?? 0,
-    preemptionPolicy: preemptionPolicy ?? none.preemptionPolicy,
+    // An earlier release may have stored any text, which would make every pod of the class invalid.
+    preemptionPolicy: preemptionPolicy === "Never" ? "Never" : none.preemptionPolicy,
   };
 }
 

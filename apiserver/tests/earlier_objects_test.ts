@@ -57,3 +57,14 @@ Deno.test("the defaults and zero values that a stored Deployment lacks make no n
   const { code, body } = await server.patch(path, { metadata: { labels: { a: "b" } } });
   assert.deepEqual([code, body.metadata.generation], [200, 1]);
 });
+
+Deno.test("a stored default PriorityClass with an invalid preemptionPolicy blocks no pod", async () => {
+  await using server = await start();
+  await server.post("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "default" } });
+  await stored(server, resources.priorityClasses, { value: 7, globalDefault: true, preemptionPolicy: "never" });
+  const { body } = await server.post(pathOf(resources.pods, "default"), {
+    metadata: { name: "p" },
+    spec: { containers },
+  });
+  assert.deepEqual([body.spec?.priority, body.spec?.preemptionPolicy], [7, "PreemptLowerPriority"]);
+});
