@@ -1,5 +1,5 @@
-import { concatBytes } from "../base/bytes.ts";
 import { TextFileError, textOfFile } from "../base/text_file.ts";
+import { readUpTo } from "../platform/async/mod.ts";
 import { CliError, exitCode, isSystemError, systemFailure } from "./errors.ts";
 
 /** The largest configuration, manifest or certificate that is read. */
@@ -17,15 +17,9 @@ export async function readUserBytes(path: string): Promise<Uint8Array> {
 
 /** @param name of the source, for the error @throws CliError beyond {@linkcode maxUserFileBytes} */
 export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
-  for await (const part of source) {
-    if ((length += part.length) > maxUserFileBytes) {
-      throw new CliError(exitCode.usage, `Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
-    }
-    parts.push(part);
-  }
-  return concatBytes(parts);
+  const bytes = await readUpTo(source, maxUserFileBytes);
+  if (bytes !== null) return bytes;
+  throw new CliError(exitCode.usage, `Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
 }
 
 /** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
