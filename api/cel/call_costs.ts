@@ -10,13 +10,13 @@ export interface Argument {
   readonly size: number;
   /** The size of a list's items, where a schema gives it. */
   readonly itemSize: number;
-  /** Of a literal. */
+  /** The argument's value, if it is a literal. */
   readonly constant: unknown;
 }
 
 export interface CallCost {
   readonly cost: number;
-  /** Of the result, where it follows from the arguments. */
+  /** The result's size, if it follows from the arguments. */
   readonly size?: number;
 }
 

@@ -42,7 +42,7 @@ interface Estimate {
   readonly cost: number;
   readonly path?: Path | undefined;
   readonly size?: number | undefined;
-  /** Of a local variable: counts only where its path and its type say nothing. */
+  /** A local variable's size. It is used only if neither its path nor its type gives one. */
   readonly boundSize?: number | undefined;
   readonly entries?: Entries | undefined;
 }

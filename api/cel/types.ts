@@ -2,9 +2,9 @@
 export interface Type {
   /** As the checker's messages print it. Two structures are the same type only if they have the same name. */
   readonly name: string;
-  /** Of a list, map, optional or type. */
+  /** The type parameters of a list, map, optional or type. */
   readonly params: readonly Type[];
-  /** Of a structure; undefined for a field that it does not have. */
+  /** Returns the type of a structure's field, or undefined if it has no such field. */
   readonly field?: (name: string) => Type | undefined;
   /** The most items, entries or bytes that a value can have, for cost estimates. */
   readonly sizeMax?: number;
