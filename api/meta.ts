@@ -1,4 +1,4 @@
-/** The parts of Kubernetes objects that every room touches; all other types are in `api/gen/types.ts`. */
+/** The parts of Kubernetes objects that every package uses; all other types are in `api/gen/types.ts`. */
 import type { ObjectMeta } from "./gen/types.ts";
 
 /** `resourceVersion` is opaque outside the store, the watch cache and `client`'s one comparison. */

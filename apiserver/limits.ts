@@ -1,4 +1,4 @@
-/** Every bound of this room, by name. Sizes in bytes, durations in milliseconds unless the name says otherwise. */
+/** Every bound of this package, by name. Sizes in bytes, durations in milliseconds unless the name says otherwise. */
 export const limits = {
   /** Largest request body; upstream's MaxRequestBodyBytes. */
   requestBodyBytes: 3 * 1024 * 1024,

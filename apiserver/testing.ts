@@ -20,7 +20,7 @@ import type { ServerConfig } from "./config.ts";
 
 export { settle, testRandom, VirtualTime };
 
-/** For tests of this room only: a server over an in-memory store on a virtual clock, and short ways to talk to it. */
+/** For tests of this package only: a server over an in-memory store on a virtual clock, and short ways to talk to it. */
 export interface TestServer extends AsyncDisposable {
   readonly server: ApiServer;
   readonly store: LocalStore;

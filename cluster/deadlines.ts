@@ -5,7 +5,7 @@ export const defaultWaitMs = 60_000;
 /** Timers overflow at 2^31 ms, and then fire at once. */
 const maxDeadlineMs = 2 ** 31 - 1;
 
-// deno-lint-ignore house/no-module-state -- how slow the machine is holds for the whole process
+// deno-lint-ignore sauropod/no-module-state -- how slow the machine is holds for the whole process
 let stretch = 1;
 
 /** Lengthens every deadline of this process in proportion to `--wait`. It never shortens one. */

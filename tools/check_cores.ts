@@ -1,6 +1,6 @@
 /** Type-checks the cores where no ambient effect resolves: `deno run -A tools/check_cores.ts`. Fence 1. */
 import { repositoryRoot, sourceFiles } from "./files.ts";
-import { isPure } from "./rooms.ts";
+import { isPure } from "./import_rules.ts";
 
 export async function checkCores(root: string, files: readonly string[]): Promise<{ ok: boolean; output: string }> {
   const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {

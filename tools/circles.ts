@@ -1,13 +1,13 @@
-import { type Edge, isTest, roomOf } from "./rooms.ts";
+import { type Edge, isTest, packageOf } from "./import_rules.ts";
 
-/** Folders of one room that import each other in a circle, the first one again at the end, with a file's import a step. */
+/** Folders of one package that import each other in a circle, the first one again at the end, with a file's import a step. */
 export interface Circle {
   readonly folders: readonly string[];
   readonly imports: readonly Edge[];
 }
 
 /**
- * The folders that an import joins: where the ways to the two files part. A file beside the folders of a room stands for
+ * The folders that an import joins: where the paths of the two files diverge. A file beside the folders of a package stands for
  * itself; deeper down files of one folder may know each other. Null: it joins no two.
  */
 function foldersOf({ from, to }: Edge): readonly [string, string] | null {
@@ -28,7 +28,7 @@ export function circles(edges: readonly Edge[]): Circle[] {
   return circlesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
 }
 
-/** These rooms still have files that import each other's types in a circle. Remove a room once it has none. */
+/** These packages still have files that import each other's types in a circle. Remove a package once it has none. */
 const roomsWithTypeCircles = [
   "api",
   "apiserver",
@@ -43,7 +43,7 @@ const roomsWithTypeCircles = [
 
 /** Files that import each other in a circle, type imports and dynamic imports included. */
 export function fileCircles(edges: readonly Edge[]): Circle[] {
-  const checked = edges.filter(({ from }) => !roomsWithTypeCircles.includes(roomOf(from)));
+  const checked = edges.filter(({ from }) => !roomsWithTypeCircles.includes(packageOf(from)));
   return circlesAmong(checked, ({ from, to }) => [from, to]);
 }
 
@@ -59,7 +59,7 @@ function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [
   }
   const found = new Map<string, Circle>();
   for (const start of [...graph.keys()].sort()) {
-    const imports = shortestWayBack(graph, start);
+    const imports = shortestCycle(graph, start);
     if (imports === null) continue;
     const folders = [...imports.map((edge) => endsOf(edge)?.[0] ?? ""), start];
     const name = folders.slice(1).sort().join();
@@ -68,13 +68,13 @@ function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [
   return [...found.values()];
 }
 
-function shortestWayBack(graph: ReadonlyMap<string, ReadonlyMap<string, Edge>>, start: string): Edge[] | null {
-  const ways = new Map<string, Edge[]>([[start, []]]);
-  for (const [folder, way] of ways) {
+function shortestCycle(graph: ReadonlyMap<string, ReadonlyMap<string, Edge>>, start: string): Edge[] | null {
+  const paths = new Map<string, Edge[]>([[start, []]]);
+  for (const [folder, path] of paths) {
     for (const [to, edge] of graph.get(folder) ?? []) {
-      if (to === start) return [...way, edge];
+      if (to === start) return [...path, edge];
       // A Map goes on with what is added while it is read: nearest first.
-      if (!ways.has(to)) ways.set(to, [...way, edge]);
+      if (!paths.has(to)) paths.set(to, [...path, edge]);
     }
   }
   return null;

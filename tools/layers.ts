@@ -1,11 +1,11 @@
 /**
- * Fails on any import that crosses a wall of the house, and on folders of one room that import each other in a circle: `deno run -A tools/layers.ts [repository]`.
+ * Fails on any import that tools/import_rules.ts forbids, and on import cycles: `deno run -A tools/layers.ts [repository]`.
  * Reads the module graph that Deno itself resolves, types and dynamic imports included.
  */
 import { circles, fileCircles } from "./circles.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnly } from "./linux_only.ts";
-import { type Edge, violation } from "./rooms.ts";
+import { type Edge, violation } from "./import_rules.ts";
 
 export interface Violation extends Edge {
   readonly rule: string;
@@ -88,14 +88,14 @@ if (import.meta.main) {
   for (const { folders, imports } of round) {
     console.error(
       `${
-        folders.every((each) => each.endsWith(".ts")) ? "files" : "folders of a room"
+        folders.every((each) => each.endsWith(".ts")) ? "files" : "folders of a package"
       } import each other in a circle: ${folders.join(" -> ")}`,
     );
     for (const { from, to } of imports) console.error(`  ${from} imports ${to}`);
   }
   const bound = linuxOnly(edges);
-  for (const way of bound) {
-    console.error(`only Linux could start this: ${way.join(" -> ")}; load it with await import()`);
+  for (const path of bound) {
+    console.error(`only Linux could start this: ${path.join(" -> ")}; load it with await import()`);
   }
   console.log(`layers: ${edges.length} imports, ${found.length} forbidden, ${round.length} circles`);
   if (found.length + round.length + bound.length > 0) Deno.exit(1);

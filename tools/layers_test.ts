@@ -2,7 +2,7 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { checkCores } from "./check_cores.ts";
 import { circles, fileCircles } from "./circles.ts";
 import { edgesOf, readGraph, violations } from "./layers.ts";
-import { violation } from "./rooms.ts";
+import { violation } from "./import_rules.ts";
 
 /** A repository of these files; removed afterwards. */
 async function withRepository(files: Record<string, string>, use: (root: string) => Promise<void>): Promise<void> {
@@ -41,12 +41,12 @@ Deno.test("layers reports file, import and rule of each forbidden edge of a repo
   });
 });
 
-Deno.test("circles() finds folders of a room that need each other at run time, by the shortest way round", async () => {
+Deno.test("circles() finds folders of a package that need each other at run time, by the shortest way round", async () => {
   const files = {
     "shop/till/open.ts": `import "../stock/count.ts"; export const open = 1;`,
     "shop/stock/count.ts": `import "../order.ts"; export interface Count { n: number }`,
     "shop/order.ts": `import "./till/open.ts";`,
-    // Not in a circle: for its types, in a test, and from a room to another.
+    // Not in a circle: for its types, in a test, and from a package to another.
     "shop/shelf/full.ts": `import type { Count } from "../stock/count.ts"; export const full = (it: Count) => it.n;`,
     "shop/stock/more.ts": `import "../shelf/full.ts";`,
     "shop/shelf/full_test.ts": `import "../stock/more.ts";`,

@@ -1,10 +1,10 @@
 /// <reference lib="deno.unstable" />
 /** This project's rules for `deno lint`; deno.json loads them. */
 import { retiredNames } from "./retired_names.ts";
-import { isCore, isPure, isTest } from "./rooms.ts";
+import { isCore, isPure, isTest } from "./import_rules.ts";
 
 /** `Deno.` may appear there, and in tests. */
-const denoPlaces: readonly string[] = [
+const denoUsers: readonly string[] = [
   "platform/deno/",
   "cluster/",
   "cli/",
@@ -86,7 +86,7 @@ const noAwaitInCore: Deno.lint.Rule = {
 const noDenoOutside: Deno.lint.Rule = {
   create(context) {
     const path = relative(context.filename);
-    if (isTest(path) || denoPlaces.some((place) => path.startsWith(place))) return {};
+    if (isTest(path) || denoUsers.some((prefix) => path.startsWith(prefix))) return {};
     const report = (node: Deno.lint.Node): void =>
       context.report({
         node,
@@ -104,7 +104,7 @@ const noDenoOutside: Deno.lint.Rule = {
   },
 };
 
-/** A `let` at the top of a module is state that two clusters in one process would share. Programs are none's module. */
+/** A `let` at the top of a module is state that two clusters in one process would share. Entry points may have it. */
 const noModuleState: Deno.lint.Rule = {
   create(context) {
     const path = relative(context.filename);
@@ -130,7 +130,7 @@ const noRetiredName: Deno.lint.Rule = {
 };
 
 const plugin: Deno.lint.Plugin = {
-  name: "house",
+  name: "sauropod",
   rules: {
     "no-ambient-effect": noAmbientEffect,
     "no-await-in-core": noAwaitInCore,

@@ -3,7 +3,7 @@ import { deepEqual } from "node:assert/strict";
 import plugin from "./lint_plugin.ts";
 
 function found(path: string, source: string): string[] {
-  return Deno.lint.runPlugin(plugin, path, source).map(({ id }) => id.replace("house/", ""));
+  return Deno.lint.runPlugin(plugin, path, source).map(({ id }) => id.replace("sauropod/", ""));
 }
 
 Deno.test("no-ambient-effect reports clocks and chance in cores and base, and leaves their pure neighbours alone", () => {
@@ -28,7 +28,7 @@ Deno.test("no-await-in-core reports every form of waiting in a core", () => {
   deepEqual(found("kubelet/core/pod.ts", "class A { async m() {} }"), ["no-await-in-core"]);
 });
 
-Deno.test("no-deno-outside reports Deno as a value and as a type, except in the rooms that may", () => {
+Deno.test("no-deno-outside reports Deno as a value and as a type, except in the packages that may", () => {
   for (const source of ["Deno.open('x')", "globalThis.Deno.pid", "let f: Deno.FsFile;"]) {
     const outside = found("apiserver/serve.ts", `function g() { ${source} }`);
     deepEqual(new Set(outside), new Set(["no-deno-outside"]), source);

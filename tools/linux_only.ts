@@ -1,4 +1,4 @@
-import type { Edge } from "./rooms.ts";
+import type { Edge } from "./import_rules.ts";
 
 /** What calls the kernel in ways that only Linux knows. */
 export const needsLinux =
@@ -16,10 +16,10 @@ export function linuxOnly(edges: readonly Edge[]): string[][] {
   const atOnce = edges.filter(({ typeOnly, dynamic }) => typeOnly !== true && dynamic !== true);
   const imports = Map.groupBy(atOnce, ({ from }) => from);
   return [...new Set(edges.map(({ from }) => from))].filter((file) => starts.test(file)).flatMap((start) => {
-    const ways = new Map([[start, [start]]]);
-    for (const [file, way] of ways) {
-      if (needsLinux.test(file)) return [way];
-      for (const { to } of imports.get(file) ?? []) if (!ways.has(to)) ways.set(to, [...way, to]);
+    const paths = new Map([[start, [start]]]);
+    for (const [file, path] of paths) {
+      if (needsLinux.test(file)) return [path];
+      for (const { to } of imports.get(file) ?? []) if (!paths.has(to)) paths.set(to, [...path, to]);
     }
     return [];
   });

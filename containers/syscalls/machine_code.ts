@@ -1,5 +1,5 @@
 /**
- * The only machine code in the house: a loop that carries out a table of system calls. Each row says which call it is,
+ * The only machine code in the project: a loop that carries out a table of system calls. Each row says which call it is,
  * where its six arguments are read from, where its result is written to, and which row comes next. What the rows are is
  * TypeScript's affair (program.ts), and so is everything that containers are.
  *

@@ -25,7 +25,7 @@ const symbols = {
 
 export type Libc = Deno.DynamicLibrary<typeof symbols>["symbols"];
 
-// deno-lint-ignore house/no-module-state -- a process has one copy of a shared library
+// deno-lint-ignore sauropod/no-module-state -- a process has one copy of a shared library
 let loaded: { readonly library: Deno.DynamicLibrary<typeof symbols>; users: number } | null = null;
 
 /** Close it when done, once. Loading takes some 10 ms, so all who have it open share one copy. */

@@ -9,7 +9,7 @@ export type AppliedHook = (command: Command | null) => void;
 
 /**
  * The state machine that the replicas run: log entries in, answers and watch events out. Fits `Machine<CommandResult>` of
- * the replica. The codec is passed in, since this room imports none.
+ * the replica. The codec is passed in, since this folder imports none.
  */
 export class StoreMachine {
   readonly mvcc: Mvcc;

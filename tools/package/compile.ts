@@ -1,5 +1,5 @@
 import { stripTypeScriptTypes } from "node:module";
-import type { Edge } from "../rooms.ts";
+import type { Edge } from "../import_rules.ts";
 
 /** The files that `roots` need when they run, themselves included, by the imports of the repository. */
 export function filesOf(roots: readonly string[], edges: readonly Edge[]): string[] {

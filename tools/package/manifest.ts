@@ -1,4 +1,4 @@
-import type { Edge } from "../rooms.ts";
+import type { Edge } from "../import_rules.ts";
 
 interface Manifest {
   readonly version?: string;

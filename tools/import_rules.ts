@@ -1,4 +1,4 @@
-/** Which rooms there are, which files are cores, and who may import whom. Paths are repo-relative. */
+/** Which packages there are, which files are cores, and who may import whom. Paths are repo-relative. */
 
 export interface Edge {
   readonly from: string;
@@ -10,7 +10,7 @@ export interface Edge {
   readonly dynamic?: boolean;
 }
 
-export function roomOf(path: string): string {
+export function packageOf(path: string): string {
   const slash = path.indexOf("/");
   return slash < 0 ? path : path.slice(0, slash);
 }
@@ -43,12 +43,12 @@ export function isPure(path: string): boolean {
   return isCore(path) || (path.startsWith("base/") && !isTest(path));
 }
 
-/** The cluster's model has no effects either, but it names the types of other rooms. */
+/** The cluster's model has no effects either, but it names the types of other packages. */
 export function isModel(path: string): boolean {
   return path.startsWith("cluster/model/") && !isTest(path);
 }
 
-/** Room -> rooms it may import besides itself. */
+/** Package -> packages it may import besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   base: [],
   asm: [],
@@ -65,7 +65,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   addons: ["base", "platform", "api", "client"],
 };
 
-const rooms = new Set([
+const packages = new Set([
   ...Object.keys(mayImport),
   "cluster",
   "cli",
@@ -77,13 +77,13 @@ const rooms = new Set([
   "examples",
 ]);
 /** These may import anything. Only the CLI imports one of them: it runs experiments. */
-const openRooms = new Set(["tests", "bench", "experiments", "tools"]);
+const unrestrictedPackages = new Set(["tests", "bench", "experiments", "tools"]);
 
 /** `cluster/main.ts` is the released path of the program, and only starts the CLI. */
 const cliImporters: readonly string[] = ["cli/", "cluster/main.ts", "bench/", "tools/", "tests/"];
 
 /** Where npm packages may be imported, besides tests. Prefixes of paths. */
-const npmPlaces: readonly string[] = [
+const npmImporters: readonly string[] = [
   "platform/spdy/",
   "platform/deno/",
   "api/codec/",
@@ -105,7 +105,7 @@ const npmPlaces: readonly string[] = [
 /** The one file of the store that knows the wire's encoding. */
 const storeCodec = { file: "store/wire.ts", npm: "npm:@msgpack/msgpack" };
 
-const nodePlaces: readonly string[] = [
+const nodeImporters: readonly string[] = [
   "platform/",
   "cluster/",
   "cli/",
@@ -116,41 +116,42 @@ const nodePlaces: readonly string[] = [
   "asm/build.ts",
 ];
 
-function packageViolation({ from, to }: Edge): string | null {
+function externalViolation({ from, to }: Edge): string | null {
   if (to.startsWith("npm:")) {
-    if (isTest(from) || npmPlaces.some((place) => from.startsWith(place))) return null;
+    if (isTest(from) || npmImporters.some((prefix) => from.startsWith(prefix))) return null;
     if (from === storeCodec.file && to.startsWith(storeCodec.npm)) return null;
     return "npm packages are imported only by platform/deno, api/codec, api/patch, apiserver/authn, the store's wire " +
       "codec, cluster, cli, addons, tools and tests";
   }
   if (to.startsWith("node:")) {
-    if (isTest(from) || nodePlaces.some((place) => from.startsWith(place))) return null;
+    if (isTest(from) || nodeImporters.some((prefix) => from.startsWith(prefix))) return null;
     return "node: modules are imported only by platform, cluster, cli, tools and tests";
   }
   return "only npm packages and node: modules may come from outside the repository";
 }
 
 function coreViolation({ from, to }: Edge): string | null {
-  const room = roomOf(from);
-  const target = roomOf(to);
-  if (target === "base" || (target === "api" && room !== "store")) return null;
-  // A room's types and bounds are data, not effects. Add-ons are rooms of their own under one roof.
-  const home = /^addons\/[^/]+/.exec(from)?.[0] ?? room;
-  if (target === room && (isCore(to) || to === `${home}/types.ts` || to === `${home}/limits.ts`)) return null;
-  return room === "store"
+  const source = packageOf(from);
+  const target = packageOf(to);
+  if (target === "base" || (target === "api" && source !== "store")) return null;
+  // A package's types and bounds are data, not effects. Each add-on counts as a package.
+  const home = /^addons\/[^/]+/.exec(from)?.[0] ?? source;
+  if (target === source && (isCore(to) || to === `${home}/types.ts` || to === `${home}/limits.ts`)) return null;
+  return source === "store"
     ? "a store core imports only base and pure siblings (other cores, types.ts, limits.ts)"
     : "a core imports only base, api and pure siblings (other cores, types.ts, limits.ts)";
 }
 
 function platformViolation({ from, to }: Edge): string | null {
   const test = isTest(from);
-  const owner = roomOf(from);
+  const owner = packageOf(from);
   if (to.startsWith("platform/deno/") && !from.startsWith("platform/deno/")) {
-    const allowed = test || owner === "cluster" || owner === "cli" || owner === "mod.ts" || openRooms.has(owner);
+    const allowed = test || owner === "cluster" || owner === "cli" || owner === "mod.ts" ||
+      unrestrictedPackages.has(owner);
     if (!allowed) return "platform/deno is imported only by cluster, cli, mod.ts, tools and tests";
   }
   if (to.startsWith("platform/sim/") && !from.startsWith("platform/sim/")) {
-    if (!test && !openRooms.has(owner)) return "platform/sim is imported only by tests";
+    if (!test && !unrestrictedPackages.has(owner)) return "platform/sim is imported only by tests";
   }
   return null;
 }
@@ -158,29 +159,29 @@ function platformViolation({ from, to }: Edge): string | null {
 /** The rule that forbids the edge, in words; null when it is allowed. */
 export function violation(edge: Edge): string | null {
   const { from, to } = edge;
-  if (/^[a-z]+:/.test(to)) return packageViolation(edge);
-  const [room, target] = [roomOf(from), roomOf(to)];
-  if (!rooms.has(room)) return `${room} is not a room: add it to tools/rooms.ts`;
+  if (/^[a-z]+:/.test(to)) return externalViolation(edge);
+  const [source, target] = [packageOf(from), packageOf(to)];
+  if (!packages.has(source)) return `${source} is not a package: add it to tools/import_rules.ts`;
   if (target === "cli" && !isTest(from) && !cliImporters.some((prefix) => from.startsWith(prefix))) {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";
   }
-  if (openRooms.has(room) || from === "cluster/main.ts" && target === "cli") return null;
-  if (room === "cli" && target === "experiments") return null;
-  if (openRooms.has(target)) return `${target} is imported by no one`;
-  if (isTest(to) && !isTest(from)) return "what is for tests is imported only by tests";
+  if (unrestrictedPackages.has(source) || from === "cluster/main.ts" && target === "cli") return null;
+  if (source === "cli" && target === "experiments") return null;
+  if (unrestrictedPackages.has(target)) return `${target} is imported by no one`;
+  if (isTest(to) && !isTest(from)) return "test support is imported only by tests";
   if (isCore(from)) return coreViolation(edge);
   if (isModel(from) && edge.typeOnly !== true && !isModel(to) && target !== "base") {
     return "cluster/model is pure: it imports only base, itself and types";
   }
-  if (room === "platform") {
+  if (source === "platform") {
     if (target === "base") return null;
     return target === "platform" ? platformViolation(edge) : "platform may import base";
   }
-  if (room === target) return null;
-  if (["cluster", "cli", "mod.ts", "examples"].includes(room)) return compositionViolation(edge);
+  if (source === target) return null;
+  if (["cluster", "cli", "mod.ts", "examples"].includes(source)) return compositionViolation(edge);
   if (target === "asm" && from.startsWith("scheduler/hot/")) return null;
-  if (!(mayImport[room] ?? []).includes(target)) {
-    return `${room} may import ${(mayImport[room] ?? []).join(", ") || "nothing"}`;
+  if (!(mayImport[source] ?? []).includes(target)) {
+    return `${source} may import ${(mayImport[source] ?? []).join(", ") || "nothing"}`;
   }
   if (target === "store" && to !== "store/mod.ts" && to !== "store/types.ts") {
     return "apiserver imports store/mod.ts and store/types.ts only";
@@ -189,14 +190,14 @@ export function violation(edge: Edge): string | null {
 }
 
 function compositionViolation({ from, to }: Edge): string | null {
-  const room = roomOf(from);
-  if (roomOf(to) === "cluster") {
-    return room === "cli" || to === "cluster/mod.ts" ? null : `${room} imports each room's mod.ts`;
+  const source = packageOf(from);
+  if (packageOf(to) === "cluster") {
+    return source === "cli" || to === "cluster/mod.ts" ? null : `${source} imports each package's mod.ts`;
   }
-  if (to === "mod.ts" && room === "examples") return null;
-  // base and api have no single door: they are vocabulary. A room's types.ts is the typed half of its mod.ts.
-  if (["base", "api"].includes(roomOf(to)) || /^[^/]+\/(([^/]+\/)?mod|types)\.ts$/.test(to) || isTest(from)) {
+  if (to === "mod.ts" && source === "examples") return null;
+  // base and api have no single entry point. A package's types.ts is the typed half of its mod.ts.
+  if (["base", "api"].includes(packageOf(to)) || /^[^/]+\/(([^/]+\/)?mod|types)\.ts$/.test(to) || isTest(from)) {
     return null;
   }
-  return `${room} imports each room's mod.ts`;
+  return `${source} imports each package's mod.ts`;
 }
