@@ -1,4 +1,5 @@
 /** Coordination of asynchronous tasks. Nothing here has an effect of its own, so it also runs in the simulator. */
 export { KeyedMutex, Mutex } from "./mutex.ts";
+export { poll, type PollOptions, PollTimeoutError, pollUntil } from "./poll.ts";
 export { readUpTo } from "./read_up_to.ts";
 export { mapLimit, Semaphore } from "./semaphore.ts";

@@ -1,34 +1,5 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
-import { procStatField } from "../../../base/proc_stat.ts";
 import type { Disk, Processes } from "../../../platform/mod.ts";
-
-/** A process, told apart from a later one with the same number by when it started. */
-export interface ProcessId {
-  readonly pid: number;
-  /** Field 22 of /proc/PID/stat: clock ticks since boot. "" where there is no /proc. */
-  readonly startTime: string;
-}
-
-/** State letter and start time of /proc/PID/stat; null when the process has gone. */
-async function statOf(disk: Disk, pid: number): Promise<{ state: string; startTime: string } | null> {
-  let text: string;
-  try {
-    text = fromUtf8(await disk.readFile(`/proc/${pid}/stat`));
-  } catch {
-    return null;
-  }
-  return { state: procStatField(text, 3), startTime: procStatField(text, 22) };
-}
-
-export async function identify(disk: Disk, pid: number): Promise<ProcessId> {
-  return { pid, startTime: (await statOf(disk, pid))?.startTime ?? "" };
-}
-
-/** A zombie has ended: only its parent has not looked yet. */
-export async function isAlive(disk: Disk, process: ProcessId): Promise<boolean> {
-  const stat = await statOf(disk, process.pid);
-  return stat !== null && stat.startTime === process.startTime && stat.state !== "Z" && stat.state !== "X";
-}
 
 /** Every process whose environment holds `NAME=value`. Another user's processes are not seen. */
 export async function processesWith(disk: Disk, name: string, value: string): Promise<number[]> {
