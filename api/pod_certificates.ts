@@ -1,8 +1,8 @@
 /** What kubelets, signers and the API agree on about trust bundles (KEP-3257) and pods' certificates (KEP-4317). */
 import { emptyBytes } from "../base/bytes.ts";
-import { decodeBase64 } from "./base64.ts";
+import { decodeBase64 } from "../base/base64.ts";
 import type { Pod, V1beta1PodCertificateRequest } from "./gen/types.ts";
-import { writePem } from "./pem.ts";
+import { writePem } from "../base/pem.ts";
 
 export const keyTypes: readonly string[] = ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
 

@@ -1,5 +1,5 @@
 import type { Prng } from "../base/prng.ts";
-import { encodeBase64 } from "./base64.ts";
+import { encodeBase64 } from "../base/base64.ts";
 import { apiVersionOf, type ResourceInfo } from "./resources.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "./schema.ts";
 import { formatMicroTime, formatTime } from "./time.ts";

@@ -1,6 +1,6 @@
 import { readUpTo } from "../platform/async/mod.ts";
 import { errorMessage } from "../base/errors.ts";
-import { decodeBase64 } from "../api/base64.ts";
+import { decodeBase64 } from "../base/base64.ts";
 import { parseExact } from "../api/codec/json.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { limits } from "./limits.ts";

@@ -1,7 +1,7 @@
 import type { Secret } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { secrets } from "../api/resources.ts";
-import { decodeBase64 } from "../api/base64.ts";
+import { decodeBase64 } from "../base/base64.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { isAlreadyExists, isNotFound } from "../client/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";

@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../api/base64.ts";
+import { decodeBase64 } from "../base/base64.ts";
 import type { Secret, SecretReference } from "../api/gen/types.ts";
 import { secrets } from "../api/resources.ts";
 import { emptyBytes, fromUtf8 } from "../base/bytes.ts";

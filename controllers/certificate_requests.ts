@@ -1,4 +1,4 @@
-import { decodeBase64, encodeBase64 } from "../api/base64.ts";
+import { decodeBase64, encodeBase64 } from "../base/base64.ts";
 import type { CertificateSigningRequest } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { certificateSigningRequests, subjectAccessReviews } from "../api/resources.ts";

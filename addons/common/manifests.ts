@@ -1,4 +1,4 @@
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import type { Container, Deployment, PodTemplateSpec, PolicyRule, Volume } from "../../api/gen/types.ts";
 import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { quietStartupAnnotation } from "../../api/quiet_startup.ts";

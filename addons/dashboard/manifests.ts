@@ -1,4 +1,4 @@
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import { configMaps, serviceAccounts, services } from "../../api/resources.ts";
 import { labelsOf, type Manifest, manifest, probes, workload } from "../common/manifests.ts";
 import type { PageFiles } from "./types.ts";

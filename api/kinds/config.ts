@@ -1,6 +1,6 @@
 /** What programs are configured with: ConfigMaps and Secrets. */
 import { fromUtf8, toLatin1, utf8 } from "../../base/bytes.ts";
-import { base64Length, decodeBase64, encodeBase64 } from "../base64.ts";
+import { base64Length, decodeBase64, encodeBase64 } from "../../base/base64.ts";
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type { ConfigMap, Secret } from "../gen/types.ts";
 import { byteLength } from "../go_text.ts";

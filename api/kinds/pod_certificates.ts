@@ -1,5 +1,5 @@
 /** What needs X.509 to be checked is in apiserver/admission/pod_certificates.ts. */
-import { base64Length } from "../base64.ts";
+import { base64Length } from "../../base/base64.ts";
 import { type FieldError, forbidden, invalid, required, tooLong } from "../field_errors.ts";
 import type { V1beta1ClusterTrustBundle, V1beta1PodCertificateRequest } from "../gen/types.ts";
 import { dig, equalJson, items, text } from "../json_value.ts";

@@ -1,12 +1,12 @@
 /** CertificateSigningRequests. @see kubernetes pkg/apis/certificates/validation, pkg/registry/certificates */
 import { toLatin1 } from "../../base/bytes.ts";
-import { decodeBase64 } from "../base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong } from "../field_errors.ts";
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
 import { clone, equalJson } from "../json_value.ts";
 import { dns1123Label } from "../names.ts";
-import { readPem } from "../pem.ts";
+import { readPem } from "../../base/pem.ts";
 import { formatTime } from "../time.ts";
 import { each, requiredFields, unset } from "./common.ts";
 import { keepAllButStatus } from "./generic.ts";

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../base/errors.ts";
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { invalid as invalidField } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { certificateSigningRequests } from "../../api/resources.ts";

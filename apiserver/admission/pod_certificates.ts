@@ -3,7 +3,7 @@ import { type FieldError, invalid as invalidField } from "../../api/field_errors
 import type { V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
 import { dig, equalJson, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { readPem, writePem } from "../../api/pem.ts";
+import { readPem, writePem } from "../../base/pem.ts";
 import { keyTypes, lifetime, requestMismatch, stubRequestPem } from "../../api/pod_certificates.ts";
 import { clusterTrustBundles, nodes, podCertificateRequests, pods, serviceAccounts } from "../../api/resources.ts";
 import { forbidden, invalid } from "../../api/status.ts";

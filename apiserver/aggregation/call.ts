@@ -1,5 +1,5 @@
 import { readUpTo } from "../../platform/async/mod.ts";
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { CallHttps, Timers, UpgradeAnswer, UpgradeHttps } from "../../platform/mod.ts";
 import { escapeKey, headerOfText } from "../authn/header_text.ts";

@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { secrets } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";

@@ -1,5 +1,5 @@
 import { exportJWK, importPKCS8, importSPKI, type JWK, jwtVerify, SignJWT } from "jose";
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import { dig, text, texts } from "../../api/json_value.ts";
 import { serviceAccountUser, type User } from "./user.ts";
 

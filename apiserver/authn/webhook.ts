@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Clock, PostHttps, Timers } from "../../platform/mod.ts";
 import { dig, isRecord, items, text, texts } from "../../api/json_value.ts";

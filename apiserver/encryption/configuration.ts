@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { dig, isRecord, items, record, text, texts } from "../../api/json_value.ts";
 
 export type KeyKind = "aesgcm" | "aescbc" | "secretbox";

@@ -1,6 +1,6 @@
 import { invariant } from "../../base/assert.ts";
 import { concatBytes, utf8 } from "../../base/bytes.ts";
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { parseTimeExact } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";

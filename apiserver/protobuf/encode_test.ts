@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import { resources } from "../../api/resources.ts";
 import type { Json } from "../../api/json_value.ts";
 import { start } from "../testing.ts";

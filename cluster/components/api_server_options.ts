@@ -1,5 +1,5 @@
 import { parseYaml } from "../../api/codec/mod.ts";
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import {
   AdmissionPluginError,
   type AuditPolicy,

@@ -1,6 +1,6 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
-import { decodeBase64, encodeBase64 } from "../../api/base64.ts";
+import { decodeBase64, encodeBase64 } from "../../base/base64.ts";
 import type { CertificateSigningRequest } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { certificateSigningRequests } from "../../api/resources.ts";

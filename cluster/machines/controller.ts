@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import type { CertificateSigningRequest, Node } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { certificateSigningRequests, nodes as nodeResource } from "../../api/resources.ts";

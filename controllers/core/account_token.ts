@@ -1,4 +1,4 @@
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import type { Secret, ServiceAccount } from "../../api/gen/types.ts";
 import { secrets, serviceAccounts } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";

@@ -1,5 +1,5 @@
 /** Bootstrap tokens: Secrets that let new nodes in for a while. @see kubernetes pkg/controller/bootstrap */
-import { decodeBase64 } from "../../api/base64.ts";
+import { decodeBase64 } from "../../base/base64.ts";
 import type { ConfigMap, Secret } from "../../api/gen/types.ts";
 import { configMaps, secrets } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";

@@ -1,6 +1,6 @@
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import type { Pod, PodCertificateProjection, V1beta1PodCertificateRequest as Request } from "../../api/gen/types.ts";
-import { readPem, writePem } from "../../api/pem.ts";
+import { readPem, writePem } from "../../base/pem.ts";
 import { nodes, podCertificateRequests, serviceAccounts } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { errorMessage } from "../../base/errors.ts";

@@ -1,6 +1,6 @@
 import type { ClusterTrustBundleProjection, V1beta1ClusterTrustBundle as Bundle } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
-import { readPem, writePem } from "../../api/pem.ts";
+import { readPem, writePem } from "../../base/pem.ts";
 import { clusterTrustBundles } from "../../api/resources.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 

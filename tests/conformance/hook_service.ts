@@ -1,4 +1,4 @@
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { Hook } from "../integration/hook.ts";
 import type { Api, Loose } from "./api.ts";

@@ -5,7 +5,7 @@ import { CorefileError } from "../../addons/dns/core/corefile.ts";
 import { decodeMessage, encodeMessage, MessageError } from "../../addons/dns/core/wire.ts";
 import { defaultCorefile } from "../../addons/dns/manifests.ts";
 import { readRequest, readResponse, requestText } from "../../addons/ingress/core/http1.ts";
-import { readPem, writePem } from "../../api/pem.ts";
+import { readPem, writePem } from "../../base/pem.ts";
 import { HttpError } from "../../addons/ingress/core/message.ts";
 import { isAmbiguous, normalPath } from "../../addons/ingress/core/paths.ts";
 import { readBulk } from "../../addons/logging/core/bulk.ts";

@@ -1,7 +1,7 @@
 /** A real apiserver, the real controllers and a kubelet's volumes, each with its own rights, on a clock that is moved. */
 import assert from "node:assert/strict";
 import { createPrivateKey, createPublicKey, X509Certificate } from "node:crypto";
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import type { Pod, V1beta1PodCertificateRequest as Request, VolumeProjection } from "../../api/gen/types.ts";
 import { kindsWith } from "../../api/kinds/gated.ts";
 import { stubRequestPem } from "../../api/pod_certificates.ts";

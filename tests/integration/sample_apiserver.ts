@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { encodeBase64 } from "../../api/base64.ts";
+import { encodeBase64 } from "../../base/base64.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Loose } from "../../apiserver/testing.ts";
 import { createAuthority } from "../../cluster/pki/authority.ts";

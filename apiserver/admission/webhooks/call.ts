@@ -1,4 +1,4 @@
-import { decodeBase64 } from "../../../api/base64.ts";
+import { decodeBase64 } from "../../../base/base64.ts";
 import { jsonText, parseExact } from "../../../api/codec/json.ts";
 import type { MutatingWebhook } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";

@@ -15,6 +15,7 @@ import {
 } from "../../../containers/mod.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
+import { identify, isAlive, type ProcessId } from "../../../platform/process_id.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { HostMounts, SandboxStats } from "../host_types.ts";
@@ -26,7 +27,6 @@ import type {
   Handle,
   SandboxRecord,
 } from "../local/driver.ts";
-import { identify, isAlive, type ProcessId } from "../local/proc.ts";
 import { LocalRuntime } from "../local/runtime.ts";
 import type { ImageHost, Program } from "../process/images.ts";
 import {

@@ -1,3 +1,4 @@
+import type { ProcessId } from "../../../platform/process_id.ts";
 import type { ContainerStats, HostMounts, SandboxStats } from "../host_types.ts";
 import type {
   ContainerConfig,
@@ -10,7 +11,6 @@ import type {
   SandboxConfig,
   TerminalSize,
 } from "../types.ts";
-import type { ProcessId } from "./proc.ts";
 
 /** A sandbox as it is stored on disk. */
 export interface SandboxRecord extends Sandbox {

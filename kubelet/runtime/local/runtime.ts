@@ -2,6 +2,7 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { KeyedMutex, Mutex } from "../../../platform/async/mod.ts";
 import type { Clock, Disk, Log, Random, Timer, Timers } from "../../../platform/mod.ts";
+import { isAlive } from "../../../platform/process_id.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
 import { readEnd } from "../../files.ts";
@@ -27,7 +28,6 @@ import {
 import { PodLogs } from "../pod_logs.ts";
 import type { ContainerEnd, ContainerInstance, ContainerProcess, Driver, Handle, SandboxRecord } from "./driver.ts";
 import { LogPump } from "./log_pump.ts";
-import { isAlive } from "./proc.ts";
 import { containerDirectory, podDirectory, readPods, saveContainer, saveProcess, saveSandbox } from "./records.ts";
 
 export interface LocalRuntimeConfig {

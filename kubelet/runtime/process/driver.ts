@@ -2,10 +2,11 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import type { ChildProcess, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { ProcessError } from "../../../platform/mod.ts";
+import { identify, isAlive } from "../../../platform/process_id.ts";
 import { innerPath, readIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { ContainerInstance, ContainerProcess, Driver, Handle } from "../local/driver.ts";
-import { identify, isAlive, processesWith, signal } from "../local/proc.ts";
+import { processesWith, signal } from "../local/proc.ts";
 import { LocalRuntime } from "../local/runtime.ts";
 import {
   type ContainerConfig,

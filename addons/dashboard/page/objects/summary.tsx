@@ -1,5 +1,5 @@
 import { type ComponentChildren as Children, Fragment } from "preact";
-import { decodeBase64 } from "../../../../api/base64.ts";
+import { decodeBase64 } from "../../../../base/base64.ts";
 import { dig, items, record, text, whole } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { fromUtf8 } from "../../../../base/bytes.ts";

@@ -14,7 +14,7 @@ export function encodeBase64(bytes: Uint8Array): string {
   return text;
 }
 
-/** The bytes of valid base64; undefined when `text` is none. */
+/** Decodes standard, padded base64. Returns undefined if `text` is not valid. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return undefined;
   const bytes = new Uint8Array(base64Length(text));
@@ -26,7 +26,7 @@ export function decodeBase64(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** How many bytes valid base64 stands for. */
+/** Returns the decoded length of valid base64, in bytes. */
 export function base64Length(text: string): number {
   return text.length / 4 * 3 - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
 }

@@ -6,7 +6,7 @@ export interface PemBlock {
   readonly hasHeaders?: boolean;
 }
 
-/** The blocks of a PEM text (RFC 7468). As in Go, text between them and blocks that are damaged are passed over. */
+/** Returns the blocks of a PEM text (RFC 7468). As in Go, text between blocks and damaged blocks are skipped. */
 export function readPem(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
   let type: string | undefined;
@@ -27,6 +27,7 @@ export function readPem(text: string): PemBlock[] {
   return blocks;
 }
 
+/** Encodes one block, in lines of 64 characters and with a final newline. */
 export function writePem({ type, bytes }: PemBlock): string {
   return `-----BEGIN ${type}-----\n${encodeBase64(bytes).replace(/.{1,64}/g, "$&\n")}-----END ${type}-----\n`;
 }
