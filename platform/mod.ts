@@ -3,6 +3,8 @@
  * both pass `platform/contract.ts`. A shell's factory takes only the parts it uses; none is defaulted to the real one.
  */
 
+export { type ProcessId, runningProcessOf } from "./process_id.ts";
+
 /** Milliseconds. */
 export type Millis = number;
 

@@ -1,6 +1,10 @@
 import { fromUtf8 } from "../base/bytes.ts";
 import { procStatField } from "../base/proc_stat.ts";
-import type { Disk } from "./mod.ts";
+
+/** The part of `Disk` that reads /proc. */
+interface ProcReader {
+  readFile(path: string): Promise<Uint8Array>;
+}
 
 /** Identifies a process. The start time tells it from a later process that reuses the pid. */
 export interface ProcessId {
@@ -15,15 +19,15 @@ export function runningProcessOf(pid: number, stat: string): ProcessId | null {
 }
 
 /** Identifies the process that has `pid` now, even a zombie. If there is none, the start time is "". */
-export async function identify(disk: Pick<Disk, "readFile">, pid: number): Promise<ProcessId> {
+export async function identify(disk: ProcReader, pid: number): Promise<ProcessId> {
   return { pid, startTime: procStatField(await readStat(disk, pid) ?? "", 22) };
 }
 
-export async function isAlive(disk: Pick<Disk, "readFile">, { pid, startTime }: ProcessId): Promise<boolean> {
+export async function isAlive(disk: ProcReader, { pid, startTime }: ProcessId): Promise<boolean> {
   const stat = await readStat(disk, pid);
   return stat !== null && runningProcessOf(pid, stat)?.startTime === startTime;
 }
 
-function readStat(disk: Pick<Disk, "readFile">, pid: number): Promise<string | null> {
+function readStat(disk: ProcReader, pid: number): Promise<string | null> {
   return disk.readFile(`/proc/${pid}/stat`).then(fromUtf8, () => null);
 }
