@@ -1,12 +1,12 @@
 /** Kubeconfigs as options for `createTransport`. This is a module of its own because components read no YAML. */
-import { text } from "../api/json_value.ts";
 import type { KubeconfigHost } from "../platform/kubeconfig_host.ts";
 import {
   type Entry,
   inlinePem,
+  inlineToken,
   KubeconfigError,
+  overridesOf,
   parseKubeconfig,
-  refuseFields,
   selectContext,
 } from "./config/context.ts";
 import { type Credentials, openContext } from "./config/credentials.ts";
@@ -14,7 +14,7 @@ import type { TransportOptions } from "./transport.ts";
 
 export { CredentialPluginError, KubeconfigError } from "./config/mod.ts";
 
-type Access = Pick<TransportOptions, "endpoints" | "tls" | "token">;
+type Access = Pick<TransportOptions, "endpoints" | "tls" | "token" | "overrides">;
 
 /**
  * Finds the cluster as kubectl does: it merges the files of `KUBECONFIG`, reads the files that they name, and runs
@@ -30,9 +30,9 @@ export async function openKubeconfig(
   host: KubeconfigHost,
   { paths = host.defaultPaths(), context }: { readonly paths?: readonly string[]; readonly context?: string } = {},
 ): Promise<TransportOptions & { readonly namespace: string }> {
-  const { server, ca, namespace, credentials } = await openContext(host, paths, context);
+  const { server, ca, namespace, overrides, credentials } = await openContext(host, paths, context);
   return {
-    ...accessOf(server, ca, await credentials()),
+    ...accessOf(server, ca, await credentials(), overrides),
     currentToken: async () => (await credentials()).token || undefined,
     namespace: namespace || "default",
   };
@@ -46,16 +46,28 @@ export function readKubeconfig(content: string, context?: string): Access {
   const selected = selectContext([parseKubeconfig(content, "the kubeconfig")], context);
   const { server, cluster, user } = selected;
   const ca = pem(cluster, "certificate-authority");
-  const [cert, key, token] = [pem(user, "client-certificate"), pem(user, "client-key"), text(user.fields.token)];
-  refuseFields(selected, token !== "" || (cert !== "" && key !== "") ? [] : ["exec", "auth-provider", "tokenFile"]);
-  return accessOf(server, ca, { cert, key, token });
+  const [cert, key, token] = [pem(user, "client-certificate"), pem(user, "client-key"), inlineToken(selected)];
+  const external = ["exec", "tokenFile"].find((field) => user.fields[field]);
+  if (external !== undefined && token === "" && !(cert && key)) {
+    throw new KubeconfigError(
+      `Context "${selected.name}" uses ${external}, which is not supported`,
+      "use openKubeconfig()",
+    );
+  }
+  return accessOf(server, ca, { cert, key, token }, overridesOf(selected));
 }
 
-function accessOf(server: string, ca: string, { cert, key, token }: Credentials): Access {
+function accessOf(
+  server: string,
+  ca: string,
+  { cert, key, token }: Credentials,
+  overrides: Access["overrides"],
+): Access {
   return {
     endpoints: [server],
     tls: { ...ca ? { ca } : {}, ...cert && key ? { cert, key } : {} },
     ...token ? { token } : {},
+    ...overrides && { overrides },
   };
 }
 

@@ -29,8 +29,6 @@ Deno.test("readKubeconfig() refuses credentials that it cannot use, rather than 
   for (const user of [{ exec: { command: "aws" } }, { "auth-provider": { name: "oidc" } }, { tokenFile: "/token" }]) {
     assert.throws(() => readKubeconfig(JSON.stringify({ ...config, users: [{ name: "two", user }] })), /not supported/);
   }
-  const clusters = [{ name: "two", cluster: { server: "https://a", "tls-server-name": "b" } }];
-  assert.throws(() => readKubeconfig(JSON.stringify({ ...config, clusters })), /tls-server-name/);
 });
 
 Deno.test("a transport from openKubeconfig() sends the token that the plug-in gave last", async () => {

@@ -1,9 +1,20 @@
 import { instanceHeader } from "../api/instance.ts";
-import type { Clock, HttpClient, Log, Metrics, Network, Random, Timers, TlsIdentity } from "../platform/mod.ts";
+import type {
+  Clock,
+  HttpClient,
+  HttpOverrides,
+  Log,
+  Metrics,
+  Network,
+  Random,
+  Timers,
+  TlsIdentity,
+} from "../platform/mod.ts";
 import { NetworkError } from "../platform/mod.ts";
 import { BytesResponse, wholeBody, wholeResponse } from "../platform/bytes_response.ts";
 import { must } from "../base/assert.ts";
 import { unshared } from "../base/bytes.ts";
+import { omitUndefined } from "../base/objects.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { type HostMetrics, hostMetrics } from "./request_metrics.ts";
@@ -13,6 +24,7 @@ export interface TransportOptions {
   /** Base URLs of equal apiservers, `https://host:port`. */
   readonly endpoints: readonly string[];
   readonly tls?: Partial<TlsIdentity>;
+  readonly overrides?: HttpOverrides;
   /** Sent as a bearer token. */
   readonly token?: string;
   /** Is called for every request, and takes the place of `token`. */
@@ -274,8 +286,8 @@ class EndpointPool {
   }
 
   #client(): HttpClient {
-    const { tls, http2 } = this.#options;
-    return this.#deps.network.http.client({ ...(tls === undefined ? {} : { tls }), http2: http2 ?? true });
+    const { tls, overrides, http2 = true } = this.#options;
+    return this.#deps.network.http.client(omitUndefined({ tls, overrides, http2 }));
   }
 
   #watchClient(endpoint: Endpoint): WatchClient {

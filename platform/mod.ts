@@ -356,16 +356,33 @@ export type { UserModules } from "./user_modules.ts";
 export type { Ciphers } from "./ciphers.ts";
 export type { CertificateRequest, Certificates, KeyPair, SignRequest } from "./x509.ts";
 
+export interface HttpClientOptions {
+  /** The client certificate, and the CA to trust. */
+  readonly tls?: Partial<TlsIdentity>;
+  /**
+   * Offer h2 by ALPN (default true). `only` is cheaper, for servers that are known to speak it: requests share one dial and
+   * their writes. It uses no proxy, follows no redirect, decompresses nothing, and trusts `tls.ca` alone.
+   */
+  readonly http2?: boolean | "only";
+  /** Never use a proxy. Loopback addresses never do. */
+  readonly direct?: boolean;
+  /** Settings of a user's kubeconfig. With any, `fetch` speaks HTTP/1.1; WebSockets and the simulator ignore them. */
+  readonly overrides?: HttpOverrides;
+}
+
+export interface HttpOverrides {
+  /** The name that the server's certificate must have, in place of the URL's host. */
+  readonly serverName?: string;
+  readonly skipVerify?: boolean;
+  /** `http://`, `https://` or `socks5://`. */
+  readonly proxyUrl?: string;
+  /** Added to every request. A list is sent as repeated fields, which `fetch` would join. */
+  readonly headers?: Readonly<Record<string, string | string[]>>;
+}
+
 export interface Http {
   serve(options: HttpServeOptions): Promise<HttpListener>;
-  /**
-   * @param options.tls client certificate and the CA to trust @param options.http2 offer h2 by ALPN (default true)
-   * @param options.direct never through a proxy, wherever it leads: for what the cluster itself gave an address. This
-   * machine is never asked of one
-   * @param options.http2 `only` for servers that are known to speak it, and cheaper: requests share one dial and their writes.
-   * No proxy is asked, no redirect followed, nothing decompressed, and `tls.ca` alone is trusted
-   */
-  client(options: { tls?: Partial<TlsIdentity>; http2?: boolean | "only"; direct?: boolean }): HttpClient;
+  client(options: HttpClientOptions): HttpClient;
 }
 
 /** A byte stream (TCP), for the service proxy and the balancer. */

@@ -86,6 +86,7 @@ const cliImporters: readonly string[] = ["cli/", "cluster/main.ts", "bench/", "t
 const npmImporters: readonly string[] = [
   "platform/spdy/",
   "platform/deno/",
+  "platform/node/",
   "api/codec/",
   "api/patch/",
   "apiserver/authn/",
@@ -120,8 +121,7 @@ function externalViolation({ from, to }: Edge): string | null {
   if (to.startsWith("npm:")) {
     if (isTest(from) || npmImporters.some((prefix) => from.startsWith(prefix))) return null;
     if (from === storeCodec.file && to.startsWith(storeCodec.npm)) return null;
-    return "npm packages are imported only by platform/deno, api/codec, api/patch, apiserver/authn, the store's wire " +
-      "codec, cluster, cli, addons, tools and tests";
+    return `npm packages are imported only by tests, ${storeCodec.file} and ${npmImporters.join(", ")}`;
   }
   if (to.startsWith("node:")) {
     if (isTest(from) || nodeImporters.some((prefix) => from.startsWith(prefix))) return null;

@@ -13,7 +13,12 @@ export async function openContext(
 ): Promise<{ cluster: DashboardOptions["cluster"]; owner: NonNullable<DashboardOptions["owner"]> }> {
   const host = { ...kubeconfigHost, readFile: readUserFileIfPresent, now: () => clock.now() };
   const context = await open(host, paths, wanted).catch(throwCliError);
-  const { name, server, ca, namespace } = context;
+  const { name, server, ca, namespace, overrides } = context;
+  // Logs and terminals use WebSockets, which would ignore these settings and so act as another user.
+  if (overrides !== undefined) {
+    const fields = "as, username, proxy-url, tls-server-name or insecure-skip-tls-verify";
+    throw new CliError(exitCode.usage, `The dashboard does not support context "${name}", which uses ${fields}`);
+  }
   let last: { cert: string; client: HttpClient } | undefined;
   async function credentials(): Promise<Credentials> {
     const { cert, key, token } = await context.credentials().catch(throwCliError);

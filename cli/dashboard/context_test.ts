@@ -49,6 +49,6 @@ Deno.test("openContext() merges files, reads what they name, and asks a plugin o
     assert.deepEqual((await Promise.all([credentials(), credentials()])).map((each) => each.token), [token, token]);
   }
   await assert.rejects((await open("absent")).owner.credentials(), /plugin .\/absent failed.*install it/s);
-  await assert.rejects(open("other"), /uses as, which/);
+  await assert.rejects(open("other"), /which uses as/);
   await assert.rejects(open("typo"), /no context "typo"/);
 });

@@ -1,6 +1,9 @@
 import { parseYaml } from "../../api/codec/yaml.ts";
-import { dig, items, type Json, record, text } from "../../api/json_value.ts";
+import { dig, items, type Json, record, text, texts } from "../../api/json_value.ts";
+import { utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import type { HttpOverrides } from "../../platform/mod.ts";
 
 export class KubeconfigError extends Error {
   override readonly name = "KubeconfigError";
@@ -58,13 +61,48 @@ function find(files: readonly Entry[], kind: "context" | "cluster" | "user", nam
   );
 }
 
-/** Ignoring one of `fields` would mean acting as another user, or reaching the cluster otherwise than kubectl does. */
-export function refuseFields({ name, server, cluster, user }: Context, fields: readonly string[]): void {
-  const serverName = text(cluster.fields["tls-server-name"]);
-  const field = serverName !== "" && serverName !== URL.parse(server)?.hostname
-    ? "tls-server-name"
-    : fields.find((each) => cluster.fields[each] || user.fields[each]);
-  if (field !== undefined) throw new KubeconfigError(`Context "${name}" uses ${field}, which is not supported`);
+/** The context's settings that change how a request travels or whom it acts as; undefined if it has none. */
+export function overridesOf({ name, server, cluster, user }: Context): HttpOverrides | undefined {
+  const [serverName, proxyUrl] = [text(cluster.fields["tls-server-name"]), text(cluster.fields["proxy-url"])];
+  if (proxyUrl !== "" && !/^(https?|socks5):$/.test(URL.parse(proxyUrl)?.protocol ?? "")) {
+    throw new KubeconfigError(`The proxy-url of context "${name}" must begin with http://, https:// or socks5://`);
+  }
+  const { username, password, as, "as-uid": uid, "as-groups": groups, "as-user-extra": extra } = user.fields;
+  const headers = Object.entries({
+    authorization: username ? `Basic ${btoa(latin1(`${text(username)}:${text(password)}`))}` : [],
+    "impersonate-user": as ? latin1(text(as)) : [],
+    "impersonate-uid": uid ? latin1(text(uid)) : [],
+    "impersonate-group": texts(groups).map(latin1),
+    ...Object.fromEntries(
+      Object.entries(record(extra)).map((
+        [key, values],
+      ) => [`impersonate-extra-${encodeURIComponent(key)}`, texts(values).map(latin1)]),
+    ),
+  }).filter(([, value]) => value.length > 0);
+  const overrides = omitUndefined({
+    serverName: serverName === "" || serverName === URL.parse(server)?.hostname ? undefined : serverName,
+    skipVerify: cluster.fields["insecure-skip-tls-verify"] === true || undefined,
+    proxyUrl: proxyUrl || undefined,
+    headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
+  });
+  return Object.keys(overrides).length > 0 ? overrides : undefined;
+}
+
+/** The UTF-8 bytes of `value`, one character each, which is how header values are sent. */
+function latin1(value: string): string {
+  return Array.from(utf8(value), (byte) => String.fromCharCode(byte)).join("");
+}
+
+/** The token that the user's entry itself holds, or "". kubectl has no auth provider but `oidc` either. */
+export function inlineToken({ name, user: { fields } }: Context): string {
+  const provider = fields["auth-provider"];
+  if (!provider) return text(fields.token);
+  const token = dig(provider, "name") === "oidc" ? text(dig(provider, "config", "id-token")) : "";
+  if (token !== "") return token;
+  throw new KubeconfigError(
+    `Context "${name}" uses an auth-provider without an OIDC id-token, which is not supported`,
+    "use an exec plug-in",
+  );
 }
 
 /** The PEM text in `FIELD-data`, or "". */

@@ -1,13 +1,15 @@
 import { dig, items, record, text, texts } from "../../api/json_value.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { KubeconfigHost } from "../../platform/kubeconfig_host.ts";
+import type { HttpOverrides } from "../../platform/mod.ts";
 import {
   type Context,
   type Entry,
   inlinePem,
+  inlineToken,
   KubeconfigError,
+  overridesOf,
   parseKubeconfig,
-  refuseFields,
   selectContext,
 } from "./context.ts";
 
@@ -21,6 +23,7 @@ export interface Credentials {
 export interface OpenContext extends Pick<Context, "name" | "namespace" | "server"> {
   /** PEM, or "" for the system's CAs. */
   readonly ca: string;
+  readonly overrides: HttpOverrides | undefined;
   /** Reads the files again, or runs the credential plug-in again, when the last result has expired. */
   credentials(): Promise<Credentials>;
 }
@@ -29,7 +32,6 @@ export class CredentialPluginError extends Error {
   override readonly name = "CredentialPluginError";
 }
 
-const unsupported = ["insecure-skip-tls-verify", "proxy-url", "auth-provider", "as", "username"];
 /** The lifetime of credentials that name no expiry. */
 const rereadMs = 60_000;
 const expiryMarginMs = 10_000;
@@ -47,7 +49,7 @@ export async function openContext(
   }
   if (files.length === 0) throw new KubeconfigError(`There is no kubeconfig at ${paths.join(", ")}`);
   const context = selectContext(files, wanted);
-  refuseFields(context, unsupported);
+  const token = inlineToken(context);
   const { name, namespace, server, cluster, user } = context;
   const ca = await pem(host, cluster, "certificate-authority");
 
@@ -56,13 +58,13 @@ export async function openContext(
   async function renew(): Promise<Credentials> {
     // Concurrent requests share this renewal.
     renewAt = Infinity;
-    const pending = user.fields.exec ? runPlugin(host, user, { server, ca }) : readFiles(host, user);
+    const pending = user.fields.exec ? runPlugin(host, user, { server, ca }) : readFiles(host, user, token);
     const { expiresAt, ...credentials } = await pending.finally(() => renewAt = 0);
     renewAt = Number.isNaN(expiresAt) ? host.now() + rereadMs : expiresAt - expiryMarginMs;
     return credentials;
   }
   const credentials = () => current = current === undefined || host.now() >= renewAt ? renew() : current;
-  return { name, namespace, server, ca, credentials };
+  return { name, namespace, server, ca, overrides: overridesOf(context), credentials };
 }
 
 /** `expiresAt` is in milliseconds since the epoch, or NaN. */
@@ -80,11 +82,11 @@ async function pem(host: KubeconfigHost, entry: Entry, field: string): Promise<s
   return inlinePem(entry, field) || await namedFile(host, entry, field);
 }
 
-async function readFiles(host: KubeconfigHost, user: Entry): Promise<Expiring> {
+async function readFiles(host: KubeconfigHost, user: Entry, token: string): Promise<Expiring> {
   return {
     cert: await pem(host, user, "client-certificate"),
     key: await pem(host, user, "client-key"),
-    token: (await namedFile(host, user, "tokenFile")).trim() || text(user.fields.token),
+    token: (await namedFile(host, user, "tokenFile")).trim() || token,
     expiresAt: NaN,
   };
 }

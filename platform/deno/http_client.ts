@@ -3,15 +3,9 @@ import { tcpAddress } from "../address.ts";
 import { maxConnectionsPerClient, maxKnownOrigins, maxSentAway, maxStreamsPerConnection } from "../limits.ts";
 import type { Link, LinkFaults } from "../faults/links.ts";
 import { roundTrip } from "../faults/network.ts";
-import { type HttpClient, NetworkError, type TlsIdentity, type WebSocketChannel } from "../mod.ts";
+import { type HttpClient, type HttpClientOptions, NetworkError, type WebSocketChannel } from "../mod.ts";
 import { besideProxies } from "./proxies.ts";
 import { webSocketChannel } from "./web_socket.ts";
-
-interface ClientOptions {
-  readonly tls?: Partial<TlsIdentity>;
-  readonly http2?: boolean | "only";
-  readonly direct?: boolean;
-}
 
 /** One HTTP/2 connection per host, and how many requests it carries now. */
 interface Slot {
@@ -49,7 +43,7 @@ function noResponse(url: string, error: unknown): NetworkError {
   });
 }
 
-function createClient({ tls, direct }: ClientOptions, http2: boolean | "only"): Deno.HttpClient {
+function createClient({ tls, direct }: HttpClientOptions, http2: boolean | "only"): Deno.HttpClient {
   const options: Deno.CreateHttpClientOptions = {
     http1: http2 !== "only",
     http2: http2 !== false,
@@ -184,7 +178,7 @@ function linksByUrl(faults: LinkFaults | null): (url: string) => Link | null {
  * As many connections as the requests at hand need; `tls.ca` is trusted beside the system's own roots.
  * @param faults of the links that requests and answers travel over
  */
-export function createHttpClient(options: ClientOptions, faults: LinkFaults | null = null): HttpClient {
+export function createHttpClient(options: HttpClientOptions, faults: LinkFaults | null = null): HttpClient {
   const linkTo = linksByUrl(faults);
   const http2 = options.http2 ?? true;
   const pool = new Pool(() => createClient(options, http2));
@@ -194,7 +188,10 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
   let own: Promise<Pick<HttpClient, "fetch" | "close">> | undefined;
   let closed = false;
   async function fetchOwn(url: string, init: RequestInit | undefined, link: Link | null): Promise<Response> {
-    const client = await (own ??= import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {})));
+    const client =
+      await (own ??= options.overrides === undefined
+        ? import("./http2_fetch.ts").then((it) => it.createHttp2Fetch(options.tls ?? {}))
+        : import("../node/http_client.ts").then((it) => it.createHttpClient(options)));
     assertOpen();
     const response = await client.fetch(url, init);
     if (link === null) return response;
@@ -210,7 +207,9 @@ export function createHttpClient(options: ClientOptions, faults: LinkFaults | nu
       assertOpen();
       const link = linkTo(url);
       if (link !== null && link.out.condition !== null) await link.out.pass(init?.signal);
-      if (http2 === "only" && url.startsWith("https:")) return await fetchOwn(url, init, link);
+      if (options.overrides !== undefined || http2 === "only" && url.startsWith("https:")) {
+        return await fetchOwn(url, init, link);
+      }
       const slot = pool.take();
       let released = false;
       function release(): void {

@@ -7,6 +7,8 @@ import { textOfFile } from "../../base/text_file.ts";
 import type { KubeconfigHost } from "../kubeconfig_host.ts";
 
 const outputLengthMax = 1024 * 1024;
+/** A plug-in may wait for its user to log in with a browser. */
+const pluginTimeoutMs = 300_000;
 
 export const kubeconfigHost: KubeconfigHost = {
   defaultPaths() {
@@ -18,15 +20,21 @@ export const kubeconfigHost: KubeconfigHost = {
   resolve: (file, path) => resolve(dirname(file), path),
   run: (program, args, env) =>
     new Promise((succeed, fail) => {
-      const child = spawn(program, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] });
+      const signal = AbortSignal.timeout(pluginTimeoutMs);
+      const child = spawn(program, args, {
+        env: { ...process.env, ...env },
+        stdio: ["ignore", "pipe", "inherit"],
+        signal,
+        killSignal: "SIGKILL",
+      });
       let output = "";
       child.stdout?.setEncoding("utf8").on("data", (part: string) => {
         if ((output += part).length > outputLengthMax) child.kill("SIGKILL");
       });
-      child.on("error", fail);
+      child.on("error", (error) => fail(signal.aborted ? new Error("it did not finish in time") : error));
       child.on(
         "close",
-        (code, signal) => code === 0 ? succeed(output) : fail(new Error(signal ?? `exit code ${code}`)),
+        (code, cause) => code === 0 ? succeed(output) : fail(new Error(cause ?? `exit code ${code}`)),
       );
     }),
   now: () => Date.now(),
