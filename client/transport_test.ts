@@ -8,10 +8,10 @@ import * as limits from "./limits.ts";
 import { settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 import { type ClosableTransport, createTransport } from "./transport.ts";
 
-type Answer = (url: string, init: RequestInit) => Response | Promise<Response>;
+type Responder = (url: string, init: RequestInit) => Response | Promise<Response>;
 
 /** An HTTP world: one answer function a host; a missing one refuses connections. */
-function setUp(hosts: Record<string, Answer>, seed = 1) {
+function setUp(hosts: Record<string, Responder>, seed = 1) {
   const time = new VirtualTime();
   const sent: string[] = [];
   const open = new Set<HttpClient>();
@@ -57,8 +57,8 @@ function setUp(hosts: Record<string, Answer>, seed = 1) {
   return { time, transport, metrics, sent, hosts, open, get, post, watch, clients: () => clients };
 }
 
-const ok: Answer = () => new Response("fine");
-const broken: Answer = () => Promise.reject(new NetworkError("reset"));
+const ok: Responder = () => new Response("fine");
+const broken: Responder = () => Promise.reject(new NetworkError("reset"));
 
 Deno.test("createTransport() moves a GET to the next endpoint when the connection breaks, and stays there", async () => {
   const { get, sent, transport } = setUp({ a: broken, b: broken, c: ok });
@@ -102,7 +102,7 @@ Deno.test("createTransport() gives an endpoint that does not answer up after the
 });
 
 Deno.test("createTransport() obeys Retry-After of a 503, at another endpoint, a bounded number of times", async () => {
-  const busy: Answer = () => new Response("no leader", { status: 503, headers: { "retry-after": "1" } });
+  const busy: Responder = () => new Response("no leader", { status: 503, headers: { "retry-after": "1" } });
   const { get, sent, time, transport } = setUp({ a: busy, b: busy, c: busy });
   const answer = get();
   await time.advance(900);
@@ -115,7 +115,7 @@ Deno.test("createTransport() obeys Retry-After of a 503, at another endpoint, a 
 });
 
 Deno.test("createTransport() opens a further client before a connection's streams run out", async () => {
-  const silent: Answer = () => new Response(new ReadableStream({}));
+  const silent: Responder = () => new Response(new ReadableStream({}));
   const { watch, clients, transport } = setUp({ a: silent, b: silent, c: silent });
   const open: Response[] = [];
   for (let i = 0; i < limits.streamsPerWatchClient + 1; i++) open.push(await watch());
@@ -142,7 +142,7 @@ Deno.test("createTransport() ends the watches of an apiserver that stopped witho
 
 Deno.test("createTransport() ends a watch of an apiserver where a request found nobody, though a later one is answered", async () => {
   // As after a power cut: the watch's connection stays silent for ever, new ones are answered by the next process.
-  const silent: Answer = () => new Response(new ReadableStream({ start: () => {} }));
+  const silent: Responder = () => new Response(new ReadableStream({ start: () => {} }));
   const worlds = { a: silent, b: silent, c: silent };
   const { watch, post, hosts, transport } = setUp(worlds);
   const watched = await watch();
@@ -198,11 +198,11 @@ Deno.test("createTransport() leaves a live watch alone, and ends it when its cal
 });
 
 Deno.test("createTransport() counts requests by code, method and host, and times all but watches", async () => {
-  const forbidden: Answer = () => new Response("no", { status: 403 });
+  const forbidden: Responder = () => new Response("no", { status: 403 });
   let answers = 0;
-  const a: Answer = (url, init) => ++answers === 2 ? forbidden(url, init) : ok(url, init);
+  const a: Responder = (url, init) => ++answers === 2 ? forbidden(url, init) : ok(url, init);
   const { get, post, watch, metrics, hosts } = setUp({ a, b: broken, c: broken });
-  hosts.b = hosts.c = undefined as unknown as Answer;
+  hosts.b = hosts.c = undefined as unknown as Responder;
   await get();
   await get();
   const stream = await watch();

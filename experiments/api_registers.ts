@@ -3,7 +3,7 @@ import type { KubeObject } from "../api/meta.ts";
 import { configMaps } from "../api/resources.ts";
 import { ApiError, TransportError } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
-import type { Answer, Known, LiveAction, Registers } from "./registers.ts";
+import type { Known, LiveAction, OperationResult, Registers } from "./registers.ts";
 
 /** A ConfigMap of the experiment: one value, by which a version is known. */
 export interface Register extends KubeObject {
@@ -62,7 +62,7 @@ async function perform(
 }
 
 /** 404 and 409 are answers: the condition did not hold. Everything else leaves open what happened. */
-function answerOf(cause: unknown, action: LiveAction): Answer {
+function answerOf(cause: unknown, action: LiveAction): OperationResult {
   if (cause instanceof ApiError) {
     if (action.kind !== "get" && (cause.code === 404 || cause.code === 409)) {
       return { kind: "refused", missing: cause.code === 404 };

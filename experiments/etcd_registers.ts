@@ -1,5 +1,5 @@
 import * as limits from "./limits.ts";
-import type { Answer, LiveAction, Registers } from "./registers.ts";
+import type { LiveAction, OperationResult, Registers } from "./registers.ts";
 import type { OpenWatch } from "./watchers.ts";
 
 /** etcd's JSON gateway: what its gRPC says, with bytes in base64 and 64-bit numbers as text. */
@@ -82,7 +82,7 @@ export function etcdRegisters(urls: readonly string[], prefix: string): Register
   };
 }
 
-function answerOf(error: unknown): Answer {
+function answerOf(error: unknown): OperationResult {
   if (error instanceof EtcdError) return { kind: "unknown", error: error.message };
   return { kind: "unknown", error: error instanceof DOMException ? "timed out" : "connection failed" };
 }

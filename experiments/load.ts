@@ -4,7 +4,7 @@ import { type Prng, prng } from "../base/prng.ts";
 import { atLeast } from "../client/mod.ts";
 import type { Clock, Timers } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
-import type { Answer, Known, LiveAction, Registers } from "./registers.ts";
+import type { Known, LiveAction, OperationResult, Registers } from "./registers.ts";
 
 /** One operation as the load generator saw it. Times are monotonic milliseconds. */
 export interface LoadRecord {
@@ -73,7 +73,7 @@ export function startLoad(
   let shed = 0;
   let stopped = false;
 
-  function learn(key: string, answer: Answer): void {
+  function learn(key: string, answer: OperationResult): void {
     const before = known.get(key);
     if (answer.kind === "done" && answer.known !== null) {
       if (before === undefined || atLeast(answer.known.version, before.version)) known.set(key, answer.known);
@@ -175,7 +175,7 @@ export function startLoad(
   };
 }
 
-function outcomeOf(answer: Answer, action: LiveAction): RegisterOutcome {
+function outcomeOf(answer: OperationResult, action: LiveAction): RegisterOutcome {
   switch (answer.kind) {
     case "done":
       return action.kind === "get" ? { kind: "read", value: answer.known?.value ?? null } : { kind: "done" };

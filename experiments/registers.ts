@@ -9,7 +9,7 @@ export interface Known {
   readonly version: string;
 }
 
-export type Answer =
+export type OperationResult =
   /** It happened. A read's value, or the written one; null: there is none (any more). */
   | { readonly kind: "done"; readonly known: Known | null; readonly version: string | null }
   /** Its condition did not hold. `missing`: because there was nothing. */
@@ -22,5 +22,5 @@ export type Answer =
 /** One client's way to the registers of the system under test. Never rejects. */
 export interface Registers {
   /** @param known what the load last heard of the key: the version that conditions are made of */
-  perform(key: string, action: LiveAction, known: Known | null): Promise<Answer>;
+  perform(key: string, action: LiveAction, known: Known | null): Promise<OperationResult>;
 }

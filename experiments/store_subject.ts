@@ -7,7 +7,7 @@ import { storeClientAddresses } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { Breaker } from "./breaker.ts";
 import * as limits from "./limits.ts";
-import type { Answer, LiveAction, Registers } from "./registers.ts";
+import type { LiveAction, OperationResult, Registers } from "./registers.ts";
 import type { Subject } from "./subject.ts";
 import { replayWatch, type WatcherConfig } from "./watchers.ts";
 
@@ -159,7 +159,7 @@ function conditional(key: Uint8Array, action: Exclude<LiveAction, { kind: "get" 
 }
 
 /** The codes say themselves whether a write may have happened. */
-function answerOf(error: unknown): Answer {
+function answerOf(error: unknown): OperationResult {
   if (!(error instanceof StoreError)) return { kind: "unknown", error: String(error) };
   const untried = error.code === "NoLeader" || error.code === "NotLeader" || error.code === "Overloaded" ||
     error.code === "NoSpace";

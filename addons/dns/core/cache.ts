@@ -1,6 +1,6 @@
 import { type Message, type Question, rcodes, recordTypes, type ResourceRecord } from "./message.ts";
 import { type Name, nameKey, withinZone } from "./names.ts";
-import type { CacheSettings, KeptAnswers } from "./settings.ts";
+import type { CacheLimits, CacheSettings } from "./settings.ts";
 
 interface Kept {
   readonly message: Message;
@@ -88,7 +88,7 @@ function isWithin(name: Name, zones: readonly Name[]): boolean {
 }
 
 /** RFC 2308 section 5: what is not there is kept for as long as its zone's SOA says. */
-function lifetime(message: Message, isSuccess: boolean, { minSeconds, maxSeconds }: KeptAnswers): number {
+function lifetime(message: Message, isSuccess: boolean, { minSeconds, maxSeconds }: CacheLimits): number {
   const soa = message.authorities.find(({ type }) => type === recordTypes.SOA);
   if (!isSuccess && soa === undefined) return 0;
   const ttls = (isSuccess ? message.answers : soa === undefined ? [] : [soa]).map(({ ttlSeconds }) => ttlSeconds);

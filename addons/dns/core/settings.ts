@@ -58,15 +58,15 @@ export type ForwardTarget =
 export interface CacheSettings {
   /** Names outside are not kept. */
   readonly zones: readonly Name[];
-  readonly success: KeptAnswers;
-  readonly denial: KeptAnswers;
+  readonly success: CacheLimits;
+  readonly denial: CacheLimits;
   /** How long a server's failure is kept. */
   readonly failureSeconds: number;
   /** How long an answer that is over may be given when no server answers. */
   readonly staleSeconds: number;
 }
 
-export interface KeptAnswers {
+export interface CacheLimits {
   readonly capacity: number;
   readonly maxSeconds: number;
   readonly minSeconds: number;

@@ -2,9 +2,9 @@ import type { Log, Platform, TlsStreams } from "../../../platform/mod.ts";
 import { HttpError, type RequestHead } from "../core/message.ts";
 import type { Target } from "../core/rule.ts";
 import * as limits from "../limits.ts";
-import { Http1Pool } from "./ask_http1.ts";
-import { Http2Pool } from "./ask_http2.ts";
-import { type Answer, type Body, type Call, UnansweredError } from "./call.ts";
+import { Http1Pool } from "./upstream_http1.ts";
+import { Http2Pool } from "./upstream_http2.ts";
+import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
 import type { Watchdog } from "./watchdog.ts";
 import { Wire } from "./wire.ts";
 
@@ -58,15 +58,15 @@ export class Backends {
   }
 
   /** Tries another endpoint only where the request cannot have had an effect, or may have it twice. @throws HttpError */
-  async ask(target: Target, head: RequestHead, body: Body, call: Call): Promise<Answer> {
+  async send(target: Target, head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     for (const tried: Endpoint[] = [];;) {
       const endpoint = this.#choose(target, tried);
       if (endpoint === undefined) throw new HttpError(503, "the backend has no ready endpoints");
       try {
-        return await endpoint.pool.ask(head, body, call, tried.length > 0);
+        return await endpoint.pool.send(head, body, call, tried.length > 0);
       } catch (error) {
         if (call.failure !== undefined) throw call.failure;
-        const kind = error instanceof UnansweredError ? error.kind : null;
+        const kind = error instanceof NoResponseError ? error.kind : null;
         const isHarmless = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
         const isSafe = kind === "unreached" || (isHarmless && body instanceof Uint8Array);
         if (tried.push(endpoint) < limits.attemptsMax && isSafe) continue;
@@ -121,7 +121,7 @@ export class Backends {
         );
       } catch (error) {
         endpoint.shunnedUntil = watchdog.now + limits.shunMs;
-        throw new UnansweredError("unreached", String(error));
+        throw new NoResponseError("unreached", String(error));
       } finally {
         timer.cancel();
       }

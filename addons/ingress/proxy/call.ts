@@ -13,7 +13,7 @@ export interface BodyStream {
 /** Bytes when all of it came with its head: only such a body can be sent twice. */
 export type Body = Uint8Array | BodyStream;
 
-export interface Answer {
+export interface ProxyResponse {
   readonly head: ResponseHead;
   readonly body: Body;
   /** After a 101. */
@@ -23,18 +23,18 @@ export interface Answer {
 /** What a client's connection is served by. */
 export interface Serving {
   /** Never rejects for anything that a client or a backend does. */
-  handle(head: RequestHead, body: Body, call: Call): Promise<Answer>;
+  handle(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse>;
   readonly watchdog: Watchdog;
   /** Clients are to take their next requests elsewhere. */
   isEnding(): boolean;
 }
 
 /** The backend has sent nothing in answer. */
-export class UnansweredError extends Error {
+export class NoResponseError extends Error {
   override readonly name = "UnansweredError";
   /** `unreached`: there was no connection. `refused`: it says that it has not looked. `lost`: it may have acted. */
   readonly kind: "unreached" | "refused" | "lost";
-  constructor(kind: UnansweredError["kind"], message: string) {
+  constructor(kind: NoResponseError["kind"], message: string) {
     super(message);
     this.kind = kind;
   }

@@ -5,7 +5,7 @@ import type { Source, Target } from "../core/rule.ts";
 import { changedFields, type Client, decide, type Forward, type Reply, type Site } from "../core/site.ts";
 import * as limits from "../limits.ts";
 import type { Backends } from "./backends.ts";
-import { type Answer, type Body, type BodyStream, Call, clientGone } from "./call.ts";
+import { type Body, type BodyStream, Call, clientGone, type ProxyResponse } from "./call.ts";
 import { answerOf } from "./reply.ts";
 import type { Watchdog } from "./watchdog.ts";
 
@@ -38,7 +38,7 @@ export class Forwarder {
     );
   }
 
-  async handle(site: Site, client: Client, head: RequestHead, body: Body, call: Call): Promise<Answer> {
+  async handle(site: Site, client: Client, head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     const decision = ++this.underWay > limits.callsMax ? tooMany : decide(site, head, client, this.#random);
     call.onEnd(this.#leave);
     if ("status" in decision) return this.#reply(decision, head);
@@ -51,20 +51,23 @@ export class Forwarder {
     if (body instanceof Uint8Array) this.#mirror(decision, body);
     try {
       const sent = body instanceof Uint8Array ? body : this.#watched(body, decision, call);
-      const answer = await this.#backends.ask(target, decision.head, sent, call);
+      const response = await this.#backends.send(target, decision.head, sent, call);
       if (call.failure !== undefined) throw call.failure;
-      if (answer.tunnel !== undefined) timer?.cancel();
+      if (response.tunnel !== undefined) timer?.cancel();
       call.touch();
-      this.#count(rule.source, answer.head.status);
-      if (responseChanges.length === 0) return answer;
-      return { ...answer, head: { ...answer.head, fields: responseChanges.reduce(changedFields, answer.head.fields) } };
+      this.#count(rule.source, response.head.status);
+      if (responseChanges.length === 0) return response;
+      return {
+        ...response,
+        head: { ...response.head, fields: responseChanges.reduce(changedFields, response.head.fields) },
+      };
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
       return this.#reply({ rule, status: error.status, message: error.message }, head);
     }
   }
 
-  #reply(reply: Reply, to: RequestHead): Answer {
+  #reply(reply: Reply, to: RequestHead): ProxyResponse {
     this.#count(reply.rule?.source ?? nobody, reply.status);
     return answerOf(reply, to);
   }
@@ -102,15 +105,15 @@ export class Forwarder {
 
   #mirror({ mirrors, head }: Forward, body: Uint8Array): void {
     for (const target of mirrors) {
-      if (this.#mirrors < limits.mirrorsMax && head.upgrade === "") void this.#askMirror(target, head, body);
+      if (this.#mirrors < limits.mirrorsMax && head.upgrade === "") void this.#sendToMirror(target, head, body);
     }
   }
 
-  async #askMirror(target: Target, head: RequestHead, body: Uint8Array): Promise<void> {
+  async #sendToMirror(target: Target, head: RequestHead, body: Uint8Array): Promise<void> {
     const call = new Call(this.#watchdog);
     this.#mirrors++;
     // Nobody waits for it, and the backends have logged what went wrong.
-    await this.#backends.ask(target, head, body, call).catch(() => {});
+    await this.#backends.send(target, head, body, call).catch(() => {});
     this.#mirrors--;
     call.end();
   }

@@ -1,13 +1,16 @@
 import { emptyBytes, utf8 } from "../../../base/bytes.ts";
 import { type Field, type RequestHead, valueOf } from "../core/message.ts";
 import type { Reply } from "../core/site.ts";
-import type { Answer } from "./call.ts";
+import type { ProxyResponse } from "./call.ts";
 
 /** INTERNAL, UNIMPLEMENTED, RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED; all others are UNAVAILABLE. */
 const grpcCodes: Readonly<Record<number, string>> = { 400: "13", 404: "12", 413: "8", 504: "4" };
 
 /** An answer of our own: a line of text, or a status for a client of gRPC. @param to absent: it could not be read */
-export function answerOf({ status, message, fields = [] }: Reply, to?: RequestHead): Answer & { body: Uint8Array } {
+export function answerOf(
+  { status, message, fields = [] }: Reply,
+  to?: RequestHead,
+): ProxyResponse & { body: Uint8Array } {
   const type = valueOf(to?.fields ?? [], "content-type");
   if (status >= 400 && type?.startsWith("application/grpc")) {
     const fields: Field[] = [["content-type", type], ["grpc-status", grpcCodes[status] ?? "14"], [

@@ -3,7 +3,7 @@ import { splice } from "../../../platform/mod.ts";
 import { type Http1Request, readRequest, responseText } from "../core/http1.ts";
 import { hasNoBody, HttpError } from "../core/message.ts";
 import * as limits from "../limits.ts";
-import { type Answer, Call, clientGone, type Serving } from "./call.ts";
+import { Call, clientGone, type ProxyResponse, type Serving } from "./call.ts";
 import { Http1Body, sendBody } from "./http1_body.ts";
 import { answerOf } from "./reply.ts";
 import { serveHttp2 } from "./serve_http2.ts";
@@ -43,41 +43,41 @@ async function serveRequest(wire: Wire, head: Http1Request, serving: Serving): P
   const call = new Call(serving.watchdog);
   const length = head.isChunked ? "chunked" : head.length ?? 0;
   const body = length !== "chunked" && length <= wire.buffered ? wire.take(length) : new Http1Body(wire, length);
-  let answer: Answer | undefined;
+  let response: ProxyResponse | undefined;
   function watchClient(): void {
-    if (wire.buffered === 0) void wire.fill().then((isThere) => isThere || answer?.tunnel || call.end(clientGone));
+    if (wire.buffered === 0) void wire.fill().then((isThere) => isThere || response?.tunnel || call.end(clientGone));
   }
   if (body instanceof Http1Body) {
     body.onComplete = watchClient;
-    if (head.expectsContinue) body.onStart = async () => void (answer ?? await wire.connection.write(goOn));
+    if (head.expectsContinue) body.onStart = async () => void (response ?? await wire.connection.write(goOn));
   } else watchClient();
 
   try {
-    answer = await serving.handle(head, body, call);
+    response = await serving.handle(head, body, call);
     if (call.failure === clientGone) return false;
     // From here on a failure can only be told by breaking off.
     if (call.isOver) wire.closeIn(limits.lingerMs);
     else call.onEnd(() => call.failure && wire.close());
-    if (answer.tunnel !== undefined) {
-      await wire.send(responseText(answer.head, false, ""));
+    if (response.tunnel !== undefined) {
+      await wire.send(responseText(response.head, false, ""));
       call.silenceMs = Math.max(call.silenceMs, limits.tunnelSilenceMs);
       call.touch();
-      await splice(wire.rest(() => call.touch()), answer.tunnel, {
+      await splice(wire.rest(() => call.touch()), response.tunnel, {
         bufferBytes: limits.bufferBytes * 4,
         until: "either",
       });
       return false;
     }
-    const isOpenEnded = answer.head.length === null && !hasNoBody(head.method, answer.head.status);
+    const isOpenEnded = response.head.length === null && !hasNoBody(head.method, response.head.status);
     const isChunked = isOpenEnded && !head.isOld;
     const isUnread = body instanceof Http1Body && !body.isComplete;
     const goesOn = head.keepsAlive && isOpenEnded === isChunked && !isUnread && !serving.isEnding();
-    const text = responseText(answer.head, isChunked, !goesOn ? "close" : head.isOld ? "keep-alive" : "");
+    const text = responseText(response.head, isChunked, !goesOn ? "close" : head.isOld ? "keep-alive" : "");
     // A whole body without a length is an empty one, of HTTP/2.
-    if (answer.body instanceof Uint8Array) await wire.send(text, answer.body, isChunked ? "0\r\n\r\n" : "");
+    if (response.body instanceof Uint8Array) await wire.send(text, response.body, isChunked ? "0\r\n\r\n" : "");
     else {
       await wire.send(text);
-      await sendBody(wire, answer.body, isChunked, call);
+      await sendBody(wire, response.body, isChunked, call);
     }
     return goesOn;
   } finally {

@@ -2,7 +2,7 @@ import { emptyBytes } from "../../../base/bytes.ts";
 import { errorCode, type Http2Stream } from "../../../platform/http2/mod.ts";
 import { checkRequest, type Field, HttpError, type RequestHead, valueOf } from "../core/message.ts";
 import { clientIdleMs, streamsMax } from "../limits.ts";
-import { type Answer, type Body, Call, clientGone, type Serving } from "./call.ts";
+import { type Body, Call, clientGone, type ProxyResponse, type Serving } from "./call.ts";
 import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
 import { answerOf } from "./reply.ts";
 import type { Wire } from "./wire.ts";
@@ -47,7 +47,12 @@ async function serveStream(
   }
 }
 
-function answerTo(all: readonly Field[], body: Body, call: Call, serving: Serving): Answer | Promise<Answer> {
+function answerTo(
+  all: readonly Field[],
+  body: Body,
+  call: Call,
+  serving: Serving,
+): ProxyResponse | Promise<ProxyResponse> {
   try {
     const { fields, length } = headOf(all);
     const head: RequestHead = {

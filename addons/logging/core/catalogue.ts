@@ -20,11 +20,12 @@ export interface Index {
 }
 
 /** By their paths in the API. */
-export type Shelf = "_index_template" | "_template" | "_ilm/policy";
+export type SettingsKind = "_index_template" | "_template" | "_ilm/policy";
 
 export interface Catalogue {
   readonly indices: Map<string, Index>;
-  readonly shelves: Readonly<Record<Shelf, Map<string, Json>>>;
+  /** Templates and lifecycle policies, under the name that the stored file has for them. */
+  readonly shelves: Readonly<Record<SettingsKind, Map<string, Json>>>;
   nextIndex: number;
   /** At least: segments may know of later ones. */
   nextArrival: number;
@@ -33,7 +34,7 @@ export interface Catalogue {
 interface Stored extends Pick<Catalogue, "nextIndex" | "nextArrival"> {
   readonly format: number;
   readonly indices: [string, Omit<Index, "fields"> & { fields: [string, Field][] }][];
-  readonly shelves: Partial<Record<Shelf, [string, Json][]>>;
+  readonly shelves: Partial<Record<SettingsKind, [string, Json][]>>;
 }
 
 /** @param text null: of a new store */
@@ -67,8 +68,8 @@ export function addIndex(catalogue: Catalogue, name: string, given: Json | null)
     throw new Refusal(400, "resource_already_exists_exception", `index [${name}] already exists`);
   }
   if (catalogue.indices.size >= namesMax) throw illegal(`the store may have ${namesMax} indices`);
-  const fitting = (shelf: Shelf, rank: string) =>
-    [...catalogue.shelves[shelf].values()].filter((each) => patternsOf(each).some((fits) => fits(name)))
+  const fitting = (kind: SettingsKind, rank: string) =>
+    [...catalogue.shelves[kind].values()].filter((each) => patternsOf(each).some((fits) => fits(name)))
       .sort((a, b) => Number(a[rank] ?? 0) - Number(b[rank] ?? 0));
   // The first of the composable ones alone, or else all of the older kind.
   const composable = fitting("_index_template", "priority").at(-1);
@@ -91,22 +92,22 @@ function definitionOf(layers: readonly Json[]): Pick<Index, "fields" | "policy">
 }
 
 /** Checks a template or a policy now, so that no write is refused for it later. */
-export function shelve({ shelves }: Catalogue, shelf: Shelf, name: string, body: Json): void {
-  if (shelves[shelf].size >= namesMax && !shelves[shelf].has(name)) {
-    throw illegal(`[${shelf}] may have ${namesMax} entries`);
+export function putSettings({ shelves }: Catalogue, kind: SettingsKind, name: string, body: Json): void {
+  if (shelves[kind].size >= namesMax && !shelves[kind].has(name)) {
+    throw illegal(`[${kind}] may have ${namesMax} entries`);
   }
   // Refuses what is too deep to be written again.
   flatten(body);
-  if (shelf === "_ilm/policy") {
+  if (kind === "_ilm/policy") {
     objectOf(dig(body, "policy", "phases"), "policy.phases");
     deletesAfterMs(body);
-    return void shelves[shelf].set(name, body);
+    return void shelves[kind].set(name, body);
   }
   if (patternsOf(body).length === 0) throw illegal("[index_patterns] is missing");
   if (listOf(body.composed_of).length > 0) throw illegal("[composed_of] is not supported");
   for (const rank of ["priority", "order"]) countOf(body[rank] ?? 0, rank);
-  definitionOf([shelf === "_template" ? body : objectOf(body.template ?? {}, "template")]);
-  shelves[shelf].set(name, { ...body, index_patterns: listOf(body.index_patterns) });
+  definitionOf([kind === "_template" ? body : objectOf(body.template ?? {}, "template")]);
+  shelves[kind].set(name, { ...body, index_patterns: listOf(body.index_patterns) });
 }
 
 /** Undefined: the policy has no delete phase. */

@@ -1,6 +1,13 @@
 import type { Json } from "../../../api/json_value.ts";
 import { oneShard } from "../core/bulk.ts";
-import { addIndex, type Catalogue, findIndices, type Index, type Shelf, shelve } from "../core/catalogue.ts";
+import {
+  addIndex,
+  type Catalogue,
+  findIndices,
+  type Index,
+  putSettings,
+  type SettingsKind,
+} from "../core/catalogue.ts";
 import { illegal, listOf, Refusal, textOf } from "../core/errors.ts";
 import { readMapping, withTypes, writeMapping } from "../core/fields.ts";
 import { wildcard } from "../core/words.ts";
@@ -47,12 +54,12 @@ export const indexRoutes: readonly Route[] = [
     if (/[*?]|^_all$/.test(call.index)) throw illegal("indices are deleted by their names, not by a pattern");
     for (const { name } of indicesOf(call)) indices.delete(name);
   }),
-  ...shelfRoutes(
+  ...settingsRoutes(
     "_index_template",
     (all) => ({ index_templates: all.map(([name, index_template]) => ({ name, index_template })) }),
   ),
-  ...shelfRoutes("_template", Object.fromEntries),
-  ...shelfRoutes("_ilm/policy", Object.fromEntries),
+  ...settingsRoutes("_template", Object.fromEntries),
+  ...settingsRoutes("_ilm/policy", Object.fromEntries),
 ];
 
 function changing(methods: string, path: string, edit: (catalogue: Catalogue, call: Call) => void): Route {
@@ -62,23 +69,23 @@ function changing(methods: string, path: string, edit: (catalogue: Catalogue, ca
   });
 }
 
-function shelfRoutes(shelf: Shelf, show: (entries: [string, Json][]) => object): Route[] {
-  const missing = (name: string) => new Refusal(404, "resource_not_found_exception", `[${shelf}] has no [${name}]`);
+function settingsRoutes(kind: SettingsKind, show: (entries: [string, Json][]) => object): Route[] {
+  const missing = (name: string) => new Refusal(404, "resource_not_found_exception", `[${kind}] has no [${name}]`);
   return [
-    route("GET", `/${shelf}/NAME?`, "greet", ({ store, name }) => {
+    route("GET", `/${kind}/NAME?`, "greet", ({ store, name }) => {
       const fits = wildcard(name || "*");
-      const found = [...store.catalogue.shelves[shelf]].filter(([each]) => fits(each));
+      const found = [...store.catalogue.shelves[kind]].filter(([each]) => fits(each));
       if (found.length === 0 && name !== "") throw missing(name);
       return show(found);
     }),
-    changing("PUT POST", `/${shelf}/NAME`, (catalogue, call) => {
-      if (call.query.create === "true" && catalogue.shelves[shelf].has(call.name)) {
+    changing("PUT POST", `/${kind}/NAME`, (catalogue, call) => {
+      if (call.query.create === "true" && catalogue.shelves[kind].has(call.name)) {
         throw illegal(`[${call.name}] already exists`);
       }
-      shelve(catalogue, shelf, call.name, bodyOf(call));
+      putSettings(catalogue, kind, call.name, bodyOf(call));
     }),
-    changing("DELETE", `/${shelf}/NAME`, ({ shelves }, { name }) => {
-      if (!shelves[shelf].delete(name)) throw missing(name);
+    changing("DELETE", `/${kind}/NAME`, ({ shelves }, { name }) => {
+      if (!shelves[kind].delete(name)) throw missing(name);
     }),
   ];
 }

@@ -51,21 +51,21 @@ function rootOf(apiVersion: string): string {
   return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
 }
 
-export type Place = Pick<ObjectMeta, "namespace" | "name">;
+export type ObjectKey = Pick<ObjectMeta, "namespace" | "name">;
 
-export function pathOf(kind: Pick<Kind, "apiVersion" | "resource" | "namespaced">, place: Place = {}): string {
+export function pathOf(kind: Pick<Kind, "apiVersion" | "resource" | "namespaced">, place: ObjectKey = {}): string {
   const within = kind.namespaced && place.namespace ? ["namespaces", place.namespace] : [];
   const parts = [...within, kind.resource, ...place.name ? [place.name] : []];
   return `${rootOf(kind.apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
 }
 
 /** Of a namespaced resource of the core group. */
-export function corePath(resource: string, place?: Place): string {
+export function corePath(resource: string, place?: ObjectKey): string {
   return pathOf({ apiVersion: "v1", resource, namespaced: true }, place);
 }
 
 /** The page's own address of a list or an object. */
-export function linkTo(id: string, { namespace, name }: Place = {}, tab = ""): string {
+export function linkTo(id: string, { namespace, name }: ObjectKey = {}, tab = ""): string {
   return withQuery(`#/${id}`, { namespace, name, tab });
 }
 

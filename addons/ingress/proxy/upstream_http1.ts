@@ -1,7 +1,7 @@
 import { readResponse, requestText } from "../core/http1.ts";
 import { hasNoBody, type RequestHead } from "../core/message.ts";
 import { backendIdleMs, headBytesMax } from "../limits.ts";
-import { type Answer, type Body, type Call, UnansweredError } from "./call.ts";
+import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
 import { Http1Body, sendBody } from "./http1_body.ts";
 import type { Wire } from "./wire.ts";
 
@@ -19,7 +19,7 @@ export class Http1Pool {
    * Resolves at the answer's head, which may come while the body is still being sent.
    * @param isRetry it gets a new connection: where one was stale, the next is too
    */
-  async ask(request: RequestHead, body: Body, call: Call, isRetry: boolean): Promise<Answer> {
+  async send(request: RequestHead, body: Body, call: Call, isRetry: boolean): Promise<ProxyResponse> {
     const wire = (isRetry ? undefined : this.#takeIdle()) ?? await this.#dial();
     let [isSent, isReleased, isHeard] = [false, false, false];
     call.onEnd(() => isReleased || wire.close());
@@ -30,7 +30,7 @@ export class Http1Pool {
       if (text === null) {
         if (await wire.fill()) isHeard = true;
         else if (isHeard) throw new Error("its response is truncated");
-        else throw new UnansweredError("lost", "it closed the connection");
+        else throw new NoResponseError("lost", "it closed the connection");
         continue;
       }
       const read = readResponse(text);

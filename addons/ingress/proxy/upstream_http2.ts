@@ -2,7 +2,7 @@ import { emptyBytes } from "../../../base/bytes.ts";
 import { errorCode, type Http2Connection, http2Limits, type Http2Stream } from "../../../platform/http2/mod.ts";
 import { hasNoBody, type RequestHead, valueOf } from "../core/message.ts";
 import { backendIdleMs } from "../limits.ts";
-import { type Answer, type Body, type Call, UnansweredError } from "./call.ts";
+import { type Body, type Call, NoResponseError, type ProxyResponse } from "./call.ts";
 import { feed, fieldsOf, headOf, Http2Body, http2Over, isEmpty, sendData } from "./http2_body.ts";
 import type { Watchdog } from "./watchdog.ts";
 import type { Wire } from "./wire.ts";
@@ -31,13 +31,13 @@ export class Http2Pool {
   }
 
   /** Resolves at the answer's head. */
-  async ask(head: RequestHead, body: Body, call: Call): Promise<Answer> {
+  async send(head: RequestHead, body: Body, call: Call): Promise<ProxyResponse> {
     let found = this.#links.values().find((it) => it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed);
     while (found === undefined || found.calls >= callsMax) {
       found = await (this.#opening ??= this.#open().finally(() => this.#opening = null));
     }
     const link = found;
-    if (call.isOver || !link.connection.canOpen) throw new UnansweredError("unreached", "it takes no streams");
+    if (call.isOver || !link.connection.canOpen) throw new NoResponseError("unreached", "it takes no streams");
     link.calls++;
     link.wire.closeIn(Infinity);
     const stream = link.connection.open([
@@ -48,13 +48,13 @@ export class Http2Pool {
       ["te", "trailers"],
       ...fieldsOf(head),
     ], isEmpty(body));
-    const answer = answerOn(stream, head.method, call);
+    const response = answerOn(stream, head.method, call);
     call.onEnd(() => {
       stream.reset();
       if (--link.calls === 0) link.wire.closeIn(backendIdleMs);
     });
     if (!isEmpty(body)) sendData(stream, body, call).catch(() => stream.reset());
-    return await answer;
+    return await response;
   }
 
   async #open(): Promise<Link> {
@@ -67,10 +67,10 @@ export class Http2Pool {
   }
 }
 
-function answerOn(stream: Http2Stream, method: string, call: Call): Promise<Answer> {
+function answerOn(stream: Http2Stream, method: string, call: Call): Promise<ProxyResponse> {
   return new Promise((resolve, reject) => {
     stream.onReset = (code, why) =>
-      reject(new UnansweredError(code === errorCode.refusedStream ? "refused" : "lost", why));
+      reject(new NoResponseError(code === errorCode.refusedStream ? "refused" : "lost", why));
     stream.onHeaders = (fields, ended) => {
       try {
         const status = Number(/^[2-9]\d\d$/.exec(valueOf(fields, ":status") ?? "")?.[0]);
