@@ -1,3 +1,5 @@
+import { realTime } from "./workers.ts";
+import { poll } from "../platform/async/mod.ts";
 import type { LiveCluster } from "./live_cluster.ts";
 import { stageOf } from "./stages.ts";
 
@@ -40,10 +42,7 @@ export async function profileCluster(
   return async () => {
     toggle();
     const files = pids.map(([name]) => `${directory}/${name}.cpuprofile`);
-    const deadline = performance.now() + writeWaitMs;
-    for (const file of files) {
-      while (!isWhole(file) && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+    await poll(realTime, { timeoutMs: writeWaitMs, intervalMs: 50 }, () => files.every(isWhole));
     return files.filter(isWhole);
   };
 }

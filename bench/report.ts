@@ -1,3 +1,4 @@
+import { escapeHtml } from "../experiments/report_plots.ts";
 import type { Latency } from "./histograms.ts";
 
 /** A result with its histograms, as files: JSON, one .hgrm a latency, one HTML page that needs nothing else. */
@@ -20,10 +21,6 @@ export async function writeReport(
 
 const size = { width: 860, height: 420, left: 70, right: 150, top: 20, bottom: 50 } as const;
 const colours = ["#0b6e4f", "#c8553d", "#3d5a98", "#8a6d1d", "#7b3f8c"] as const;
-
-export function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-}
 
 export function htmlReport(
   result: { readonly benchmark: string },

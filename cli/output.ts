@@ -1,3 +1,4 @@
+import { alignColumns } from "../base/text_table.ts";
 import { ownCommand, withOwnCommand } from "./own_name.ts";
 import { printable } from "./printable.ts";
 
@@ -90,12 +91,7 @@ export function note(text: string): void {
 
 /** kubectl's table: upper-case headers, columns three spaces apart, no trailing blanks. */
 export function table(headers: readonly string[], given: readonly (readonly string[])[]): string {
-  const rows = given.map((row) => row.map(printable));
-  const widths = headers.map((header, i) =>
-    rows.reduce((width, row) => Math.max(width, (row[i] ?? "").length), header.length)
-  );
-  const line = (cells: readonly string[]) => cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("   ").trimEnd();
-  return [line(headers), ...rows.map(line)].join("\n");
+  return alignColumns([headers, ...given.map((row) => row.map(printable))]).join("\n");
 }
 
 export function megabytes(bytes: number): string {

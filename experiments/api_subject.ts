@@ -1,3 +1,4 @@
+import { poll } from "../platform/async/mod.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { configMaps, leases, namespaces, nodes } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
@@ -97,10 +98,6 @@ function connect(spec: ClusterSpec, platform: Platform) {
 async function cleanUp(namespace: string, client: RestClient, platform: Platform): Promise<void> {
   await client.delete(nodes, namespace).catch(() => {});
   await client.delete(namespaces, namespace).catch(() => {});
-  const deadline = performance.now() + limits.cleanUpMs;
-  while (performance.now() < deadline) {
-    const gone = await client.get(namespaces, namespace).then(() => false, isNotFound);
-    if (gone) return;
-    await platform.timers.sleep(50);
-  }
+  const isGone = () => client.get(namespaces, namespace).then(() => false, isNotFound);
+  await poll(platform, { timeoutMs: limits.cleanUpMs, intervalMs: 50 }, isGone);
 }

@@ -1,3 +1,4 @@
+import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { ComponentStatus } from "../cluster/supervisor/control.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
@@ -115,18 +116,19 @@ export class Breaker {
 
   /** Waits until every component is ready again. */
   async awaitRecovery(): Promise<void> {
-    const deadline = performance.now() + limits.recoveryMaxMs;
-    for (;;) {
+    let missing = "";
+    await this.#waitFor((limit) => `Not back within ${limit}: ${missing || "no leader"}`, async () => {
       const all = await this.components();
-      const leads = this.#spec.store !== undefined ||
-        all.some((each) => each.kind === "store" && each.role === "leader");
-      if (leads && all.every((each) => each.ready)) return;
-      if (performance.now() > deadline) {
-        const missing = all.filter((each) => !each.ready).map((each) => each.name).join(", ") || "no leader";
-        throw new CliError(exitCode.notReady, `Not back within ${limits.recoveryMaxMs / 1_000} s: ${missing}`);
-      }
-      await this.#platform.timers.sleep(50);
-    }
+      missing = all.filter((each) => !each.ready).map((each) => each.name).join(", ");
+      return missing === "" &&
+        (this.#spec.store !== undefined || all.some((each) => each.kind === "store" && each.role === "leader"));
+    });
+  }
+
+  async #waitFor<T>(failure: (limit: string) => string, check: () => Promise<T | false>): Promise<T> {
+    const found = await poll(this.#platform, { timeoutMs: limits.recoveryMaxMs, intervalMs: 50 }, check);
+    if (found === undefined) throw new CliError(exitCode.notReady, failure(`${limits.recoveryMaxMs / 1_000} s`));
+    return found;
   }
 
   /** Whom the fault hits next; waits until there is someone. */
@@ -135,8 +137,7 @@ export class Breaker {
     election: Election | null,
     draw: (bound: number) => number,
   ): Promise<readonly [Target, ...Target[]]> {
-    const deadline = performance.now() + limits.recoveryMaxMs;
-    for (;;) {
+    return await this.#waitFor((limit) => `${scenario}: nothing to hit within ${limit}`, async () => {
       const all = (await this.components()).filter((each) => each.ready);
       const holder = await election?.holder().catch(() => "");
       const apiServers = all.filter((each) => each.kind === "apiserver");
@@ -149,12 +150,8 @@ export class Breaker {
         ? stores.filter((each) => each.role === "leader")
         : all.filter((each) => each.name === holder);
       const [first, ...rest] = found.flatMap(({ name, pid }) => pid === null ? [] : [{ name, pid }]);
-      if (first !== undefined) return [first, ...rest];
-      if (performance.now() > deadline) {
-        throw new CliError(exitCode.notReady, `${scenario}: nothing to hit within ${limits.recoveryMaxMs / 1_000} s`);
-      }
-      await this.#platform.timers.sleep(50);
-    }
+      return first !== undefined && [first, ...rest] as const;
+    });
   }
 
   /** One fault of the scenario, from the choice to the healing. */

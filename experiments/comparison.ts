@@ -1,3 +1,4 @@
+import { alignColumns } from "../base/text_table.ts";
 import type { Percentiles, Report } from "./analysis.ts";
 import { gapName, ms } from "./report_text.ts";
 
@@ -49,11 +50,5 @@ export function comparisonRows({ reports }: Comparison): ComparisonRow[] {
 
 export function comparisonText(comparison: Comparison): string {
   const rows = [{ what: "", cells: comparison.reports.map((report) => report.subject) }, ...comparisonRows(comparison)];
-  const widths = [0, ...comparison.reports.map((_, i) => i + 1)].map((column) =>
-    Math.max(...rows.map(({ what, cells }) => (column === 0 ? what : cells[column - 1] ?? "").length))
-  );
-  const lines = rows.map(({ what, cells }) =>
-    [what, ...cells].map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("   ").trimEnd()
-  );
-  return ["", ...lines].join("\n");
+  return ["", ...alignColumns(rows.map(({ what, cells }) => [what, ...cells]))].join("\n");
 }

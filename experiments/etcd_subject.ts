@@ -1,3 +1,4 @@
+import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { endProcesses, identify, signalProcess } from "../cluster/host/processes.ts";
@@ -55,17 +56,11 @@ export async function etcdSubject(title: string, timers: EtcdTimers, platform: P
 
   /** @throws CliError after {@linkcode limits.recoveryMaxMs}, with what was waited for */
   async function until<T>(words: string, what: () => Promise<T | null>, signal: AbortSignal | null): Promise<T> {
-    const deadline = platform.clock.monotonic() + limits.recoveryMaxMs;
-    for (;;) {
-      signal?.throwIfAborted();
-      const found = await what();
-      if (found !== null) return found;
-      if (platform.clock.monotonic() > deadline) {
-        const message = `${title}: ${words} within ${limits.recoveryMaxMs / 1_000} s`;
-        throw new CliError(exitCode.notReady, message, { hint: `the members exited ${exits} times` });
-      }
-      await platform.timers.sleep(limits.leaderPollMs);
-    }
+    const options = { timeoutMs: limits.recoveryMaxMs, intervalMs: limits.leaderPollMs, signal: signal ?? undefined };
+    const found = await poll(platform, options, what);
+    if (found !== undefined) return found;
+    const message = `${title}: ${words} within ${limits.recoveryMaxMs / 1_000} s`;
+    throw new CliError(exitCode.notReady, message, { hint: `the members exited ${exits} times` });
   }
 
   const ask = (member: Member) =>

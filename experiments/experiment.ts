@@ -1,3 +1,4 @@
+import { poll } from "../platform/async/mod.ts";
 import { atLeast, latest } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { FaultRecord, Recording } from "./analysis.ts";
@@ -27,7 +28,6 @@ export async function runExperiment(
   config: ExperimentConfig,
   platform: Platform,
 ): Promise<Recording> {
-  const { timers } = platform;
   let watchers: Watcher[] = [];
   let probes: Awaited<ReturnType<Subject["probes"]>> = null;
   try {
@@ -40,13 +40,11 @@ export async function runExperiment(
     const { faults, operations, shed } = await strikeUnderLoad(subject, { ...config, pace }, platform);
     await probes?.stop();
     const acknowledged = operations.map((each) => each.resourceVersion ?? "").reduce(latest, watching[0]?.from ?? "");
-    const deadline = performance.now() + limits.drainMs;
     // A delete through the API, and a write of unknown outcome, have versions that only watchers know.
     const newest = () =>
       watchers.map(({ record }) => record.events.at(-1)?.resourceVersion ?? "").reduce(latest, acknowledged);
-    while (!watchers.every((each) => atLeast(each.seen, newest())) && performance.now() < deadline) {
-      await timers.sleep(20, config.signal);
-    }
+    const drain = { timeoutMs: limits.drainMs, intervalMs: 20, signal: config.signal };
+    await poll(platform, drain, () => watchers.every((each) => atLeast(each.seen, newest())));
     const replayed = await subject.replay(watching[0]?.from ?? "", acknowledged);
     return {
       subject: subject.title,

@@ -1,6 +1,13 @@
 import type { Percentiles, Recording, Report } from "./analysis.ts";
 import { type Comparison, comparisonRows } from "./comparison.ts";
-import { distributionPlot, escape, historyPlot, latencyPlot, percentilePlot, timelinePlot } from "./report_plots.ts";
+import {
+  distributionPlot,
+  escapeHtml,
+  historyPlot,
+  latencyPlot,
+  percentilePlot,
+  timelinePlot,
+} from "./report_plots.ts";
 import { gapName, gapOf, medianRun, ms } from "./report_text.ts";
 
 const style = `
@@ -23,18 +30,20 @@ svg text.before{fill:var(--read)}svg text.during{fill:var(--during)}svg text.aft
 /** One file that shows a report without network or script, by day and by night. */
 export function reportHtml(report: Report, recording: Recording, comparison: Comparison | null): string {
   const { linearizable, load } = report;
-  const headline = `${escape(report.scenario)} on ${escape(report.subject)}, ${report.kills} times`;
+  const headline = `${escapeHtml(report.scenario)} on ${escapeHtml(report.subject)}, ${report.kills} times`;
   const colour = report.green ? "good" : "bad";
   const failing = linearizable.failing;
   const errors = Object.entries(report.errors).map(([error, count]) => `${error} ×${count}`).join(", ") || "none";
   return `<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
-<title>${escape(report.scenario)}: ${report.conclusion}</title><style>${style}</style>
+<title>${escapeHtml(report.scenario)}: ${report.conclusion}</title><style>${style}</style>
 <h1>${headline}: <span class="${colour}">${conclusionMark[report.conclusion]} ${report.conclusion}</span></h1>
-<p>${escape(gapName(report))}: p50 <b>${ms(report.gapMs.p50)} ms</b>, p99 <b>${ms(report.gapMs.p99)} ms</b>, max <b>${
+<p>${escapeHtml(gapName(report))}: p50 <b>${ms(report.gapMs.p50)} ms</b>, p99 <b>${
+    ms(report.gapMs.p99)
+  } ms</b>, max <b>${
     ms(report.gapMs.max)
   } ms</b>. ${load.operations} operations at ${load.operationsPerSecond}/s, timers ${
-    escape(report.timers)
+    escapeHtml(report.timers)
   }, ${report.cores} cores, seed ${report.seed}.</p>
 ${verdictList(report)}
 ${
@@ -42,14 +51,14 @@ ${
       ? ""
       : `<h2>The shortest part that no order explains, whatever came before it</h2><figure>${historyPlot(failing)}
 <figcaption>Key ${
-        escape(failing[0]?.key ?? "")
+        escapeHtml(failing[0]?.key ?? "")
       }. A bar is an operation from its call to its answer; dashed: never answered,
 so it may have happened at any later time, or never.</figcaption></figure><pre>${
-        escape(linearizable.counterexample ?? "")
+        escapeHtml(linearizable.counterexample ?? "")
       }</pre>`
   }
 ${medianRunSection(report, recording)}
-<h2>${escape(gapName(report))}: share of the ${report.kills} runs that were back after so many ms</h2>
+<h2>${escapeHtml(gapName(report))}: share of the ${report.kills} runs that were back after so many ms</h2>
 ${distributionPlot(report.runs.flatMap((each) => gapOf(each) ?? []))}
 ${comparison === null ? "" : comparisonTable(comparison)}
 <h2>Latency of acknowledged writes, by percentile</h2>
@@ -58,7 +67,7 @@ ${percentilePlot(recording)}
 ${latencyTable(report)}
 <p><small>Each operation is timed from the moment it was due, so that a stalled server or generator cannot hide its own
 delay (coordinated omission). Unknown outcomes: ${report.unknownOutcomes}. Shed: ${load.shed}. Errors: ${
-    escape(errors)
+    escapeHtml(errors)
   }.</small></p>
 </html>
 `;
@@ -84,7 +93,7 @@ function verdictList(report: Report): string {
     ],
   ];
   const items = verdicts.map(([words, good]) =>
-    `<li class="${good ? "good" : "bad"}">${good ? "✔" : "✖"} ${escape(words)}</li>`
+    `<li class="${good ? "good" : "bad"}">${good ? "✔" : "✖"} ${escapeHtml(words)}</li>`
   );
   return `<ul>${items.join("")}</ul>`;
 }
@@ -93,7 +102,7 @@ function medianRunSection(report: Report, recording: Recording): string {
   const run = medianRun(report);
   const fault = recording.faults[report.runs.findIndex((each) => each === run)];
   if (run === undefined || fault === undefined) return "";
-  return `<h2>The median run: ${escape(run.target)} was hit</h2>
+  return `<h2>The median run: ${escapeHtml(run.target)} was hit</h2>
 <figure>${
     latencyPlot(recording, fault.at, run)
   }<figcaption>Latency of each operation by when it was due, ms after the fault:
@@ -105,7 +114,7 @@ writes green, reads blue, refused grey, without an answer red.</figcaption></fig
 
 function latencyTable(report: Report): string {
   const row = (name: string, { count, p50, p90, p99, max }: Percentiles) =>
-    `<tr><td>${escape(name)}</td>${
+    `<tr><td>${escapeHtml(name)}</td>${
       [p50, p90, p99, max].map((it) => `<td>${ms(it)}</td>`).join("")
     }<td>${count}</td></tr>`;
   const rows = (["before", "during", "after"] as const).flatMap((phase) => {
@@ -127,7 +136,8 @@ function latencyTable(report: Report): string {
 }
 
 function comparisonTable(comparison: Comparison): string {
-  const cells = (tag: string, texts: readonly string[]) => texts.map((it) => `<${tag}>${escape(it)}</${tag}>`).join("");
+  const cells = (tag: string, texts: readonly string[]) =>
+    texts.map((it) => `<${tag}>${escapeHtml(it)}</${tag}>`).join("");
   const head = `<tr>${cells("th", ["", ...comparison.reports.map((each) => each.subject)])}</tr>`;
   const rows = comparisonRows(comparison).map(({ what, cells: texts }) => `<tr>${cells("td", [what, ...texts])}</tr>`);
   return `<h2>The same experiment on each</h2><div class="wide"><table>${head}${rows.join("")}</table></div>`;

@@ -3,7 +3,7 @@ import { start, testRandom, type TestServer, until, VirtualTime } from "../../ap
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { madeDefinitions } from "./made_definitions.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { inParallel } from "../workers.ts";
+import { eventually, inParallel } from "../workers.ts";
 import { usedBytes } from "./memory.ts";
 import { type ApiTarget, send, type StepResult } from "./steps.ts";
 
@@ -104,21 +104,10 @@ export async function applyDefinitions(
   });
   for (const [i, definition] of definitions.entries()) {
     const sentAt = performance.now();
-    await untilServed(() => send(transportOf(i), "GET", collectionOf(definition)));
+    // A CRD is served once its names are accepted, which is a separate write.
+    await eventually("the CRD to be served", () => send(transportOf(i), "GET", collectionOf(definition)));
     samplesMs.push(performance.now() - sentAt);
   }
   const after = await target.cpu();
   return { samplesMs, figures: { cpuMsPerCall: (after.all - before.all) / count * 1_000 } };
-}
-
-/** A definition is served once its names are accepted: that is a write of its own. */
-async function untilServed(ask: () => Promise<void>): Promise<void> {
-  for (let tries = 0;; tries++) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (tries === 100) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
 }

@@ -1,3 +1,5 @@
+import { realTime } from "../workers.ts";
+import { pollUntil } from "../../platform/async/mod.ts";
 import { configMaps, pathOf } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { createInformer, createRestClient, createTransport, type Transport } from "../../client/mod.ts";
@@ -102,13 +104,13 @@ function startClient(cluster: LiveCluster, first: number): Client {
 }
 
 async function backUp(cluster: LiveCluster, name: string, oldPid: number): Promise<void> {
-  const deadline = performance.now() + backTimeoutMs;
-  while (performance.now() < deadline) {
-    const pid = (await cluster.pids()).get(name);
-    if (pid !== undefined && pid !== oldPid && await cluster.isReady(name)) {
-      return void await new Promise((resolve) => setTimeout(resolve, settleMs));
-    }
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-  throw new Error(`${name} did not come back`);
+  await pollUntil(
+    realTime,
+    { timeoutMs: backTimeoutMs, intervalMs: 50, description: `${name} to restart` },
+    async () => {
+      const pid = (await cluster.pids()).get(name);
+      return pid !== undefined && pid !== oldPid && await cluster.isReady(name);
+    },
+  );
+  await realTime.timers.sleep(settleMs);
 }

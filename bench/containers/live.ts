@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { openImageStore } from "../../cluster/images.ts";
@@ -147,10 +148,6 @@ function row(what: string, value: number, unit: string, goal = ""): Figure {
 
 function round(value: number): number {
   return Math.round(value * 100) / 100;
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 /** The same name and programs as containerd's in the run beside. */

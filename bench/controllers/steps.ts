@@ -1,4 +1,6 @@
 /** One run of each measurement, in a namespace of its own. What is timed: METHOD.md. */
+import { inParallel } from "../workers.ts";
+import { pollUntil } from "../../platform/async/mod.ts";
 import type { Deployment, Lease } from "../../api/gen/types.ts";
 import { configMaps, deployments, leases, namespaces } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
@@ -10,7 +12,6 @@ import { cronMinutes } from "./cron.ts";
 import { controllerSteps } from "./names.ts";
 
 const writers = 32;
-const patienceMs = 300_000;
 /** For the Events of what went before to be written, and for the one full collection that V8 makes when work ends. */
 const settleMs = 30_000;
 const idleMs = 10_000;
@@ -128,19 +129,12 @@ function available(ground: Ground, pods: number): Promise<number> {
   );
 }
 
-async function write(count: number, one: (name: string) => Promise<unknown>): Promise<void> {
-  let next = 0;
-  await Promise.all(Array.from({ length: writers }, async () => {
-    while (next < count) await one(`o${next++}`);
-  }));
+function write(count: number, one: (name: string) => Promise<unknown>): Promise<void> {
+  return inParallel(count, writers, (index) => one(`o${index}`));
 }
 
 /** @returns when it was first seen to hold */
 async function waitFor({ cluster, namespace }: Ground, holds: () => boolean | Promise<boolean>): Promise<number> {
-  const deadline = performance.now() + patienceMs;
-  while (!await holds()) {
-    if (performance.now() > deadline) throw new Error(`${namespace} did not end within ${patienceMs / 1_000} s`);
-    await cluster.platform.timers.sleep(20);
-  }
+  await pollUntil(cluster.platform, { timeoutMs: 300_000, intervalMs: 20, description: `${namespace} to end` }, holds);
   return performance.now();
 }

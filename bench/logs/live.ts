@@ -1,3 +1,5 @@
+import { realTime } from "../workers.ts";
+import { pollUntil } from "../../platform/async/mod.ts";
 import { logsPath } from "../../addons/logging/mod.ts";
 import { parseMilli } from "../../api/quantity.ts";
 import { pods } from "../../api/resources.ts";
@@ -29,13 +31,8 @@ export async function benchLive(figures: Figures, log: (line: string) => void): 
   const start = (name: string, script: string) =>
     client.create(pods, scriptPod("default", name, `${script}; ${lingering}`));
 
-  async function until<T>(pollMs: number, look: () => Promise<T | undefined | false>): Promise<T> {
-    for (const deadline = Date.now() + 120_000; Date.now() < deadline; await timers.sleep(pollMs)) {
-      const found = await look();
-      if (found !== undefined && found !== false) return found;
-    }
-    throw new CliError(exitCode.violated, `Not within two minutes: ${look}`);
-  }
+  const until = <T>(intervalMs: number, check: () => Promise<T | undefined | false>): Promise<T> =>
+    pollUntil(realTime, { timeoutMs: 120_000, intervalMs, description: String(check) }, check);
 
   /** A line that says when it was written, and the wait for it. */
   const mark = (word: string) => `date "+%s%3N ${word}"`;

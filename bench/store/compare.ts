@@ -1,3 +1,4 @@
+import { eventually } from "../workers.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { etcdVersion } from "../../store/etcd/test_etcd.ts";
@@ -5,7 +6,7 @@ import { etcd } from "./etcd.ts";
 import { sauropod } from "./ours.ts";
 import type { StoreStep } from "../step_names.ts";
 import { runStep, type StepOptions, type StepResult, warmUp } from "./steps.ts";
-import { eventually, type Running, type Target } from "./target.ts";
+import { type Running, type Target } from "./target.ts";
 
 /** The question, the order of the runs, what each row is: bench/METHOD.md. */
 export interface CompareOptions extends StepOptions {

@@ -1,7 +1,8 @@
+import { eventually } from "../workers.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import { etcdMembers } from "../../store/etcd/test_etcd.ts";
 import { Http2Client } from "./http2_client.ts";
-import { type Client, eventually, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
+import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
 
 /** Field numbers of etcd's rpc.proto, as far as a benchmark needs them. */
 const paths = {

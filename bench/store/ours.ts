@@ -1,8 +1,9 @@
+import { eventually } from "../workers.ts";
 import { engineFlags } from "../../cluster/model/engine_flags.ts";
 import { storeEnvironment } from "../../cluster/components/store_environment.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore, type Store } from "../../store/mod.ts";
-import { type Client, eventually, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
+import { type Client, memberCount, MemberProcess, type Running, type Target } from "./target.ts";
 
 export function addressesIn(directory: string) {
   return Array.from({ length: memberCount }, (_, i) => ({

@@ -1,11 +1,12 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
-import type { Answer } from "../../experiments/registers.ts";
+import type { OperationResult } from "../../experiments/registers.ts";
 import { gapAfter, isAckedWrite, strikeUnderLoad } from "../../experiments/strikes.ts";
 import { cpuSeconds } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
-import { type Client, type Running, sleep } from "./target.ts";
+import { type Client, type Running } from "./target.ts";
 
 export interface StepOptions {
   /** Of each steady step, warm-up of a quarter of it not counted. */
@@ -182,7 +183,7 @@ async function gapsStep(running: Running, step: "kill" | "stop", options: StepOp
   await sit();
   const struck = {
     clients: [{
-      async perform(): Promise<Answer> {
+      async perform(): Promise<OperationResult> {
         // The store rests until it is struck.
         if (struckAt === Infinity) return { kind: "untried", error: "" };
         const began = clock.monotonic();

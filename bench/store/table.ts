@@ -1,3 +1,4 @@
+import { alignColumns } from "../../base/text_table.ts";
 import { type CompareResult, percentile, round, type Run } from "./compare.ts";
 import type { StoreStep } from "../step_names.ts";
 
@@ -49,10 +50,7 @@ export function tableOf(result: CompareResult): string {
     const times = typeof theirs !== "number" ? "" : `${round(row.rate === true ? ours / theirs : theirs / ours)}x`;
     lines.push([row.what, ...cells, times, row.goal]);
   }
-  const widths = lines[0]?.map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0))) ?? [];
-  const text = lines.map((line) =>
-    line.map((each, i) => i === 0 ? each.padEnd(widths[i] ?? 0) : each.padStart(widths[i] ?? 0)).join("  ").trimEnd()
-  );
+  const text = alignColumns(lines, { gap: "  ", isRightAligned: (column) => column > 0 });
   const { machine, options } = result;
   return [
     ...text,

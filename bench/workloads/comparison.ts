@@ -2,7 +2,8 @@ import { dig, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
-import { type Curve, escapeHtml, page, plot } from "../report.ts";
+import { escapeHtml } from "../../experiments/report_plots.ts";
+import { type Curve, page, plot } from "../report.ts";
 
 /** One workload on one scheduler, once. */
 export interface Measured {

@@ -1,3 +1,4 @@
+import { poll } from "../../platform/async/mod.ts";
 import { build } from "hdr-histogram-js";
 import { must } from "../../base/assert.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -194,11 +195,10 @@ async function drain(
   contiguous: boolean,
 ): Promise<void> {
   const { revision } = await store.range({ key: utf8("/") }).catch(() => ({ revision: state.compared }));
-  const deadline = platform.clock.monotonic() + limits.drainMs;
-  while (watches.some((each) => each.judge.complete < revision) && platform.clock.monotonic() < deadline) {
-    for (const watch of watches) watch.requestProgress();
-    await platform.timers.sleep(100);
-  }
+  await poll(platform, { timeoutMs: limits.drainMs, intervalMs: 100 }, () => {
+    if (watches.every((each) => each.judge.complete >= revision)) return true;
+    return void watches.forEach((watch) => watch.requestProgress());
+  });
   for (const { judge } of watches) {
     if (judge.complete < revision) {
       state.violated("Reliable", `${judge.name}: at ${judge.complete}, the store at ${revision}`);

@@ -1,3 +1,4 @@
+import { poll } from "../../../platform/async/mod.ts";
 import { tcpAddress } from "../../../platform/address.ts";
 import { type ByteConnection, NetworkError, type Platform, type StreamListener } from "../../../platform/mod.ts";
 import { HttpError } from "../core/message.ts";
@@ -61,12 +62,14 @@ export class HttpProxy {
 
   /** Sends clients elsewhere while it still serves them, then waits for the requests under way. */
   async drain(): Promise<void> {
-    const { clock, timers } = this.#deps;
     this.#isEnding = true;
-    await timers.sleep(limits.lameduckMs);
+    await this.#deps.timers.sleep(limits.lameduckMs);
     await Promise.all(this.#boundPorts.values().map(({ listener }) => listener?.stopAccepting()));
-    const deadline = clock.monotonic() + limits.drainMs;
-    while (this.#forwarder.underWay > 0 && clock.monotonic() < deadline) await timers.sleep(limits.sweepMs);
+    await poll(
+      this.#deps,
+      { timeoutMs: limits.drainMs, intervalMs: limits.sweepMs },
+      () => this.#forwarder.underWay === 0,
+    );
   }
 
   async close(): Promise<void> {
