@@ -3,7 +3,8 @@
  * they send can leave the machine, and nothing that they make is left on it.
  */
 
-const variable = "SAUROPOD_TEST_NETWORK";
+/** Set to "own" in a process that has its network namespace already. */
+export const ownNetworkVariable = "SAUROPOD_TEST_NETWORK";
 
 function reason(): string | null {
   if (Deno.build.os !== "linux") return "network namespaces need Linux";
@@ -21,7 +22,7 @@ function reason(): string | null {
  * @param file `import.meta.url` of the caller, whose other tests belong into another file
  */
 export function inOwnNetwork(file: string, define: () => void): void {
-  if (Deno.env.get(variable) === "own") return define();
+  if (Deno.env.get(ownNetworkVariable) === "own") return define();
   const missing = reason();
   const name = `${file.slice(file.lastIndexOf("/") + 1)}, in a network of its own`;
   Deno.test({
@@ -39,7 +40,7 @@ export function inOwnNetwork(file: string, define: () => void): void {
       ];
       const { success, stdout, stderr } = await new Deno.Command("unshare", {
         args: ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...test],
-        env: { [variable]: "own", NO_COLOR: "1" },
+        env: { [ownNetworkVariable]: "own", NO_COLOR: "1" },
       }).output();
       const said = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("\n");
       if (!success) throw new Error(said);

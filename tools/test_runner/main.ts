@@ -1,0 +1,99 @@
+/** Runs test files in several processes at once: `main.ts [--except PATH]... [PATH]...`. plan.ts says which beside which. */
+import { parseArgs } from "node:util";
+import { buildPage } from "../../cluster/dashboard_page.ts";
+import { fetchDependencies } from "../../cluster/lifecycle/dependencies.ts";
+import { ownProgram } from "../../cluster/program.ts";
+import { findKubectl, run } from "../../tests/e2e/harness.ts";
+import { repositoryRoot, sourceFiles } from "../files.ts";
+import { type Job, mayStart, planJobs } from "./plan.ts";
+import { type Counts, countsOf, failureOf } from "./report.ts";
+import { runJob, unshareNetwork } from "./run_job.ts";
+
+const fileTimeoutMs = 600_000;
+/** Files of a job that take less are not listed. */
+const notableSeconds = 3;
+
+function selectFiles(paths: readonly string[], except: readonly string[]): string[] {
+  const isUnder = (file: string, path: string) => `${file}/`.startsWith(path.replace(/^\.\//, "").replace(/\/?$/, "/"));
+  const all = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
+  const unknown = paths.find((path) => !all.some((file) => isUnder(file, path)));
+  if (unknown !== undefined) {
+    console.error(`There are no tests in ${unknown}`);
+    Deno.exit(2);
+  }
+  return all.filter((file) =>
+    (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !except.some((path) => isUnder(file, path))
+  );
+}
+
+/** Downloads what live tests need, which they cannot do from a network namespace. */
+async function prefetch(jobs: readonly Job[]): Promise<void> {
+  const files = jobs.filter((job) => job.hasOwnNetwork).flatMap((job) => job.files);
+  if (files.length === 0) return;
+  await run(Deno.execPath(), ["cache", "--quiet", "cluster/main.ts", ...files], { timeoutMs: fileTimeoutMs });
+  await Promise.all([fetchDependencies(ownProgram), findKubectl()]);
+  if (files.some((file) => file.startsWith("tests/long/"))) await buildPage();
+}
+
+async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {
+  const startedAt = performance.now();
+  const { succeeded, output, secondsByFile } = await runJob(job, { root: repositoryRoot(), fileTimeoutMs, signal });
+  const counts = countsOf(output, succeeded);
+  if (signal.aborted) return counts;
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(0).padStart(4);
+  console.log(`${succeeded ? "ok    " : "FAILED"} ${seconds} s  ${job.name} (${counts.passed} passed)`);
+  for (const [file, seconds] of job.files.length > 1 ? secondsByFile : []) {
+    if (seconds >= notableSeconds) console.log(`${seconds.toFixed(0).padStart(11)} s    ${file}`);
+  }
+  if (!succeeded) console.log(failureOf(output));
+  return counts;
+}
+
+async function runAll(jobs: readonly Job[], cores: number, signal: AbortSignal): Promise<Map<Job, Counts>> {
+  const results = new Map<Job, Counts>();
+  const running = new Map<Job, Promise<void>>();
+  const waiting = new Set(jobs);
+  do {
+    for (const job of signal.aborted ? [] : waiting) {
+      if (!mayStart(job, [...running.keys()], cores)) continue;
+      waiting.delete(job);
+      running.set(
+        job,
+        runAndPrint(job, signal).then((counts) => {
+          results.set(job, counts);
+          running.delete(job);
+        }),
+      );
+    }
+    if (running.size > 0) await Promise.race(running.values());
+  } while (running.size > 0 || waiting.size > 0 && !signal.aborted);
+  return results;
+}
+
+function printSummary(results: ReadonlyMap<Job, Counts>): void {
+  const all = [...results.values()];
+  const skipped = all.flatMap((counts) => counts.skipped);
+  for (const name of skipped) console.log(`skipped: ${name}`);
+  for (const [job, { failed }] of results) if (failed > 0) console.log(`failed: ${job.name}`);
+  const sum = (key: "passed" | "failed") => all.reduce((total, counts) => total + counts[key], 0);
+  const seconds = (performance.now() / 1000).toFixed(0);
+  console.log(`tests: ${sum("passed")} passed, ${sum("failed")} failed, ${skipped.length} skipped, in ${seconds} s`);
+}
+
+const { values, positionals } = parseArgs({
+  args: Deno.args,
+  allowPositionals: true,
+  options: { except: { type: "string", multiple: true, default: [] } },
+});
+const [unshare, ...unshareArgs] = unshareNetwork;
+const canUnshareNetwork = await run(unshare, [...unshareArgs, "true"]).then(({ code }) => code === 0, () => false);
+const jobs = planJobs(selectFiles(positionals, values.except), canUnshareNetwork);
+await prefetch(jobs);
+
+const interrupt = new AbortController();
+for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) Deno.addSignalListener(name, () => interrupt.abort());
+const cores = Math.max(1, Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency);
+const results = await runAll(jobs, cores, interrupt.signal);
+if (interrupt.signal.aborted) Deno.exit(130);
+printSummary(results);
+Deno.exit([...results.values()].some(({ failed }) => failed > 0) ? 1 : 0);

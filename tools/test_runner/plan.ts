@@ -1,0 +1,106 @@
+/** Which test files share a process, and which processes may run at the same time. Every list holds path prefixes. */
+
+/** Files whose verdict depends on a cluster's timers being served promptly. Nothing runs beside them. */
+const runsAlone: readonly string[] = [
+  "tests/long/chaos_test.ts",
+  "tests/long/bench_test.ts",
+];
+
+/** Live tests that download from npm. The others get a network namespace with only a loopback, where that is possible. */
+const needsRegistry: readonly string[] = [
+  "tests/e2e/clients_test.ts",
+  "tests/long/dashboard_test.ts",
+  "tests/long/kubectl_suite_test.ts",
+  "tests/long/long_life_test.ts",
+  "tests/long/observing_test.ts",
+  "tests/long/package_test.ts",
+  "tests/long/recovery_test.ts",
+];
+
+/** Tests that start clusters. Each file has a process of its own. */
+const live: readonly string[] = ["tests/e2e/", "tests/long/"];
+
+/** Tests that compute on a simulated clock. They run at a low priority, in the time that the others spend waiting. */
+const cpuBound: readonly string[] = [
+  "api/",
+  "asm/",
+  "base/",
+  "controllers/",
+  "scheduler/",
+  "tests/long/store_seeds_test.ts",
+  "tests/regression/",
+  "tests/sim/",
+];
+
+/** Other tests that listen at a cluster's addresses, or expect them to be free. */
+const usesClusterAddresses: readonly string[] = ["bench/", "cli/", "cluster/", "experiments/"];
+
+/** These start first, in this order, so that no long job is left to run by itself at the end. */
+const slowest: readonly string[] = [
+  "tests/long/package_test.ts",
+  "tests/long/long_life_test.ts",
+  "tests/long/kubectl_suite_test.ts",
+  "tests/long/observing_test.ts",
+  "tests/long/storage_test.ts",
+  "tests/long/etcd_test.ts",
+  "tests/long/bench_cluster_test.ts",
+  "tests/long/recovery_test.ts",
+  "tests/long/dashboard_test.ts",
+  "tests/long/store_seeds_test.ts",
+  "tests/e2e/",
+  "tests/sim/",
+  "tests/integration/",
+  "cluster/",
+  "containers/",
+  "kubelet/",
+  "apiserver/",
+];
+
+/** One `deno test` process, which runs its files one after another. */
+export interface Job {
+  readonly name: string;
+  readonly files: readonly string[];
+  readonly kind: "live" | "cpuBound" | "other";
+  readonly runsAlone: boolean;
+  readonly hasOwnNetwork: boolean;
+  /** A stopped cluster does not hold its addresses, so the host's network has room for one such job at a time. */
+  readonly usesHostAddresses: boolean;
+}
+
+function isIn(prefixes: readonly string[], file: string): boolean {
+  return prefixes.some((prefix) => file.startsWith(prefix));
+}
+
+function jobNameOf(file: string): string {
+  if (isIn(live, file) || isIn(runsAlone, file) || file.startsWith("tests/sim/")) return file;
+  return file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
+}
+
+function rankOf({ name, runsAlone }: Job): number {
+  if (runsAlone) return slowest.length + 1;
+  const index = slowest.findIndex((prefix) => name.startsWith(prefix));
+  return index < 0 ? slowest.length : index;
+}
+
+/** The jobs that run `files`, in the order in which they should start. */
+export function planJobs(files: readonly string[], canUnshareNetwork: boolean): Job[] {
+  const jobs = [...Map.groupBy(files, jobNameOf)].map(([name, files]): Job => {
+    const kind = isIn(cpuBound, name) ? "cpuBound" : isIn(live, name) ? "live" : "other";
+    const hasOwnNetwork = canUnshareNetwork && kind === "live" && !isIn(needsRegistry, name);
+    const usesHostAddresses = !hasOwnNetwork && (kind === "live" || isIn(usesClusterAddresses, name));
+    return { name, files, kind, runsAlone: isIn(runsAlone, name), hasOwnNetwork, usesHostAddresses };
+  });
+  return jobs.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Whether `job` may start now. Jobs of normal priority get a core each, and half as many CPU-bound ones fill the gaps. */
+export function mayStart(job: Job, running: readonly Job[], cores: number): boolean {
+  if (running.length === 0) return true;
+  if (job.runsAlone || running.some((each) => each.runsAlone)) return false;
+  if (job.usesHostAddresses && running.some((each) => each.usesHostAddresses)) return false;
+  const isCpuBound = job.kind === "cpuBound";
+  const alike = running.filter((each) => (each.kind === "cpuBound") === isCpuBound).length;
+  const gapFillers = Math.ceil(cores / 2);
+  if (!isCpuBound) return alike < cores;
+  return alike < gapFillers || running.length < cores;
+}

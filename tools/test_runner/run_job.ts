@@ -1,0 +1,103 @@
+import { ownNetworkVariable } from "../../containers/testing/own_network.ts";
+import { processesUnder, run } from "../../tests/e2e/harness.ts";
+import type { Job } from "./plan.ts";
+import { fileStartedBy } from "./report.ts";
+
+export interface JobOptions {
+  /** The directory that the job's files are relative to. */
+  readonly root: string;
+  /** How long one file may take. */
+  readonly fileTimeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+export interface JobResult {
+  readonly succeeded: boolean;
+  readonly output: string;
+  readonly secondsByFile: ReadonlyMap<string, number>;
+}
+
+/** Runs the rest of a command line in a new network namespace. */
+export const unshareNetwork = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"] as const;
+
+const cliPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
+
+/** Runs a job with a temporary directory of its own, and then removes that and whatever still uses it. */
+export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptions): Promise<JobResult> {
+  // The name is short because sockets lie below it; the mode lets tests run programs as another user.
+  const directory = await Deno.makeTempDir({ prefix: "t" }).then(Deno.realPath);
+  await Deno.chmod(directory, 0o1777);
+  // The output goes to a file: a pipe would stay open for as long as any process that a test left behind.
+  const logPath = `${directory}/output.log`;
+  await Deno.writeTextFile(logPath, "");
+  const child = new Deno.Command("sh", {
+    args: [
+      ...["-c", 'exec "$@" >>"$0" 2>&1', logPath],
+      ...["nice", "-n", job.kind === "cpuBound" ? "10" : "0"],
+      ...job.hasOwnNetwork ? unshareNetwork : [],
+      ...[Deno.execPath(), "test", "--allow-all", "--no-check", "--quiet", "--unstable-net", ...job.files],
+    ],
+    cwd: root,
+    env: { NO_COLOR: "1", TMPDIR: directory, ...job.hasOwnNetwork ? { [ownNetworkVariable]: "own" } : {} },
+    stdin: "null",
+  }).spawn();
+
+  const secondsByFile = new Map<string, number>();
+  let [file = ""] = job.files;
+  let fileStartedAt = performance.now();
+  let output = "";
+  let timedOut = false;
+  function follow(): void {
+    const seenLines = output.split("\n").length - 1;
+    output = Deno.readTextFileSync(logPath);
+    for (const line of output.split("\n").slice(seenLines, -1)) {
+      const next = fileStartedBy(line);
+      if (next === undefined || next === file || !job.files.includes(next)) continue;
+      [file, fileStartedAt] = [next, performance.now()];
+    }
+    secondsByFile.set(file, (performance.now() - fileStartedAt) / 1000);
+  }
+  const timer = setInterval(() => {
+    follow();
+    timedOut = performance.now() - fileStartedAt > fileTimeoutMs;
+    if (timedOut || signal.aborted) kill(child.pid);
+  }, 250);
+  const { success } = await child.status;
+  clearInterval(timer);
+  follow();
+  if (timedOut) output += `\n${file} was killed after ${fileTimeoutMs / 1000} s, in the last test named above\n`;
+  const problem = await cleanUp(directory).then(() => "", (error) => `\nCannot remove ${directory}: ${error}\n`);
+  return { succeeded: success && problem === "", output: output + problem, secondsByFile };
+}
+
+function kill(pid: number): void {
+  try {
+    Deno.kill(pid, "SIGKILL");
+  } catch {
+    // It has ended meanwhile.
+  }
+}
+
+/** A test that was killed has not taken its clusters down, nor ended its other processes. */
+async function cleanUp(directory: string): Promise<void> {
+  const found = await run("find", [directory, "-maxdepth", "4", "-name", "slices.json"]);
+  for (const path of found.stdout.split("\n").filter((line) => line !== "")) await takeDown(path, directory);
+  if (Deno.build.os === "linux") {
+    // Twice, for the children that were started during the first pass.
+    for (let pass = 0; pass < 2; pass++) for (const line of await processesUnder(directory)) kill(parseInt(line));
+    const mountPoints = (await Deno.readTextFile("/proc/self/mounts")).split("\n").map((line) => line.split(" ")[1]);
+    for (const path of mountPoints.reverse()) {
+      if (path?.startsWith(`${directory}/`) !== true) continue;
+      const { code, stderr } = await run("umount", ["--lazy", path]);
+      if (code !== 0) throw new Error(stderr); // Removing the directory would reach into what is mounted.
+    }
+  }
+  await run("chmod", ["-R", "u+rwX", directory]);
+  await Deno.remove(directory, { recursive: true });
+}
+
+/** Only `down` knows a cluster's containers, cgroups and network devices. */
+async function takeDown(slicesPath: string, directory: string): Promise<void> {
+  const env = { SAUROPOD_HOME: slicesPath.replace(/\/[^/]+$/, ""), KUBECONFIG: `${directory}/kubeconfig` };
+  await run(Deno.execPath(), ["run", "--allow-all", "--quiet", "--no-check", cliPath, "down", "--all"], { env });
+}
