@@ -156,6 +156,24 @@ Deno.test("a missing segment, a segment of another member, and snapshots without
   await refused(world, host, /segment 2 is missing/);
 });
 
+Deno.test("a power loss during release() leaves no hole among the segments, in 40 crashes", async () => {
+  let interrupted = 0;
+  for (let seed = 1; seed <= 40; seed++) {
+    const world = createWorld({ seed });
+    const host = world.host("s1");
+    const { wal } = await world.complete(open(host));
+    for (let i = 1; wal.segmentCount < 6; i++) await world.complete(wal.append([entries(i, i, 1)]));
+    void wal.release(Infinity);
+    await world.run(world.nowMs + seed * 0.08);
+    restart(host);
+    const names = await world.complete(host.platform.disk.list(directory));
+    const left = names.filter((name) => name.endsWith(".wal")).map((name) => parseInt(name)).sort();
+    deepEqual(left, [1, 2, 3, 4, 5, 6].slice(-left.length), `seed ${seed}`);
+    if (left.length > 1 && left.length < 6) interrupted++;
+  }
+  ok(interrupted > 10, `${interrupted} crashes came between two removals`);
+});
+
 Deno.test("a snapshot counts only with its mark; older segments and snapshots go after the mark, two snapshots stay", async () => {
   const world = createWorld({ seed: 5 });
   const host = world.host("s1");
