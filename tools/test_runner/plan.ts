@@ -28,7 +28,6 @@ const cpuBound: readonly string[] = [
   "controllers/",
   "scheduler/",
   "tests/long/store_seeds_test.ts",
-  "tests/regression/",
   "tests/sim/",
 ];
 
@@ -55,6 +54,9 @@ const slowest: readonly string[] = [
   "kubelet/",
   "apiserver/",
 ];
+
+/** For the test that no list goes stale when files move. */
+export const listedPaths = [runsAlone, needsRegistry, live, cpuBound, usesClusterAddresses, slowest].flat();
 
 /** One `deno test` process, which runs its files one after another. */
 export interface Job {

@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { until } from "../../platform/deno/test_wait.ts";
+import { processesUnder } from "../../tests/e2e/harness.ts";
+import { repositoryRoot, sourceFiles } from "../files.ts";
+import { type Job, listedPaths, mayStart, planJobs } from "./plan.ts";
+import { countsOf, failureOf } from "./report.ts";
+import { type JobResult, runJob } from "./run_job.ts";
+
+function jobOf(file: string, canUnshareNetwork = true): Job {
+  const [job] = planJobs([file], canUnshareNetwork);
+  assert.ok(job !== undefined);
+  return job;
+}
+
+/** Runs files with these texts, by name, as one job. */
+async function runFiles(texts: Record<string, string>, fileTimeoutMs = 60_000): Promise<JobResult> {
+  const root = await Deno.makeTempDir();
+  try {
+    for (const [name, text] of Object.entries(texts)) await Deno.writeTextFile(`${root}/${name}`, text);
+    const job = { ...jobOf("tools/a_test.ts"), files: Object.keys(texts) };
+    return await runJob(job, { root, fileTimeoutMs, signal: new AbortController().signal });
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+}
+
+Deno.test("planJobs() puts every test file into one job, and its lists name only paths that have tests", () => {
+  const files = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
+  assert.deepEqual(planJobs(files, true).flatMap((job) => job.files).sort(), files);
+  assert.deepEqual(listedPaths.filter((path) => !files.some((file) => file.startsWith(path))), []);
+});
+
+Deno.test("mayStart() keeps jobs apart that run alone or would share addresses, and fills gaps with CPU-bound ones", () => {
+  const [a, b, c] = [jobOf("tests/long/a_test.ts"), jobOf("tests/long/b_test.ts"), jobOf("tests/long/c_test.ts")];
+  const [alone, simulation] = [jobOf("tests/long/chaos_test.ts"), jobOf("tests/sim/a_test.ts")];
+  assert.deepEqual([mayStart(b, [a], 2), mayStart(c, [a, b], 2), mayStart(simulation, [a, b], 2)], [true, false, true]);
+  assert.deepEqual([mayStart(alone, [], 2), mayStart(alone, [a], 2), mayStart(a, [alone], 2)], [true, false, false]);
+  assert.equal(mayStart(jobOf("tests/long/a_test.ts", false), [jobOf("cluster/a_test.ts", false)], 2), false);
+});
+
+Deno.test("runJob() reports passes, skips and failures, and only the failed file's output", async () => {
+  const { output, succeeded, secondsByFile } = await runFiles({
+    "a_test.ts": `Deno.test("fine", () => {}); Deno.test.ignore("lacks a tool", () => {});`,
+    "b_test.ts": `Deno.test("wrong", () => { throw new Error("the reason"); });`,
+  });
+  assert.deepEqual(countsOf(output, succeeded), { passed: 1, failed: 1, skipped: ["lacks a tool"] });
+  assert.match(failureOf(output), /^running 1 test from .\/b_test.ts\n[^]*the reason/);
+  assert.deepEqual([...secondsByFile.keys()], ["a_test.ts", "b_test.ts"]);
+});
+
+Deno.test("runJob() kills a file at its deadline, names the test, and removes its processes and files", {
+  ignore: Deno.build.os !== "linux",
+}, async () => {
+  const record = await Deno.makeTempFile();
+  const hanging = `Deno.test("hangs", async () => {
+    const child = new Deno.Command("sleep", { args: ["600"], detached: true }).spawn();
+    Deno.writeTextFileSync(${JSON.stringify(record)}, Deno.env.get("TMPDIR"));
+    await child.status;
+  });`;
+  try {
+    const { output, succeeded } = await runFiles({ "a_test.ts": hanging }, 5_000);
+    assert.equal(countsOf(output, succeeded).failed, 1);
+    assert.match(failureOf(output), /hangs \.\.\.[^]*a_test.ts was killed after 5 s/);
+    const directory = await Deno.readTextFile(record);
+    await until(async () => (await processesUnder(directory)).length === 0);
+    await assert.rejects(Deno.stat(directory), Deno.errors.NotFound);
+  } finally {
+    await Deno.remove(record);
+  }
+});
