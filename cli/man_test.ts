@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { requires, skipIf } from "../platform/deno/test_tools.ts";
 import { manualPage } from "./man.ts";
 import { manualWords } from "./man_words.ts";
 import { verb } from "./verb.ts";
@@ -20,12 +21,8 @@ Deno.test("no text of a verb becomes a request to man: dots, quotes, dashes and 
   assert.ok(lines.includes("\\&'quoted'") && lines.includes("\\&.de x") && lines.includes("a\\eb \\-c"));
 });
 
-const man = await new Deno.Command("sh", { args: ["-c", "command -v groff"] }).output();
 Deno.test({
-  name: `groff has nothing to say about the manual page${
-    man.success ? "" : " (skipped: there is no groff on this machine)"
-  }`,
-  ignore: !man.success,
+  ...skipIf(requires("groff"), "groff has nothing to say about the manual page"),
   async fn() {
     const child = new Deno.Command("groff", { args: ["-man", "-Tutf8", "-ww", "-z"], stdin: "piped", stderr: "piped" })
       .spawn();

@@ -1,5 +1,6 @@
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { concatBytes, fromUtf8, utf8 } from "../base/bytes.ts";
+import { pollUntil } from "./async/mod.ts";
 import {
   type ByteConnection,
   DiskError,
@@ -29,11 +30,7 @@ export interface ContractCase {
 
 /** Waits, in either world, until `condition` holds; throws after `limitMs` of that world's time. */
 async function until(platform: Platform, condition: () => boolean, what: string, limitMs = 5000): Promise<void> {
-  const deadline = platform.clock.monotonic() + limitMs;
-  while (!condition()) {
-    ok(platform.clock.monotonic() < deadline, `still waiting for: ${what}`);
-    await platform.timers.sleep(2);
-  }
+  await pollUntil(platform, { description: what, timeoutMs: limitMs, intervalMs: 2 }, condition);
 }
 
 /** Distinct content that shows every shift and swap. */

@@ -1,7 +1,8 @@
 import { createDenoPlatform, http2, sha256 } from "../platform/deno/mod.ts";
+import { requires } from "../platform/deno/test_tools.ts";
 import { storeContract, type StoreUnderTest } from "./contract.ts";
 import { connectEtcd, createGateway } from "./etcd/mod.ts";
-import { etcdMissing, startEtcd } from "./etcd/test_etcd.ts";
+import { startEtcd } from "./etcd/test_etcd.ts";
 import { createLocalStore } from "./local.ts";
 import { startMember } from "./member.ts";
 import { connectStore } from "./remote.ts";
@@ -70,4 +71,4 @@ storeContract("three members of a real etcd", async () => {
       await etcd.stop();
     },
   };
-}, etcdMissing());
+}, requires("etcd"));

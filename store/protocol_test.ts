@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
+import { until } from "../platform/deno/test_wait.ts";
 import type { FrameConnection, Frames, Log, Timers } from "../platform/mod.ts";
 import type { StoreFront } from "./front.ts";
 import { methods } from "./protocol.ts";
@@ -242,7 +243,7 @@ Deno.test("a session with every method sends the bytes that version 1 sent, and 
     network: { frames },
     log,
   });
-  while (lines.length === 0) await new Promise((resolve) => setTimeout(resolve));
+  await until(() => lines.length > 0);
   for (const [name, ask, answer] of session) {
     lines.push("", `# ${name}`);
     assert.deepEqual(await ask(store), answer, name);

@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import { findOnPath } from "../../cluster/host/find_program.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { startServers } from "./servers.ts";
 
-const ignore = await findOnPath("nginx") === null;
-
-Deno.test(`startServers(): both proxies give the backend's answer, and end${ignore ? " (skipped: no nginx)" : ""}`, {
-  ignore,
-}, async () => {
+Deno.test(skipIf(requires("nginx"), "startServers(): both proxies give the backend's answer, and end"), async () => {
   await using stack = new AsyncDisposableStack();
   const servers = Object.values(await startServers(2, stack));
   for (const { ports } of servers) {

@@ -43,7 +43,7 @@ export async function benchSearch(
   signal: AbortSignal,
 ): Promise<void> {
   await using stack = new AsyncDisposableStack();
-  const missing = against && await openSearchMissing();
+  const missing = against && openSearchMissing();
   if (missing) throw new CliError(exitCode.usage, missing);
   // A limit that the lines fill about half.
   const store = stack.use(await testStore({ maxBytes: Math.max(1024 ** 3, 1_000 * lines) }));

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { verbs } from "../verbs/mod.ts";
 import { completionScript, type Shell } from "./mod.ts";
 import { completionTable } from "./table.ts";
@@ -41,11 +42,9 @@ end`,
 const programs: Readonly<Partial<Record<Shell, string>>> = { powershell: "pwsh" };
 
 for (const [shell, ask] of Object.entries(asking) as [Shell, string][]) {
-  const program = findProgram(programs[shell] ?? shell);
-  const why = program === null ? ` (skipped: there is no ${shell} on this machine)` : "";
+  const program = programs[shell] ?? shell;
   Deno.test({
-    name: `completionScript("${shell}") offers verbs, flags, their values, clusters and files${why}`,
-    ignore: program === null,
+    ...skipIf(requires(program), `completionScript("${shell}") offers verbs, flags, their values, clusters and files`),
     async fn() {
       const home = await Deno.makeTempDir({ prefix: "completion-" });
       try {
@@ -79,14 +78,3 @@ Deno.test("no two words of one place are the same to PowerShell, whose tables kn
     assert.equal(new Set(valued.map((word) => word.toLowerCase())).size, valued.length, at);
   }
 });
-
-function findProgram(name: string): string | null {
-  for (const directory of (Deno.env.get("PATH") ?? "").split(":")) {
-    try {
-      if (Deno.statSync(`${directory}/${name}`).isFile) return `${directory}/${name}`;
-    } catch {
-      // Not there.
-    }
-  }
-  return null;
-}

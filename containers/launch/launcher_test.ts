@@ -1,5 +1,6 @@
 import { deepEqual, equal, rejects } from "node:assert/strict";
-import { containerTest, openLauncher, sandboxSpec, until } from "./testing.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { containerTest, openLauncher, sandboxSpec } from "./testing.ts";
 import type { MountSpec } from "./types.ts";
 
 containerTest(

@@ -1,5 +1,6 @@
 import { equal, ok } from "node:assert/strict";
-import { containerTest, openLauncher, until } from "./testing.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { containerTest, openLauncher } from "./testing.ts";
 
 const maxOutputBytes = 64 * 1024;
 

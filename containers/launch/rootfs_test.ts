@@ -1,8 +1,9 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
+import { until } from "../../platform/deno/test_wait.ts";
 import { openCgroups } from "../confinement/mod.ts";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { createTimers } from "../../platform/deno/clock.ts";
-import { containerTest, sandboxSpec, showLayers, until } from "./testing.ts";
+import { containerTest, sandboxSpec, showLayers } from "./testing.ts";
 import type { MountSpec } from "./types.ts";
 
 function mount(source: string, target: string, change: Partial<MountSpec> = {}): MountSpec {

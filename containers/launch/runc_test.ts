@@ -1,6 +1,6 @@
 /** The same description given to runc and to us: what a program sees must be the same. */
 import { deepEqual, ok } from "node:assert/strict";
-import { runByRunc, runc } from "./test_runc.ts";
+import { runByRunc } from "./test_runc.ts";
 import { containerTest } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
 
@@ -40,9 +40,8 @@ const cases: Readonly<Record<string, Partial<ContainerSpec>>> = {
 
 for (const [name, change] of Object.entries(cases)) {
   containerTest(
-    `a program sees what it sees under runc: ${name}${runc === undefined ? " (skipped: no runc)" : ""}`,
+    `a program sees what it sees under runc: ${name}`,
     async (world) => {
-      if (runc === undefined) return;
       const data = `${world.directory}/data`;
       Deno.mkdirSync(data);
       Deno.writeTextFileSync(`${data}/file`, "");
@@ -64,5 +63,7 @@ for (const [name, change] of Object.entries(cases)) {
         { ours: [], theirs: [] },
       );
     },
+    {},
+    ["runc"],
   );
 }

@@ -1,6 +1,7 @@
 import { deepEqual, equal, rejects } from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
-import { containerTest, type TestWorld, until } from "./testing.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { containerTest, type TestWorld } from "./testing.ts";
 import type { ExecSpec } from "./types.ts";
 
 /** A container that waits, and a command's spec for it. */

@@ -1,15 +1,10 @@
 /** Runs what a spec says by runc, as containerd would tell it to: what we are measured against. */
+import { findTool } from "../../platform/deno/test_tools.ts";
 import { maskedPaths, readOnlyPaths } from "./system_files.ts";
 import type { TestWorld } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
 
-export const runc = ["/usr/sbin/runc", "/usr/bin/runc"].find((path) => {
-  try {
-    return Deno.statSync(path).isFile;
-  } catch {
-    return false;
-  }
-});
+const runc = findTool("runc");
 
 /** @return all that the program said */
 export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<string> {

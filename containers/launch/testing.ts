@@ -1,5 +1,6 @@
 /** For tests that start real containers: root, Linux and Debian's package busybox-static are all they need. */
 import { equal, match, rejects } from "node:assert/strict";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { defaultCapabilities } from "../confinement/capabilities.ts";
 import { createDisk } from "../../platform/deno/disk.ts";
 import { createProcesses } from "../../platform/deno/processes.ts";
@@ -16,12 +17,7 @@ export const busybox = "/bin/busybox";
 function reason(): string | null {
   if (Deno.build.os !== "linux") return "containers need Linux";
   if (Deno.uid() !== 0) return "this test runs as root";
-  try {
-    Deno.statSync(busybox);
-    return null;
-  } catch {
-    return `no ${busybox}: apt-get install busybox-static`;
-  }
+  return requires(busybox);
 }
 const missing = reason();
 
@@ -130,10 +126,10 @@ export function containerTest(
   name: string,
   test: (world: TestWorld) => Promise<void>,
   change: Partial<SandboxSpec> = {},
+  tools: readonly string[] = [],
 ): void {
   Deno.test({
-    name: missing === null ? name : `${name} (skipped: ${missing})`,
-    ignore: missing !== null,
+    ...skipIf(missing ?? requires(...tools), name),
     fn: () => withWorld(test, change),
   });
 }
@@ -236,14 +232,6 @@ async function runModule(
   const [out, err] = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes));
   if (code !== 0) throw new Error(`${module} ended with ${code}: ${err}`);
   return out ?? "";
-}
-
-/** Awaits a condition that nobody announces. */
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 10_000; !await condition();) {
-    if (Date.now() > deadline) throw new Error(`Still waiting for ${condition}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 export async function makeBusyboxRoot(root: string): Promise<void> {

@@ -1,6 +1,7 @@
 /** The machine of machine_network_test.ts: run in a network namespace of its own. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { createDisk } from "../../platform/deno/disk.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";
 import { createClusterNetwork, routeCall, tableCall } from "./cluster_network.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
@@ -77,18 +78,10 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
     const response = await fetch(`http://${address}/cgi-bin/who`, { signal: AbortSignal.timeout(2_000) });
     return (await response.text()).trim();
   };
-  const until = async (address: string) => {
-    for (let tries = 0; tries < 100; tries++) {
-      try {
-        return await askFromMachine(address);
-      } catch {
-        await new Promise((resolve) => setTimeout(resolve, 20)); // its server is starting
-      }
-    }
-    throw new Error(`${address} never answered`);
-  };
+  const onceServing = (address: string) =>
+    until(() => askFromMachine(address).catch(() => null), { description: `${address} to answer`, intervalMs: 20 });
   await serve(beyond.pid);
-  equal(await until(outside), machine);
+  equal(await onceServing(outside), machine);
 
   // Without the unreachable route a packet for a pod that is not there leaves the machine; with it none does, at any time.
   equal(await askFromMachine("10.64.3.4"), machine);
@@ -107,7 +100,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   const [first, neighbour, far] = pods.map((pod) => pod.pid);
   ok(first !== undefined && neighbour !== undefined && far !== undefined);
   await serve(first);
-  equal(await until("10.64.1.7"), "10.64.1.1");
+  equal(await onceServing("10.64.1.7"), "10.64.1.1");
   equal(await ask(neighbour, "10.64.1.7"), "10.64.1.8", "a pod of the same worker, by its own address");
   equal(await ask(far, "10.64.1.7"), "10.64.2.7", "a pod of another worker, by its own address");
   equal(await ask(first, outside), machine, "the world outside sees the machine");
@@ -125,7 +118,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   }));
   processes.push(old);
   await serve(old.pid);
-  await until("10.64.1.9");
+  await onceServing("10.64.1.9");
   equal(await ask(old.pid, "10.64.1.7"), "10.64.1.9");
 
   // A Service and a program that listens at every address of the machine may have the same port.
@@ -176,7 +169,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   processes.push(successor);
   equal(await ask(neighbour, "10.64.1.7"), "", "nobody listens there yet");
   await serve(successor.pid);
-  equal(await until("10.64.1.7"), "10.64.1.1");
+  equal(await onceServing("10.64.1.7"), "10.64.1.1");
 
   await createClusterNetwork(otherRange, { launcher, disk }).tearDown();
   await shared.tearDown();

@@ -1,4 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { firstRowAddress, instructions, machineCode } from "./machine_code.ts";
 import { numberOf, type Processor } from "./numbers.ts";
 import { addressOf, Call, encode, valueAt, words } from "./program.ts";
@@ -71,11 +72,9 @@ const disassemblers = {
 
 for (const processor of processors) {
   const [program, machine] = disassemblers[processor];
-  const present = Deno.build.os === "linux" && Deno.build.arch === "x86_64" &&
-    ["/usr/bin", "/bin"].some((directory) => exists(`${directory}/${program}`));
+  const isX86Linux = Deno.build.os === "linux" && Deno.build.arch === "x86_64";
   Deno.test({
-    name: `machineCode() is what ${program} reads, too${present ? "" : " (skipped: it is not installed)"}`,
-    ignore: !present,
+    ...skipIf(isX86Linux ? requires(program) : "needs Linux on x86_64", `machineCode() is what ${program} reads, too`),
     async fn() {
       const file = await Deno.makeTempFile();
       try {
@@ -95,13 +94,4 @@ for (const processor of processors) {
 /** Without aliases a comparison with zero is a subtraction whose result nobody keeps. */
 function plain(mnemonic: string | undefined): string | undefined {
   return mnemonic === "cmp" ? "subs" : mnemonic;
-}
-
-function exists(path: string): boolean {
-  try {
-    Deno.statSync(path);
-    return true;
-  } catch {
-    return false;
-  }
 }

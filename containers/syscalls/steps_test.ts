@@ -1,5 +1,6 @@
 /** Lists carried out for real: on this processor by the kernel, on the other one by qemu's, where that is installed. */
 import { deepEqual } from "node:assert/strict";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { AT_FDCWD, CLONE } from "./constants.ts";
 import { errorNumber } from "./errors.ts";
 import { bootProgram, listAddress } from "./executable.ts";
@@ -54,9 +55,9 @@ function say(steps: Steps, text: string): void {
 }
 
 for (const processor of ["x86_64", "aarch64"] as const) {
-  const isHere = Deno.build.os === "linux" && (processor === Deno.build.arch || emulator(processor) !== null);
-  const test = (name: string, fn: () => Promise<void>) =>
-    Deno.test({ name: `${processor}: ${name}${isHere ? "" : " (skipped: no qemu-user)"}`, ignore: !isHere, fn });
+  const isRunnable = processor === Deno.build.arch || emulator(processor) !== null;
+  const missing = Deno.build.os !== "linux" ? "needs Linux" : isRunnable ? null : requires(`qemu-${processor}`);
+  const test = (name: string, fn: () => Promise<void>) => Deno.test(skipIf(missing, `${processor}: ${name}`), fn);
 
   test("a step that fails reports its name and error, and ends the process; tolerated errors do not", async () => {
     const outcome = await run(processor, (steps) => {

@@ -2,6 +2,7 @@
  * For tests that make bridges, pods and clusters of them: they run in a network namespace of their own, so that nothing
  * they send can leave the machine, and nothing that they make is left on it.
  */
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 
 /** Set to "own" in a process that has its network namespace already. */
 export const ownNetworkVariable = "SAUROPOD_TEST_NETWORK";
@@ -9,12 +10,7 @@ export const ownNetworkVariable = "SAUROPOD_TEST_NETWORK";
 function reason(): string | null {
   if (Deno.build.os !== "linux") return "network namespaces need Linux";
   if (Deno.uid() !== 0) return "this test runs as root";
-  for (const program of ["unshare", "ip"]) {
-    const found =
-      new Deno.Command("sh", { args: ["-c", `command -v ${program}`], stdout: "null" }).outputSync().success;
-    if (!found) return `no ${program}: apt-get install util-linux iproute2`;
-  }
-  return null;
+  return requires("unshare", "ip");
 }
 
 /**
@@ -26,8 +22,7 @@ export function inOwnNetwork(file: string, define: () => void): void {
   const missing = reason();
   const name = `${file.slice(file.lastIndexOf("/") + 1)}, in a network of its own`;
   Deno.test({
-    name: missing === null ? name : `${name} (skipped: ${missing})`,
-    ignore: missing !== null,
+    ...skipIf(missing, name),
     async fn() {
       const test = [
         Deno.execPath(),

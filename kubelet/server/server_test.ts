@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import type { PeerIdentity, WebSocketChannel } from "../../platform/mod.ts";
 import { settle } from "../../platform/testing.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
@@ -17,7 +18,6 @@ class FakeClient {
   readonly received: Uint8Array[] = [];
   readonly closed = Promise.withResolvers<number>();
   readonly channel: WebSocketChannel;
-  #onReceived: () => void = () => {};
 
   constructor() {
     this.channel = {
@@ -27,7 +27,6 @@ class FakeClient {
       bufferedBytes: 0,
       send: (data) => {
         this.received.push(typeof data === "string" ? utf8(data) : data);
-        this.#onReceived();
       },
       close: (code = 1000) => {
         this.channel.onClose(code, "");
@@ -45,7 +44,7 @@ class FakeClient {
   }
 
   async until(channel: number, pattern: RegExp): Promise<void> {
-    while (!pattern.test(this.text(channel))) await new Promise<void>((resolve) => void (this.#onReceived = resolve));
+    await until(() => pattern.test(this.text(channel)), { description: () => `${pattern} in ${this.text(channel)}` });
   }
 }
 
@@ -277,12 +276,15 @@ Deno.test("exec ends its command when the client goes away", () =>
     const pid = client.text(1).trim();
     client.channel.onClose(1006, "");
     const alive = () => Deno.readTextFile(`/proc/${pid}/stat`).then((text) => text.split(" ")[2] !== "Z", () => false);
-    while (await alive()) await Promise.resolve();
+    await until(async () => !await alive());
   }));
 
 Deno.test("attach shows what a container says from now on, and gives it what the client types", () =>
   withPod(["sh", "-c", "echo before; while read line; do echo got $line; done"], async ({ open, runtime, id }) => {
-    while (!fromUtf8((await runtime.readLog(id, null)).bytes).includes("before")) await runtime.flushLog(id);
+    await until(async () => {
+      await runtime.flushLog(id);
+      return fromUtf8((await runtime.readLog(id, null)).bytes).includes("before");
+    });
     const client = await open("/attach/default/web/main?stdin=true&stdout=true&stderr=true");
     client.send(0, "one\n");
     await client.until(1, /got one\n/);

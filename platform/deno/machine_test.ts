@@ -8,6 +8,7 @@ import { createFrames } from "./frames.ts";
 import { FramePacker, FrameReader } from "./framing.ts";
 import { createProcesses } from "./processes.ts";
 import { createStreams } from "./streams.ts";
+import { until } from "./test_wait.ts";
 
 async function inDirectory(use: (directory: string) => Promise<void>): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "platform-" });
@@ -117,8 +118,7 @@ Deno.test("Frames report a peer that ends inside a frame as an error", async () 
   const conn = await Deno.connect({ hostname: "127.0.0.1", port });
   await conn.write(new Uint8Array([0, 0, 0, 9, 1, 2]));
   conn.close();
-  const deadline = performance.now() + 2000;
-  while (ended.length === 0 && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 2));
+  await until(() => ended.length > 0);
   ok(ended[0] instanceof NetworkError);
   await listener.close();
 });

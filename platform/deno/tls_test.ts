@@ -11,17 +11,10 @@ import {
 } from "../mod.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority, type TestAuthority } from "./test_certificates.ts";
+import { until } from "./test_wait.ts";
 
 function platform(): Platform {
   return createDenoPlatform({ component: "test", logSink: () => {} });
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  const deadline = performance.now() + 5000;
-  while (!condition()) {
-    ok(performance.now() < deadline, "still waiting");
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 interface Served {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 import { connectStore, startMember } from "../mod.ts";
 import { createGateway } from "./gateway.ts";
-import { etcdctl, etcdMissing } from "./test_etcd.ts";
+import { etcdctl } from "./test_etcd.ts";
 
-const missing = etcdMissing("etcdctl");
+const missing = requires("etcdctl");
 const quotaBytes = 600_000;
 
 interface Sizes {

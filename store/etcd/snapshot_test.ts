@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 import type { GrpcError, GrpcMethod, GrpcStream } from "../../platform/grpc/mod.ts";
 import { createWorld, type World } from "../../platform/sim/mod.ts";
 import { createLocalStore } from "../local.ts";
@@ -11,9 +12,9 @@ import { createGateway } from "./gateway.ts";
 import { Headers } from "./headers.ts";
 import { etcdLimits } from "./limits.ts";
 import { snapshotService } from "./snapshot.ts";
-import { etcdctl, etcdMissing, serveEtcd } from "./test_etcd.ts";
+import { etcdctl, serveEtcd } from "./test_etcd.ts";
 
-const missing = etcdMissing("etcd") ?? etcdMissing("etcdctl");
+const missing = requires("etcd", "etcdctl");
 
 Deno.test({
   name:

@@ -1,4 +1,6 @@
 /** For tests, experiments and benchmarks: a real etcd cluster on loopback, Debian's etcd-server, where the machine has one. */
+import { findTool } from "../../platform/deno/test_tools.ts";
+
 export interface RealEtcd {
   /** `tcp:127.0.0.1:port`, one a member. */
   readonly endpoints: readonly string[];
@@ -6,21 +8,9 @@ export interface RealEtcd {
   stop(): Promise<void>;
 }
 
-/** Why there is none; null when there is one. */
-export function etcdMissing(program = "etcd"): string | null {
-  const found = (Deno.env.get("PATH") ?? "").split(":").some((directory) => {
-    try {
-      return Deno.statSync(`${directory}/${program}`).isFile;
-    } catch {
-      return false;
-    }
-  });
-  return found ? null : `there is no ${program} on this machine (Debian: apt-get install etcd-server etcd-client)`;
-}
-
 /** The version of the etcd on this machine, or null: none. */
 export async function etcdVersion(): Promise<string | null> {
-  if (etcdMissing() !== null) return null;
+  if (findTool("etcd") === null) return null;
   const { stdout } = await new Deno.Command("etcd", { args: ["--version"], stderr: "null" }).output();
   return /etcd Version: (\S+)/.exec(new TextDecoder().decode(stdout))?.[1] ?? "unknown";
 }

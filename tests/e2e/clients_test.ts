@@ -7,6 +7,10 @@ import {
   olderHelmTool,
   olderKubectlTool,
 } from "../../cli/npm_tools.ts";
+import { readIsolation } from "../../cluster/choose_runtime.ts";
+import { readTextIfPresent } from "../../cluster/home.ts";
+import { tryHost } from "../../cluster/host/trial.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "./harness.ts";
 
 /** helm 3 merges on the client, helm 4 applies on the server; each with the kubectl of its time. */
@@ -25,9 +29,24 @@ Deno.test("helm installs, upgrades, rolls back and uninstalls a chart; kubectl s
       kubectl: await fetchedTool(tools.kubectl),
     })),
   );
-  await using test = await TestHome.make();
-  const up = await test.cluster(["up", "--control-planes", "1", "--workers", "1"], { timeoutMs: 120_000 });
-  assert.equal(up.code, 0, up.stderr);
+  // containers_test.ts needs root. For any other user, this is the cluster that runs rootless on the default runtime.
+  const isRoot = Deno.uid() === 0;
+  await using test = await TestHome.make(isRoot ? {} : { SAUROPOD_RUNTIME: "auto" });
+  await test.clusterOk("up", "--control-planes", "1", "--workers", "1", "--wait", "120s");
+  if (!isRoot) {
+    const { obstacles: [obstacle = null] } = await readIsolation({
+      os: Deno.build.os,
+      read: readTextIfPresent,
+      tryHost: (isRootless) => tryHost(test.home, { isRootless }),
+    });
+    await t.step({
+      ...skipIf(obstacle, "the default runtime runs rootless containers"),
+      async fn() {
+        const { runtime } = JSON.parse(await Deno.readTextFile(`${test.home}/clusters/default/cluster.json`));
+        assert.equal(runtime, "container");
+      },
+    });
+  }
   for (const { title, helm, kubectl } of programs) {
     await t.step(title, async () => {
       const wait = ["--wait", "--timeout", "60s"];

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import type { ClusterStatus } from "../../cli/status.ts";
 import { engineFlags } from "../../cluster/model/engine_flags.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 
 /** Runs the CLI and real kubectl as a user would: as programs, judged by exit code and output. */
 
@@ -182,11 +183,7 @@ export class TestHome {
 
   /** Polls until `condition` holds; it alone decides, the time only bounds it. */
   async until(what: string, condition: () => Promise<boolean>, timeoutMs = 60_000): Promise<void> {
-    const deadline = performance.now() + timeoutMs;
-    while (!await condition()) {
-      if (performance.now() > deadline) assert.fail(`Not within ${timeoutMs} ms: ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+    await until(condition, { description: what, timeoutMs, intervalMs: 100 });
   }
 
   /** What the cluster's processes wrote last, for a failing test. */

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { runByRunc, runc } from "../../containers/launch/test_runc.ts";
+import { runByRunc } from "../../containers/launch/test_runc.ts";
 import { withWorld } from "../../containers/launch/testing.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { probePods } from "../isolation/pods.ts";
 import { probeScript } from "../isolation/probe.ts";
 import type { TestHome } from "./harness.ts";
@@ -24,8 +25,7 @@ export async function isolationSteps(t: Deno.TestContext, test: TestHome, image:
   });
 
   await t.step({
-    name: `a default pod can do no more there than under runc${runc === undefined ? " (skipped: no runc)" : ""}`,
-    ignore: runc === undefined,
+    ...skipIf(requires("runc"), "a default pod can do no more there than under runc"),
     fn: () =>
       withWorld(async (world) => {
         const theirs = await runByRunc(world, world.spec(probeScript));

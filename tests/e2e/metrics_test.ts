@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { checkMetrics } from "../../platform/deno/metrics_testing.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "./harness.ts";
 
 /** What a scrape of each kind of component has to have, besides what every one has. */
@@ -100,9 +101,7 @@ for (const flags of [["--workers", "1", "--hollow-nodes", "2"], ["--all-in-one"]
   });
 }
 
-const promtool = await run("sh", ["-c", "command -v promtool"]);
-
-Deno.test("the example configuration is one that Prometheus takes", { ignore: promtool.code !== 0 }, async () => {
+Deno.test(skipIf(requires("promtool"), "the example configuration is one that Prometheus takes"), async () => {
   const directory = await Deno.makeTempDir({ prefix: "sauropod-prometheus-" });
   try {
     for (const file of ["prometheus.yml", "alerts.yml"]) {

@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform, http2, sha256 } from "../../platform/deno/mod.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import { createGateway } from "../../store/etcd/mod.ts";
-import { etcdctl, etcdMissing, spawnEtcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
+import { etcdctl, spawnEtcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
 import { connectStore, startMember } from "../../store/mod.ts";
 
 /**
  * One session of Debian's etcdctl, against three members of a real etcd and against three of ours: every line that it prints
  * must be the same, but for what cannot be (ids, terms, addresses, sizes, times). Revisions are compared.
  */
-const missing = etcdMissing("etcd") ?? etcdMissing("etcdctl");
+const missing = requires("etcd", "etcdctl");
 
 Deno.test({
   name: "etcdctl says the same of our store as of a real etcd" + (missing === null ? "" : ` (skipped: ${missing})`),
@@ -98,12 +100,12 @@ class Session {
 
   /** Waits, by asking again, until a command prints something else than `not`: not recorded. */
   async settle(command: string, not: RegExp): Promise<void> {
-    const deadline = performance.now() + settleMs;
-    for (;;) {
+    let printed = "";
+    await until(async () => {
       const { stdout, stderr } = await etcdctl(this.#endpoints.slice(0, 1), command.split(" "), { mayFail: true });
-      if (!not.test(stdout + stderr)) return;
-      assert.ok(performance.now() < deadline, `${command}: ${stdout} ${stderr}`);
-    }
+      printed = stdout + stderr;
+      return !not.test(printed);
+    }, { description: () => `${command}, which printed ${printed}`, timeoutMs: settleMs });
   }
 
   /** Runs a command that goes on until it is interrupted, until it has printed so many lines; `then` meanwhile. */

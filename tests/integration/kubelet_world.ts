@@ -7,6 +7,7 @@ import { createAuthority, createSigningKey } from "../../cluster/pki/authority.t
 import { type KubeletConfig, startKubelet } from "../../kubelet/mod.ts";
 import { createProcessRuntime } from "../../kubelet/runtime/process/driver.ts";
 import { callHttps, createDenoPlatform, http2 } from "../../platform/deno/mod.ts";
+import { until as untilTrue } from "../../platform/deno/test_wait.ts";
 import type { Component, PeerIdentity, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { createLocalStore } from "../../store/mod.ts";
 
@@ -130,13 +131,11 @@ export function kubeletIn(world: World): Component {
 
 /** Asks until `found` says so; the API's answer, not the time, is the criterion. */
 export async function until<T>(ask: () => Promise<T>, found: (value: T) => boolean): Promise<T> {
-  const start = performance.now();
-  for (;;) {
-    const value = await ask();
-    if (found(value)) return value;
-    if (performance.now() - start > deadlineMs) throw new Error(`not in time: ${JSON.stringify(value)}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+  let value = await ask();
+  const description = () => `${found}; the last value was ${JSON.stringify(value)}`;
+  if (found(value)) return value;
+  await untilTrue(async () => found(value = await ask()), { description, timeoutMs: deadlineMs, intervalMs: 20 });
+  return value;
 }
 
 export type PodObject = Pod & KubeObject;

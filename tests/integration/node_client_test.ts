@@ -2,13 +2,12 @@ import assert from "node:assert/strict";
 import { admin, start } from "../../apiserver/testing.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
 
-const node = await run("sh", ["-c", "command -v node"]);
+const name = "the client's objects, leader election, informer and work queue do on Node what they do on Deno";
 
-Deno.test("the client's objects, leader election, informer and work queue do on Node what they do on Deno", {
-  ignore: node.code !== 0,
-}, async () => {
+Deno.test(skipIf(requires("node"), name), async () => {
   const home = await Deno.makeTempDir({ prefix: "sauropod-node-client-" });
   await using server = await start();
   const authority = await createTestAuthority("test");

@@ -4,6 +4,7 @@ import type { CoreV1Event, Node, Pod, PriorityClass } from "../../api/gen/types.
 import { createApiServer } from "../../apiserver/mod.ts";
 import { createRestClient, isConflict, type RestClient, type Transport } from "../../client/mod.ts";
 import { createSigningKey } from "../../cluster/pki/authority.ts";
+import { pollUntil } from "../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { PeerIdentity, Platform } from "../../platform/mod.ts";
 import { type Scheduler, startScheduler } from "../../scheduler/mod.ts";
@@ -78,15 +79,7 @@ async function withWorld(body: (world: World) => Promise<void>): Promise<void> {
         return scheduler;
       },
       cut: (off) => state.cut = off,
-      async until(what, look) {
-        const end = platform.clock.monotonic() + deadlineMs;
-        for (;;) {
-          const found = await look();
-          if (found !== undefined) return found;
-          if (platform.clock.monotonic() > end) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-          await platform.timers.sleep(5);
-        }
-      },
+      until: (description, look) => pollUntil(platform, { description, timeoutMs: deadlineMs, intervalMs: 5 }, look),
     });
   } finally {
     state.cut = false;

@@ -1,3 +1,4 @@
+import { until } from "../../platform/deno/test_wait.ts";
 import { root } from "../e2e/harness.ts";
 
 /** A program that runs beside a test, and is killed at its end. */
@@ -20,13 +21,13 @@ export class Background implements AsyncDisposable {
 
   /** Polls until `condition` holds, and fails with the program's last words. A condition that throws does not hold yet. */
   async until(condition: () => Promise<boolean>, timeoutMs = 120_000): Promise<void> {
-    for (const deadline = performance.now() + timeoutMs;; await new Promise((resolve) => setTimeout(resolve, 200))) {
-      const result = await condition().catch(String);
-      if (result === true) return;
-      if (this.#hasEnded || performance.now() > deadline) {
-        throw new Error(`${condition} is ${result}\n${this.said.slice(-3_000)}`);
-      }
-    }
+    let result: boolean | string = false;
+    const description = () => `${condition}, which is ${result}\n${this.said.slice(-3_000)}`;
+    await until(async () => {
+      result = await condition().catch(String);
+      if (result !== true && this.#hasEnded) throw new Error(`The program ended before ${description()}`);
+      return result === true;
+    }, { description, timeoutMs, intervalMs: 200 });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Stretch } from "../../bench/cluster/drift.ts";
 import type { ClusterResult } from "../../bench/cluster/run.ts";
 import { namespaces } from "../../api/resources.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
 import { startUpstream, upstreamMissing } from "./upstream.ts";
 
@@ -14,9 +15,9 @@ async function bench<T>(line: string): Promise<T> {
   return JSON.parse(stdout);
 }
 
-Deno.test("bench cluster measures somebody's cluster beside ours, and deletes what it made there", {
-  ignore: upstreamMissing() !== null,
-}, async () => {
+const name = "bench cluster measures somebody's cluster beside ours, and deletes what it made there";
+
+Deno.test(skipIf(upstreamMissing(), name), async () => {
   await using upstream = await startUpstream();
   const { figures } = await bench<ClusterResult>(
     `cluster --only=create,fanout,hollow --percent=1 --runs=1 --kubeconfig=${upstream.kubeconfig}`,

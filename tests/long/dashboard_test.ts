@@ -1,16 +1,13 @@
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
-import { chromium, inBrowser, noChromium, serveDashboard } from "./browser.ts";
+import { chromium, inBrowser, serveDashboard } from "./browser.ts";
 import { startUpstream, upstreamMissing } from "./upstream.ts";
 
 /** The dashboard in a real browser. What is done there is in tests/browser. */
 
-function unless(missing: string | null, name: string) {
-  return { name: missing === null ? name : `${name} (skipped: ${missing})`, ignore: missing !== null };
-}
+const missing = chromium === null ? requires("chromium") : null;
 
-const missing = chromium === null ? noChromium : null;
-
-Deno.test(unless(missing, "cluster dashboard shows and changes a live cluster"), async () => {
+Deno.test(skipIf(missing, "cluster dashboard shows and changes a live cluster"), async () => {
   await using test = await TestHome.make();
   await test.clusterOk("up", "--workers", "1", "--addons", "dashboard", "--wait", "150s");
   await using dashboard = await serveDashboard([], test.env);
@@ -19,7 +16,7 @@ Deno.test(unless(missing, "cluster dashboard shows and changes a live cluster"),
 });
 
 Deno.test(
-  unless(missing ?? upstreamMissing(), "cluster dashboard --kubeconfig works with kube-apiserver"),
+  skipIf(missing ?? upstreamMissing(), "cluster dashboard --kubeconfig works with kube-apiserver"),
   async () => {
     await using upstream = await startUpstream();
     await using dashboard = await serveDashboard(["--kubeconfig", upstream.kubeconfig], {});

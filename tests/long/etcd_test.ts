@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { etcdctl, etcdMissing, startEtcd } from "../../store/etcd/test_etcd.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
+import { etcdctl, startEtcd } from "../../store/etcd/test_etcd.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
-const missing = etcdMissing("etcd") ?? etcdMissing("etcdctl");
+const missing = requires("etcd", "etcdctl");
 const skipped = missing === null ? "" : ` (skipped: ${missing})`;
 const small = ["--control-planes", "1", "--workers", "1", "--wait", "90s"];
 

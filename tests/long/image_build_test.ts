@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 /** From a root file system to a pod, as docs/images.md says it, with no registry. */
@@ -26,10 +27,6 @@ USER web
 EXPOSE $PORT
 CMD httpd -f -p $PORT -h /app
 `;
-
-async function hasProgram(name: string): Promise<boolean> {
-  return (await run("sh", ["-c", `command -v ${name}`])).code === 0;
-}
 
 inOwnNetwork(import.meta.url, () => {
   Deno.test("an image is built of a Dockerfile with two stages, runs in a pod, and is read by other tools", async (t) => {
@@ -79,10 +76,8 @@ inOwnNetwork(import.meta.url, () => {
       await test.ok("wait", "--for=condition=Ready", "pod/reader", "--timeout=60s");
       assert.equal(await test.ok("logs", "reader"), "made by sauropod\n");
     });
-    const tools = await hasProgram("skopeo") && await hasProgram("umoci");
     await t.step({
-      name: tools ? "skopeo and umoci read it" : "skopeo and umoci read it (skipped: apt-get install skopeo umoci)",
-      ignore: !tools,
+      ...skipIf(requires("skopeo", "umoci"), "skopeo and umoci read it"),
       async fn() {
         const archive = `${test.home}/app.tar`;
         assert.equal((await test.cluster(["image", "save", archive, "shop/app:1"])).code, 0);

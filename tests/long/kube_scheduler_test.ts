@@ -4,6 +4,7 @@ import { podCondition } from "../../api/pods.ts";
 import * as resources from "../../api/resources.ts";
 import { prng } from "../../base/prng.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import { explain } from "../../scheduler/core/explanation.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { Snapshot } from "../../scheduler/core/snapshot.ts";
@@ -32,13 +33,8 @@ const weights = {
 };
 const featureGates = ["DRAConsumableCapacity", "DRADeviceTaints", "DRAPartitionableDevices"];
 
-async function eventually<T>(find: () => T | undefined): Promise<T> {
-  for (const deadline = Date.now() + 120_000; Date.now() < deadline;) {
-    const found = find();
-    if (found) return found;
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-  throw new Error(`Still waiting for ${find}`);
+function eventually<T>(find: () => T | undefined): Promise<T> {
+  return until(() => find() || undefined, { description: String(find), timeoutMs: 120_000 });
 }
 
 Deno.test(

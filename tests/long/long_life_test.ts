@@ -3,6 +3,7 @@ import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createRestClient, createTransport } from "../../client/mod.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 /** One cluster from the first release on, through all that happens to one in a year, with the same objects at the end. */
@@ -10,6 +11,7 @@ import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 const released = "45ffbc4";
 const hasHistory = (await run("sh", ["-c", `git cat-file -e ${released}`])).code === 0;
 const [faketime = ""] = (await run("sh", ["-c", "ls /usr/lib/*/faketime/libfaketime.so.1"])).stdout.split("\n");
+const noFaketime = requires(faketime === "" ? "libfaketime.so.1" : faketime);
 
 const workloads = `
 apiVersion: apps/v1
@@ -107,10 +109,9 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
   const step = async (name: string, body: () => Promise<void>) =>
     assert.ok(await t.step(name, body), `Failed: ${name}`);
 
+  if (!hasHistory) await t.step({ ...skipIf("it is not in this clone", `upgrade from ${released}`), fn() {} });
   await step(
-    `upgrade from ${
-      hasHistory ? released : `itself (skipped: ${released} is not in this clone)`
-    }, and again: no write is lost, no pod restarts`,
+    `upgrade from ${hasHistory ? released : "itself"}, and again: no write is lost, no pod restarts`,
     async () => {
       const containers = () => test.podFields("app", ".status.containerStatuses[0].containerID");
       const [running, { components }] = [await containers(), await test.status()];
@@ -174,8 +175,9 @@ Deno.test("a cluster is upgraded, scaled, filled up and left alone for a year, a
     await test.until("a write", write);
   });
 
+  if (noFaketime !== null) await t.step({ ...skipIf(noFaketime, "it starts 400 days later"), fn() {} });
   await step(
-    `it starts ${faketime === "" ? "again (skipped: a year later, for there is no libfaketime)" : "400 days later"}`,
+    `it starts ${noFaketime === null ? "400 days later" : "again"}`,
     async () => {
       await test.clusterOk("stop");
       const env = { LD_PRELOAD: faketime, FAKETIME: "+400d", FAKETIME_DONT_FAKE_MONOTONIC: "1" };

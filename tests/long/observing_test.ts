@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { findOnPath } from "../../cluster/host/find_program.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
 import { loggingSteps, runLogClients } from "./observing/logging.ts";
 import { prometheusSteps } from "./observing/prometheus.ts";
@@ -39,7 +39,6 @@ inOwnNetwork(import.meta.url, () => {
         picture.test((await test.cluster(["top", "--sort", "memory", "-n", "default"])).stdout));
     });
 
-    const ignore = await findOnPath("prometheus") === null;
-    await t.step({ name: "with Prometheus", ignore, fn: (inner) => prometheusSteps(inner, test) });
+    await t.step({ ...skipIf(requires("prometheus"), "with Prometheus"), fn: (inner) => prometheusSteps(inner, test) });
   });
 });

@@ -7,7 +7,7 @@ import { createTransport } from "../../client/mod.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { openSearchMissing, startOpenSearch } from "./opensearch.ts";
 
-const missing = await openSearchMissing();
+const missing = openSearchMissing();
 
 Deno.test(
   `logs beside a real OpenSearch${missing ? ` (skipped: ${missing})` : ""}`,

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { push } from "../../containers/images/test_registry.ts";
-import { busybox, makeBusyboxRoot, until } from "../../containers/launch/testing.ts";
+import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { until } from "../../platform/deno/test_wait.ts";
 import { findKubectl, type Ran, root, run, succeeded } from "../e2e/harness.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
@@ -12,9 +14,8 @@ const id = "54321";
 const page = "served without root\n";
 /** In the test's own network, as if it were somebody's on the internet. */
 const elsewhere = "198.51.100.1";
-const hasRanges = await run("sh", ["-c", "command -v newuidmap && ls /etc/subuid /etc/subgid"]).then((ran) =>
-  ran.code === 0
-);
+const noRanges = requires("newuidmap", "/etc/subuid", "/etc/subgid");
+const hasRanges = noRanges === null;
 
 /** A home with what such a user must be able to read: the packages that root has fetched. */
 async function makeHome(): Promise<string> {
@@ -143,7 +144,7 @@ inOwnNetwork(import.meta.url, () => {
         },
       );
 
-      const withRanges = (name: string, fn: () => Promise<void>) => t.step({ name, ignore: !hasRanges, fn });
+      const withRanges = (name: string, fn: () => Promise<void>) => t.step({ ...skipIf(noRanges, name), fn });
       await withRanges(
         "images keep their owners, and step down from root",
         async () => {

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
 
 /** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
 
-const hasTools = (await run("sh", ["-c", "command -v npm && git rev-parse HEAD"])).code === 0;
+const isRepository = (await run("sh", ["-c", "git rev-parse HEAD"])).code === 0;
+const missing = requires("npm", "git") ?? (isRepository ? null : "this is not a git repository");
 
 const onNode = `
 import { createRestClient, createTransport } from "sauropod/client";
@@ -29,10 +31,7 @@ const copyRepository = `
 mkdir "$1" && git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$1" &&
 cd "$1" && git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm copy`;
 
-Deno.test({
-  name: `the npm package runs pods outside the checkout${hasTools ? "" : " (skipped: no npm, or no repository)"}`,
-  ignore: !hasTools,
-}, async (t) => {
+Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), async (t) => {
   await using test = await TestHome.make();
   // The user's own home: npm finds its registry and its cache there.
   const env = { ...test.env, HOME: Deno.env.get("HOME") ?? test.home };

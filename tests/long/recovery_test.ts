@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { until } from "../../platform/deno/test_wait.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 /** Members lose their data in clusters that a release has made; `member replace` and `recover` are killed and repeated. */
@@ -35,7 +36,7 @@ async function killWhen(test: TestHome, args: string[], reached: () => boolean):
   const child = test.start(args);
   let hasEnded = false;
   const ended = child.status.then(() => hasEnded = true);
-  while (!hasEnded && !reached()) await new Promise((resolve) => setTimeout(resolve, 1));
+  await until(() => hasEnded || reached(), { timeoutMs: 180_000, intervalMs: 1 });
   assert.ok(!hasEnded, `${args.join(" ")} ended before it could be killed`);
   child.kill("SIGKILL");
   await ended;

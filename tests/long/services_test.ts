@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { becomes } from "../../proxy/testing/world.ts";
 import { run, TestHome } from "../e2e/harness.ts";
@@ -116,12 +117,7 @@ inOwnNetwork(import.meta.url, () => {
     const inBoth = (use: (cluster: typeof nft) => Promise<unknown>) => () => Promise.all([nft, userspace].map(use));
     const balancerOf = ({ field }: typeof nft) => field("service/web", ".status.loadBalancer.ingress[0].ip");
     async function step(name: string, programs: string, fn: () => Promise<unknown>) {
-      const ignore = (await run("which", programs.split(" "))).code !== 0;
-      await t.step({
-        name: ignore ? `${name} (skipped: needs ${programs})` : name,
-        ignore,
-        fn: async () => void await fn(),
-      });
+      await t.step({ ...skipIf(requires(...programs.split(" ")), name), fn: async () => void await fn() });
     }
     await inBoth(({ ok }) => ok("wait", "--for=condition=Ready", "pods", "--all", "-A", "--timeout=55s"))();
 

@@ -4,6 +4,7 @@ import { csiMarks } from "../../api/csi.ts";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { MountingDriver } from "./storage/mounting_driver.ts";
 import { outsidePrograms, useOutsideDriver, useSnapshotSidecar } from "./storage/outside_driver.ts";
@@ -39,9 +40,7 @@ inOwnNetwork(import.meta.url, () => {
 
     async function withPrograms(title: string, names: string[], step: typeof useOutsideDriver): Promise<void> {
       const programs = await outsidePrograms(names);
-      const missing = names.filter((name) => !programs.has(name)).join(", ");
-      const name = missing === "" ? title : `${title} (skipped: no ${missing} on the PATH)`;
-      await t.step({ name, ignore: missing !== "", fn: () => step(user, programs) });
+      await t.step({ ...skipIf(requires(...names), title), fn: () => step(user, programs) });
     }
 
     let updatesShow = (): Promise<void> => Promise.reject(new Error("nothing was changed"));

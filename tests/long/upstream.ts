@@ -2,7 +2,9 @@ import { createRestClient, createTransport, type RestClient } from "../../client
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { toolPlatform } from "../../cluster/mod.ts";
 import { createAuthority, createSigningKey } from "../../cluster/pki/authority.ts";
-import { etcdMissing, freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { freePorts, startEtcd } from "../../store/etcd/test_etcd.ts";
 
 /** Kubernetes's own control plane on loopback, without kubelets: what our programs are tried against and compared with. */
 export interface Upstream extends AsyncDisposable {
@@ -28,8 +30,7 @@ const readyMs = 180_000;
 
 /** Why there is none; null when there is one. */
 export function upstreamMissing(): string | null {
-  if (etcdMissing("kube-apiserver") === null) return etcdMissing();
-  return "there is no kube-apiserver on the PATH (conda-forge: kubernetes-server)";
+  return requires("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd");
 }
 
 export async function startUpstream(options: UpstreamOptions = {}): Promise<Upstream> {
@@ -61,11 +62,10 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
       async (answer) => await answer.text() === "ok",
       () => false,
     );
-  for (const deadline = Date.now() + readyMs; !await isReady(); await platform.timers.sleep(200)) {
-    if (apiServer.hasEnded || Date.now() > deadline) {
-      throw new Error(`kube-apiserver is not ready: ${apiServer.lastWords}`);
-    }
-  }
+  await until(() => {
+    if (apiServer.hasEnded) throw new Error(`kube-apiserver has ended: ${apiServer.lastWords}`);
+    return isReady();
+  }, { description: () => `kube-apiserver: ${apiServer.lastWords}`, timeoutMs: readyMs, intervalMs: 200 });
   const running = stack.move();
   const pids = [...etcd.pids, apiServer.pid];
   async function startScheduler(fields = {}): Promise<void> {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { fromLatin1, toLatin1 } from "../../../base/bytes.ts";
 import { createDenoPlatform, loadTlsStreams, selfSigned } from "../../../platform/deno/mod.ts";
+import { until } from "../../../platform/deno/test_wait.ts";
 import type { ByteConnection, StreamListener } from "../../../platform/mod.ts";
 import { ingress, planOf } from "../testing.ts";
 import { HttpProxy } from "./proxy.ts";
@@ -191,7 +192,7 @@ Deno.test("HttpProxy asks for an expected body, and leaves the backend when the 
   assert.doesNotMatch(await arrived.promise, /expect/);
   client.close();
   await left.promise;
-  while (!/ingress_requests_in_flight 0/.test(platform.metrics.text())) await platform.timers.sleep(1);
+  await until(() => /ingress_requests_in_flight 0/.test(platform.metrics.text()));
   assert.match(platform.metrics.text(), /code="499"/);
 });
 

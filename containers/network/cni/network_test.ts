@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { requires, skipIf } from "../../../platform/deno/test_tools.ts";
 import { readNetworkConfig } from "./network.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import { busybox, openLauncher, sandboxSpec } from "../../launch/testing.ts";
@@ -8,14 +9,6 @@ import { createPodPlugins } from "./mod.ts";
 /** Debian's package containernetworking-plugins. */
 const pluginDirectory = "/usr/lib/cni";
 
-function isMissing(): boolean {
-  try {
-    return !Deno.statSync(`${pluginDirectory}/bridge`).isFile;
-  } catch {
-    return true;
-  }
-}
-
 async function ran(program: string, ...args: string[]): Promise<string> {
   const { success, stdout, stderr } = await new Deno.Command(program, { args }).output();
   const text = new TextDecoder().decode(stdout);
@@ -24,10 +17,11 @@ async function ran(program: string, ...args: string[]): Promise<string> {
 }
 
 inOwnNetwork(import.meta.url, () => {
-  const reason = isMissing() ? " (skipped: apt-get install containernetworking-plugins)" : "";
   Deno.test({
-    name: `PodPlugins connect a sandbox by Debian's plug-ins, notice what is broken, and take everything back${reason}`,
-    ignore: reason !== "",
+    ...skipIf(
+      requires(`${pluginDirectory}/bridge`),
+      "PodPlugins connect a sandbox by Debian's plug-ins, notice what is broken, and take everything back",
+    ),
     async fn() {
       const directory = await Deno.makeTempDir({ prefix: "cni-" });
       const platform = createDenoPlatform({ component: "test", logLevel: "error" });

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { openCgroups, podCgroup } from "../../../containers/mod.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
 import { createDisk } from "../../../platform/deno/disk.ts";
+import { skipIf } from "../../../platform/deno/test_tools.ts";
 import { containerdMissing, inOwnNamespaces } from "./testing.ts";
 
 Deno.test(
-  "the cri runtime keeps the contract, on a containerd of its own",
-  { ignore: containerdMissing() !== null },
+  skipIf(containerdMissing(), "the cri runtime keeps the contract, on a containerd of its own"),
   async () => {
     const directory = await Deno.makeTempDir({ prefix: "cri-" });
     const disk = createDisk();

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { podCgroup } from "../../../containers/mod.ts";
 import { createDenoPlatform, http2 } from "../../../platform/deno/mod.ts";
+import { until } from "../../../platform/deno/test_wait.ts";
 import { containerConfig, runtimeContract, type RuntimeUnderTest, sandboxConfig } from "../contract.ts";
 import { type ContainerIsolation, RuntimeError } from "../types.ts";
 import { removeCriPods } from "./leftovers.ts";
@@ -48,12 +49,10 @@ async function withContainer(
 }
 
 /** Asks again until the answer has `wanted` in it. */
-async function until(wanted: string, ask: () => Promise<string>): Promise<string> {
-  const deadline = performance.now() + 10_000;
-  for (let answer = await ask();; answer = await ask()) {
-    if (answer.includes(wanted)) return answer;
-    if (performance.now() > deadline) throw new Error(`no ${wanted} in ${answer}`);
-  }
+async function untilIncludes(wanted: string, ask: () => Promise<string>): Promise<string> {
+  let answer = "";
+  await until(async () => (answer = await ask()).includes(wanted), { description: () => `${wanted} in ${answer}` });
+  return answer;
 }
 
 const decoder = new TextDecoder();
@@ -80,9 +79,9 @@ Deno.test("exec passes input, both outputs and the exit code through the runtime
     const terminal = await runtime.exec(id, { command: sizes, stdin: false, tty: true, size });
     const output = terminal.stdout.getReader();
     const read = async () => decoder.decode((await output.read()).value);
-    await until("33 91", read);
+    await untilIncludes("33 91", read);
     await terminal.resize?.({ width: 70, height: 20 });
-    await until("20 70", read);
+    await untilIncludes("20 70", read);
     terminal.kill();
     const missing = await runtime.exec(id, { command: ["nosuch"], stdin: false, tty: false });
     await Promise.all([text(missing.stdout), text(missing.stderr)]);
@@ -96,9 +95,9 @@ Deno.test("attachStdin() reaches a container whose input is open, and dialPort()
     await runtime.listContainers();
     const input = runtime.attachStdin(id)?.getWriter();
     await input?.write(new TextEncoder().encode("this\n"));
-    await until("got this", async () => decoder.decode((await runtime.readLog(id, null)).bytes));
+    await untilIncludes("got this", async () => decoder.decode((await runtime.readLog(id, null)).bytes));
     const buffer = new Uint8Array(100);
-    await until("ping", async () => {
+    await untilIncludes("ping", async () => {
       const connection = await runtime.dialPort(sandboxConfig().podUid, 8080);
       await connection.write(new TextEncoder().encode("ping"));
       const count = await connection.read(buffer).catch(() => null); // it does not listen yet
@@ -124,7 +123,7 @@ const isolation: ContainerIsolation = {
 Deno.test("isolation holds: user, capabilities, a root that cannot be written to, limits that can be changed", async () => {
   const run = "id; cat /proc/self/status; echo x > /x; sleep 1000";
   await withContainer(async ({ runtime, id }) => {
-    const log = await until("Read-only", async () => decoder.decode((await runtime.readLog(id, null)).bytes));
+    const log = await untilIncludes("Read-only", async () => decoder.decode((await runtime.readLog(id, null)).bytes));
     assert.match(log, /uid=1000 gid=2000 groups=2000,3000/);
     assert.match(log, /CapBnd:\t0000000000000000/);
     assert.match(log, /NoNewPrivs:\t1/);

@@ -2,20 +2,14 @@
  * A containerd for tests: its own directories, socket and pod network, in the network namespace of whoever starts it. Debian's
  * packages containerd, runc, containernetworking-plugins and busybox-static are what it takes.
  */
+import { requires } from "../../../platform/deno/test_tools.ts";
+
 const needed = ["/usr/bin/containerd", "/usr/sbin/runc", "/usr/lib/cni/bridge", "/bin/busybox"];
 
 /** Why there can be none here; null: there can. */
 export function containerdMissing(): string | null {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) return "containerd runs as root on Linux";
-  const missing = needed.filter((path) => {
-    try {
-      return !Deno.statSync(path).isFile;
-    } catch {
-      return true;
-    }
-  });
-  if (missing.length === 0) return null;
-  return `no ${missing.join(", ")}: apt-get install containerd runc containernetworking-plugins busybox-static`;
+  return requires(...needed);
 }
 
 export const testImage = "test.local/busybox:1";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
+import { until } from "../../../platform/deno/test_wait.ts";
 import { containerConfig, runtimeContract, sandboxConfig } from "../contract.ts";
 import { RuntimeError } from "../types.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
@@ -178,7 +179,7 @@ Deno.test("the process runtime: start() adopts containers that outlived their ku
   // One ends while no kubelet looks.
   const home = `${directory}/pods/${sandbox.podUid}/containers/main/0`;
   await Deno.writeTextFile(`${home}/root/go`, "");
-  while (await Deno.readTextFile(`${home}/exit`).catch(() => "") !== "5") await Promise.resolve();
+  await until(async () => await Deno.readTextFile(`${home}/exit`).catch(() => "") === "5");
 
   const second = make(directory);
   await second.start();

@@ -1,6 +1,8 @@
 import { dig, type Json, text } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, pathOf } from "../../../api/resources.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { createClock, createTimers } from "../../../platform/deno/clock.ts";
 import type { Difference } from "../compare.ts";
 import { unexplained } from "../report.ts";
 import type { ApiRequest } from "../servers.ts";
@@ -89,12 +91,9 @@ function withoutRaces({ scenario }: Play, differences: readonly Difference[]): D
 }
 
 /** @returns false when the time ran out */
-export async function until(holds: () => boolean | Promise<boolean>, patienceMs: number): Promise<boolean> {
-  for (const deadline = performance.now() + patienceMs; !await holds();) {
-    if (performance.now() > deadline) return false;
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
-  }
-  return true;
+export function until(holds: () => boolean | Promise<boolean>, patienceMs: number): Promise<boolean> {
+  const options = { timeoutMs: patienceMs, intervalMs: pollMs };
+  return poll({ clock: createClock(), timers: createTimers() }, options, holds).then((held) => held === true);
 }
 
 function resultOf({ group, scenario }: Play, differences: readonly Difference[]): Result {

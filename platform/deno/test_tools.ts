@@ -1,0 +1,35 @@
+/** Outside programs that tests need. A missing one skips the test, with the reason in its name, and is an error in CI. */
+
+/** `.ci/install` does not bring these, so CI skips their tests too. */
+const optional: readonly string[] = ["pwsh", "csi-snapshotter"];
+
+/** The path of a program on the PATH or in /usr/sbin. An absolute path is returned if that file exists. */
+export function findTool(tool: string): string | null {
+  const directories = [...(Deno.env.get("PATH") ?? "").split(":"), "/usr/sbin"];
+  const paths = tool.startsWith("/") ? [tool] : directories.map((directory) => `${directory}/${tool}`);
+  return paths.find((path) => {
+    try {
+      return Deno.statSync(path).isFile;
+    } catch {
+      return false;
+    }
+  }) ?? null;
+}
+
+/**
+ * Why a test that needs these tools must be skipped, or null if they are all there.
+ * @throws in CI, instead of giving a reason
+ */
+export function requires(...tools: readonly string[]): string | null {
+  const missing = tools.filter((tool) => findTool(tool) === null);
+  if (missing.length === 0) return null;
+  const reason = `${missing.join(", ")} not found`;
+  if (missing.every((tool) => optional.includes(tool))) return reason;
+  if (Deno.env.get("CI") === "true") throw new Error(`${reason}: CI must run this test, see .ci/install`);
+  return `${reason}; .ci/install installs the tools of the tests`;
+}
+
+/** The name and `ignore` option of a test or step that is skipped if there is a reason. */
+export function skipIf(reason: string | null, name: string): { name: string; ignore: boolean } {
+  return { name: reason === null ? name : `${name} (skipped: ${reason})`, ignore: reason !== null };
+}
