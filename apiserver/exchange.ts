@@ -1,6 +1,6 @@
 import type { RequestContext } from "../platform/mod.ts";
 import type { Span } from "../platform/tracing/mod.ts";
-import type { AuditRecord } from "./audit/record.ts";
+import type { Verdict } from "./audit/policy.ts";
 import type { User } from "./authn/user.ts";
 import type { RequestInfo } from "./request_info.ts";
 
@@ -40,4 +40,19 @@ export function isLongRunning(info: RequestInfo): boolean {
 
 export function isReadOnly(method: string): boolean {
   return method === "GET" || method === "HEAD" || method === "OPTIONS";
+}
+
+/** What is known of one request, filled in by the filters that it passes. */
+export interface AuditRecord {
+  readonly verdict: Verdict;
+  /** Milliseconds since 1970. */
+  readonly receivedAt: number;
+  readonly exchange: Exchange;
+  /** Who really asked. */
+  readonly user: User | null;
+  /** As whom, where that is somebody else. */
+  impersonated?: User;
+  /** The request's body, once read. */
+  body?: Uint8Array;
+  readonly annotations: Record<string, string>;
 }

@@ -1,4 +1,5 @@
 import { kubernetesVersion } from "../api/version.ts";
+import type { Bytes } from "../base/bytes.ts";
 import { type Clock, metricsContentType } from "../platform/mod.ts";
 import { methodNotServed, notAcceptable, pathNotFound } from "../api/status.ts";
 import {
@@ -15,7 +16,7 @@ import type { Document, OpenApiDocuments } from "./discovery/openapi.ts";
 import type { Json } from "../api/json_value.ts";
 import type { Exchange } from "./exchange.ts";
 import { type MediaClause, parseAccept } from "./negotiate.ts";
-import { type Bytes, pageNotFound, respondBytes, respondJson, textBytes } from "./respond.ts";
+import { pageNotFound, respondBytes, respondJson, textBytes } from "./respond.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { agree } from "./resource_handler.ts";
 import { handleHealth, type HealthChecks } from "./health.ts";

@@ -1,13 +1,11 @@
 import { jsonText } from "../api/codec/json.ts";
-import { concatBytes, utf8 } from "../base/bytes.ts";
+import { type Bytes, concatBytes, utf8 } from "../base/bytes.ts";
 import { ApiError, type Status } from "../api/status.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { BytesResponse, PartsResponse } from "../platform/bytes_response.ts";
 import { limits } from "./limits.ts";
 import { type Encoding, negotiate } from "./negotiate.ts";
 import { encodeProtobuf } from "./protobuf/encode.ts";
-
-export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** UTF-8 in a buffer of its own kind, as Response bodies want it. */
 export function textBytes(text: string): Bytes {

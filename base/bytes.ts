@@ -81,3 +81,5 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   }
   return new Uint8Array([0]);
 }
+
+export type Bytes = Uint8Array<ArrayBuffer>;

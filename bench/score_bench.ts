@@ -10,8 +10,8 @@
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
-import type { Evaluator } from "../scheduler/core/evaluation.ts";
 import { podInfo } from "../scheduler/core/node_info.ts";
+import type { Evaluator } from "../scheduler/core/profile.ts";
 import { referenceEvaluator } from "../scheduler/core/reference.ts";
 import { Snapshot } from "../scheduler/core/snapshot.ts";
 import { hotEvaluator } from "../scheduler/hot/evaluator.ts";

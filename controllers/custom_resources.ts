@@ -3,7 +3,7 @@ import type { CustomResourceDefinition } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import type { Informer } from "../client/mod.ts";
-import type { Watched } from "./informers.ts";
+import type { Watched } from "./look_up.ts";
 
 export interface CustomInformers {
   /** What is watched now. */

@@ -12,8 +12,8 @@ import {
   type RestClient,
 } from "../client/mod.ts";
 import type { Action, Adopter, PendingEvent } from "./core/action.ts";
-import type { Watched } from "./informers.ts";
 import * as limits from "./limits.ts";
+import type { Watched } from "./look_up.ts";
 import type { OwnWrites } from "./own_writes.ts";
 
 export interface ExecuteDeps {

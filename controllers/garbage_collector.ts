@@ -11,9 +11,9 @@ import {
   type OwnerState,
   reconcileGarbage,
 } from "./core/garbage.ts";
-import { index, type Informers, type Watched } from "./informers.ts";
+import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { type GroupKind, groupOf, isOf } from "./look_up.ts";
+import { type GroupKind, groupOf, isOf, type Watched } from "./look_up.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
 /**

@@ -66,15 +66,10 @@ import { serviceNameLabel } from "./core/endpoint_slice.ts";
 import { rootCaName } from "./core/service_account.ts";
 import { storageIndexers } from "./core/storage/indexes.ts";
 import { index } from "./index_names.ts";
+import type { Watched } from "./look_up.ts";
 import * as limits from "./limits.ts";
 
 export { index };
-
-/** One watched resource: what the garbage collector and the namespace controller go over. */
-export interface Watched {
-  readonly info: ResourceInfo;
-  readonly informer: Informer<KubeObject>;
-}
 
 export interface Informers {
   readonly certificateSigningRequests: Informer<CertificateSigningRequest>;

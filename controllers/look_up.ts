@@ -55,3 +55,9 @@ export async function catchUp(
   const reached = await Promise.all(informers.map((informer) => informer.reaches(metadata.resourceVersion ?? "")));
   if (reached.includes(false)) throw new Error("Cannot decide yet: an informer lags behind");
 }
+
+/** One watched resource: what the garbage collector and the namespace controller go over. */
+export interface Watched {
+  readonly info: ResourceInfo;
+  readonly informer: Informer<KubeObject>;
+}

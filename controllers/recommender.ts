@@ -18,9 +18,9 @@ import {
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { type Action, decide } from "./core/action.ts";
 import { type History, learn, type Measured, restoreHistory, saveHistory, statusOf } from "./core/recommender.ts";
-import { index, type Informers, type Watched } from "./informers.ts";
+import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { isOf, problemOf, readJson } from "./look_up.ts";
+import { isOf, problemOf, readJson, type Watched } from "./look_up.ts";
 import { readUsage } from "./metrics_client.ts";
 import { selected } from "./owned.ts";
 import type { Controller } from "./runner.ts";

@@ -4,9 +4,9 @@ import { countsIn, usageOf } from "../api/quota.ts";
 import { persistentVolumeClaims, pods, preferred, type ResourceInfo, services } from "../api/resources.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileQuota } from "./core/resource_quota.ts";
-import { index, type Informers, type Watched } from "./informers.ts";
+import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { catchUp } from "./look_up.ts";
+import { catchUp, type Watched } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
 
 /**

@@ -1,8 +1,7 @@
 import type { Container, VolumeMount } from "../api/gen/types.ts";
 import { errorMessage } from "../base/errors.ts";
 import { expandStrictly } from "./core/env.ts";
-import type { NodeContext } from "./node_context.ts";
-import type { StartRequest } from "./start_container.ts";
+import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { Mount } from "./runtime/types.ts";
 import type { ReadyVolume } from "./volumes/types.ts";
 

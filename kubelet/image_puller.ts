@@ -1,23 +1,7 @@
-import type { KubeObject } from "../api/meta.ts";
-import type { Pod, Secret } from "../api/gen/types.ts";
-import { pods, secrets } from "../api/resources.ts";
-import { errorMessage } from "../base/errors.ts";
-import { referenceTo } from "../client/mod.ts";
 import { Semaphore } from "../platform/async/mod.ts";
 import type { Clock } from "../platform/mod.ts";
-import { goDuration } from "./core/backoff.ts";
-import { parseImage, pullPolicyOf, shouldPull } from "./core/image.ts";
-import { credentialsFor, loginsOf, type RegistryLogin } from "./core/pull_credentials.ts";
-import type { StartFailure } from "./core/types.ts";
 import * as limits from "./limits.ts";
-import type { NodeContext } from "./node_context.ts";
 import type { ContainerRuntime, ImageInfo, RegistryCredentials } from "./runtime/types.ts";
-
-export type RecordEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
-
-export type ImageResult =
-  | { readonly ok: true; readonly image: ImageInfo }
-  | { readonly ok: false; readonly failure: Pick<StartFailure, "kind" | "reason" | "message"> };
 
 export interface Pulled {
   readonly image: ImageInfo;
@@ -50,78 +34,4 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
       return { ...await pull, totalMs: clock.monotonic() - askedAt };
     },
   };
-}
-
-/** Brings an image to the node, as its policy asks; events in the kubelet's words. Never rejects. */
-export async function ensureImage(
-  node: NodeContext,
-  pod: Readonly<Pod>,
-  wanted: { readonly image: string; readonly policy: string | undefined },
-  recordEvent: RecordEvent,
-): Promise<ImageResult> {
-  const { image } = wanted;
-  function failed(reason: string, message: string): ImageResult {
-    recordEvent("Warning", "Failed", `Error: ${reason}`);
-    return { ok: false, failure: { kind: "image", reason, message } };
-  }
-  const name = parseImage(image);
-  if (name === null) {
-    const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ` +
-      "invalid reference format";
-    recordEvent("Warning", "InspectFailed", message);
-    return failed("InvalidImageName", message);
-  }
-  const policy = pullPolicyOf(name, wanted.policy);
-  const present = await node.runtime.imageStatus(name.reference).catch(() => null);
-  if (!shouldPull(policy, present !== null)) {
-    if (present !== null) {
-      recordEvent(
-        "Normal",
-        "Pulled",
-        `Container image "${image}" already present on machine and can be accessed by the pod`,
-      );
-      return { ok: true, image: present };
-    }
-    const message = `Container image "${image}" is not present with pull policy of Never`;
-    recordEvent("Warning", "ErrImageNeverPull", message);
-    return failed("ErrImageNeverPull", message);
-  }
-  const credentials = credentialsFor(image, await pullLogins(node, pod));
-  recordEvent("Normal", "Pulling", `Pulling image "${image}"`);
-  try {
-    const pulled = await node.puller.pull(name.reference, credentials);
-    const [took, waited] = [pulled.pullMs, pulled.totalMs].map((ms) => goDuration(Math.max(1, Math.round(ms))));
-    const size = `Image size: ${pulled.image.sizeBytes} bytes.`;
-    recordEvent(
-      "Normal",
-      "Pulled",
-      `Successfully pulled image "${image}" in ${took} (${waited} including waiting). ${size}`,
-    );
-    return { ok: true, image: pulled.image };
-  } catch (error) {
-    const message = errorMessage(error);
-    recordEvent("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
-    return failed("ErrImagePull", message);
-  }
-}
-
-/** Of the pod's pull secrets, its service account's among them. One that cannot be read is passed over, and told of. */
-async function pullLogins(node: NodeContext, pod: Readonly<Pod>): Promise<RegistryLogin[]> {
-  const logins: RegistryLogin[] = [];
-  const missing: string[] = [];
-  for (const { name = "" } of pod.spec?.imagePullSecrets ?? []) {
-    if (name === "") continue;
-    try {
-      logins.push(...loginsOf(await node.client.get<Secret & KubeObject>(secrets, name, pod.metadata?.namespace)));
-    } catch {
-      missing.push(name);
-    }
-  }
-  if (missing.length > 0) {
-    const message =
-      `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image ` +
-      "may not succeed.";
-    node.events.event(referenceTo(pods, pod), "Warning", "FailedToRetrieveImagePullSecret", message);
-  }
-  return logins;
 }

@@ -1,9 +1,8 @@
-import type { Pod, Service } from "../api/gen/types.ts";
+import type { Container, Pod, Service } from "../api/gen/types.ts";
 import type { EventRecorder, RestClient } from "../client/mod.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
 import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
-import type { ResizeRefusal } from "./core/resize.ts";
-import type { LifecycleTimings } from "./core/types.ts";
+import type { LifecycleTimings, ResizeRefusal } from "./core/types.ts";
 import type { NodeFacts } from "./core/isolation.ts";
 import type { ImagePuller } from "./image_puller.ts";
 import type { KubeletMetrics } from "./metrics.ts";
@@ -41,4 +40,14 @@ export interface NodeContext {
   refuseResize(pod: Readonly<Pod>): ResizeRefusal | null;
   /** For service environment variables; none on hollow nodes. */
   services(pod: Readonly<Pod>): readonly Readonly<Service>[];
+}
+
+export interface StartRequest {
+  readonly pod: Readonly<Pod>;
+  readonly container: Readonly<Container>;
+  readonly attempt: number;
+  readonly sandboxId: string;
+  readonly podIP: string;
+  /** Aborts when the container has ended, or is to end: its postStart hook is given up. */
+  readonly signal: AbortSignal;
 }

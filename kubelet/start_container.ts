@@ -1,4 +1,4 @@
-import type { Container, Pod } from "../api/gen/types.ts";
+import type { Pod } from "../api/gen/types.ts";
 import { pods } from "../api/resources.ts";
 import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
@@ -9,9 +9,9 @@ import { expand } from "./core/env.ts";
 import { containerIsolation } from "./core/isolation.ts";
 import { rootRefusal } from "./core/security.ts";
 import type { StartFailure } from "./core/types.ts";
+import { ensureImage, type RecordEvent } from "./ensure_image.ts";
 import { runHook } from "./handlers.ts";
-import { ensureImage, type RecordEvent } from "./image_puller.ts";
-import type { NodeContext } from "./node_context.ts";
+import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { ContainerConfig, ContainerIsolation } from "./runtime/types.ts";
 import { type ReadyVolume, VolumeError } from "./volumes/types.ts";
 
@@ -21,16 +21,6 @@ export type StartResult =
   | { readonly ok: true }
   /** Null: the runtime holds a record of the failed start, which says it all. */
   | { readonly ok: false; readonly failure: Failure | null };
-
-export interface StartRequest {
-  readonly pod: Readonly<Pod>;
-  readonly container: Readonly<Container>;
-  readonly attempt: number;
-  readonly sandboxId: string;
-  readonly podIP: string;
-  /** Aborts when the container has ended, or is to end: its postStart hook is given up. */
-  readonly signal: AbortSignal;
-}
 
 /** Image, volumes, environment, container, start, post-start hook; events in the kubelet's words. Never rejects. */
 export async function startContainer(node: NodeContext, request: StartRequest): Promise<StartResult> {

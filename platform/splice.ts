@@ -1,4 +1,4 @@
-import type { ByteConnection } from "./mod.ts";
+import type { ByteConnection } from "./network.ts";
 
 export interface SpliceOptions {
   /** Of each direction, allocated while it is in use. */

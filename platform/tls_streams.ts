@@ -1,4 +1,4 @@
-import type { Address, ByteConnection, StreamListener } from "./mod.ts";
+import type { Address, ByteConnection, StreamListener } from "./network.ts";
 import type { KeyPair } from "./x509.ts";
 
 export interface TlsListenOptions {

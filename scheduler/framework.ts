@@ -5,8 +5,7 @@ import { createEventRecorder, type EventRecorder, referenceTo } from "../client/
 import { deviceBinder } from "./binding/devices.ts";
 import type { BindPlugin } from "./binding/plugin.ts";
 import { volumeBinder } from "./binding/volumes.ts";
-import type { Evaluator } from "./core/evaluation.ts";
-import { Profile } from "./core/profile.ts";
+import { type Evaluator, Profile } from "./core/profile.ts";
 import type { Plugin } from "./core/plugin.ts";
 import { bindPluginOf, pluginOf } from "./extension/adapter.ts";
 import { Extenders } from "./extension/extenders.ts";

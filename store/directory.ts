@@ -1,14 +1,14 @@
+import { ByteReader, ByteWriter } from "../base/binary.ts";
 import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Address } from "../platform/mod.ts";
-import { ByteReader, ByteWriter } from "./raft/binary.ts";
 import {
-  type Configuration,
   decodeConfiguration,
   isVoter,
   membersOf,
   readConfiguration,
   writeConfiguration,
 } from "./raft/configuration.ts";
+import type { Configuration } from "./raft/messages.ts";
 import type { ClusterMember } from "./types.ts";
 
 export interface MemberAddresses {

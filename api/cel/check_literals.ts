@@ -2,7 +2,7 @@
 import { Budget } from "./budget.ts";
 import type { Checked, Issue } from "./check.ts";
 import { evaluate, scopeOf } from "./evaluate.ts";
-import type { Engine } from "./functions.ts";
+import type { Engine } from "./functions/types.ts";
 import { childrenOf, type Node } from "./parse.ts";
 import { PatternError } from "./patterns.ts";
 import { fullNameOf, nameOf, sameType } from "./types.ts";

@@ -1,5 +1,6 @@
 import type { Budget } from "./budget.ts";
-import { callFunction, type Engine, isFunction } from "./functions.ts";
+import { callFunction, isFunction } from "./functions.ts";
+import type { Engine } from "./functions/types.ts";
 import { loopOf, runLoop } from "./loops.ts";
 import { type Node, qualifiedName } from "./parse.ts";
 import {

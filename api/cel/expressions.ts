@@ -1,5 +1,5 @@
+import type { Engine } from "./functions/types.ts";
 import { loadPatterns } from "./patterns.ts";
-import type { Engine } from "./functions.ts";
 import { loadParser, type Node, type Parser } from "./parse.ts";
 
 export interface ExpressionEngine extends Engine {

@@ -1,6 +1,6 @@
 import { formats } from "./functions/formats.ts";
 import { semver } from "./functions/semver.ts";
-import type { Patterns } from "./patterns.ts";
+import type { CelFunction, Engine } from "./functions/types.ts";
 import type { Budget } from "./budget.ts";
 import { authorizerFunctions } from "./functions/authorizer.ts";
 import { conversions } from "./functions/conversions.ts";
@@ -9,17 +9,6 @@ import { lists } from "./functions/lists.ts";
 import { strings } from "./functions/strings.ts";
 import { times } from "./functions/times.ts";
 import { CelError, isList, isMap, typeName, type Value } from "./values.ts";
-
-/** What functions work with beside their arguments. */
-export interface Engine {
-  readonly patterns: Patterns;
-}
-
-/** Throws CelError("no such overload") for arguments that it does not take. */
-export type CelFunction = (args: readonly Value[], budget: Budget, engine: Engine) => Value;
-
-/** By name; a method's begins with `_.`, its receiver is the first argument. */
-export type Functions = Readonly<Record<string, CelFunction>>;
 
 const all: ReadonlyMap<string, CelFunction> = new Map(
   [strings, lists, conversions, times, kubernetes, formats, semver, authorizerFunctions].flatMap((each) =>

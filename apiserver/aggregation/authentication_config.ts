@@ -3,10 +3,10 @@ import { ApiError } from "../../api/status.ts";
 import { equalJson, record } from "../../api/json_value.ts";
 import { defaultProxyNames } from "../authn/request_headers.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Writing } from "../registry/context.ts";
 import type { ServerConfig } from "../config.ts";
 import { create } from "../registry/create.ts";
 import { modify } from "../registry/write.ts";
+import type { Writing } from "../registry/writing.ts";
 
 const name = "extension-apiserver-authentication";
 const namespace = "kube-system";

@@ -4,8 +4,8 @@ import type { KubeObject } from "../../api/meta.ts";
 import { apiServices, type ResourceInfo } from "../../api/resources.ts";
 import { localApiServiceCondition } from "../../api/kinds/api_service.ts";
 import { formatTime } from "../../api/time.ts";
+import type { DefaultObject } from "../bootstrap/types.ts";
 import { localPriority, registrationGroup } from "../discovery/priorities.ts";
-import type { DefaultObject } from "../bootstrap/default_objects.ts";
 
 /** Whose APIService this is: `onstart` of a built-in group version, `true` of one that definitions bring and take. */
 export const managedLabel = "kube-aggregator.kubernetes.io/automanaged";

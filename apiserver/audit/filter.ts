@@ -2,11 +2,11 @@ import { errorMessage } from "../../base/errors.ts";
 import { ApiError } from "../../api/status.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { attributesOf } from "../authz/attributes.ts";
-import { type Exchange, type Filter, isLongRunning } from "../exchange.ts";
+import { type AuditRecord, type Exchange, type Filter, isLongRunning } from "../exchange.ts";
 import type { Json } from "../../api/json_value.ts";
 import type { AuditLog } from "./log.ts";
 import { type AuditPolicy, judge, type Stage } from "./policy.ts";
-import { type AuditRecord, eventOf, failureStatus, objectOf, type Outcome } from "./record.ts";
+import { eventOf, failureStatus, objectOf, type Outcome } from "./record.ts";
 
 export interface AuditDeps {
   readonly policy: AuditPolicy;

@@ -4,26 +4,11 @@ import { decodeMsgpack } from "../../api/codec/msgpack.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Status } from "../../api/status.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import { type User, userInfo } from "../authn/user.ts";
+import { userInfo } from "../authn/user.ts";
 import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
-import type { Exchange } from "../exchange.ts";
+import type { AuditRecord, Exchange } from "../exchange.ts";
 import { decodeProtobuf } from "../protobuf/decode.ts";
 import type { Stage, Verdict } from "./policy.ts";
-
-/** What is known of one request, filled in by the filters that it passes. */
-export interface AuditRecord {
-  readonly verdict: Verdict;
-  /** Milliseconds since 1970. */
-  readonly receivedAt: number;
-  readonly exchange: Exchange;
-  /** Who really asked. */
-  readonly user: User | null;
-  /** As whom, where that is somebody else. */
-  impersonated?: User;
-  /** The request's body, once read. */
-  body?: Uint8Array;
-  readonly annotations: Record<string, string>;
-}
 
 export interface Outcome {
   readonly status: Json;

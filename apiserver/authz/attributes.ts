@@ -61,3 +61,10 @@ export function deniedText(user: string, it: Attributes): string {
   const where = it.namespace === "" ? "at the cluster scope" : `in the namespace "${it.namespace}"`;
   return `User "${user}" cannot ${it.verb} resource "${resource}" in API group "${it.group}" ${where}`;
 }
+
+/** An authorizer's result. Authorizers here only grant, so `allowed: false` means "no opinion". */
+export interface Decision {
+  readonly allowed: boolean;
+  /** In upstream's words, or "". After a refusal it is appended to the message of the 403. */
+  readonly reason: string;
+}

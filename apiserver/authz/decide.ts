@@ -1,13 +1,7 @@
 import { nodeOfUser, type User } from "../authn/user.ts";
-import type { Attributes } from "./attributes.ts";
+import type { Attributes, Decision } from "./attributes.ts";
 import { decideNode, type NodeView } from "./node.ts";
 import { decideRbac, type Policy } from "./rbac.ts";
-
-export interface Decision {
-  readonly allowed: boolean;
-  /** Why; after a refusal it is appended to the 403's sentence. "" for none. */
-  readonly reason: string;
-}
 
 /** Members may do everything, whatever the roles say. */
 export const superusers = "system:masters";

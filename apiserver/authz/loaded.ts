@@ -1,8 +1,7 @@
 import { type ApiError, forbidden, serviceUnavailable } from "../../api/status.ts";
 import type { User } from "../authn/user.ts";
-import { type Attributes, deniedText } from "./attributes.ts";
+import { type Attributes, type Decision, deniedText } from "./attributes.ts";
 import type { Authorizer } from "./authorizer.ts";
-import type { Decision } from "./decide.ts";
 
 /** A server that is starting does not know its roles yet: that is no reason to refuse. @throws ApiError 503 */
 export async function decideLoaded(authorizer: Authorizer, user: User, attributes: Attributes): Promise<Decision> {

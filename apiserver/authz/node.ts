@@ -1,5 +1,4 @@
-import type { Attributes } from "./attributes.ts";
-import type { Decision } from "./decide.ts";
+import type { Attributes, Decision } from "./attributes.ts";
 
 /** What a kubelet may read because a pod of its node needs it. */
 export type NodeResource =

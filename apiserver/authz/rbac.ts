@@ -1,14 +1,7 @@
 import { compareStrings, quote } from "../../api/go_text.ts";
 import type { User } from "../authn/user.ts";
-import type { Attributes } from "./attributes.ts";
+import type { Attributes, Decision } from "./attributes.ts";
 import { type PolicyRule, ruleAllows } from "./policy_rule.ts";
-
-/** What RBAC says; it only ever grants, so a refusal is "no opinion". */
-export interface RbacDecision {
-  readonly allowed: boolean;
-  /** Upstream's words: which binding allowed it, or which roles were missing; "" for neither. */
-  readonly reason: string;
-}
 
 export interface Subject {
   /** `User`, `Group` or `ServiceAccount`; others match nobody. */
@@ -94,7 +87,7 @@ function keyOfSubject(subject: Subject, bindingNamespace: string): string | null
 }
 
 /** Cluster-wide bindings first, then those of the request's namespace; the first rule that fits decides. */
-export function decideRbac(policy: Policy, user: User, it: Attributes): RbacDecision {
+export function decideRbac(policy: Policy, user: User, it: Attributes): Decision {
   const missing: string[] = [];
   for (const grant of grantsOf(policy, user, it.kind === "resource" ? it.namespace : "")) {
     const rules = rulesOfRef(policy, grant.binding.roleRef, grant.binding.namespace);

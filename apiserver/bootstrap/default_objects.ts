@@ -20,20 +20,12 @@ import { dig, equalJson, items, record } from "../../api/json_value.ts";
 import { type DefaultFlow, defaultLevels, defaultSchemas } from "../flowcontrol/defaults.ts";
 import { defaultBindings, defaultRoles, trustBundleDiscovery } from "./default_roles.ts";
 import type { DefaultBinding, DefaultRole } from "./role_terms.ts";
+import type { DefaultObject } from "./types.ts";
 
 const rbacGroup = "rbac.authorization.k8s.io";
 /** `false` on an object: it is the administrator's own, and is left as it is. */
 const autoUpdate = "rbac.authorization.kubernetes.io/autoupdate";
 const labels = { "kubernetes.io/bootstrapping": "rbac-defaults" };
-
-/** A default object and how to bring what is there up to it. */
-export interface DefaultObject {
-  readonly info: ResourceInfo;
-  readonly namespace: string;
-  readonly name: string;
-  /** The object to be written, or null when `present` has all that it should. @param present null: there is none */
-  wanted(present: KubeObject | null): KubeObject | null;
-}
 
 /** @param now unix ms */
 export function defaultObjects(now: number, { stored, builtin }: Pick<Catalog, "stored" | "builtin">): DefaultObject[] {

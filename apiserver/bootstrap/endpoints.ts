@@ -5,12 +5,12 @@ import { ApiError } from "../../api/status.ts";
 import type { Timer } from "../../platform/mod.ts";
 import { type LeaseId, StoreError } from "../../store/types.ts";
 import { equalJson, isRecord, text, whole } from "../../api/json_value.ts";
-import type { Writing } from "../registry/context.ts";
 import type { ServerConfig } from "../config.ts";
 import type { Log, Timers } from "../../platform/mod.ts";
 import { create } from "../registry/create.ts";
 import { modify, type Next } from "../registry/write.ts";
 import { loopbackUser } from "../authn/user.ts";
+import type { Writing } from "../registry/writing.ts";
 
 type Needs = Writing & { readonly config: ServerConfig; readonly log: Log; readonly timers: Timers };
 

@@ -3,10 +3,10 @@ import { dayOf } from "../../api/legacy_tokens.ts";
 import { ApiError } from "../../api/status.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Writing } from "../registry/context.ts";
 import type { ServerConfig } from "../config.ts";
 import { addressAt } from "../registry/cidr.ts";
 import { create } from "../registry/create.ts";
+import type { Writing } from "../registry/writing.ts";
 
 type Needs = Writing & { readonly config: ServerConfig };
 

@@ -3,12 +3,14 @@ import type { KubeObject } from "../../api/meta.ts";
 import { formatTime } from "../../api/time.ts";
 import type { KeyValue } from "../../store/types.ts";
 import { limits } from "../limits.ts";
-import type { Reading, Writing } from "../registry/context.ts";
+import type { Reading } from "../registry/context.ts";
 import type { Catalog } from "../catalog.ts";
 import { keyOf } from "../registry/write.ts";
+import type { Writing } from "../registry/writing.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { encodeAtRest, parseObject } from "../watchcache/splice.ts";
-import { type DefaultObject, defaultObjects } from "./default_objects.ts";
+import { defaultObjects } from "./default_objects.ts";
+import type { DefaultObject } from "./types.ts";
 
 type Needs = Writing & Reading & { readonly catalog: Catalog };
 

@@ -4,7 +4,7 @@ import type { HttpsPost, PostHttps, Random } from "../../platform/mod.ts";
 import type { Span, Tracer } from "../../platform/tracing/mod.ts";
 import type { User } from "../authn/user.ts";
 import type { Exchange, Filter, Handler } from "../exchange.ts";
-import type { Writing } from "../registry/context.ts";
+import type { Writing } from "../registry/writing.ts";
 import type { RequestInfo } from "../request_info.ts";
 
 export interface TraceDeps {

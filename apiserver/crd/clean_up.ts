@@ -1,10 +1,11 @@
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { loopbackUser } from "../authn/user.ts";
-import type { Reading, Writing } from "../registry/context.ts";
+import type { Reading } from "../registry/context.ts";
 import { remove } from "../registry/delete.ts";
 import type { DeleteOptions } from "../registry/deletion.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { ApiError } from "../../api/status.ts";
+import type { Writing } from "../registry/writing.ts";
 import { type Condition, withCondition } from "./conditions.ts";
 import { changeDefinition, type StatusNeeds } from "./status.ts";
 

@@ -6,7 +6,7 @@ import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { ApiError, methodNotAllowed } from "../../api/status.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { type StoredResource, storedResource } from "../watchcache/cached.ts";
-import { Conversion, type Converter } from "../watchcache/conversion.ts";
+import { type Converter, LazyConversion } from "../watchcache/conversion.ts";
 import { ResourceCache } from "../watchcache/resource_cache.ts";
 import { customCodec } from "./codec.ts";
 import { customPrinter } from "./columns.ts";
@@ -115,7 +115,7 @@ function storedCustom({ source, version, convert }: VersionParts, info: Resource
   }));
   const select = (object: KubeObject) =>
     Object.fromEntries(selectable.map(({ name, path }) => [name, fieldText(findFirst(path, object))]));
-  const conversion = convert === null ? undefined : new Conversion(converterOf(source, info, storageInfo, convert));
+  const conversion = convert === null ? undefined : new LazyConversion(converterOf(source, info, storageInfo, convert));
   return storedResource(info, `/registry/${info.group}/${info.resource}/`, select, {
     info: storageInfo,
     ...(conversion === undefined ? {} : { conversion }),

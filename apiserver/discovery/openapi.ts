@@ -1,11 +1,10 @@
 import { isCreateOnly } from "../unstored_resources.ts";
-import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
+import { type Bytes, concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { schemaOf } from "../../api/schema.ts";
 import type { Catalog, DynamicResource } from "../catalog.ts";
 import type { IdleCache, Lazy } from "../idle_cache.ts";
 import { type Json, record } from "../../api/json_value.ts";
 import { encodeOpenApi } from "../protobuf/openapi.ts";
-import type { Bytes } from "../respond.ts";
 import { type DeclarationOf, describeSchema } from "./descriptions.ts";
 import { contentHash } from "./etag.ts";
 import { openApiPaths, operationTypes } from "./openapi_paths.ts";

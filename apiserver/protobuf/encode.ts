@@ -1,10 +1,9 @@
 import { invariant } from "../../base/assert.ts";
-import { concatBytes, utf8 } from "../../base/bytes.ts";
+import { type Bytes, concatBytes, utf8 } from "../../base/bytes.ts";
 import { decodeBase64 } from "../../base/base64.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { parseTimeExact } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
-import type { Bytes } from "../respond.ts";
 import { isUnion, jsonSchemaProps } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
 import { BackwardWriter } from "./writer.ts";

@@ -1,5 +1,5 @@
 import { isRecord, type Json } from "../../api/json_value.ts";
-import type { Bytes } from "../respond.ts";
+import type { Bytes } from "../../base/bytes.ts";
 import { BackwardWriter } from "./writer.ts";
 
 /**

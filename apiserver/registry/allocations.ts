@@ -6,9 +6,9 @@ import { formatTime } from "../../api/time.ts";
 import type { SideWrite } from "../store_access.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import { type Cidr, parseCidr } from "./cidr.ts";
-import type { Writing } from "./context.ts";
 import { allocate, nodePortsOf, released } from "./service_allocation.ts";
 import type { Strategy } from "./strategy.ts";
+import type { Writing } from "./writing.ts";
 
 export interface Allocation {
   readonly side: readonly SideWrite[];

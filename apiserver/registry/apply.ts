@@ -23,12 +23,13 @@ import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { ApiError, applyConflict, badRequest, conflict, plainFailure } from "../../api/status.ts";
 import { withNulls } from "../../api/nulls.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import type { Applying, WriteContext, Written } from "./context.ts";
+import type { WriteContext, Written } from "./context.ts";
 import { checkNamespace, create } from "./create.ts";
 import { applyTypeFor, setManagers, writerOf } from "./managed_fields.ts";
 import { checkName, revisionOf } from "./preconditions.ts";
 import type { Strategy } from "./strategy.ts";
 import { change, checkMayCreate, type UpdateTarget } from "./update.ts";
+import type { Applying } from "./writing.ts";
 
 export interface ApplyRequest {
   readonly body: Uint8Array;

@@ -1,12 +1,8 @@
-import type { Clock, Random } from "../../platform/mod.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import type { Admitter } from "../admission/admit.ts";
 import type { User } from "../authn/user.ts";
-import type { Authorizer } from "../authz/authorizer.ts";
 import type { StoreAccess } from "../store_access.ts";
 import type { StoreFeed } from "../watchcache/feed.ts";
 import type { ReadGate } from "../watchcache/read_gate.ts";
-import type { Cidr } from "./cidr.ts";
 import type { EventLeases } from "./event_leases.ts";
 import type { Strategy } from "./strategy.ts";
 import type { Turns } from "./turns.ts";
@@ -21,20 +17,6 @@ export interface Objects {
 export interface Modifying extends Objects {
   readonly eventLeases: EventLeases;
   readonly turns: Turns;
-}
-
-/** What it takes to create, to replace and to delete. */
-export interface Writing extends Modifying {
-  readonly admission: Admitter;
-  /** Where ClusterIPs come from. */
-  readonly cidr: Cidr;
-  readonly clock: Clock;
-  readonly random: Random;
-}
-
-/** What it takes for server-side apply, which creates where the client may. */
-export interface Applying extends Writing {
-  readonly authorizer: Authorizer;
 }
 
 /** What it takes to list and to watch. */

@@ -22,10 +22,11 @@ import { limits } from "../limits.ts";
 import { convertedBytes, parseCached } from "../watchcache/cached.ts";
 import { encodeAtRest } from "../watchcache/splice.ts";
 import { type Allocation, sideWritesFor } from "./allocations.ts";
-import type { WriteContext, Writing, Written } from "./context.ts";
+import type { WriteContext, Written } from "./context.ts";
 import { trackCreate } from "./managed_fields.ts";
 import type { Strategy } from "./strategy.ts";
 import { asReadBack, bytesToStore, keyOf, namespaceKey, writeObject } from "./write.ts";
+import type { Writing } from "./writing.ts";
 
 /**
  * POST, in upstream's order: default, note the owners of fields, mutate, name, prepare, validate, review,

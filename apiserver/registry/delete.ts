@@ -6,7 +6,7 @@ import { dig, items } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
 import type { CachedObject } from "../watchcache/cached.ts";
 import { sideWritesForRemoval } from "./allocations.ts";
-import type { Reading, WriteContext, Writing, Written } from "./context.ts";
+import type { Reading, WriteContext, Written } from "./context.ts";
 import { type DeleteOptions, deletionStep, orphaningPolicy, podGraceSeconds } from "./deletion.ts";
 import { list, type Page } from "./list.ts";
 import type { ListOptions } from "./list_options.ts";
@@ -14,6 +14,7 @@ import { mismatchText, unmet } from "./preconditions.ts";
 import type { Selection } from "./selection.ts";
 import type { Strategy } from "./strategy.ts";
 import { modify, type Next } from "./write.ts";
+import type { Writing } from "./writing.ts";
 
 export type Deleted =
   /** Still there, or the kind answers with what was deleted. */

@@ -14,13 +14,14 @@ import {
 import { findSchema } from "../../api/schema.ts";
 import { ApiError, badRequest, failure, unsupportedMediaType } from "../../api/status.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
-import type { WriteContext, Writing, Written } from "./context.ts";
+import type { WriteContext, Written } from "./context.ts";
 import { applyPatchType } from "../write_options.ts";
 import { checkNamespace } from "./create.ts";
 import { patchDecodeFailure } from "./patch_failure.ts";
 import { checkName } from "./preconditions.ts";
 import type { ObjectCodec } from "./strategy.ts";
 import { change, type UpdateTarget } from "./update.ts";
+import type { Writing } from "./writing.ts";
 
 export interface PatchRequest {
   readonly body: Uint8Array;

@@ -8,7 +8,7 @@ import { clone, dig } from "../../api/json_value.ts";
 import { attributesOn } from "../authz/attributes.ts";
 import { decideLoaded, denied } from "../authz/loaded.ts";
 import { sideWritesFor, sideWritesForRemoval } from "./allocations.ts";
-import type { Applying, WriteContext, Writing, Written } from "./context.ts";
+import type { WriteContext, Written } from "./context.ts";
 import { checkNamespace, create, foldOwners } from "./create.ts";
 import { keepTimesIfUnchanged } from "./apply_times.ts";
 import { isFinished } from "./deletion.ts";
@@ -16,6 +16,7 @@ import { trackChange } from "./managed_fields.ts";
 import { checkName, checkStored, checkVersion, revisionOf } from "./preconditions.ts";
 import type { Strategy, Warn } from "./strategy.ts";
 import { type Current, modify, type Next } from "./write.ts";
+import type { Applying, Writing } from "./writing.ts";
 
 export interface UpdateTarget {
   readonly strategy: Strategy;

@@ -11,7 +11,7 @@ import { dig, items, record, text, texts, whole } from "../../api/json_value.ts"
 import { evictionType } from "../discovery/resources.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
-import type { Reading, WriteContext, Writing } from "../registry/context.ts";
+import type { Reading, WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkPreconditions, remove } from "../registry/delete.ts";
 import { deleteOptionsOf } from "../registry/delete_options.ts";
@@ -21,6 +21,7 @@ import { listOptions } from "../registry/list_options.ts";
 import { respondValue } from "../registry/output.ts";
 import { selectionOf } from "../registry/selection.ts";
 import { keyOf, modify, readCurrent } from "../registry/write.ts";
+import type { Writing } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import type { ResourceRequest } from "../request_info.ts";
 import { agree, fieldValidation, writeContext } from "../resource_handler.ts";

@@ -1,3 +1,4 @@
+import type { Bytes } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { ApiError, failure, internal } from "../../api/status.ts";
 import type { ServerDeps } from "../config.ts";
@@ -6,7 +7,6 @@ import { holdLongRunning } from "../long_running.ts";
 import type { LongRunning } from "../long_running.ts";
 import type { ServiceLookup } from "../service_address.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import type { Bytes } from "../respond.ts";
 import { findBackend } from "./proxy_backend.ts";
 import { canPassUpgrade, passUpgrade } from "./upgrade.ts";
 

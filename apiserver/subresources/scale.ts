@@ -1,3 +1,4 @@
+import type { Applying } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import { applyTypeOf } from "../../api/apply/mod.ts";
 import { decodeValue } from "../../api/codec/mod.ts";
@@ -16,7 +17,7 @@ import { scaleFieldNames } from "../crd/json_path.ts";
 import type { Exchange } from "../exchange.ts";
 import { isApply, writeOptions } from "../write_options.ts";
 import { merged, readConfig } from "../registry/apply.ts";
-import type { Applying, WriteContext } from "../registry/context.ts";
+import type { WriteContext } from "../registry/context.ts";
 import { checkNamespace } from "../registry/create.ts";
 import { checkName, checkStored, mismatchText, unmet } from "../registry/preconditions.ts";
 import { respondObject } from "../registry/output.ts";

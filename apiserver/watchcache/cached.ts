@@ -3,7 +3,6 @@ import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { peek, peekText } from "../../base/json_peek.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import type { Conversion } from "./conversion.ts";
 import { encodeAtRest, headOf, isCanonical, parseObject, respliceRevision, spliceRevision } from "./splice.ts";
 
 /** What the caches need to know of a resource: where it is stored and what can be selected. */
@@ -31,6 +30,17 @@ export interface StoredForm {
   write?(served: KubeObject): KubeObject;
   /** Absent: `read` reads everything. */
   readonly conversion?: Conversion;
+}
+
+/** Converts between the stored and the served version where that takes a webhook. All calls may throw ApiError. */
+export interface Conversion {
+  isForeign(stored: KubeObject): boolean;
+  /** Returns a stored value in the served version. */
+  value(stored: KubeObject): Promise<KubeObject>;
+  /** Returns the bytes to store for a served object. */
+  atRest(resource: StoredResource, served: KubeObject): Promise<Uint8Array>;
+  /** Returns cached objects in the served version, in the same order. */
+  objects(resource: StoredResource, objects: readonly CachedObject[]): Promise<CachedObject[]>;
 }
 
 export function storedResource(

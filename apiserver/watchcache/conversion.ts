@@ -1,6 +1,5 @@
 import type { KubeObject } from "../../api/meta.ts";
-import { type CachedObject, servedObject, type StoredResource } from "./cached.ts";
-import { Change } from "./change.ts";
+import { type CachedObject, type Conversion, servedObject, type StoredResource } from "./cached.ts";
 import { encodeAtRest, parseObject } from "./splice.ts";
 
 /** What makes one version of an object of another, where that takes somebody else's word: a conversion webhook's. */
@@ -17,10 +16,9 @@ export interface Converter {
  * Converts what is read, when it is read: a cache holds foreign objects as they are stored, so it never waits for a
  * webhook, and a resource that nobody reads costs none. What was converted is kept as long as what it was made from.
  */
-export class Conversion {
+export class LazyConversion implements Conversion {
   readonly #converter: Converter;
   readonly #objects = new WeakMap<CachedObject, Promise<CachedObject>>();
-  readonly #changes = new WeakMap<Change, Promise<Change>>();
 
   constructor(converter: Converter) {
     this.#converter = converter;
@@ -30,19 +28,17 @@ export class Conversion {
     return this.#converter.isForeign(stored);
   }
 
-  /** One value as it is served. */
   async value(stored: KubeObject): Promise<KubeObject> {
     if (!this.isForeign(stored)) return stored;
     const [served = stored] = await this.#converter.toServed([stored]);
     return served;
   }
 
-  /** The bytes at rest of an object that is served. */
   async atRest(resource: StoredResource, served: KubeObject): Promise<Uint8Array> {
     return encodeAtRest(resource.form?.info ?? resource.info, await this.#converter.toStored(served));
   }
 
-  /** All of them as they are served, asking once for those that nobody has asked for before. */
+  /** Sends one request for all objects that no earlier call has asked for. */
   async objects(resource: StoredResource, objects: readonly CachedObject[]): Promise<CachedObject[]> {
     const missing = objects.filter((object) => object.foreign === true && !this.#objects.has(object));
     if (missing.length > 0) {
@@ -56,25 +52,6 @@ export class Conversion {
       });
     }
     return await Promise.all(objects.map((object) => this.#objects.get(object) ?? object));
-  }
-
-  /** A change as the watchers of the served version see it; made once for all of them. */
-  change(resource: StoredResource, change: Change): Promise<Change> {
-    let known = this.#changes.get(change);
-    if (known === undefined) {
-      known = this.#convertChange(resource, change);
-      this.#changes.set(change, known);
-      known.catch(() => this.#changes.delete(change));
-    }
-    return known;
-  }
-
-  async #convertChange(resource: StoredResource, change: Change): Promise<Change> {
-    const { object, previous, revision } = change;
-    const both = [object, previous].filter((it) => it !== null);
-    const converted = await this.objects(resource, both);
-    const served = (it: CachedObject | null) => it === null ? null : converted[both.indexOf(it)] ?? null;
-    return new Change(resource, revision, served(object), served(previous));
   }
 
   async #convert(resource: StoredResource, foreign: readonly CachedObject[]): Promise<CachedObject[]> {

@@ -1,8 +1,8 @@
 import { ApiError, internal } from "../../api/status.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import { limits } from "../limits.ts";
-import type { CachedObject, StoredResource } from "./cached.ts";
-import type { Change } from "./change.ts";
-import type { Conversion } from "./conversion.ts";
+import type { CachedObject, Conversion, StoredResource } from "./cached.ts";
+import { Change } from "./change.ts";
 import type { Subscriber } from "./resource_cache.ts";
 import { Watcher, type WatcherOptions } from "./watcher.ts";
 
@@ -25,13 +25,13 @@ export class ConvertingWatcher implements Subscriber {
   #inner: Watcher | null = null;
   #waiting = 0;
   #ended = false;
-  #tail: Promise<void>;
+  readonly #mutex = new Mutex();
 
   constructor(options: ConvertingOptions) {
     this.#options = options;
     this.trigger = options.trigger;
     this.ready = this.#start();
-    this.#tail = this.ready.catch(() => {});
+    this.#mutex.run(() => this.ready).catch(() => {}); // The caller handles a failure of `ready`.
   }
 
   /** @throws TypeError before `ready` */
@@ -48,7 +48,7 @@ export class ConvertingWatcher implements Subscriber {
     if (change.revision <= this.#options.after) return;
     this.#queue(async (inner) => {
       const { conversion, resource } = this.#options;
-      inner.offer(await conversion.change(resource, change));
+      inner.offer(await convertedChange(conversion, resource, change));
     });
   }
 
@@ -80,7 +80,7 @@ export class ConvertingWatcher implements Subscriber {
       else this.#inner.end();
       return;
     }
-    this.#tail = this.#tail.then(async () => {
+    void this.#mutex.run(async () => {
       this.#waiting--;
       const inner = this.#inner;
       if (inner === null || this.ended) return;
@@ -98,4 +98,21 @@ export class ConvertingWatcher implements Subscriber {
     this.#ended = true;
     this.#options.onEnd("server");
   }
+}
+
+const convertedChanges = new WeakMap<Change, Promise<Change>>();
+
+/** Converts a change once for all watchers of its cache. After a failure the next watcher tries again. */
+function convertedChange(conversion: Conversion, resource: StoredResource, change: Change): Promise<Change> {
+  let converted = convertedChanges.get(change);
+  if (converted === undefined) {
+    const both = [change.object, change.previous].filter((it) => it !== null);
+    converted = conversion.objects(resource, both).then((objects) => {
+      const served = (it: CachedObject | null) => it === null ? null : objects[both.indexOf(it)] ?? null;
+      return new Change(resource, change.revision, served(change.object), served(change.previous));
+    });
+    convertedChanges.set(change, converted);
+    converted.catch(() => convertedChanges.delete(change));
+  }
+  return converted;
 }

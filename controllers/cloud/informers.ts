@@ -8,8 +8,9 @@ import {
   type InformerOptions,
   type RestClient,
 } from "../../client/mod.ts";
-import { index, type Watched, withoutManagedFields } from "../informers.ts";
+import { index, withoutManagedFields } from "../informers.ts";
 import * as limits from "../limits.ts";
+import type { Watched } from "../look_up.ts";
 import { statusConfigMap } from "./core/status.ts";
 
 export interface CloudInformers {

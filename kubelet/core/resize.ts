@@ -3,15 +3,9 @@ import { isSidecar, podRequests } from "../../api/pods.ts";
 import { compareQuantities, integerValue, milliValue, parseQuantity } from "../../api/quantity.ts";
 import { admit } from "./admission.ts";
 import { latestOf } from "./containers.ts";
-import type { Effect, PodMemory, ResizedContainer, StepInput } from "./types.ts";
+import type { Effect, PodMemory, ResizedContainer, ResizeRefusal, StepInput } from "./types.ts";
 
 const resizable = ["cpu", "memory"] as const;
-
-/** Why containers keep the resources that they have. */
-export interface ResizeRefusal {
-  readonly reason: "Infeasible" | "Deferred";
-  readonly message: string;
-}
 
 /** Whether the node has room for the pod as its spec wants it now. */
 export function refuseResize(

@@ -1,6 +1,5 @@
 import type { Pod, PodCondition, PodStatus, ResourceRequirements } from "../../api/gen/types.ts";
 import type { CrashBackoff } from "./backoff.ts";
-import type { ResizeRefusal } from "./resize.ts";
 
 /** What the runtime has, in the words of CRI. Times are milliseconds since the epoch. */
 export interface ObservedSandbox {
@@ -193,4 +192,10 @@ export function createPodMemory(nowMs: number): PodMemory {
     allocated: new Map(),
     resize: { pending: null, error: null, retryAtMs: 0 },
   };
+}
+
+/** Why containers keep the resources that they have. */
+export interface ResizeRefusal {
+  readonly reason: "Infeasible" | "Deferred";
+  readonly message: string;
 }

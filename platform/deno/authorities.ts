@@ -66,3 +66,8 @@ function leadsTo(chain: readonly X509Certificate[], roots: readonly X509Certific
   }
   return false;
 }
+
+/** The client behind one connection that the TLS front forwards. */
+export interface Caller extends Identified {
+  readonly remoteAddress: string;
+}

@@ -1,19 +1,12 @@
 import { connect, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { drainMs, lingerMs, maxBackDials, slowReaderMs, sourceQuarantineMs } from "../limits.ts";
-import type { PeerIdentity, TlsIdentity } from "../mod.ts";
-import { type Identified, identifyBy } from "./authorities.ts";
+import type { TlsIdentity } from "../mod.ts";
+import { type Caller, type Identified, identifyBy } from "./authorities.ts";
 import { RequestSplitter } from "./request_splitter.ts";
 import { RequestTimes, type Time } from "./request_times.ts";
 import { type FlowControl, listenTls, peerOf, takeFlowControl } from "./tls_server.ts";
 import { type Beginning, readBeginning } from "./upgraded.ts";
-
-/** Who stands behind one back connection. */
-export interface Caller {
-  readonly peer: PeerIdentity | null;
-  readonly proxyPeer: PeerIdentity | null;
-  readonly remoteAddress: string;
-}
 
 /** What the front knows of one back connection. */
 export interface Behind {

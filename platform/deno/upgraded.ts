@@ -3,7 +3,7 @@ import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
 import { maxUnreadUpgradedBytes, maxUpgradeHeadBytes } from "../limits.ts";
 import { type ByteConnection, type HttpHandler, NetworkError, type WebSocketChannel } from "../mod.ts";
 import { acceptKey, opcodes, ServerWebSocket } from "../websocket/mod.ts";
-import type { Caller } from "./front.ts";
+import type { Caller } from "./authorities.ts";
 import { asksForUpgrade, encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 import type { FlowControl } from "./tls_server.ts";
 

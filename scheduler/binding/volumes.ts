@@ -2,7 +2,8 @@ import type { PersistentVolume } from "../../api/gen/types.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
 import { bindingMarks, isKeptFor } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
-import type { UnboundClaim, VolumeSources } from "../core/volumes.ts";
+import type { UnboundClaim } from "../core/volume_needs.ts";
+import type { VolumeSources } from "../core/volumes.ts";
 import * as limits from "../limits.ts";
 import type { Binding, BindPlugin } from "./plugin.ts";
 

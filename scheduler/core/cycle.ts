@@ -2,10 +2,10 @@ import { must } from "../../base/assert.ts";
 import type { Prng } from "../../base/prng.ts";
 import { bestNodes, type NodeVerdict, rejectedNodes } from "./decision.ts";
 import { diagnose, noNodesMessage } from "./diagnosis.ts";
-import type { Evaluator } from "./evaluation.ts";
 import { FilterRunner } from "./filter_runner.ts";
 import type { PodInfo } from "./node_info.ts";
 import type { PostFilterResult } from "./plugin.ts";
+import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** What one cycle decided. `nodes`: see {@linkcode DecisionRecord}. */

@@ -1,6 +1,4 @@
-import type { NodeInfo, PodInfo } from "./node_info.ts";
-import type { Profile } from "./profile.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { NodeInfo } from "./node_info.ts";
 
 /** What filter and score found for one pod; valid until the evaluator's next call. Indexes are the snapshot's. */
 export interface Evaluation {
@@ -17,10 +15,4 @@ export interface Evaluation {
   reason(index: number): number;
   /** Total score; -1 when not feasible. */
   score(index: number): number;
-}
-
-/** Filters and scores all nodes by the plugins of its profile. Pure but for its own memory. */
-export interface Evaluator {
-  readonly profile: Profile;
-  evaluate(snapshot: Snapshot, pod: PodInfo): Evaluation;
 }

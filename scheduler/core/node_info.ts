@@ -5,9 +5,9 @@ import { parseInteger, parseMilli } from "../../api/quantity.ts";
 import { type HostPort, hostPortsOf } from "./host_ports.ts";
 import { compileAffinity, type CompiledAffinity } from "../../api/node_selector.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
-import type { VolumeNeeds } from "./volumes.ts";
 import { isScalarResource, type PodRequest, requestOf } from "./requests.ts";
 import { selectorWithOwnLabels, type Term, termsOf } from "./terms.ts";
+import type { VolumeNeeds } from "./volume_needs.ts";
 
 /** A constraint with its selector ready; undefined: it selects nothing. */
 export type Spread = Readonly<TopologySpreadConstraint> & { readonly selector: Selector | undefined };

@@ -2,9 +2,9 @@ import { must } from "../../base/assert.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import * as limits from "../limits.ts";
 import { decide, type Decision } from "./cycle.ts";
-import type { Evaluator } from "./evaluation.ts";
 import type { PodInfo } from "./node_info.ts";
 import type { Release } from "./plugin.ts";
+import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**

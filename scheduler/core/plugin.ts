@@ -3,7 +3,6 @@ import type { Prng } from "../../base/prng.ts";
 import type { Claim } from "./devices/inventory.ts";
 import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
-import type { FilterRunner } from "./filter_runner.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -71,8 +70,17 @@ export interface ClusterFilter extends Pick<Filter, "sameWords" | "preemptible">
   prepare(pod: PodInfo, cluster: Snapshot): Check | null;
 }
 
+/** What a PostFilter plug-in may ask of the filters that rejected a pod. `FilterRunner` documents the methods. */
+export interface PodFilters {
+  readonly snapshot: Snapshot;
+  readonly pod: PodInfo;
+  code(node: NodeInfo): number;
+  texts(code: number, node: NodeInfo): readonly string[];
+  isPreemptible(code: number, node: NodeInfo): boolean;
+}
+
 export interface FailedAttempt {
-  readonly filterRunner: FilterRunner;
+  readonly filterRunner: PodFilters;
   readonly evaluation: Evaluation;
   readonly random: Prng;
 }

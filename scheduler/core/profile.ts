@@ -1,5 +1,6 @@
 import { invariant } from "../../base/assert.ts";
 import type { Pod } from "../../api/gen/types.ts";
+import type { Evaluation } from "./evaluation.ts";
 import type { ClusterEvent } from "./events.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type {
@@ -207,4 +208,10 @@ export class Profile {
     if (code >= firstBit) return this.#compiled?.by.words(code, pod) !== null;
     return code === outsideCode || this.filterOf(code)?.sameWords === true;
   }
+}
+
+/** Filters and scores all nodes by the plugins of its profile. Pure but for its own memory. */
+export interface Evaluator {
+  readonly profile: Profile;
+  evaluate(snapshot: Snapshot, pod: PodInfo): Evaluation;
 }

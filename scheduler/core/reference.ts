@@ -1,7 +1,7 @@
-import type { Evaluation, Evaluator } from "./evaluation.ts";
+import type { Evaluation } from "./evaluation.ts";
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import { FilterRunner } from "./filter_runner.ts";
-import { outsideCode, type Profile } from "./profile.ts";
+import { type Evaluator, outsideCode, type Profile } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**

@@ -1,9 +1,9 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { isPodTerminal } from "../../api/pods.ts";
-import type { Evaluator } from "./evaluation.ts";
 import { placeGang, shortOfQuorum } from "./gang.ts";
 import { groupOf, type PodInfo, podInfo } from "./node_info.ts";
 import { place } from "./placement.ts";
+import type { Evaluator } from "./profile.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Where a pod went, and where it would. Null: to no node. */

@@ -23,30 +23,7 @@ import {
 } from "../../api/volume_binding.ts";
 import { labelOf, type PodInfo } from "./node_info.ts";
 import { emptyLister, type Lister } from "./lister.ts";
-
-/** What a pod's claims ask of its node, as of now. */
-export interface VolumeNeeds {
-  /** Why no node will do yet; null: some may. */
-  readonly reason: string | null;
-  /** The volumes that the pod's claims have. */
-  readonly bound: readonly Readonly<PersistentVolume>[];
-  /** Claims that get a volume where their first pod runs. */
-  readonly unbound: readonly UnboundClaim[];
-  /** `namespace/name` of the claims that serve one pod at a time. */
-  readonly exclusive: readonly string[];
-}
-
-export interface UnboundClaim {
-  readonly key: string;
-  readonly claim: Readonly<PersistentVolumeClaim>;
-  readonly storageClass: Readonly<StorageClass>;
-  /** The node that was chosen for it with another pod, or in an earlier attempt. */
-  readonly selected: string | undefined;
-  /** Among which one must be reached from the node, unless one can be made. */
-  readonly free: readonly Readonly<PersistentVolume>[];
-  /** Where its driver has room for it; null: the driver does not tell. */
-  readonly room: readonly Readonly<CSIStorageCapacity>[] | null;
-}
+import type { UnboundClaim, VolumeNeeds } from "./volume_needs.ts";
 
 export interface VolumeSources {
   readonly claims: Lister<PersistentVolumeClaim>;

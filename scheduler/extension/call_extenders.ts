@@ -1,8 +1,8 @@
 import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
 import { decide } from "../core/cycle.ts";
-import type { Evaluator } from "../core/evaluation.ts";
 import type { PodInfo } from "../core/node_info.ts";
+import type { Evaluator } from "../core/profile.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import type { Extenders } from "./extenders.ts";
 

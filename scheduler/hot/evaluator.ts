@@ -1,9 +1,8 @@
 import { resultWords, type ScoreEngine } from "../../asm/mod.ts";
 import { invariant } from "../../base/assert.ts";
-import type { Evaluator } from "../core/evaluation.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import { normalized } from "../core/plugin.ts";
-import type { Profile } from "../core/profile.ts";
+import type { Evaluator, Profile } from "../core/profile.ts";
 import { Blocks } from "./blocks.ts";
 import { Columns } from "./columns.ts";
 import { PerNodePlugins, type Share } from "./per_node_plugins.ts";

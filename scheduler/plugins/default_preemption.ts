@@ -2,9 +2,14 @@ import { lenientSelector, matchesSelector } from "../../api/labels.ts";
 import { podCondition } from "../../api/pods.ts";
 import { adjust } from "../core/topology_counts.ts";
 import { noneAvailable } from "../core/diagnosis.ts";
-import type { FilterRunner } from "../core/filter_runner.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
-import { type FailedAttempt, type Plugin, type PostFilterResult, preemptionReason } from "../core/plugin.ts";
+import {
+  type FailedAttempt,
+  type Plugin,
+  type PodFilters,
+  type PostFilterResult,
+  preemptionReason,
+} from "../core/plugin.ts";
 import type { Listers } from "../core/listers.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
@@ -78,7 +83,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
 }
 
 /** Whether those who stay, and those for whom room is kept, leave too little: known without asking the filters. */
-function isTooSmall({ pod, snapshot }: FilterRunner, node: NodeInfo): boolean {
+function isTooSmall({ pod, snapshot }: PodFilters, node: NodeInfo): boolean {
   let { cpu, memory } = node.allocatable;
   for (const { priority, request } of [...node.pods.values(), ...snapshot.nominations.before(pod, node.name)]) {
     if (priority < pod.priority) continue;
@@ -89,7 +94,7 @@ function isTooSmall({ pod, snapshot }: FilterRunner, node: NodeInfo): boolean {
 }
 
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
-function makeRoom(filterRunner: FilterRunner, node: NodeInfo): Candidate | readonly string[] {
+function makeRoom(filterRunner: PodFilters, node: NodeInfo): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
   const weaker = [...node.pods.values()].filter(({ priority }) => priority < pod.priority).sort(byImportance);
   if (weaker.length === 0) return [noVictims];

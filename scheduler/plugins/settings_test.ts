@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { explain } from "../core/explanation.ts";
 import { podInfo } from "../core/node_info.ts";
 import { Snapshot } from "../core/snapshot.ts";
-import type { VolumeNeeds } from "../core/volumes.ts";
+import type { VolumeNeeds } from "../core/volume_needs.ts";
 import { node, pod } from "../testing.ts";
 import { profileOf, type ProfileSettings } from "./settings.ts";
 

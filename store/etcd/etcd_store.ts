@@ -27,7 +27,7 @@ import { etcdErrors, fromEtcd } from "./errors.ts";
 import { hexOf } from "./ids.ts";
 import { etcdLimits } from "./limits.ts";
 import { etcdMembership } from "./membership.ts";
-import { alarmAction, alarmType, etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
+import { alarmAction, alarmType, type EtcdCall, etcdCodec } from "./messages.ts";
 import { rangeInput, rangeResponse, txnInput, txnResponse } from "./unconvert.ts";
 import { EtcdWatches } from "./watches.ts";
 
@@ -53,14 +53,6 @@ export interface EtcdStoreDeps {
 export function connectEtcd(config: EtcdStoreConfig, deps: EtcdStoreDeps): Store {
   return new EtcdStore(config, deps);
 }
-
-/** One call of etcd's API. */
-export type EtcdCall = <Q extends MessageName, A extends MessageName>(
-  method: string,
-  types: readonly [Q, A],
-  message: Input<Q>,
-  options: { readonly repeatable: boolean },
-) => Promise<{ answer: Message<A>; bytes: number }>;
 
 class EtcdStore implements Store {
   readonly membership: Membership;

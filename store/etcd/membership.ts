@@ -1,7 +1,6 @@
 import type { ClusterMember, Membership } from "../types.ts";
-import type { EtcdCall } from "./etcd_store.ts";
 import { hexOf } from "./ids.ts";
-import type { Message } from "./messages.ts";
+import type { EtcdCall, Message } from "./messages.ts";
 
 /** Changing the members of a real etcd: their ids are etcd's, in 16 hex digits. */
 export function etcdMembership(call: EtcdCall): Membership {

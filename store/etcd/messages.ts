@@ -216,3 +216,11 @@ export const eventType = { put: 0, delete: 1 } as const;
 export const watchFilter = { noPut: 0, noDelete: 1 } as const;
 export const alarmAction = { get: 0, activate: 1, deactivate: 2 } as const;
 export const alarmType = { none: 0, noSpace: 1, corrupt: 2 } as const;
+
+/** One call of etcd's API. */
+export type EtcdCall = <Q extends MessageName, A extends MessageName>(
+  method: string,
+  types: readonly [Q, A],
+  message: Input<Q>,
+  options: { readonly repeatable: boolean },
+) => Promise<{ answer: Message<A>; bytes: number }>;

@@ -1,5 +1,6 @@
+import { ByteReader, ByteWriter } from "../../base/binary.ts";
 import type { Address } from "../../platform/mod.ts";
-import { ByteReader, ByteWriter, entriesBytes, readEntries, writeEntries } from "../raft/binary.ts";
+import { entriesBytes, readEntries, writeEntries } from "../raft/entry_codec.ts";
 import { decodeConfiguration } from "../raft/configuration.ts";
 import type { MemberId, Message, SnapshotPoint, Term } from "../raft/messages.ts";
 

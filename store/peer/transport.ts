@@ -1,6 +1,12 @@
 import type { Address, FrameConnection, Frames, Listener, Log, TlsIdentity } from "../../platform/mod.ts";
-import type { Configuration } from "../raft/configuration.ts";
-import type { AppendMessage, MemberId, Message, SnapshotMessage, SnapshotPoint } from "../raft/messages.ts";
+import type {
+  AppendMessage,
+  Configuration,
+  MemberId,
+  Message,
+  SnapshotMessage,
+  SnapshotPoint,
+} from "../raft/messages.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersion } from "./codec.ts";
 import { helloTicks, lingerTicks, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
 import { PeerLink } from "./peer_link.ts";

@@ -1,9 +1,9 @@
 import { must } from "../../base/assert.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
-import { type Configuration, decodeConfiguration, isJoint, noConfiguration, votersOnly } from "./configuration.ts";
+import { decodeConfiguration, isJoint, noConfiguration, votersOnly } from "./configuration.ts";
 import { type RaftLimits, raftLimits } from "./limits.ts";
-import type { Entry, HardState, MemberId, Message, Ready, SnapshotPoint } from "./messages.ts";
+import type { Configuration, Entry, HardState, MemberId, Message, Ready, SnapshotPoint } from "./messages.ts";
 import { majorityQuorum, type Quorum } from "./quorum.ts";
 import { Raft } from "./raft.ts";
 import type { RaftRule, RaftStatus } from "./types.ts";

@@ -1,19 +1,5 @@
-import { ByteReader, ByteWriter } from "./binary.ts";
-import type { MemberId } from "./messages.ts";
-
-/**
- * Who belongs to the cluster (thesis §4). Outside a joint change `outgoing` is empty; inside one, every decision needs a
- * majority of `voters` and one of `outgoing` (§4.3). Lists keep their order: it is the same on every member.
- */
-export interface Configuration {
-  readonly voters: readonly MemberId[];
-  /** The voters of the configuration that is being left. */
-  readonly outgoing: readonly MemberId[];
-  /** They receive the log and neither vote nor count (§4.2.1). */
-  readonly learners: readonly MemberId[];
-  /** Voters of `outgoing` that become learners once it is left. */
-  readonly learnersNext: readonly MemberId[];
-}
+import { ByteReader, ByteWriter } from "../../base/binary.ts";
+import type { Configuration, MemberId } from "./messages.ts";
 
 export type ConfigurationChange = {
   readonly kind: "addVoter" | "addLearner" | "remove";

@@ -2,7 +2,6 @@ import { emptyBytes } from "../../base/bytes.ts";
 import {
   afterChanges,
   afterLeaving,
-  type Configuration,
   type ConfigurationChange,
   decodeConfiguration,
   encodeConfiguration,
@@ -11,7 +10,7 @@ import {
   membersOf,
 } from "./configuration.ts";
 import { append, commitByCounting } from "./leader_log.ts";
-import type { Entry, LogIndex } from "./messages.ts";
+import type { Configuration, Entry, LogIndex } from "./messages.ts";
 import { addProgress, sendCommit } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
 import { followsRule, ownTermCommitted, type RaftState, setConfiguration } from "./state.ts";

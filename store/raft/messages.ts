@@ -1,5 +1,3 @@
-import type { Configuration } from "./configuration.ts";
-
 /** What goes into the core and what comes out of it. Counters are safe integers; terms and indexes start at 1. */
 
 export type MemberId = string;
@@ -168,4 +166,18 @@ export interface Ready {
   readonly reads: readonly ReadState[];
   /** Null while one is under way or when there is nothing to save. */
   readonly save: Save | null;
+}
+
+/**
+ * Who belongs to the cluster (thesis §4). Outside a joint change `outgoing` is empty; inside one, every decision needs a
+ * majority of `voters` and one of `outgoing` (§4.3). Lists keep their order: it is the same on every member.
+ */
+export interface Configuration {
+  readonly voters: readonly MemberId[];
+  /** The voters of the configuration that is being left. */
+  readonly outgoing: readonly MemberId[];
+  /** They receive the log and neither vote nor count (§4.2.1). */
+  readonly learners: readonly MemberId[];
+  /** Voters of `outgoing` that become learners once it is left. */
+  readonly learnersNext: readonly MemberId[];
 }

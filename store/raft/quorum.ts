@@ -1,6 +1,5 @@
 import { invariant } from "../../base/assert.ts";
-import type { Configuration } from "./configuration.ts";
-import type { LogIndex, MemberId } from "./messages.ts";
+import type { Configuration, LogIndex, MemberId } from "./messages.ts";
 
 /**
  * The arithmetic of agreement among one set of voters, knowing nothing else of Raft. Injected into the core: tests prove

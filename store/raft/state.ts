@@ -1,8 +1,9 @@
 import { invariant } from "../../base/assert.ts";
-import { afterLeaving, type Configuration, membersOf } from "./configuration.ts";
+import { afterLeaving, membersOf } from "./configuration.ts";
 import { earlyCampaigns } from "./limits.ts";
 import { RaftLog } from "./log.ts";
 import type {
+  Configuration,
   HardState,
   LogIndex,
   MemberId,

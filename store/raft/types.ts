@@ -1,8 +1,7 @@
 import type { Prng } from "../../base/prng.ts";
-import type { Configuration } from "./configuration.ts";
 import type { RaftLimits } from "./limits.ts";
 import type { LogMemory } from "./log.ts";
-import type { Entry, HardState, LogIndex, MemberId, Role, SnapshotPoint, Term } from "./messages.ts";
+import type { Configuration, Entry, HardState, LogIndex, MemberId, Role, SnapshotPoint, Term } from "./messages.ts";
 import type { Quorum } from "./quorum.ts";
 
 /** Rules that a core can be made without: mutants, which prove that the checkers check (tests/sim/mutants.ts). */

@@ -1,11 +1,18 @@
 import { configurationIn, Directory, type MemberAddresses } from "../directory.ts";
 import type { Transport } from "../peer/transport.ts";
-import { type Configuration, membersOf, noConfiguration, votersOnly } from "../raft/configuration.ts";
-import type { Entry } from "../raft/messages.ts";
+import { membersOf, noConfiguration, votersOnly } from "../raft/configuration.ts";
+import type { Configuration, Entry } from "../raft/messages.ts";
 import type { ClusterMember } from "../types.ts";
 import type { Storage } from "../wal/open.ts";
-import type { ReplicaState } from "./state.ts";
-import type { ReplicaConfig } from "./types.ts";
+import type { ReplicaConfig, ReplicaDeps } from "./types.ts";
+
+/** The part of the replica's state that a membership change reads. */
+interface Applying {
+  readonly transport: Transport;
+  readonly deps: Pick<ReplicaDeps, "log">;
+  readonly tick: number;
+  readonly requestTicks: number;
+}
 
 /** The members and their addresses, as of the applied log. The transport's peers follow it. */
 export class MemberTable {
@@ -66,7 +73,7 @@ export class MemberTable {
   }
 
   /** Takes over a committed change. */
-  apply({ index, data }: Entry, state: ReplicaState): void {
+  apply({ index, data }: Entry, state: Applying): void {
     const before = this.#directory.configuration;
     const moved = this.#directory.apply(data);
     // Newer than what this process was started with.

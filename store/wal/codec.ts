@@ -1,8 +1,9 @@
+import { ByteReader, ByteWriter } from "../../base/binary.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { crc32 } from "../../platform/crc32.ts";
-import { ByteReader, ByteWriter, entriesBytes, readEntries, writeEntries } from "../raft/binary.ts";
-import { type Configuration, readConfiguration, writeConfiguration } from "../raft/configuration.ts";
-import type { Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
+import { entriesBytes, readEntries, writeEntries } from "../raft/entry_codec.ts";
+import { readConfiguration, writeConfiguration } from "../raft/configuration.ts";
+import type { Configuration, Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
 
 /**
  * The log on disk is a chain of frames. One frame is one durable save, so a crash keeps or loses it whole, and a frame

@@ -1,6 +1,5 @@
 import type { Disk } from "../../platform/mod.ts";
-import type { Configuration } from "../raft/configuration.ts";
-import type { Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
+import type { Configuration, Entry, HardState, SnapshotPoint } from "../raft/messages.ts";
 import { StoreError } from "../types.ts";
 import { type ChainPoint, chainStart, decodeSegment, encodeFrame, type SegmentContent } from "./codec.ts";
 import { firstSegmentBytes } from "./limits.ts";

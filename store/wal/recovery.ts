@@ -1,5 +1,4 @@
-import type { Entry, HardState, LogIndex, SnapshotPoint } from "../raft/messages.ts";
-import type { Configuration } from "../raft/configuration.ts";
+import type { Configuration, Entry, HardState, LogIndex, SnapshotPoint } from "../raft/messages.ts";
 import type { WalRecord } from "./codec.ts";
 
 /**

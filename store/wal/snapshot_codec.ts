@@ -1,6 +1,6 @@
+import { ByteReader, ByteWriter } from "../../base/binary.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { crc32 } from "../../platform/crc32.ts";
-import { ByteReader, ByteWriter } from "../raft/binary.ts";
 import type { SnapshotPoint } from "../raft/messages.ts";
 
 /**

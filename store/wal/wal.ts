@@ -1,8 +1,7 @@
 import { invariant } from "../../base/assert.ts";
+import { ByteWriter } from "../../base/binary.ts";
 import { type Disk, DiskError, type DiskFile } from "../../platform/mod.ts";
-import type { Configuration } from "../raft/configuration.ts";
-import type { HardState, LogIndex, SnapshotPoint } from "../raft/messages.ts";
-import { ByteWriter } from "../raft/binary.ts";
+import type { Configuration, HardState, LogIndex, SnapshotPoint } from "../raft/messages.ts";
 import { type ChainPoint, encodeFrame, type SegmentStart, type WalRecord } from "./codec.ts";
 import { maxKeptFrameBytes, recycledMax, spareAtShare, writeChunkBytes } from "./limits.ts";
 import { digits } from "./snapshot_files.ts";

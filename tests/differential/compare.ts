@@ -1,22 +1,6 @@
 import { dig, isRecord, record } from "../../api/json_value.ts";
+import type { Category } from "./categories.ts";
 import type { ApiResponse } from "./servers.ts";
-
-/** From the most to the least serious. A case counts under the first that it has. */
-export const categories = [
-  "panic",
-  "accepted",
-  "refused",
-  "code",
-  "causes",
-  "message",
-  "object",
-  "warnings",
-  "zeros",
-  "managedFields",
-  "table",
-] as const;
-
-export type Category = typeof categories[number];
 
 export interface Difference {
   readonly category: Category;

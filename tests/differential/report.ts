@@ -1,4 +1,5 @@
-import { categories, separator } from "./compare.ts";
+import { categories } from "./categories.ts";
+import { separator } from "./compare.ts";
 import { deviations } from "./deviations.ts";
 import type { Result } from "./suite.ts";
 import { type KnownDifference, versionDifferences } from "./versions.ts";

@@ -1,5 +1,6 @@
 /** Sauropod follows Kubernetes 1.36, and the kube-apiserver that can be installed is 1.34. This file bridges the two. */
-import type { Category } from "./compare.ts";
+
+import type { Category } from "./categories.ts";
 
 /** Off by default in 1.34 and on in 1.36, by pkg/features/kube_features.go. The comparison switches them on. */
 export const featureGates: readonly string[] = [

@@ -1,6 +1,6 @@
-import type { Functions } from "../functions.ts";
 import { AuthorizerValue, type Question, type Value } from "../values.ts";
 import { noOverload, textAt } from "./arguments.ts";
+import type { Functions } from "./types.ts";
 
 function question<K extends Question["kind"]>(args: readonly Value[], kind: K): Question & { readonly kind: K } {
   const [value] = args;

@@ -1,5 +1,4 @@
 import { cidrText, ipText } from "../../../base/ip.ts";
-import type { Functions } from "../functions.ts";
 import {
   CelError,
   CidrValue,
@@ -20,6 +19,7 @@ import {
 } from "../values.ts";
 import { goDurationNanos } from "../../string_formats.ts";
 import { instanceAt, listAt, noOverload } from "./arguments.ts";
+import type { Functions } from "./types.ts";
 
 const second = 1_000_000_000n;
 

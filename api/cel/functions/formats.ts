@@ -1,9 +1,9 @@
 import { quote } from "../../go_text.ts";
 import { dns1035Label, dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from "../../names.ts";
 import { hasFormat } from "../../string_formats.ts";
-import type { Functions } from "../functions.ts";
 import { FormatValue, Optional } from "../values.ts";
 import { instanceAt, textAt } from "./arguments.ts";
+import type { Functions } from "./types.ts";
 
 type Check = FormatValue["problems"];
 

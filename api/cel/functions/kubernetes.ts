@@ -6,10 +6,10 @@ import {
   subtractQuantities,
   tryParseQuantity,
 } from "../../quantity.ts";
-import type { Functions } from "../functions.ts";
 import { CelError, CidrValue, IpValue, QuantityValue, SemverValue, UrlValue, type Value } from "../values.ts";
 import { instanceAt, noOverload, textAt } from "./arguments.ts";
 import { compareSemvers } from "./semver.ts";
+import type { Functions } from "./types.ts";
 
 const nano = 1_000_000_000n;
 

@@ -1,6 +1,6 @@
-import type { Functions } from "../functions.ts";
 import { CelError, compare, Duration, equals, isList, isMap, Optional, Uint, type Value } from "../values.ts";
 import { intAt, listAt, noOverload } from "./arguments.ts";
+import type { Functions } from "./types.ts";
 
 function size(value: Value | undefined): bigint {
   if (typeof value === "string") return BigInt([...value].length);

@@ -1,7 +1,7 @@
 import { quote } from "../../go_text.ts";
-import type { Functions } from "../functions.ts";
 import { CelError, SemverValue, type Value } from "../values.ts";
 import { instanceAt, textAt } from "./arguments.ts";
+import type { Functions } from "./types.ts";
 
 const numeral = /^(0|[1-9]\d{0,18})$/;
 

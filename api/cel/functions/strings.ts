@@ -1,8 +1,8 @@
 import { quote } from "../../go_text.ts";
-import type { Functions } from "../functions.ts";
 import { CelError, equals, type Value } from "../values.ts";
 import { intAt, noOverload, textAt, textsAt } from "./arguments.ts";
 import { textOf } from "./conversions.ts";
+import type { Functions } from "./types.ts";
 
 /** Characters are code points, as in Go. */
 function points(text: string): string[] {

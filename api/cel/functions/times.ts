@@ -1,8 +1,8 @@
 import { formatZonedTime } from "../../time.ts";
 import type { Budget } from "../budget.ts";
-import type { CelFunction, Functions } from "../functions.ts";
 import { CelError, Duration, Timestamp, type Value } from "../values.ts";
 import { instanceAt, textAt } from "./arguments.ts";
+import type { CelFunction, Functions } from "./types.ts";
 
 const dayMs = 86_400_000;
 /** Looking a zone up takes as long as so many ordinary steps. */

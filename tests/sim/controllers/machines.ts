@@ -1,12 +1,13 @@
 import { uninitializedTaint } from "../../../api/cloud.ts";
 import type { Node } from "../../../api/gen/types.ts";
-import { leases, nodes } from "../../../api/resources.ts";
+import { leases, nodes, type ResourceInfo } from "../../../api/resources.ts";
 import { formatMicroTime, formatTime } from "../../../api/time.ts";
+import type { RestClient } from "../../../client/mod.ts";
 import type { CloudProvider, Instance } from "../../../controllers/cloud/mod.ts";
 import { isNodeReady } from "../../../controllers/core/node_lifecycle.ts";
 import type { Random } from "../../../platform/mod.ts";
 import type { FaultDeps } from "./faults.ts";
-import type { Stage } from "./stage.ts";
+import type { Truth } from "./truth.ts";
 
 const heartbeatMs = 5_000;
 const possible: readonly Instance[] = [1, 2, 3, 4, 5, 6].map((n) => ({
@@ -16,6 +17,13 @@ const possible: readonly Instance[] = [1, 2, 3, 4, 5, 6].map((n) => ({
   region: "r",
   zone: `z${n % 2}`,
 }));
+
+/** How the kubelets reach the cluster. */
+interface Cluster {
+  readonly client: RestClient;
+  readonly truth: Truth;
+  make(info: ResourceInfo, name: string, object?: object): Promise<unknown>;
+}
 
 /** A cloud of two to five machines with one CPU each, and their kubelets. */
 export class Machines {
@@ -60,7 +68,7 @@ export class Machines {
   }
 
   /** Machines take some steps to boot. */
-  async step({ client, truth, make }: Stage, random: Random, now: number): Promise<void> {
+  async step({ client, truth, make }: Cluster, random: Random, now: number): Promise<void> {
     for (const [name, renewedAt] of this.running) {
       if (!this.answers(name) || (renewedAt === undefined ? random.int(12) > 0 : now - renewedAt < heartbeatMs)) {
         continue;

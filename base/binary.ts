@@ -1,6 +1,5 @@
-import { brief } from "../../base/byte_pool.ts";
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
-import type { Entry } from "./messages.ts";
+import { brief } from "./byte_pool.ts";
+import { fromUtf8, utf8 } from "./bytes.ts";
 
 /**
  * A growing buffer of big-endian fields. Counters (terms, indexes, lengths of data) travel as float64, which holds every
@@ -130,39 +129,4 @@ export class ByteReader {
   text(): string {
     return fromUtf8(this.bytes());
   }
-}
-
-/** The place in this list is the code on disk and on the wire. Append only. */
-const entryKinds = ["noop", "command", "config"] as const;
-
-/** An upper bound of what {@linkcode writeEntries} writes: growing a writer copies what is in it. */
-export function entriesBytes(entries: readonly Entry[]): number {
-  let bytes = 12;
-  for (const entry of entries) bytes += 13 + entry.data.length;
-  return bytes;
-}
-
-/** Contiguous entries: the first index once, then term, kind and data of each. */
-export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
-  writer.counter(entries[0]?.index ?? 0);
-  writer.u32(entries.length);
-  for (const entry of entries) {
-    writer.counter(entry.term);
-    writer.u8(entryKinds.indexOf(entry.kind));
-    writer.bytes(entry.data);
-  }
-}
-
-export function readEntries(reader: ByteReader): Entry[] {
-  const first = reader.counter();
-  const count = reader.u32();
-  const entries: Entry[] = [];
-  for (let i = 0; i < count; i++) {
-    const term = reader.counter();
-    const code = reader.u8();
-    const kind = entryKinds[code];
-    if (kind === undefined) throw new RangeError(`unknown entry kind ${code}`);
-    entries.push({ index: first + i, term, kind, data: reader.bytes() });
-  }
-  return entries;
 }
