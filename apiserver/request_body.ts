@@ -1,8 +1,8 @@
 import { decode, type Decoded, type DecodeOptions, decodeValue } from "../api/codec/mod.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { badRequest } from "../api/status.ts";
+import { ProtobufError } from "../base/protobuf.ts";
 import { decodeProtobuf } from "./protobuf/decode.ts";
-import { ProtobufError } from "./protobuf/wire.ts";
 
 /**
  * A request's body as an object of `type`: JSON, YAML, msgpack, and the protobuf that Go clients send by default.

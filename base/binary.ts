@@ -2,15 +2,17 @@ import { brief } from "./byte_pool.ts";
 import { fromUtf8, utf8 } from "./bytes.ts";
 
 /**
- * A growing buffer of big-endian fields. Counters (terms, indexes, lengths of data) travel as float64, which holds every
+ * A growing buffer of fixed-width fields, big-endian by default. Counters (terms, indexes, lengths of data) travel as float64, which holds every
  * safe integer exactly and is read without bigint.
  */
 export class ByteWriter {
   #bytes: Uint8Array<ArrayBuffer>;
   #view: DataView;
   #length = 0;
+  readonly #littleEndian: boolean;
 
-  constructor(capacity = 256) {
+  constructor(capacity = 256, littleEndian = false) {
+    this.#littleEndian = littleEndian;
     this.#bytes = brief.take(capacity);
     this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, capacity);
   }
@@ -19,7 +21,7 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Begins again, with room for `capacity` bytes: what `finish` gave out before is overwritten. */
+  /** Empties the buffer and grows it to `capacity` bytes. Earlier results of `finish` will be overwritten. */
   reset(capacity: number): void {
     this.#length = 0;
     if (capacity <= this.#bytes.length) return;
@@ -31,7 +33,7 @@ export class ByteWriter {
     return this.#bytes.length;
   }
 
-  /** A view, not a copy: done with the writer after this, or until it is reset. */
+  /** Returns a view of the bytes written, which is valid until the next write or reset. */
   finish(): Uint8Array<ArrayBuffer> {
     return this.#bytes.subarray(0, this.#length);
   }
@@ -54,11 +56,16 @@ export class ByteWriter {
   }
   u32(value: number): void {
     const at = this.#grow(4);
-    this.#view.setUint32(at, value);
+    this.#view.setUint32(at, value, this.#littleEndian);
   }
-  counter(value: number): void {
+  i64(value: bigint): void {
     const at = this.#grow(8);
-    this.#view.setFloat64(at, value);
+    this.#view.setBigInt64(at, value, this.#littleEndian);
+  }
+
+  f64(value: number): void {
+    const at = this.#grow(8);
+    this.#view.setFloat64(at, value, this.#littleEndian);
   }
   /** A length and the bytes. */
   bytes(value: Uint8Array): void {
@@ -79,7 +86,7 @@ export class ByteWriter {
       }
       this.#bytes[at + 4 + i] = code; // a call of the encoder costs more than most texts here
     }
-    this.#view.setUint32(at, value.length);
+    this.#view.setUint32(at, value.length, this.#littleEndian);
   }
   zeros(count: number): void {
     const at = this.#grow(count);
@@ -87,17 +94,19 @@ export class ByteWriter {
   }
   /** Overwrites an earlier `u32` once its value is known. */
   patchU32(at: number, value: number): void {
-    this.#view.setUint32(at, value);
+    this.#view.setUint32(at, value, this.#littleEndian);
   }
 }
 
-/** What a {@linkcode ByteWriter} wrote. Reading past the end or a number that is no counter throws RangeError. */
+/** Reads what a {@linkcode ByteWriter} wrote. Reading past the end throws RangeError. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
+  readonly #littleEndian: boolean;
   #at = 0;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, littleEndian = false) {
+    this.#littleEndian = littleEndian;
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
@@ -111,17 +120,30 @@ export class ByteReader {
   }
   u32(): number {
     this.#at += 4;
-    return this.#view.getUint32(this.#at - 4);
+    return this.#view.getUint32(this.#at - 4, this.#littleEndian);
   }
-  counter(): number {
+  i64(): bigint {
     this.#at += 8;
-    const value = this.#view.getFloat64(this.#at - 8);
+    return this.#view.getBigInt64(this.#at - 8, this.#littleEndian);
+  }
+
+  f64(): number {
+    this.#at += 8;
+    return this.#view.getFloat64(this.#at - 8, this.#littleEndian);
+  }
+
+  /** Reads a float64 that must be a non-negative safe integer. */
+  counter(): number {
+    const value = this.f64();
     if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`not a counter: ${value}`);
     return value;
   }
-  /** A view into the input. */
+  /** Reads a length and that many bytes. The result is a view into the input. */
   bytes(): Uint8Array {
-    const length = this.u32();
+    return this.raw(this.u32());
+  }
+
+  raw(length: number): Uint8Array {
     if (length > this.#bytes.length - this.#at) throw new RangeError(`${length} bytes announced, fewer there`);
     this.#at += length;
     return this.#bytes.subarray(this.#at - length, this.#at);

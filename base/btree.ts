@@ -69,6 +69,11 @@ export class BTree<V> {
     walk(this.#root, from, to, visit);
   }
 
+  /** Counts the keys with `from` <= key < `to`. It adds up the sizes of leaves, and compares keys only at both ends. */
+  count(from: string, to: string): number {
+    return from < to ? countBetween(this.#root, from, to) : 0;
+  }
+
   /** Throws unless the tree is well formed. For tests. */
   check(): void {
     let depth = -1;
@@ -180,22 +185,33 @@ function walk<V>(
   visit: (value: V, key: string) => boolean | void,
 ): boolean {
   if (node.leaf) {
-    for (let i = lowerBound(node.keys, from); i < node.keys.length; i++) {
-      const key = node.keys[i] as string;
-      if (to !== null && key >= to) return false;
-      if (visit(node.values[i] as V, key) === false) return false;
+    const end = to === null ? node.keys.length : lowerBound(node.keys, to);
+    for (let i = lowerBound(node.keys, from); i < end; i++) {
+      if (visit(node.values[i] as V, node.keys[i] as string) === false) return false;
     }
     return true;
   }
-  for (let i = upperBound(node.keys, from); i < node.children.length; i++) {
-    if (i > 0 && to !== null && (node.keys[i - 1] as string) >= to) return false;
-    if (!walk(node.children[i] as Node<V>, from, to, visit)) return false;
+  const last = to === null ? node.keys.length : lowerBound(node.keys, to);
+  for (let first = upperBound(node.keys, from), i = first; i <= last; i++) {
+    // Only the outer children can hold keys beyond the range.
+    if (!walk(node.children[i] as Node<V>, i === first ? from : "", i === last ? to : null, visit)) return false;
   }
   return true;
 }
 
+function countBetween<V>(node: Node<V>, from: string, to: string | null): number {
+  const last = to === null ? node.keys.length : lowerBound(node.keys, to);
+  if (node.leaf) return last - lowerBound(node.keys, from);
+  let count = 0;
+  for (let first = upperBound(node.keys, from), i = first; i <= last; i++) {
+    count += countBetween(node.children[i] as Node<V>, i === first ? from : "", i === last ? to : null);
+  }
+  return count;
+}
+
 /** Index of the first key >= `key`. */
 function lowerBound(keys: readonly string[], key: string): number {
+  if (key === "") return 0;
   let low = 0;
   let high = keys.length;
   while (low < high) {

@@ -1,11 +1,9 @@
-import { concatBytes, utf8 } from "./bytes.ts";
+import { type Bytes, concatBytes, utf8 } from "./bytes.ts";
 
 const blockBytes = 64 * 1024;
 /** Longer ones get a buffer of their own, so that little of a block is left over. */
 const pooledBytesMax = blockBytes / 4;
 const encoder = new TextEncoder();
-
-type Bytes = Uint8Array<ArrayBuffer>;
 
 /**
  * Hands out views into shared blocks. A buffer of its own costs the engine an allocation outside its heap and a visit of the

@@ -1,4 +1,5 @@
-import { emptyBytes, fromUtf8, utf8 } from "./bytes.ts";
+import { emptyBytes, fromUtf8 } from "./bytes.ts";
+import { BackwardWriter } from "./protobuf_writer.ts";
 
 /**
  * Protocol Buffers (proto3) by table: a schema says which messages there are, their fields' numbers and kinds, and
@@ -107,9 +108,9 @@ export function protobufCodec<const S extends Schema>(schema: S): Codec<S> {
   }
   return {
     encode(name, value) {
-      const writer = new ReverseWriter();
+      const writer = new BackwardWriter(256);
       writeMessage(writer, planOf(name), value);
-      return writer.finish();
+      return writer.view();
     },
     decode<N extends keyof S & string>(name: N, bytes: Uint8Array) {
       const reader = new Reader(bytes);
@@ -119,7 +120,7 @@ export function protobufCodec<const S extends Schema>(schema: S): Codec<S> {
   };
 }
 
-function writeMessage(writer: ReverseWriter, plan: MessagePlan, value: Readonly<Record<string, unknown>>): void {
+function writeMessage(writer: BackwardWriter, plan: MessagePlan, value: Readonly<Record<string, unknown>>): void {
   for (let i = plan.fields.length - 1; i >= 0; i--) {
     const field = plan.fields[i] as FieldPlan;
     const content = value[field.name];
@@ -131,30 +132,20 @@ function writeMessage(writer: ReverseWriter, plan: MessagePlan, value: Readonly<
   }
 }
 
-/** Written from its end: a length is known when what it counts is there already. */
-function writeField(writer: ReverseWriter, field: FieldPlan, content: unknown, always: boolean): void {
-  let wireType = 0;
-  if (field.message !== null) {
-    const before = writer.size;
-    writeMessage(writer, field.message, content as Readonly<Record<string, unknown>>);
-    writer.varint(writer.size - before);
-    wireType = 2;
-  } else if (content instanceof Uint8Array || typeof content === "string") {
-    const bytes = typeof content === "string" ? utf8(content) : content;
-    if (bytes.length === 0 && !always) return;
-    writer.raw(bytes);
-    writer.varint(bytes.length);
-    wireType = 2;
-  } else if (typeof content === "bigint") {
-    if (content === 0n && !always) return;
-    writer.long(content);
+/** Zero values are left out, unless `always` is set, as it is for the items of a list. */
+function writeField(writer: BackwardWriter, { number, message }: FieldPlan, content: unknown, always: boolean): void {
+  if (message !== null) {
+    const mark = writer.length;
+    writeMessage(writer, message, content as Readonly<Record<string, unknown>>);
+    writer.message(number, mark);
+  } else if (typeof content === "string") {
+    if (always || content !== "") writer.textField(number, content);
+  } else if (content instanceof Uint8Array) {
+    if (always || content.length > 0) writer.bytesField(number, content);
   } else {
-    const number = Number(content);
-    if (number === 0 && !always) return;
-    if (number < 0) writer.long(BigInt(number));
-    else writer.varint(number);
+    const value = typeof content === "bigint" ? content : Number(content);
+    if (always || (value !== 0 && value !== 0n)) writer.varintField(number, value);
   }
-  writer.varint(field.number * 8 + wireType);
 }
 
 function readMessage(reader: Reader, plan: MessagePlan, end: number, depth: number): Record<string, unknown> {
@@ -309,64 +300,5 @@ class Reader {
   #byte(end: number): number {
     if (this.at >= end) throw new ProtobufError("A message is cut off");
     return this.#bytes[this.at++] as number;
-  }
-}
-
-/** Fills its buffer from the end. */
-class ReverseWriter {
-  #bytes = new Uint8Array(256);
-  #at = 256;
-
-  get size(): number {
-    return this.#bytes.length - this.#at;
-  }
-
-  finish(): Uint8Array {
-    return this.#bytes.subarray(this.#at);
-  }
-
-  raw(bytes: Uint8Array): void {
-    this.#reserve(bytes.length);
-    this.#at -= bytes.length;
-    this.#bytes.set(bytes, this.#at);
-  }
-
-  /** A non-negative safe integer. */
-  varint(value: number): void {
-    this.#reserve(10);
-    let length = 1;
-    for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) length++;
-    this.#at -= length;
-    let rest = value;
-    for (let i = 0; i < length; i++) {
-      this.#bytes[this.#at + i] = (rest % 128) | (i < length - 1 ? 0x80 : 0);
-      rest = Math.floor(rest / 128);
-    }
-  }
-
-  /** Two's complement, 64 bits. */
-  long(value: bigint): void {
-    const bits = BigInt.asUintN(64, value);
-    if (bits <= BigInt(Number.MAX_SAFE_INTEGER)) return this.varint(Number(bits));
-    // Five groups of seven bits, then the rest: in numbers, since bigints are slow.
-    const low = Number(bits & 0x7_ffff_ffffn);
-    const high = Number(bits >> 35n);
-    this.#reserve(10);
-    this.varint(high);
-    this.#at -= 5;
-    let rest = low;
-    for (let i = 0; i < 5; i++) {
-      this.#bytes[this.#at + i] = (rest % 128) | 0x80;
-      rest = Math.floor(rest / 128);
-    }
-  }
-
-  #reserve(count: number): void {
-    if (this.#at >= count) return;
-    const size = this.size;
-    const grown = new Uint8Array(Math.max(this.#bytes.length * 2, size + count + 256));
-    grown.set(this.#bytes.subarray(this.#at), grown.length - size);
-    this.#at = grown.length - size;
-    this.#bytes = grown;
   }
 }

@@ -2,10 +2,11 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { formatMicroTime, formatTime } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
+import { ProtobufError } from "../../base/protobuf.ts";
 import { limits } from "../limits.ts";
 import { isUnion, jsonSchemaProps, zeroCounts } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
-import { ProtobufError, readFields } from "./wire.ts";
+import { readFields } from "./wire.ts";
 
 /** `k8s\0`: what every protobuf body of Kubernetes begins with. */
 const magic = [0x6b, 0x38, 0x73, 0x00] as const;

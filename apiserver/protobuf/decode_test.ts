@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
+import { ProtobufError } from "../../base/protobuf.ts";
 import { start } from "../testing.ts";
 import { decodeProtobuf } from "./decode.ts";
-import { ProtobufError } from "./wire.ts";
 
 type Value = string | number | Uint8Array;
 

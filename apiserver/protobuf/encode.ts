@@ -6,7 +6,7 @@ import { parseTimeExact } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
 import { isUnion, jsonSchemaProps } from "../../api/go_shape.ts";
 import { type Embedded, embeddedIn } from "./embedded.ts";
-import { BackwardWriter } from "./writer.ts";
+import { BackwardWriter } from "../../base/protobuf_writer.ts";
 
 /** `k8s\0`: what every protobuf body of Kubernetes begins with. */
 export const magic: Uint8Array = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);

@@ -1,6 +1,6 @@
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { Bytes } from "../../base/bytes.ts";
-import { BackwardWriter } from "./writer.ts";
+import { BackwardWriter } from "../../base/protobuf_writer.ts";
 
 /**
  * OpenAPI documents in gnostic's protobuf form (openapi.v2 and openapi.v3 of OpenAPIv2.proto, OpenAPIv3.proto), as far

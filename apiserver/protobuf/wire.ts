@@ -1,7 +1,4 @@
-/** A message that breaks the protobuf wire format. */
-export class ProtobufError extends Error {
-  override readonly name = "ProtobufError";
-}
+import { ProtobufError } from "../../base/protobuf.ts";
 
 /** A field as it stands on the wire: a varint or fixed number, or the bytes of anything longer. */
 export type WireField = { readonly number: number; readonly value: bigint | Uint8Array };

@@ -12,7 +12,7 @@ import { type Json, record, text } from "../../api/json_value.ts";
 import type { Encoding, Negotiated } from "../negotiate.ts";
 import { encodeProtobuf, encodeRaw, envelope, listMessage, watchFrame } from "../protobuf/encode.ts";
 import { typeOfKind } from "../protobuf/types.ts";
-import { BackwardWriter } from "../protobuf/writer.ts";
+import { BackwardWriter } from "../../base/protobuf_writer.ts";
 import { respondBytes, respondParts, textBytes } from "../respond.ts";
 import type { Printer } from "../../api/table/columns.ts";
 import { type IncludeObject, parseBytes, partialMetadata, table, type TableOptions, tableRow } from "../table/table.ts";

@@ -1,16 +1,11 @@
-/**
- * A map from string keys to values, in code-unit order. Keys live in chunks, so an insert moves at most one chunk's
- * worth of pointers. Store keys are ASCII, where code-unit order is byte order.
- */
-const chunkMax = 512;
+import { BTree } from "../../base/btree.ts";
 
-interface Chunk<V> {
-  readonly keys: string[];
-  readonly values: V[];
-}
+/** Sorts after every store key with a given prefix. */
+const afterPrefix = "\uffff\uffff";
 
+/** A B+ tree for ranges by prefix, with a hash index for the more frequent lookups by key. */
 export class SortedMap<V> {
-  #chunks: Chunk<V>[] = [];
+  readonly #tree = new BTree<V>();
   readonly #index = new Map<string, V>();
 
   get size(): number {
@@ -21,99 +16,32 @@ export class SortedMap<V> {
     return this.#index.get(key);
   }
 
-  /** Returns the value that was there. */
-  set(key: string, value: V): V | undefined {
-    const before = this.#index.get(key);
+  set(key: string, value: V): void {
     this.#index.set(key, value);
-    const at = this.#chunkFor(key);
-    const chunk = this.#chunks[at];
-    if (chunk === undefined) {
-      this.#chunks.push({ keys: [key], values: [value] });
-      return before;
-    }
-    const place = lowerBound(chunk.keys, key);
-    if (chunk.keys[place] === key) {
-      chunk.values[place] = value;
-      return before;
-    }
-    chunk.keys.splice(place, 0, key);
-    chunk.values.splice(place, 0, value);
-    if (chunk.keys.length > chunkMax) {
-      const half = chunkMax >> 1;
-      this.#chunks.splice(at + 1, 0, { keys: chunk.keys.splice(half), values: chunk.values.splice(half) });
-    }
-    return before;
+    this.#tree.set(key, value);
   }
 
-  delete(key: string): V | undefined {
-    const before = this.#index.get(key);
-    if (before === undefined) return undefined;
-    this.#index.delete(key);
-    const at = this.#chunkFor(key);
-    const chunk = this.#chunks[at] as Chunk<V>;
-    const place = lowerBound(chunk.keys, key);
-    chunk.keys.splice(place, 1);
-    chunk.values.splice(place, 1);
-    if (chunk.keys.length === 0) this.#chunks.splice(at, 1);
-    return before;
-  }
-
-  /** How many keys start with `prefix` and are >= `from`. */
-  count(prefix: string, from: string = prefix): number {
-    return Math.max(0, this.#rank(`${prefix}\uffff\uffff`) - this.#rank(from < prefix ? prefix : from));
-  }
-
-  /** The first `most` of their values that are wanted, in key order. */
-  collect(prefix: string, from: string = prefix, most = Infinity, isWanted = (_: V) => true): V[] {
-    const found: V[] = [];
-    // Admission asks every write's way through kinds of which there mostly is none.
-    if (this.#chunks.length === 0) return found;
-    const start = from < prefix ? prefix : from;
-    let at = this.#chunkFor(start);
-    let place = at < this.#chunks.length ? lowerBound((this.#chunks[at] as Chunk<V>).keys, start) : 0;
-    for (let left = this.count(prefix, from); left > 0; at++, place = 0) {
-      const chunk = this.#chunks[at] as Chunk<V>;
-      for (; place < chunk.keys.length && left > 0; place++, left--) {
-        const value = chunk.values[place] as V;
-        if (isWanted(value) && found.push(value) === most) return found;
-      }
-    }
-    return found;
+  delete(key: string): void {
+    if (this.#index.delete(key)) this.#tree.delete(key);
   }
 
   clear(): void {
-    this.#chunks = [];
     this.#index.clear();
+    this.#tree.clear();
   }
 
-  /** How many keys are less. */
-  #rank(key: string): number {
-    const at = this.#chunkFor(key);
-    let rank = lowerBound(this.#chunks[at]?.keys ?? [], key);
-    for (let i = 0; i < at; i++) rank += (this.#chunks[i] as Chunk<V>).keys.length;
-    return rank;
+  /** Counts the keys that start with `prefix` and are not less than `from`. */
+  count(prefix: string, from: string = prefix): number {
+    return this.#tree.count(from < prefix ? prefix : from, prefix + afterPrefix);
   }
 
-  /** The last chunk whose first key is <= `key`, or the first chunk. */
-  #chunkFor(key: string): number {
-    let low = 0;
-    let high = this.#chunks.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (((this.#chunks[middle] as Chunk<V>).keys[0] as string) <= key) low = middle + 1;
-      else high = middle;
-    }
-    return Math.max(0, low - 1);
+  /** Returns up to `most` wanted values of those keys, in key order. */
+  collect(prefix: string, from: string = prefix, most = Infinity, isWanted = (_: V) => true): V[] {
+    const found: V[] = [];
+    // Admission calls this on every write, mostly for kinds that have no objects.
+    if (this.size === 0) return found;
+    const visit = (value: V) => !isWanted(value) || found.push(value) !== most;
+    this.#tree.forRange(from < prefix ? prefix : from, prefix + afterPrefix, visit);
+    return found;
   }
-}
-
-function lowerBound(keys: readonly string[], key: string): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((keys[middle] as string) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

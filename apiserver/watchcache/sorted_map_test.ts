@@ -9,10 +9,12 @@ Deno.test("SortedMap agrees with a sorted array of a plain Map over 20,000 rando
   for (let i = 0; i < 20_000; i++) {
     const key = `${"abc"[random.int(3)]}/${String(random.int(2000)).padStart(4, "0")}`;
     if (random.int(3) === 0) {
-      assert.equal(map.delete(key), twin.get(key));
+      assert.equal(map.get(key), twin.get(key));
+      map.delete(key);
       twin.delete(key);
     } else {
-      assert.equal(map.set(key, i), twin.get(key));
+      assert.equal(map.get(key), twin.get(key));
+      map.set(key, i);
       twin.set(key, i);
     }
     if (i % 500 !== 0) continue;

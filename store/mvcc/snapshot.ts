@@ -1,5 +1,6 @@
 import { invariant } from "../../base/assert.ts";
-import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/binary.ts";
+import { concatBytes, emptyBytes, utf8 } from "../../base/bytes.ts";
 import type { Alarm, KeyValue, LeaseId, Revision } from "../types.ts";
 import { keptVersions, type KeyRecord } from "./key_index.ts";
 import type { Mvcc } from "./mvcc.ts";
@@ -17,6 +18,7 @@ const uncheckpointedMagic = 0x32505353;
 /** Of snapshots with counts before the lists, and the alarms behind. */
 const countedMagic = 0x31505353;
 const endOfList = 0xffffffff;
+const littleEndian = true;
 
 /** A part is at least this long; the last one may be shorter. */
 const partBytes = 256 * 1024;
@@ -33,7 +35,7 @@ export class SnapshotOfMvcc {
   readonly #mvcc: Mvcc;
   readonly #revision: Revision;
   readonly #compactRevision: number;
-  readonly #first: Writer;
+  readonly #first: ByteWriter;
   #closed = false;
 
   constructor(mvcc: Mvcc) {
@@ -65,7 +67,7 @@ export class SnapshotOfMvcc {
     const writer = this.#first;
     for (let from: string | null = ""; from !== null;) {
       from = this.#writeOlder(writer, from);
-      yield writer.take();
+      yield takePart(writer);
       this.#checkOpen();
     }
     writer.u32(endOfList);
@@ -73,13 +75,13 @@ export class SnapshotOfMvcc {
     for (let i = history.indexOf(this.#compactRevision);; i++) {
       const kv = history.at(i)?.kv;
       if (kv === undefined || kv.modRevision > this.#revision) break;
-      writer.pair(kv);
-      if (writer.length >= partBytes) yield writer.take();
+      writePair(writer, kv);
+      if (writer.length >= partBytes) yield takePart(writer);
       else if (i % valuesPerPause === valuesPerPause - 1) yield emptyBytes;
       this.#checkOpen();
     }
     writer.u32(endOfList);
-    yield writer.take();
+    yield takePart(writer);
   }
 
   /** Much may have happened before the caller came back for more. */
@@ -91,7 +93,7 @@ export class SnapshotOfMvcc {
    * The kept versions from before the history, by key: at most one a key.
    * @return the key to go on from, or null
    */
-  #writeOlder(writer: Writer, from: string): string | null {
+  #writeOlder(writer: ByteWriter, from: string): string | null {
     let left = keysPerPart;
     let next: string | null = null;
     this.#mvcc.index.forRange({ from, to: null, single: false }, (record: KeyRecord) => {
@@ -101,7 +103,7 @@ export class SnapshotOfMvcc {
       }
       const oldest = record.older === null ? record.latest : keptVersions(record, this.#compactRevision)[0];
       if (oldest === undefined || oldest.modRevision >= this.#compactRevision || oldest.version === 0) return true;
-      writer.pair(oldest);
+      writePair(writer, oldest);
       return true;
     });
     return next;
@@ -113,7 +115,7 @@ export class SnapshotOfMvcc {
  * one by one, by key; parts leave as they fill.
  */
 export class SettledSnapshot {
-  readonly #writer: Writer;
+  readonly #writer: ByteWriter;
 
   constructor({ revision, leases }: { readonly revision: number; readonly leases: ReadonlyMap<LeaseId, number> }) {
     const granted = [...leases].map(([id, ttlSeconds]) => ({ id, ttlSeconds, checkpointSeconds: 0 }))
@@ -123,15 +125,15 @@ export class SettledSnapshot {
 
   /** A part, when one is full. */
   add(kv: KeyValue): Uint8Array | null {
-    this.#writer.pair(kv);
-    return this.#writer.length < partBytes ? null : this.#writer.take();
+    writePair(this.#writer, kv);
+    return this.#writer.length < partBytes ? null : takePart(this.#writer);
   }
 
   /** The last part. */
   end(): Uint8Array {
     this.#writer.u32(endOfList);
     this.#writer.u32(endOfList); // there is no history
-    return this.#writer.take();
+    return takePart(this.#writer);
   }
 }
 
@@ -143,8 +145,8 @@ interface Beginning {
   readonly alarms: readonly Alarm[];
 }
 
-function writeFirst({ revision, compactRevision, leases, alarms }: Beginning): Writer {
-  const writer = new Writer();
+function writeFirst({ revision, compactRevision, leases, alarms }: Beginning): ByteWriter {
+  const writer = new ByteWriter(partBytes + 64 * 1024, littleEndian);
   writer.u32(magic);
   writer.f64(revision);
   writer.f64(compactRevision);
@@ -176,7 +178,7 @@ export function encodeSnapshot(mvcc: Mvcc): Uint8Array {
 
 /** Replaces what `mvcc` holds. Throws RangeError when the bytes end early, BugError when they are no snapshot. */
 export function restoreSnapshot(mvcc: Mvcc, bytes: Uint8Array): void {
-  const reader = new Reader(bytes);
+  const reader = new ByteReader(bytes, littleEndian);
   const kind = reader.u32();
   const known = [magic, uncheckpointedMagic, countedMagic].includes(kind);
   invariant(known, "these bytes are no snapshot of this store");
@@ -190,125 +192,49 @@ export function restoreSnapshot(mvcc: Mvcc, bytes: Uint8Array): void {
   if (kind !== countedMagic) {
     readAlarms(mvcc, reader);
     for (let list = 0; list < 2; list++) {
-      for (let length = reader.u32(); length !== endOfList; length = reader.u32()) mvcc.load(reader.pair(length));
+      for (let length = reader.u32(); length !== endOfList; length = reader.u32()) mvcc.load(readPair(reader, length));
     }
     return;
   }
   for (let list = 0; list < 2; list++) {
-    for (let left = reader.f64(); left > 0; left--) mvcc.load(reader.pair(reader.u32()));
+    for (let left = reader.f64(); left > 0; left--) mvcc.load(readPair(reader, reader.u32()));
   }
   if (!reader.done) readAlarms(mvcc, reader); // written before there were alarms
 }
 
-function readAlarms(mvcc: Mvcc, reader: Reader): void {
+function readAlarms(mvcc: Mvcc, reader: ByteReader): void {
   for (let left = reader.f64(); left > 0; left--) {
     const kind = reader.u32() === 1 ? "NoSpace" : "Corrupt";
-    mvcc.alarms.set({ memberId: fromUtf8(reader.take(reader.u32())), kind }, true);
+    mvcc.alarms.set({ memberId: reader.text(), kind }, true);
   }
 }
 
-/** Grows as needed, and hands out what it has. */
-class Writer {
-  #bytes = new Uint8Array(partBytes + 64 * 1024);
-  #view = new DataView(this.#bytes.buffer);
-  #at = 0;
-
-  get length(): number {
-    return this.#at;
-  }
-
-  take(): Uint8Array {
-    const taken = this.#bytes.slice(0, this.#at);
-    this.#at = 0;
-    return taken;
-  }
-
-  #room(length: number): number {
-    const at = this.#at;
-    this.#at += length;
-    if (this.#at <= this.#bytes.length) return at;
-    const larger = new Uint8Array(Math.max(this.#at, 2 * this.#bytes.length));
-    larger.set(this.#bytes.subarray(0, at));
-    this.#bytes = larger;
-    this.#view = new DataView(larger.buffer);
-    return at;
-  }
-
-  u32(value: number): void {
-    const at = this.#room(4);
-    this.#view.setUint32(at, value, true);
-  }
-
-  f64(value: number): void {
-    const at = this.#room(8);
-    this.#view.setFloat64(at, value, true);
-  }
-
-  i64(value: bigint): void {
-    const at = this.#room(8);
-    this.#view.setBigInt64(at, value, true);
-  }
-
-  raw(bytes: Uint8Array): void {
-    const at = this.#room(bytes.length);
-    this.#bytes.set(bytes, at);
-  }
-
-  pair(kv: KeyValue): void {
-    const { value } = kv; // it may have to be read back
-    this.u32(kv.key.length);
-    this.u32(value.length);
-    this.f64(kv.createRevision);
-    this.f64(kv.modRevision);
-    this.f64(kv.version);
-    this.i64(kv.lease);
-    this.raw(kv.key);
-    this.raw(value);
-  }
+/** Returns a copy of what has been written, and empties the writer. */
+function takePart(writer: ByteWriter): Uint8Array {
+  const part = writer.finish().slice();
+  writer.reset(0);
+  return part;
 }
 
-class Reader {
-  readonly #bytes: Uint8Array;
-  readonly #view: DataView;
-  #at = 0;
+function writePair(writer: ByteWriter, kv: KeyValue): void {
+  const { value } = kv; // The getter may read from disk.
+  writer.u32(kv.key.length);
+  writer.u32(value.length);
+  writer.f64(kv.createRevision);
+  writer.f64(kv.modRevision);
+  writer.f64(kv.version);
+  writer.i64(kv.lease);
+  writer.raw(kv.key);
+  writer.raw(value);
+}
 
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  }
-
-  get done(): boolean {
-    return this.#at === this.#bytes.length;
-  }
-
-  u32(): number {
-    this.#at += 4;
-    return this.#view.getUint32(this.#at - 4, true);
-  }
-
-  f64(): number {
-    this.#at += 8;
-    return this.#view.getFloat64(this.#at - 8, true);
-  }
-
-  i64(): bigint {
-    this.#at += 8;
-    return this.#view.getBigInt64(this.#at - 8, true);
-  }
-
-  /** Copies, so that no pair keeps the whole snapshot alive. */
-  take(length: number): Uint8Array {
-    if (this.#at + length > this.#bytes.length) throw new RangeError("the snapshot ends inside a pair");
-    this.#at += length;
-    return this.#bytes.slice(this.#at - length, this.#at);
-  }
-
-  pair(keyLength: number): KeyValue {
-    const valueLength = this.u32();
-    const createRevision = this.f64() as Revision;
-    const modRevision = this.f64() as Revision;
-    const version = this.f64();
-    const lease = this.i64();
-    return { key: this.take(keyLength), value: this.take(valueLength), createRevision, modRevision, version, lease };
-  }
+function readPair(reader: ByteReader, keyLength: number): KeyValue {
+  const valueLength = reader.u32();
+  const createRevision = reader.f64() as Revision;
+  const modRevision = reader.f64() as Revision;
+  const version = reader.f64();
+  const lease = reader.i64();
+  // Copies, so that no pair keeps the whole snapshot in memory.
+  const key = reader.raw(keyLength).slice();
+  return { key, value: reader.raw(valueLength).slice(), createRevision, modRevision, version, lease };
 }

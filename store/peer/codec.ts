@@ -74,18 +74,18 @@ export function encodePeerFrame(frame: PeerFrame): Uint8Array<ArrayBuffer> {
       break;
     case "chunk":
       writer.u8(chunk);
-      writer.counter(frame.term);
-      writer.counter(frame.point.index);
-      writer.counter(frame.point.term);
-      writer.counter(frame.total);
-      writer.counter(frame.offset);
+      writer.f64(frame.term);
+      writer.f64(frame.point.index);
+      writer.f64(frame.point.term);
+      writer.f64(frame.total);
+      writer.f64(frame.offset);
       writer.bytes(frame.data);
       break;
     case "chunkAck":
       writer.u8(chunkAck);
-      writer.counter(frame.point.index);
-      writer.counter(frame.point.term);
-      writer.counter(frame.received);
+      writer.f64(frame.point.index);
+      writer.f64(frame.point.term);
+      writer.f64(frame.received);
       break;
     case "note":
       writer.u8(note);
@@ -106,12 +106,12 @@ function payloadBytes(frame: PeerFrame): number {
 function writeMessage(writer: ByteWriter, message: Message): void {
   if (message.kind === "snapshot") throw new RangeError("snapshots travel as chunks");
   writer.u8(firstKind + kinds.indexOf(message.kind));
-  writer.counter(message.term);
+  writer.f64(message.term);
   switch (message.kind) {
     case "preVote":
     case "vote":
-      writer.counter(message.lastIndex);
-      writer.counter(message.lastTerm);
+      writer.f64(message.lastIndex);
+      writer.f64(message.lastTerm);
       writer.u8(message.transfer ? 1 : 0);
       return;
     case "preVoteAnswer":
@@ -119,36 +119,36 @@ function writeMessage(writer: ByteWriter, message: Message): void {
       writer.u8(message.granted ? 1 : 0);
       return;
     case "append":
-      writer.counter(message.prevIndex);
-      writer.counter(message.prevTerm);
-      writer.counter(message.commit);
+      writer.f64(message.prevIndex);
+      writer.f64(message.prevTerm);
+      writer.f64(message.commit);
       writeEntries(writer, message.entries);
       return;
     case "commit":
-      writer.counter(message.commit);
+      writer.f64(message.commit);
       return;
     case "appendAccepted":
-      writer.counter(message.match);
+      writer.f64(message.match);
       return;
     case "appendRefused":
-      writer.counter(message.prevIndex);
-      writer.counter(message.hintIndex);
-      writer.counter(message.hintTerm);
+      writer.f64(message.prevIndex);
+      writer.f64(message.hintIndex);
+      writer.f64(message.hintTerm);
       return;
     case "heartbeat":
-      writer.counter(message.commit);
-      writer.counter(message.readSequence);
+      writer.f64(message.commit);
+      writer.f64(message.readSequence);
       return;
     case "heartbeatAnswer":
-      writer.counter(message.readSequence);
+      writer.f64(message.readSequence);
       writer.u8(message.wantsCommits ? 1 : 0);
       return;
     case "readIndex":
-      writer.counter(message.context);
+      writer.f64(message.context);
       return;
     case "readIndexAnswer":
-      writer.counter(message.context);
-      writer.counter(message.index);
+      writer.f64(message.context);
+      writer.f64(message.index);
       return;
     case "timeoutNow":
       return;

@@ -13,10 +13,10 @@ export function entriesBytes(entries: readonly Entry[]): number {
 
 /** Contiguous entries: the first index once, then term, kind and data of each. */
 export function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
-  writer.counter(entries[0]?.index ?? 0);
+  writer.f64(entries[0]?.index ?? 0);
   writer.u32(entries.length);
   for (const entry of entries) {
-    writer.counter(entry.term);
+    writer.f64(entry.term);
     writer.u8(entryKinds.indexOf(entry.kind));
     writer.bytes(entry.data);
   }

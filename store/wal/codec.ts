@@ -60,7 +60,7 @@ export function encodeFrame(
   writer.reset(headerBytes + payloadBytes);
   writer.u32(magic);
   writer.u32(0);
-  writer.counter(sequence);
+  writer.f64(sequence);
   writer.u32(chain.checksum);
   writer.u32(0);
   for (const record of records) writeRecord(writer, record);
@@ -83,12 +83,12 @@ function writeRecord(writer: ByteWriter, record: WalRecord): void {
       writer.u8(1);
       writer.text(record.start.clusterId);
       writer.text(record.start.memberId);
-      writer.counter(record.start.segment);
+      writer.f64(record.start.segment);
       return;
     case "hardState":
       writer.u8(2);
-      writer.counter(record.hardState.term);
-      writer.counter(record.hardState.commit);
+      writer.f64(record.hardState.term);
+      writer.f64(record.hardState.commit);
       writer.u8(record.hardState.vote === null ? 0 : 1);
       writer.text(record.hardState.vote ?? "");
       return;
@@ -98,8 +98,8 @@ function writeRecord(writer: ByteWriter, record: WalRecord): void {
       return;
     case "snapshotMark":
       writer.u8(4);
-      writer.counter(record.point.index);
-      writer.counter(record.point.term);
+      writer.f64(record.point.index);
+      writer.f64(record.point.term);
       return;
     case "configuration":
       writer.u8(5);

@@ -19,9 +19,9 @@ export function encodeSnapshotHeader(point: SnapshotPoint, length: number, check
   const writer = new ByteWriter(snapshotHeaderBytes);
   writer.u32(magic);
   writer.u32(0);
-  writer.counter(point.index);
-  writer.counter(point.term);
-  writer.counter(length);
+  writer.f64(point.index);
+  writer.f64(point.term);
+  writer.f64(length);
   const header = writer.finish();
   new DataView(header.buffer, header.byteOffset).setUint32(4, crc32(header.subarray(8), checksum));
   return header;

@@ -1,19 +1,27 @@
-import { utf8 } from "../../base/bytes.ts";
-
-const firstSize = 1024;
+import { utf8 } from "./bytes.ts";
 
 /**
  * Writes a protobuf message from its end to its beginning: the length of what is inside is then known when its prefix is
  * written, and nothing is measured twice or moved. So the last field comes first, and a list's last item.
  */
 export class BackwardWriter {
-  #bytes = new Uint8Array(firstSize);
+  #bytes: Uint8Array<ArrayBuffer>;
   /** Everything from here to the end is written. */
-  #at = firstSize;
+  #at: number;
+
+  constructor(capacity = 1024) {
+    this.#bytes = new Uint8Array(capacity);
+    this.#at = capacity;
+  }
 
   /** How much is written: a mark for {@linkcode message}. */
   get length(): number {
     return this.#bytes.length - this.#at;
+  }
+
+  /** Returns the message without copying it. The view keeps the whole buffer in memory. */
+  view(): Uint8Array<ArrayBuffer> {
+    return this.#bytes.subarray(this.#at);
   }
 
   finish(): Uint8Array<ArrayBuffer> {
@@ -51,11 +59,17 @@ export class BackwardWriter {
   }
 
   #bigVarint(value: number | bigint): void {
-    const bytes: number[] = [];
-    let rest = BigInt.asUintN(64, typeof value === "bigint" ? value : BigInt(Math.trunc(value)));
-    for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-    bytes.push(Number(rest));
-    this.raw(Uint8Array.from(bytes));
+    const bits = BigInt.asUintN(64, typeof value === "bigint" ? value : BigInt(Math.trunc(value)));
+    if (bits <= BigInt(Number.MAX_SAFE_INTEGER)) return this.varint(Number(bits));
+    // The high bits, then five groups of seven bits. Both parts are numbers, because bigint arithmetic is slow.
+    this.varint(Number(bits >> 35n));
+    this.#reserve(5);
+    this.#at -= 5;
+    let rest = Number(bits & 0x7_ffff_ffffn);
+    for (let i = 0; i < 5; i++) {
+      this.#bytes[this.#at + i] = (rest % 128) | 0x80;
+      rest = Math.floor(rest / 128);
+    }
   }
 
   /** The tag of a varint field, after its value. */
