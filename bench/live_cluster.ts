@@ -9,8 +9,8 @@ import {
 import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
 import { askComponent } from "../cluster/components/component_socket.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
-import { apiServerUrls } from "../cluster/model/addresses.ts";
 import { exitCode } from "../cluster/errors.ts";
+import { apiServerUrls } from "../cluster/model/topology.ts";
 import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { cpuSeconds } from "./machine.ts";
 

@@ -4,7 +4,7 @@ import { disarmNoSpace } from "../cluster/reshape/alarms.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { describeFaults, describeLinks, resolveNames, resolveSides, rulesBetween } from "../cluster/faults/names.ts";
 import type { FaultChange } from "../cluster/faults/table.ts";
-import { askFaults, askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askFaults, askStatus, liveControl, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok } from "./output.ts";
@@ -55,9 +55,14 @@ export async function chaosHeal(spec: ClusterSpec): Promise<void> {
 /** Whoever makes room ends the alarm. A store that cannot be asked keeps it: `etcdctl alarm disarm` does the same later. */
 async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> {
   // Loaded here: no other command of these has need of the store's client.
-  const [{ withStore }, { StoreError }] = await Promise.all([import("./own_store.ts"), import("../store/mod.ts")]);
+  const [{ withStore }, { StoreError }] = await Promise.all([
+    import("../cluster/reshape/members.ts"),
+    import("../store/mod.ts"),
+  ]);
   try {
-    for (const member of await withStore(spec, platform, disarmNoSpace)) ok(`${member}: its NoSpace alarm is off`);
+    for (const member of await withStore(liveControl(spec.name, platform), disarmNoSpace)) {
+      ok(`${member}: its NoSpace alarm is off`);
+    }
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     note(`the store did not answer (${error.code}): NoSpace alarms, if any, are still on`);

@@ -1,4 +1,4 @@
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { liveControl } from "../cluster/lifecycle/lifecycle.ts";
 import { addMember, listMembers, promoteMember, removeMember, replaceMember } from "../cluster/reshape/members.ts";
 import { reshape } from "../cluster/reshape/reshaping.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -7,7 +7,7 @@ import { ok, print, table } from "./output.ts";
 /** `cluster member`: who belongs to the store. */
 
 export async function memberList(spec: ClusterSpec, output: "text" | "json"): Promise<void> {
-  const members = await listMembers(spec, toolPlatform());
+  const members = await listMembers(liveControl(spec.name));
   if (output === "json") return print(JSON.stringify(members, null, 2));
   print(table(
     ["MEMBER", "ROLE", "PEER", "ETCD"],
@@ -24,25 +24,21 @@ export async function memberAdd(
   spec: ClusterSpec,
   options: { readonly learner: boolean; readonly waitMs: number },
 ): Promise<void> {
-  const { name, endpoint } = await addMember(spec, options, toolPlatform());
+  const { name, endpoint } = await addMember(liveControl(spec.name), options);
   ok(`added ${name}${options.learner ? ", a learner" : ""}; its etcd endpoint is ${endpoint}`);
 }
 
 export async function memberPromote(spec: ClusterSpec, name: string): Promise<void> {
-  await promoteMember(spec, name, toolPlatform());
+  await promoteMember(liveControl(spec.name), name);
   ok(`${name} votes now`);
 }
 
 export async function memberRemove(spec: ClusterSpec, name: string): Promise<void> {
-  await removeMember(spec, name, toolPlatform());
+  await removeMember(liveControl(spec.name), name);
   ok(`removed ${name}; its data stay in data/${name}`);
 }
 
 export async function memberReplace({ name: cluster }: ClusterSpec, name: string, waitMs: number): Promise<void> {
-  const successor = await reshape(
-    cluster,
-    { waitMs, tell: ok },
-    ({ spec, platform }) => replaceMember(spec, name, waitMs, platform),
-  );
+  const successor = await reshape(cluster, { waitMs, tell: ok }, (it) => replaceMember(it, name, waitMs));
   ok(`${successor} has replaced ${name}, whose data stay in data/${name}`);
 }

@@ -1,3 +1,4 @@
+import { withStore } from "../cluster/reshape/members.ts";
 import {
   type BackupSummary,
   readBackup,
@@ -11,13 +12,12 @@ import { DiskError, type Platform } from "../platform/mod.ts";
 import { lockLifecycle } from "../cluster/directory.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { askStatus, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askStatus, liveControl, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import { serviceCidr, storeMembers, storeName } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { memberDirectory, reseedStore } from "../cluster/components/store_data.ts";
 import { note, print, progress } from "./output.ts";
-import { withStore } from "./own_store.ts";
 import { up, type UpOptions } from "./up.ts";
 
 /** `cluster snapshot`: the whole content of the store as one file, and clusters that begin with it. */
@@ -39,7 +39,9 @@ export async function snapshotSave(spec: ClusterSpec, file: string, output: Outp
   }
   const path = absolute(file);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
-  const summary = await told(() => withStore(spec, platform, (store) => saveBackup(store, target, platform)));
+  const summary = await told(() =>
+    withStore(liveControl(spec.name, platform), (store) => saveBackup(store, target, platform))
+  );
   if (output === "json") print(json(path, summary));
   else print(`Saved ${summary.pairs} keys of revision ${summary.revision} to ${path} (${summary.fileBytes} bytes)`);
 }

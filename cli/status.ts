@@ -9,8 +9,8 @@ import { dataDirectory, layout } from "../cluster/home.ts";
 import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
 import { electionLeases } from "../cluster/model/components.ts";
 import { memberProblems } from "../cluster/components/member_problems.ts";
-import { balancerUrl, etcdUrl, storeMembers } from "../cluster/model/addresses.ts";
-import { type Instance, instancesOf, processesOf } from "../cluster/model/topology.ts";
+import { balancerUrl } from "../cluster/model/addresses.ts";
+import { type Instance, instancesOf, instancesOfKind, processesOf } from "../cluster/model/topology.ts";
 import { residentBytes } from "../cluster/host/processes.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { megabytes, table } from "./output.ts";
@@ -110,7 +110,7 @@ function etcdEndpoints(spec: ClusterSpec): string[] {
     const scheme = spec.store.tls ? "https" : "http";
     return spec.store.endpoints.map((endpoint) => endpoint.replace(/^tcp:/, `${scheme}://`));
   }
-  return storeMembers(spec).map((number) => etcdUrl(spec, number));
+  return instancesOfKind(spec, "etcd").map(({ address }) => address);
 }
 
 function etcdTls(spec: ClusterSpec): EtcdTls | null {

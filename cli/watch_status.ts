@@ -1,10 +1,10 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { nodes as nodeResource, pods as podResource } from "../api/resources.ts";
+import { instancesOfKind } from "../cluster/model/topology.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { storeClientAddress, storeMembers, storeName } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
@@ -27,9 +27,10 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
   const { connectStore } = await import("../store/mod.ts");
   // The members' sockets are named from here, since a unix path holds 107 bytes.
   Deno.chdir(dataDirectory(spec.name));
-  const numbers = storeMembers(spec);
-  const stores = numbers.map((number) =>
-    connectStore({ endpoints: [storeClientAddress(number)], only: true, requestTimeoutMs: answerTimeoutMs }, platform)
+  const instances = instancesOfKind(spec, "store");
+  const names = instances.map(({ name }) => name);
+  const stores = instances.map(({ address }) =>
+    connectStore({ endpoints: [address], only: true, requestTimeoutMs: answerTimeoutMs }, platform)
   );
   const client = adminClient(spec, platform);
   for (;;) {
@@ -42,7 +43,7 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
     const counts: Counts | null = nodes === null || pods === null
       ? null
       : { nodes: readyOf(nodes.items), pods: readyOf(pods.items) };
-    const lines = [...headerLines(spec.name, counts, members, memory, numbers.map(storeName)), "", ...text.split("\n")];
+    const lines = [...headerLines(spec.name, counts, members, memory, names), "", ...text.split("\n")];
     redraw(lines);
     await platform.timers.sleep(periodMs);
   }

@@ -3,7 +3,7 @@ import { pollUntil } from "../../platform/async/mod.ts";
 import { configMaps, pathOf } from "../../api/resources.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { createInformer, createRestClient, createTransport, type Transport } from "../../client/mod.ts";
-import { apiServerUrls } from "../../cluster/model/addresses.ts";
+import { apiServerUrls } from "../../cluster/model/topology.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import type { StepResult } from "./steps.ts";
 

@@ -13,10 +13,15 @@ const answerMs = 10_000;
 export async function atSocket<T>(cluster: string, socket: string, use: (path: string) => Promise<T>): Promise<T> {
   const path = `${dataDirectory(cluster)}/${socket}`;
   if (utf8(path).length <= unixPathBytesMax) return await use(path);
+  return await inDirectory(dataDirectory(cluster), () => use(socket));
+}
+
+/** Moves this process into a directory for the time of `work`. */
+export async function inDirectory<T>(directory: string, work: () => Promise<T>): Promise<T> {
   const before = Deno.cwd();
-  Deno.chdir(dataDirectory(cluster));
+  Deno.chdir(directory);
   try {
-    return await use(socket);
+    return await work();
   } finally {
     Deno.chdir(before);
   }

@@ -3,27 +3,18 @@ import { collectProcess, createDisturbablePlatform, forgetStart } from "../../pl
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { callControl } from "../supervisor/control.ts";
 import { decodeTable } from "../faults/publisher.ts";
+import type { InstanceContext } from "../wiring/context.ts";
 import { applyTable, listenForFaults } from "./_faults.ts";
 import { layout } from "../home.ts";
-import { type Instance, listenerLookup, processesOf } from "../model/topology.ts";
+import { listenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { readOwnSpec } from "../spec_file.ts";
-import { type ClusterTimers, timersOf } from "../model/timers.ts";
+import { timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
 
-/** What every component's process knows when it starts. The working directory is the cluster's data directory. */
-export interface Entry {
-  readonly spec: ClusterSpec;
-  /** As it is now, to the second: control planes and workers come and go while a component runs. */
-  readonly currentSpec: () => ClusterSpec;
-  readonly instance: Instance;
-  readonly timers: ClusterTimers;
-  readonly platform: Platform;
-  readonly dataDirectory: string;
-  /** Tells the supervisor a new role; a no-op when nobody supervises. */
-  readonly reportRole: (role: string, detail?: string) => void;
-}
+/** What a live host gives to an instance. Entry files add what only a real machine has to the shared `wiring/`. */
+export type Entry = InstanceContext;
 
 /**
  * The life of a component's process: read the spec, start, report, stop on SIGTERM or SIGINT.
@@ -57,6 +48,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
     timers: timersOf(spec.timers),
     platform,
     dataDirectory: Deno.cwd(),
+    identity: readIdentity,
     reportRole(role, detail = "") {
       if (role === report.role && detail === report.detail) return;
       report.role = role;

@@ -1,3 +1,4 @@
+import { must } from "../../base/assert.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
 import { findFirewallFor, workerNetworkOf } from "../network/pod_network.ts";
@@ -19,12 +20,8 @@ export interface MaintainedNetwork {
 export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNetwork | null> {
   const { spec, instance, platform, dataDirectory } = entry;
   const { log, timers } = platform;
-  const network = await workerNetworkOf(
-    spec,
-    instance.number - 1,
-    `${dataDirectory}/data/${instance.name}/network`,
-    platform,
-  );
+  const worker = must(instance.worker, "it runs on a worker");
+  const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return null;
   for (const lacking of (await network.setUp()).lacking) log.warn(lacking);
   // One for all: the machine has one firewall.

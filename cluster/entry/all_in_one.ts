@@ -1,7 +1,10 @@
+import { invariant } from "../../base/assert.ts";
+import { Mutex } from "../../platform/async/mod.ts";
 import { createMetrics } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { ComponentKind } from "../model/components.ts";
-import { instancesOf } from "../model/topology.ts";
+import { type Instance, instancesOf } from "../model/topology.ts";
+import { InstancePool } from "../supervisor/pool.ts";
 import { type Entry, runEntry, showProcess } from "./_entry.ts";
 import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";
@@ -36,26 +39,44 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
  * own: a runtime and its compiled code once instead of twenty times. The price: Raft shares the event loop with all
  * others, one crash takes all down (and the supervisor starts all again), and nothing can be killed by itself.
  */
-export async function allInOne(entry: Entry): Promise<Component> {
-  const components: Component[] = [];
-  for (const instance of instancesOf(entry.spec)) {
-    if (instance.kind === "all-in-one") continue;
-    const enter = entries[instance.kind];
-    // Each is scraped at its own address, and shows of its own what others show too.
-    const metrics = createMetrics();
-    showProcess(metrics);
-    const platform = { ...entry.platform, metrics };
-    // Only whoever has a process of its own has a role to report.
-    components.push(await enter({ ...entry, platform, instance, reportRole: () => {} }));
-  }
-  entry.reportRole("", `${components.length} components`);
-  return {
-    ready: Promise.all(components.map((each) => each.ready)).then(() => {}),
-    // Clients before servers, as the supervisor ends processes.
-    async stop() {
-      for (const component of components.reverse()) await component.stop();
+export function allInOne(entry: Entry): Component {
+  const instances = instancesOf(entry.spec);
+  const started = new Map<string, Promise<Component>>();
+  const ready = Promise.withResolvers<void>();
+  // One at a time: the components of the workers all set up the machine's network.
+  const starts = new Mutex();
+  const pool = new InstancePool({
+    spawn(instance) {
+      const { name } = instance;
+      const starting = starts.run(() => enter(entry, instance));
+      started.set(name, starting);
+      starting.then((component) => component.ready).then(() => {
+        pool.report({ name, pid: Deno.pid, ready: true, role: "", detail: "" });
+        if (pool.statuses().every((status) => status.ready)) ready.resolve();
+      }, ready.reject);
+      return Deno.pid;
     },
-  };
+    async end(stopping) {
+      for (const { name } of stopping) await (await started.get(name))?.stop();
+    },
+  }, entry.platform);
+  pool.start(instances);
+  entry.reportRole("", `${instances.length} components`);
+  return { ready: ready.promise, stop: () => pool.stopAll() };
+}
+
+async function enter(entry: Entry, instance: Instance): Promise<Component> {
+  invariant(instance.kind !== "all-in-one", "a host is no instance of its own");
+  // Each is scraped at its own address, and shows of its own what others show too.
+  const metrics = createMetrics();
+  showProcess(metrics);
+  // Only whoever has a process of its own has a role to report.
+  return await entries[instance.kind]({
+    ...entry,
+    platform: { ...entry.platform, metrics },
+    instance,
+    reportRole: () => {},
+  });
 }
 
 if (import.meta.main) await runEntry(allInOne);

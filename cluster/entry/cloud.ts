@@ -6,7 +6,7 @@ import { startTrials } from "../../scheduler/mod.ts";
 import { localCloud } from "../reshape/local_cloud.ts";
 import { readOwnSpec } from "../spec_file.ts";
 import type { TimerProfile } from "../model/timers.ts";
-import { apiTransport } from "./_api.ts";
+import { apiTransport } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 

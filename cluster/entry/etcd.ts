@@ -3,39 +3,33 @@ import type { Component } from "../../platform/mod.ts";
 import { createGateway } from "../../store/etcd/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { layout } from "../home.ts";
-import {
-  etcdHost,
-  etcdPort,
-  etcdServerIdentity,
-  etcdUrl,
-  numberInName,
-  storeClientAddress,
-  storeClientAddresses,
-  storeName,
-} from "../model/addresses.ts";
+import { etcdServerIdentity } from "../model/addresses.ts";
 import { storeIdOf } from "../components/store_data.ts";
+import { gatewayUrl, numberedInstance, tcpEndpoint } from "../model/topology.ts";
+import { readOwnSpec } from "../spec_file.ts";
+import { connectMembers } from "../wiring/store.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
-import { currentEndpoints } from "./_store.ts";
 
 export async function etcd(entry: Entry): Promise<Component> {
-  const { spec, instance: { number: index }, platform } = entry;
-  const store = connectStore({ endpoints: storeClientAddresses(spec, index), currentEndpoints }, platform);
-  const own = connectStore({ endpoints: [storeClientAddress(index)], only: true }, platform);
+  const { spec, instance, platform } = entry;
+  const member = numberedInstance(spec, "store", instance.number);
+  const store = connectMembers(entry);
+  const own = connectStore({ endpoints: [member.address], only: true }, platform);
   const gateway = createGateway(
     {
       clusterId: storeIdOf(spec),
-      memberId: storeName(index),
+      memberId: member.name,
       scratchDirectory: layout.run,
       // A member that nobody has started has no client address yet, and no gateway.
-      clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : etcdUrl(spec, numberInName(id)),
+      clientUrl: ({ id, clientAddress }) => clientAddress === "" ? null : gatewayUrl(readOwnSpec(), id),
     },
     { store, own },
     { ...platform, sha256 },
   );
   const listener = await http2.serve({
-    address: `tcp:${etcdHost(spec, index)}:${etcdPort}`,
-    tls: readIdentity(etcdServerIdentity(spec, index), "etcd-ca"),
+    address: tcpEndpoint(instance).address,
+    tls: readIdentity(etcdServerIdentity(spec, instance.number), "etcd-ca"),
     onStream: gateway.handler,
   });
   return await withMetrics(entry, {

@@ -1,9 +1,10 @@
 import type { Component } from "../../platform/mod.ts";
-import { createBatchingTransport, createRestClient, createYieldingLanes } from "../../client/mod.ts";
+import { createBatchingTransport, createYieldingLanes } from "../../client/mod.ts";
 import { startHollowNodes } from "../../kubelet/mod.ts";
-import { hollowNodesHost, hollowPodCidr, kubeletPort } from "../model/addresses.ts";
+import { hollowPodCidr } from "../model/addresses.ts";
 import { hollowSlowness } from "../model/timers.ts";
-import { apiTransport } from "./_api.ts";
+import { tcpEndpoint } from "../model/topology.ts";
+import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 
 const eventsPath = /^\/api\/v1\/namespaces\/[^/]+\/events\b/;
@@ -18,18 +19,15 @@ export function hollowNodes(entry: Entry): Component {
   const { urgent, yielding } = createYieldingLanes(createBatchingTransport(transport));
   const laneOf = (path: string) =>
     path.startsWith("/apis/coordination.k8s.io/") ? heartbeats : eventsPath.test(path) ? yielding : urgent;
-  const client = createRestClient((path, init) => laneOf(path)(path, init), {
-    // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
-    encoding: "json",
-    unmanaged: true,
-    userAgent: "sauropod-hollow-nodes",
-  });
+  // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
+  const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init), "json");
+  const { host, port } = tcpEndpoint(entry.instance);
   const slowness = hollowSlowness(spec);
   return startHollowNodes({
     count: spec.hollowNodes,
     prefix: "hollow",
-    address: hollowNodesHost(spec),
-    port: kubeletPort,
+    address: host,
+    port,
     tls,
     podCidrOf: hollowPodCidr,
     timers: {

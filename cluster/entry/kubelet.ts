@@ -1,20 +1,17 @@
 import type { Component } from "../../platform/mod.ts";
-import { uninitializedTaint } from "../../api/cloud.ts";
-import { otherDiskLabel } from "../../api/volume_binding.ts";
-import { createRestClient } from "../../client/mod.ts";
 import type { PodNetwork } from "../../containers/mod.ts";
 import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
-import { addOnPrograms, hasDns } from "../addons.ts";
+import { addOnPrograms } from "../addons.ts";
 import { criOf } from "../components/cri.ts";
 import { hasManyIds } from "../rootless/ids.ts";
 import { layout } from "../home.ts";
-import { cgroupNameOf, dnsServiceAddress, kubeletPort, proxyMetricsPort } from "../model/addresses.ts";
-import { apiTransport } from "./_api.ts";
+import { cgroupNameOf, kubeletPort, proxyMetricsPort } from "../model/addresses.ts";
+import { apiTransport, componentClient } from "../wiring/clients.ts";
+import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
-import { must } from "../../base/assert.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 import { isRootless } from "../model/spec.ts";
 
@@ -28,40 +25,26 @@ const machineThresholds = "memory.available<100Mi,nodefs.available<1Gi,nodefs.in
 const servedPorts = [{ first: proxyMetricsPort, last: kubeletPort }, { first: 30_000, last: 32_767 }];
 
 export async function kubelet(entry: Entry): Promise<Component> {
-  const { spec, instance, timers, platform, dataDirectory } = entry;
-  const worker = must(instance.worker, "a kubelet runs on a worker");
-  const nodeName = worker.node;
+  const { spec, platform, dataDirectory } = entry;
+  const config = kubeletConfig(entry);
+  const { nodeName, tls } = config;
   const { managesContainers, usesCriSocket } = runtimeOf(spec);
-  const tls = readIdentity(nodeName);
-  // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
-  const serving = hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls;
-  const transport = apiTransport(entry, { tls, http2: true });
-  const client = createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-kubelet" });
+  const client = componentClient("kubelet", apiTransport(entry, { tls, http2: true }), "msgpack");
   const kept = await maintainWorkerNetwork(entry);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
   const component = startKubelet({
-    nodeName,
-    nodeAddress: worker.address,
-    runtime: spec.runtime,
-    containerObstacle: spec.containerObstacle,
+    ...config,
+    // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
+    tls: hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls,
     ...(kept === null || !managesContainers ? {} : { containers: await containersOf(entry, kept.network) }),
     ...(usesCriSocket ? { cri: { ...criOf(spec), builtIn } } : {}),
-    ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
-    ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     programs: addOnPrograms,
-    hasOwnRoot: spec.isolateNodes === true,
     hasOneUser: idsOf(spec) === "one",
-    dataDirectory: `${dataDirectory}/data/${instance.name}`,
-    podCidr: worker.podCidr,
-    clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
-    tls: serving,
-    port: kubeletPort,
     denoPath: Deno.execPath(),
     owner: dataDirectory, // what `cluster stop` sweeps by
-    timers: timers.node,
     evictionHard: spec.evictionHard ?? machineThresholds,
     evictionTurnFile: `${dataDirectory}/${layout.eviction}`,
-    manifestsDirectory: `${dataDirectory}/data/${instance.name}/manifests`,
+    manifestsDirectory: `${config.dataDirectory}/manifests`,
   }, {
     client,
     ...platform,

@@ -1,41 +1,23 @@
-import { createRestClient } from "../../client/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { type PodRoutes, startMachineController } from "../machines/controller.ts";
+import type { PodRoutes } from "../machines/controller.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
-import { podPrefix } from "../model/addresses.ts";
-import { apiTransport } from "./_api.ts";
-import { type Entry, readIdentity, runEntry } from "./_entry.ts";
+import { startMachinesInstance } from "../wiring/machines.ts";
+import { type Entry, runEntry } from "./_entry.ts";
 
 export function machines(entry: Entry): Component {
-  const { spec, platform, reportRole } = entry;
-  const { joined, listen = "" } = spec;
-  const tls = readIdentity(joined?.node ?? "admin");
-  const transport = apiTransport(entry, { tls });
-  const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-machines" });
-  const homeAddress = joined?.server.replace(/:\d+$/, "") ?? listen;
-  return startMachineController({
-    place: { podPrefix: podPrefix(spec), homeAddress, joinedAs: joined?.node ?? null },
-    routes: podRoutesOf(entry),
-    report: (detail) => reportRole("", detail),
-  }, { ...platform, client, certificates });
+  return startMachinesInstance(entry, podRoutesOf(entry), certificates);
 }
 
 function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRoutes {
   const directory = `${dataDirectory}/data/${instance.name}/network`;
-  const parts = async () => {
-    const [{ removePeerRoute, LaunchError, addPeerRoute }, launcher] = await Promise.all([
-      import("../../containers/mod.ts"),
-      createNetworkLauncher(directory, platform),
-    ]);
-    return { removePeerRoute, LaunchError, addPeerRoute, launcher };
-  };
+  const launcher = () => createNetworkLauncher(directory, platform);
   return {
     async open(neighbour) {
-      const { LaunchError, addPeerRoute, launcher } = await parts();
+      const { LaunchError, addPeerRoute } = await import("../../containers/mod.ts");
       try {
-        await addPeerRoute(neighbour, { launcher });
+        await addPeerRoute(neighbour, { launcher: await launcher() });
         return null;
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
@@ -43,8 +25,8 @@ function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRou
       }
     },
     async close(neighbour) {
-      const { removePeerRoute, launcher } = await parts();
-      await removePeerRoute(neighbour, { launcher });
+      const { removePeerRoute } = await import("../../containers/mod.ts");
+      await removePeerRoute(neighbour, { launcher: await launcher() });
     },
     async admit(peers) {
       await writeTextAtomic(layout.peers, JSON.stringify(peers));

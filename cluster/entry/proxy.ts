@@ -1,11 +1,10 @@
 import { openNetfilter } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
-import { createRestClient, type RestClient } from "../../client/mod.ts";
 import { inRanges, type Kernel, startProxy } from "../../proxy/mod.ts";
 import { hasCniNetwork } from "../model/runtimes.ts";
 import { podRangesOf, readMachine, workerNetworkOf } from "../network/pod_network.ts";
-import { loadBalancerCidr, nodeOfPod, serviceCidr } from "../model/addresses.ts";
-import { apiTransport } from "./_api.ts";
+import { loadBalancerCidr, nodeOfPod, serviceCidr, simulatedRange } from "../model/addresses.ts";
+import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { must } from "../../base/assert.ts";
@@ -13,21 +12,13 @@ import { must } from "../../base/assert.ts";
 export async function proxy(entry: Entry): Promise<Component> {
   const { spec, instance, platform, dataDirectory } = entry;
   const worker = must(instance.worker, "a proxy runs on a worker");
-  const clientOf = (identity: string): RestClient => {
-    const transport = apiTransport(entry, { tls: readIdentity(identity) });
-    return createRestClient(transport, { encoding: "msgpack", unmanaged: true, userAgent: "sauropod-proxy" });
+  const config = { nodeName: worker.node, nodeAddress: worker.address, ...simulatedRange(spec), timers: {} };
+  const deps = {
+    client: componentClient("proxy", apiTransport(entry, { tls: readIdentity("proxy") }), "msgpack"),
+    ...platform,
   };
-  // Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range.
-  const simulated = hasCniNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
-  const config = { nodeName: worker.node, nodeAddress: worker.address, ...simulated, timers: {} };
-  const deps = { client: clientOf("proxy"), ...platform };
   // It listens at the node's address, whichever of kubelet and proxy starts first; the kubelet keeps it.
-  const network = await workerNetworkOf(
-    spec,
-    worker.number - 1,
-    `${dataDirectory}/data/${instance.name}/network`,
-    platform,
-  );
+  const network = await workerNetworkOf(spec, worker, `${dataDirectory}/data/${instance.name}/network`, platform);
   if (network === null) return await withMetrics(entry, startProxy(config, deps));
   const { listenPort } = await network.setUp();
   const isServed = inRanges([serviceCidr(spec), loadBalancerCidr(spec)]);

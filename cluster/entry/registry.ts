@@ -1,6 +1,7 @@
 import { createRegistry, localOnly } from "../../containers/mod.ts";
 import { loadArchives } from "../../platform/deno/mod.ts";
 import type { Component, HttpListener } from "../../platform/mod.ts";
+import { tcpEndpoint } from "../model/topology.ts";
 import { forwardPort } from "../rootless/port_forward.ts";
 import { layout } from "../home.ts";
 import { type Entry, runEntry } from "./_entry.ts";
@@ -12,16 +13,16 @@ export async function registry(entry: Entry): Promise<Component> {
   const { spec, instance, platform, dataDirectory } = entry;
   const parts = { ...platform, archives: await loadArchives() };
   const directory = `${dataDirectory}/data/${instance.name}`;
-  const address = instance.address.replace("http://", "tcp:");
-  const door = isRootless(spec)
+  const { address } = tcpEndpoint(instance);
+  const forward = isRootless(spec)
     ? forwardPort({ from: `unix:${layout.registrySocket}`, to: address }, platform.network)
     : null;
   const serving: Promise<HttpListener> = createRegistry(parts, { directory })
     .then((handler) => platform.network.http.serve({ address, handler: localOnly(handler) }));
   return await withMetrics(entry, {
-    ready: Promise.all([serving, door]).then(() => {}),
+    ready: Promise.all([serving, forward]).then(() => {}),
     async stop() {
-      await (await door)?.close();
+      await (await forward)?.close();
       await (await serving).close();
     },
   });

@@ -1,10 +1,9 @@
 import type { Component } from "../../platform/mod.ts";
 import { loadUserModules } from "../../platform/deno/mod.ts";
-import { createBatchingTransport, createRestClient, type Transport } from "../../client/mod.ts";
-import { type SchedulingTiming, startScheduler } from "../../scheduler/mod.ts";
+import type { SchedulingTiming } from "../../scheduler/mod.ts";
 import { layout } from "../home.ts";
 import { schedulingOf } from "../components/scheduling.ts";
-import { apiTransport } from "./_api.ts";
+import { startSchedulerInstance } from "../wiring/scheduler.ts";
 import { outboundClients } from "./_egress.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -13,30 +12,12 @@ import { withMetrics } from "./_serving.ts";
 const maxTimings = 16_384;
 
 export async function scheduler(entry: Entry): Promise<Component> {
-  const { instance, timers, platform } = entry;
-  const tls = readIdentity("scheduler");
-  const clientOver = (transport: Transport) =>
-    createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-scheduler" });
-  const transport = apiTransport(entry, { tls });
-  // A renewal that one apiserver leaves unanswered must reach the next before the deadline.
-  const requestTimeoutMs = timers.leaderElection.renewDeadlineMs / 3;
-  const scheduling = schedulingOf(entry.spec);
-  const hasGuests = scheduling.profiles.some(({ userPlugins }) => userPlugins?.length);
+  const { spec, instance, platform } = entry;
+  const hasUserPlugins = schedulingOf(spec).profiles.some(({ userPlugins }) => userPlugins?.length);
   const timings = timingLog();
-  const scheduler = startScheduler({
-    identity: instance.name,
-    schedulerName: "default-scheduler",
-    ...scheduling,
-    timers: timers.leaderElection,
-    onScheduled: timings.add,
-  }, {
-    // Binds leave together; so do Events, of which a batch would hold binds up.
-    client: clientOver(createBatchingTransport(transport)),
-    eventClient: clientOver(createBatchingTransport(transport)),
-    electionClient: clientOver(apiTransport(entry, { tls, requestTimeoutMs })),
-    modules: hasGuests ? await loadUserModules() : undefined,
-    http: outboundClients(entry.spec, platform).http,
-    ...platform,
+  const { scheduler, client } = startSchedulerInstance(entry, { onScheduled: timings.add }, {
+    modules: hasUserPlugins ? await loadUserModules() : undefined,
+    http: outboundClients(spec, platform).http,
   });
   // In the cluster's own directory (mode 0700), so no more than that directory's owner can ask.
   const socket = `${layout.run}/${instance.name}.sock`;
@@ -55,7 +36,7 @@ export async function scheduler(entry: Entry): Promise<Component> {
       await server.shutdown();
     },
   };
-  return await withMetrics(entry, component, { tls, client: clientOver(transport) });
+  return await withMetrics(entry, component, { tls: readIdentity("scheduler"), client });
 }
 
 if (import.meta.main) await runEntry(scheduler);

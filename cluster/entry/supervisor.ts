@@ -10,7 +10,7 @@ import { identify } from "../host/processes.ts";
 import { ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { readOwnSpec } from "../spec_file.ts";
+import { changeSpec, readOwnSpec } from "../spec_file.ts";
 import { startSupervisor } from "../supervisor/supervisor.ts";
 import { components, entryOf } from "../model/components.ts";
 import { storeEnvironment } from "../components/store_environment.ts";
@@ -36,18 +36,20 @@ const supervisor = startSupervisor({
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
     void import("../reshape/members.ts")
-      .then(({ changeStoreMembers, without }) => changeStoreMembers(Deno.cwd(), without(name)))
+      .then(({ withoutMember }) => changeSpec(Deno.cwd(), withoutMember(name)))
       .then(() => supervisor.reload())
       .catch((error) =>
         platform.log.error("cannot remove a former store member from the spec", { name, error: String(error) })
       );
   },
-  onEnded: ({ kind, name }) => {
+  async onEnded(instance) {
     // Loaded when first needed: most supervisors never see a leader die.
-    if (components[kind].lease === undefined) return;
-    void import("../supervisor/lease_release.ts").then(({ releaseLeaseOf }) =>
-      releaseLeaseOf({ kind, name }, spec, platform)
-    );
+    if (components[instance.kind].lease === undefined) return;
+    const [{ releaseLeaseOf }, { adminClient }] = await Promise.all([
+      import("../supervisor/lease_release.ts"),
+      import("../api_access.ts"),
+    ]);
+    await releaseLeaseOf(instance, () => adminClient(spec, platform), platform);
   },
   command: (instance) => ({
     program: ownProgram.deno,

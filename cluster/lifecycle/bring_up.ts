@@ -3,6 +3,7 @@ import { applyAddOns } from "../addons.ts";
 import { adminClient } from "../api_access.ts";
 import { applyBootstrap } from "../config/bootstrap.ts";
 import { stretchDeadlines } from "../deadlines.ts";
+import { applySpec } from "../reshape/control.ts";
 import { fetchDependencies } from "./dependencies.ts";
 import {
   type Bootstrap,
@@ -18,10 +19,10 @@ import {
 import { CliError, exitCode } from "../errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
 import {
-  applySpec,
   askStatus,
   launchPortForwarder,
   launchSupervisor,
+  liveControl,
   removeData,
   removeRoutes,
   stopProcesses,
@@ -194,7 +195,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
     await launchSupervisor(spec, platform);
   } else {
     if (isRootless(spec)) await launchPortForwarder(name, platform);
-    await applySpec(name, options.waitMs, platform);
+    await applySpec(liveControl(name, platform), options.waitMs);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []

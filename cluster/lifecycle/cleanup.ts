@@ -1,6 +1,7 @@
 import { procStatField } from "../../base/proc_stat.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { criOf } from "../components/cri.ts";
+import { workerOf } from "../model/topology.ts";
 import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
@@ -68,7 +69,7 @@ export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform)
     const node = workerName(number);
     const directory = `${own}/data/kubelet-${node}`;
     await removeLimitsAndMounts(spec, { node, directory }, platform);
-    const network = await workerNetworkOf(spec, number - 1, `${directory}/network`, platform);
+    const network = await workerNetworkOf(spec, workerOf(spec, number), `${directory}/network`, platform);
     // The way out of all other pods may lead over its bridge.
     if (network?.nodeAddress !== relayOf(spec)?.address) await network?.tearDown();
     const identity = `${own}/${layout.pki}/${node}`;

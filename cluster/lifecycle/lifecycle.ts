@@ -2,7 +2,9 @@ import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { ClusterNetwork } from "../../containers/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { EntryFiles } from "../bundle.ts";
-import { atSocket } from "../components/component_socket.ts";
+import { atSocket, inDirectory } from "../components/component_socket.ts";
+import { completeIdentities } from "../pki/identities.ts";
+import type { ClusterControl } from "../reshape/control.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
 import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
 import { markRemoved, removeDirectory } from "../directory.ts";
@@ -31,13 +33,12 @@ import {
 } from "../host/processes.ts";
 import { keepProgram, removeProgram } from "../program.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
-import { readSpec } from "../spec_file.ts";
+import { changeSpec, readSpec, requireSpec } from "../spec_file.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
 /** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
 
 const stopGraceMs = 6_000;
-const readyPollMs = 50;
 /** A supervisor that has died is noticed at once, so this only bounds one that is slow. */
 const supervisorStartMs = 60_000;
 const responseMs = 10_000;
@@ -93,53 +94,24 @@ export async function requireRunning(name: string, platform: Platform): Promise<
   return status;
 }
 
-/** @param deadline by `performance.now()` @throws CliError when they are not ready by then */
-export async function componentsReady(
-  name: string,
-  wanted: readonly string[],
-  deadline: number,
-  platform: Platform,
-): Promise<void> {
-  for (;;) {
-    const { components } = await requireRunning(name, platform);
-    const missing = wanted.filter((wanted) => !components.some((each) => each.name === wanted && each.ready));
-    if (missing.length === 0) return;
-    if (performance.now() > deadline) {
-      throw new CliError(exitCode.notReady, `Not ready in time: ${missing.join(", ")}`, {
-        hint: `see deno task cluster logs ${missing[0]} --name ${name}; more time: --wait 120s`,
-      });
-    }
-    await platform.timers.sleep(readyPollMs);
+export function liveControl(name: string, platform = toolPlatform()): ClusterControl {
+  const directory = dataDirectory(name);
+  async function order(request: ControlRequest): Promise<void> {
+    const answer = await ask(name, request, platform);
+    if (answer?.op !== "done") throw refusal(name, answer);
   }
-}
-
-/** The supervisor brings what runs to what the spec says now. @throws CliError when none answers */
-export async function askReload(name: string, platform: Platform): Promise<void> {
-  const answer = await ask(name, { op: "reload" }, platform);
-  if (answer?.op !== "done") throw refusal(name, answer);
-}
-
-/** A component gets a new process; resolves when that is ready. @throws CliError */
-export async function askReplace(name: string, component: string, waitMs: number, platform: Platform): Promise<void> {
-  const answer = await ask(name, { op: "replace", name: component }, platform);
-  if (answer?.op !== "done") throw refusal(name, answer);
-  await componentsReady(name, [component], performance.now() + waitMs, platform);
-}
-
-/** Notes which components a change of the spec is about to make stale, so that {@linkcode applySpec} can be repeated. */
-export async function markStale(name: string, components: readonly string[]): Promise<void> {
-  await writeTextAtomic(`${dataDirectory(name)}/${layout.staleComponents}`, JSON.stringify(components) + "\n");
-}
-
-/** Brings the running processes to the spec, if {@linkcode markStale} has announced a change. @throws CliError */
-export async function applySpec(name: string, waitMs: number, platform: Platform): Promise<void> {
-  const path = `${dataDirectory(name)}/${layout.staleComponents}`;
-  const text = await readTextIfPresent(path);
-  if (text === null) return;
-  const stale: string[] = JSON.parse(text);
-  for (const component of stale) await askReplace(name, component, waitMs, platform);
-  await askReload(name, platform);
-  await platform.disk.remove(path);
+  return {
+    platform,
+    directory,
+    readSpec: () => requireSpec(name),
+    changeSpec: (change) => changeSpec(directory, change),
+    issueCertificates: completeIdentities,
+    processesOf,
+    status: () => requireRunning(name, platform),
+    reload: () => order({ op: "reload" }),
+    replace: (component) => order({ op: "replace", name: component }),
+    inDirectory: (work) => inDirectory(directory, work),
+  };
 }
 
 function refusal(name: string, answer: ControlResponse | null): CliError {

@@ -1,6 +1,7 @@
 import { chooseAddOns } from "../addons.ts";
 import type { ApiServerRequest, ReadOptions } from "../components/api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
+import { numberedInstance, tcpEndpoint } from "../model/topology.ts";
 import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "../components/external_store.ts";
@@ -8,7 +9,7 @@ import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { writeIdentities } from "../pki/identities.ts";
-import { apiServerHost, maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
 import { hasOwnPodNetwork, hasPodNetwork, runtimeOf, type WorkerRuntime } from "../model/runtimes.ts";
 import { requireMappable } from "../network/port_mappings.ts";
 import { checkRanges, planRanges, type RangeRequest } from "../network/ranges.ts";
@@ -302,7 +303,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     ...ranges?.rangesFor(claim.slice),
     port,
   };
-  requireLoopback(apiServerHost(spec, 0));
+  requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
   await writeIdentities(spec);
   for (const [file, text] of external?.files ?? []) {
     await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });

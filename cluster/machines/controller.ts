@@ -18,7 +18,7 @@ export interface PodRoutes {
 }
 
 export interface MachineControllerConfig {
-  readonly place: MachineIdentity;
+  readonly identity: MachineIdentity;
   readonly routes: PodRoutes;
   /** What `cluster status` says. */
   readonly report: (detail: string) => void;
@@ -38,11 +38,11 @@ const retryMs = 1_000;
  * joining machines, approves their serving certificates, and deletes the Nodes of machines that leave.
  */
 export function startMachineController(
-  { place, routes, report }: MachineControllerConfig,
+  { identity, routes, report }: MachineControllerConfig,
   deps: ControllerDeps,
 ): Component {
   const { client, timers, log } = deps;
-  const isHome = place.joinedAs === null;
+  const isHome = identity.joinedAs === null;
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
   const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
   let open = new Map<string, Neighbour>();
@@ -53,7 +53,7 @@ export function startMachineController(
   let isStopped = false;
 
   async function settle(): Promise<void> {
-    const { assignments, leaving, neighbours } = planMachines(nodes.list(), place);
+    const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
     if (isHome) {
       for (const { node, podCidr } of assignments) {
         await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });

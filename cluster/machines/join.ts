@@ -12,14 +12,14 @@ import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { clusterCidr } from "../model/addresses.ts";
 import type { Claims } from "../lifecycle/provision.ts";
-import { overlap, rangesOf } from "../network/ranges.ts";
+import { overlap } from "../network/ranges.ts";
 import { claimGivenSlice, pickPort } from "../network/slices.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { writeSpec } from "../spec_file.ts";
 import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
-import { announceLeaving, awaitRange, makeNode, requireFreeName } from "./node.ts";
+import { announceLeaving, awaitRange, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
-import { joinConfig, type SharedSpec } from "./join_objects.ts";
+import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
 
 export interface JoinRequest extends JoinTarget {
   /** Of the cluster, on this machine. */
@@ -68,7 +68,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
   let number: number;
   try {
     const podCidr = await awaitRange(client, nodeName, platform.timers);
-    number = Number(podCidr.split(".")[2]);
+    number = workerNumberOf(podCidr);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
     const serving = await requestCertificate(client, { node: nodeName, purpose: "server", addresses }, platform.timers);
     await write(`${nodeName}-serving.crt`, serving.cert);
@@ -78,21 +78,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
     await announceLeaving(client, nodeName).catch(() => {});
     throw error;
   }
-  const spec: ClusterSpec = {
-    version: 1,
-    name,
-    clusterId: shared.clusterId,
-    controlPlanes: shared.controlPlanes,
-    workers: 1,
-    hollowNodes: 0,
-    runtime: "container",
-    addOns: shared.addOns,
-    timers: shared.timers,
-    slice: shared.slice,
-    ...rangesOf(shared),
-    port: pickPort(undefined),
-    joined: { node: nodeName, number, server },
-  };
+  const spec = joinedSpec(shared, { name, port: pickPort(undefined), joined: { node: nodeName, number, server } });
   await writeSpec(directory, spec);
   return await withBestProxyMode(spec, hasNftables);
 }

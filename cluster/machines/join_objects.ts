@@ -30,9 +30,17 @@ export type SharedSpec =
     readonly addOns: NonNullable<ClusterSpec["addOns"]>;
   };
 
-export function sharedSpec(spec: ClusterSpec): SharedSpec {
+export function sharedSpec(spec: ClusterSpec | SharedSpec): SharedSpec {
   const { clusterId, controlPlanes, timers, slice, addOns = [] } = spec;
   return { clusterId, controlPlanes, timers, slice, addOns, ...rangesOf(spec) };
+}
+
+/** The spec of a machine that has joined. */
+export function joinedSpec(
+  shared: SharedSpec,
+  own: Required<Pick<ClusterSpec, "name" | "port" | "joined">>,
+): ClusterSpec {
+  return { version: 1, ...sharedSpec(shared), workers: 1, hollowNodes: 0, runtime: "container", ...own };
 }
 
 /** @param kubeconfig of the cluster's address and authority, without a user */

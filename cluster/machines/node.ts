@@ -54,6 +54,11 @@ export async function makeNode(
   }
 }
 
+/** The number of the worker that has this range: 237 for `10.64.237.0/24`. */
+export function workerNumberOf(podCidr: string): number {
+  return Number(podCidr.split(".")[2]);
+}
+
 /** For its pods, from the cluster's first machine: `10.64.237.0/24`. */
 export async function awaitRange(client: RestClient, name: string, timers: Timers): Promise<string> {
   for (let waitedMs = 0; waitedMs < rangeWithinMs; waitedMs += lookMs) {

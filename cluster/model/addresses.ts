@@ -1,5 +1,5 @@
 import { type ClusterSpec, isRootless } from "./spec.ts";
-import { hasPodNetwork } from "./runtimes.ts";
+import { hasCniNetwork, hasPodNetwork } from "./runtimes.ts";
 
 export const apiServerPort = 6443;
 export const kubeletPort = 10250;
@@ -59,23 +59,12 @@ export function storeName(number: number): string {
   return `store-${number}`;
 }
 
-/** The members' client addresses; @param nearest whose comes first */
-export function storeClientAddresses(spec: ClusterSpec, nearest = 0): string[] {
-  const numbers = storeMembers(spec);
-  const at = Math.max(0, numbers.findIndex((number) => number >= nearest));
-  return [...numbers.slice(at), ...numbers.slice(0, at)].map(storeClientAddress);
-}
-
 export function balancerUrl(spec: ClusterSpec): string {
   return `https://127.0.0.1:${spec.port}`;
 }
 
 export function apiServerHost(spec: ClusterSpec, index: number): string {
   return `127.${spec.slice}.0.${firstApiServerHost + index}`;
-}
-
-export function apiServerUrls(spec: ClusterSpec): string[] {
-  return Array.from({ length: spec.controlPlanes }, (_, i) => `https://${apiServerHost(spec, i)}:${apiServerPort}`);
 }
 
 export function etcdHost(spec: ClusterSpec, index: number): string {
@@ -85,19 +74,6 @@ export function etcdHost(spec: ClusterSpec, index: number): string {
 /** The gateway's certificate and key under `pki/`: the first members share one, the others have each their own. */
 export function etcdServerIdentity(spec: ClusterSpec, index: number): string {
   return firstStoreMembers(spec).includes(index) ? "etcd-server" : `etcd-server-${index}`;
-}
-
-/** Where member `index` speaks etcd's API. */
-export function etcdUrl(spec: ClusterSpec, index: number): string {
-  return `https://${etcdHost(spec, index)}:${etcdPort}`;
-}
-
-export function storePeerAddress(index: number): string {
-  return `unix:run/store-${index}.peer.sock`;
-}
-
-export function storeClientAddress(index: number): string {
-  return `unix:run/store-${index}.sock`;
 }
 
 /** What its cgroups are called: two homes on one machine may have clusters of one name. */
@@ -142,6 +118,11 @@ export function hollowNodesHost(spec: ClusterSpec): string {
 /** Simulated pods have addresses of 100.64.0.0/10 (RFC 6598), a /24 a node: nothing dials them. */
 export function hollowPodCidr(index: number): string {
   return `100.${64 + (index >> 8)}.${index & 255}.0/24`;
+}
+
+/** Simulated nodes may come at any time, also on another machine. Only somebody else's network gives real pods that range. */
+export function simulatedRange(spec: ClusterSpec): { simulatedCidr?: string } {
+  return hasCniNetwork(spec) && spec.hollowNodes === 0 ? {} : { simulatedCidr: "100.64.0.0/10" };
 }
 
 /** For Nodes that users post: the half of 100.64.0.0/10 that simulated nodes never reach. */

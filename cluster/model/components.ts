@@ -9,7 +9,6 @@ import {
   etcdHost,
   etcdPort,
   etcdServerIdentity,
-  etcdUrl,
   hasOtherMachines,
   hollowNodesHost,
   kubeletPort,
@@ -17,9 +16,7 @@ import {
   nodeAddress,
   proxyMetricsPort,
   reservationPort,
-  storeClientAddress,
   storeMembers,
-  storePeerAddress,
   workerName,
   workerNumbers,
 } from "./addresses.ts";
@@ -127,7 +124,7 @@ const gatewayMetricsPort = 2382;
 export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
 
-const apiServerUrl: Endpoint = (spec, number) => `https://${apiServerHost(spec, number)}:${apiServerPort}`;
+const apiServerUrl = onControlPlane(apiServerPort);
 const kubeletUrl: Endpoint = (spec, number) => `https://${nodeAddress(spec, number - 1)}:${kubeletPort}`;
 const hollowNodesUrl: Endpoint = (spec) => `https://${hollowNodesHost(spec)}:${kubeletPort}`;
 
@@ -152,8 +149,8 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   store: {
     per: "store member",
     dials: ["store"],
-    address: (_, number) => storeClientAddress(number),
-    peerAddress: (_, number) => storePeerAddress(number),
+    address: (_, number) => `unix:run/store-${number}.sock`,
+    peerAddress: (_, number) => `unix:run/store-${number}.peer.sock`,
     metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${storeMetricsPort}`,
     ports: [storeMetricsPort],
     wave: "servers",
@@ -269,7 +266,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   etcd: {
     per: "store member",
     dials: ["store"],
-    address: etcdUrl,
+    address: (spec, number) => `https://${etcdHost(spec, number)}:${etcdPort}`,
     metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${gatewayMetricsPort}`,
     ports: [etcdPort, gatewayMetricsPort],
     certificates: etcdCertificates,

@@ -1,6 +1,6 @@
 /**
  * The supervisor's decisions: what to start, what to stop and when to restart. Wanted instances and observed events go in,
- * and time is an argument. `cluster/supervisor/` carries the decisions out on real processes.
+ * and time is an argument. `supervisor/pool.ts` carries the decisions out, on real processes or simulated ones.
  */
 import { backoffMs } from "../../base/backoff.ts";
 import { components, startWaves } from "./components.ts";
@@ -8,6 +8,9 @@ import type { Instance } from "./topology.ts";
 
 /** A Raft member exits with this code when it was removed from the store. It must not be restarted. */
 export const removedExitCode = 86;
+
+/** Between SIGTERM and SIGKILL. */
+export const stopGraceMs = 5_000;
 
 /** The restart delay doubles, so that a component that cannot start costs little. */
 const restartBackoff = { initialMs: 20, maxMs: 5_000 };
@@ -135,7 +138,7 @@ export function needsRestart({ isStopping, pid }: InstanceState): boolean {
  * The instances to start for the first time.
  * @param wave the index of the last wave to start; by default the first in which something is not ready
  */
-export function dueToStart<T extends InstanceState>(all: readonly T[], wave = firstUnreadyWave(all)): T[] {
+export function dueToStart(all: readonly InstanceState[], wave = firstUnreadyWave(all)): InstanceState[] {
   return all.filter((each) => waveOf(each) <= wave && each.firstStartedAt === null && !each.isStopping);
 }
 
@@ -148,10 +151,10 @@ function waveOf({ instance }: InstanceState): number {
 }
 
 /** What to start and what to stop, so that the instances are the wanted ones. The others keep their processes. */
-export function reconcile<T extends InstanceState>(
-  all: readonly T[],
+export function reconcile(
+  all: readonly InstanceState[],
   wanted: readonly Instance[],
-): { readonly start: Instance[]; readonly stop: T[] } {
+): { readonly start: Instance[]; readonly stop: InstanceState[] } {
   const presentNames = new Set(all.map(({ instance }) => instance.name));
   const wantedNames = new Set(wanted.map(({ name }) => name));
   return {
@@ -164,8 +167,8 @@ export function reconcile<T extends InstanceState>(
 export type Pace = "rolling" | "together";
 
 /** The batches in which instances are stopped, clients before servers. Each batch waits for the one before it. */
-export function stopBatches<T extends InstanceState>(stopping: readonly T[], pace: Pace): T[][] {
-  const shutdownOf = ({ instance }: T) => components[instance.kind].shutdown;
+export function stopBatches(stopping: readonly InstanceState[], pace: Pace): InstanceState[][] {
+  const shutdownOf = ({ instance }: InstanceState) => components[instance.kind].shutdown;
   const clients = stopping.filter((each) => shutdownOf(each) === undefined);
   const singly = stopping.filter((each) => pace === "rolling" && shutdownOf(each) === "rolling");
   const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !singly.includes(each));

@@ -1,4 +1,8 @@
-/** What runs on this machine, and at which addresses: a pure function of the spec and the component definitions. */
+/**
+ * The cluster's machines, the instances on each, and their endpoints: a pure function of the spec and the component
+ * definitions. Other code looks addresses up here, and does not compute them.
+ */
+import { must } from "../../base/assert.ts";
 import { maxControlPlanes, nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
 import { type ComponentKind, componentKinds, components } from "./components.ts";
 import type { ClusterSpec } from "./spec.ts";
@@ -10,6 +14,13 @@ export interface Worker {
   readonly number: number;
   readonly address: string;
   readonly podCidr: string;
+}
+
+export interface TcpEndpoint {
+  readonly host: string;
+  readonly port: number;
+  /** `tcp:HOST:PORT`, to listen at or to dial. */
+  readonly address: string;
 }
 
 /** One instance of a component. */
@@ -28,19 +39,99 @@ export interface Instance {
   readonly metricsUrl: string | null;
 }
 
+/** One computer of the cluster. Instances have the same addresses on every machine (ADR 39). */
+export interface Machine {
+  /** A machine that has joined is named after its Node. */
+  readonly name: string;
+  /** The IP address at which other machines reach its API; null if it does not serve them. */
+  readonly address: string | null;
+  /** The port of its balancer, on the loopback and at `address`. */
+  readonly apiPort: number;
+  /** In the order of starting and listing. Of another machine, only those that this one dials. */
+  readonly instances: readonly Instance[];
+}
+
+export interface Topology {
+  /** The machine whose spec this is. */
+  readonly local: Machine;
+  /** The machines that the spec knows: the local one and those with a control plane. Others are known by their Nodes. */
+  readonly machines: readonly Machine[];
+}
+
+const firstMachineName = "control-plane";
+
+export function topologyOf(spec: ClusterSpec): Topology {
+  const { joined, listen = null, port } = spec;
+  const instances = localInstances(spec);
+  const local = { name: joined?.node ?? firstMachineName, address: listen, apiPort: port, instances };
+  if (joined === undefined) return { local, machines: [local] };
+  const server = tcpEndpoint({ address: `https://${joined.server}` });
+  const apiServers = sharedInstances(spec, "apiserver");
+  const first = { name: firstMachineName, address: server.host, apiPort: server.port, instances: apiServers };
+  return { local, machines: [first, local] };
+}
+
+export function hasControlPlane({ instances }: Machine): boolean {
+  return instances.some(({ kind }) => kind === "apiserver");
+}
+
+/** Every instance on this machine, whether or not it has its own process. */
+export function instancesOf(spec: ClusterSpec): readonly Instance[] {
+  return topologyOf(spec).local.instances;
+}
+
+/** The instances of one kind, on all machines. */
+export function instancesOfKind(spec: ClusterSpec, kind: ComponentKind): Instance[] {
+  return topologyOf(spec).machines.flatMap(({ instances }) => instances.filter((each) => each.kind === kind));
+}
+
+/** The endpoint of an instance that serves at a URL. */
+export function tcpEndpoint({ address }: Pick<Instance, "address">): TcpEndpoint {
+  const [, host = "", port] = must(/^https?:\/\/(.+):(\d+)$/.exec(address), `${address} has a host and a port`);
+  return { host, port: Number(port), address: `tcp:${host}:${port}` };
+}
+
+export function apiServerUrls(spec: ClusterSpec): string[] {
+  return instancesOfKind(spec, "apiserver").map(({ address }) => address);
+}
+
+/** The members' client addresses. @param nearest the number of the member that comes first */
+export function storeClientAddresses(spec: ClusterSpec, nearest = 0): string[] {
+  const members = instancesOfKind(spec, "store");
+  const at = Math.max(0, members.findIndex(({ number }) => number >= nearest));
+  return [...members.slice(at), ...members.slice(0, at)].map(({ address }) => address);
+}
+
+/** A member as the store's membership records it. */
+export function raftMemberOf({ name, address, peerAddress }: Instance) {
+  return { id: name, peerAddress: must(peerAddress, "a member has peers"), clientAddress: address };
+}
+
+/** The URL of a member's etcd gateway; null if the cluster runs no such member. */
+export function gatewayUrl(spec: ClusterSpec, member: string): string | null {
+  const number = instancesOfKind(spec, "store").find(({ name }) => name === member)?.number;
+  return instancesOfKind(spec, "etcd").find((each) => each.number === number)?.address ?? null;
+}
+
 /** The workers of this machine, in ascending order. A machine that has joined a cluster has one, of any name. */
 export function workersOf(spec: ClusterSpec): Worker[] {
   const { joined } = spec;
-  return (joined === undefined ? workerNumbers(spec) : [joined.number]).map((number) => ({
-    node: joined?.node ?? workerName(number),
-    number,
-    address: nodeAddress(spec, number - 1),
-    podCidr: podCidr(spec, number - 1),
-  }));
+  if (joined !== undefined) return [{ ...workerOf(spec, joined.number), node: joined.node }];
+  return workerNumbers(spec).map((number) => workerOf(spec, number));
 }
 
-/** Every instance on this machine, whether or not it has its own process, in the order of starting and listing. */
-export function instancesOf(spec: ClusterSpec): Instance[] {
+/** A worker of the first machine, whether or not it is in the spec now. */
+export function workerOf(spec: ClusterSpec, number: number): Worker {
+  const index = number - 1;
+  return { node: workerName(number), number, address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
+}
+
+/** An instance per control plane or per store member, whether or not it is in the spec now. */
+export function numberedInstance(spec: ClusterSpec, kind: ComponentKind, number: number): Instance {
+  return instance(spec, kind, `${kind}-${number}`, number);
+}
+
+function localInstances(spec: ClusterSpec): Instance[] {
   const kinds = componentKinds.filter((kind) => isEnabled(spec, kind));
   const workerKinds = kinds.filter((kind) => components[kind].per === "worker");
   const onWorkers = workersOf(spec).flatMap((worker) => {
@@ -53,13 +144,8 @@ export function instancesOf(spec: ClusterSpec): Instance[] {
   return kinds.flatMap((kind) => kind === workerKinds[0] ? onWorkers : shared(kind));
 }
 
-/** The instances of one kind. */
-export function instancesOfKind(spec: ClusterSpec, kind: ComponentKind): Instance[] {
-  return instancesOf(spec).filter((each) => each.kind === kind);
-}
-
 /** The processes that the supervisor runs: one for each instance, or one for all of them. */
-export function processesOf(spec: ClusterSpec): Instance[] {
+export function processesOf(spec: ClusterSpec): readonly Instance[] {
   return spec.allInOne === true ? [instance(spec, "all-in-one", "all-in-one")] : instancesOf(spec);
 }
 
@@ -72,7 +158,7 @@ function isEnabled(spec: ClusterSpec, kind: ComponentKind): boolean {
 
 /** The instances of a kind that belong to no worker. */
 function sharedInstances(spec: ClusterSpec, kind: ComponentKind): Instance[] {
-  const numbered = (number: number) => instance(spec, kind, `${kind}-${number}`, number);
+  const numbered = (number: number) => numberedInstance(spec, kind, number);
   switch (components[kind].per) {
     case "control plane":
       return Array.from({ length: spec.controlPlanes }, (_, number) => numbered(number));
@@ -111,8 +197,7 @@ export function listenerLookup(spec: ClusterSpec): (address: string) => string |
   const names = new Map<string, string>();
   // Control planes may be added after the calling process has started.
   for (const { name, address, peerAddress } of processesOf({ ...spec, controlPlanes: maxControlPlanes })) {
-    const url = address.startsWith("https:") ? new URL(address) : null;
-    if (address !== "") names.set(url === null ? address : `tcp:${url.hostname}:${url.port}`, name);
+    if (address !== "") names.set(address.startsWith("https:") ? tcpEndpoint({ address }).address : address, name);
     if (peerAddress !== null) names.set(peerAddress, name);
   }
   // So may store members, whose numbers are never reused.

@@ -8,9 +8,8 @@ import {
   nodeAddress,
   podCidr,
   serviceCidr,
-  storeClientAddresses,
 } from "./addresses.ts";
-import { instancesOf, listenerLookup, processesOf } from "./topology.ts";
+import { instancesOf, listenerLookup, processesOf, storeClientAddresses } from "./topology.ts";
 import type { ClusterSpec } from "./spec.ts";
 import { parseSpec } from "../spec_file.ts";
 

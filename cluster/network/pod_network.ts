@@ -4,8 +4,8 @@ import type { Machine, PodRanges } from "../../proxy/types.ts";
 import { clusterDirectories } from "../directory.ts";
 import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
-import { clusterCidr, hasOtherMachines, loadBalancerCidr, podCidr, serviceCidr } from "../model/addresses.ts";
-import { workersOf } from "../model/topology.ts";
+import { clusterCidr, hasOtherMachines, loadBalancerCidr, serviceCidr } from "../model/addresses.ts";
+import { type Worker, workersOf } from "../model/topology.ts";
 import { hasCniNetwork, hasPodNetwork } from "../model/runtimes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readSpec } from "../spec_file.ts";
@@ -30,10 +30,9 @@ export async function clusterNetworkOf(
   return createClusterNetwork(sharedBy(spec), { launcher, disk: platform.disk });
 }
 
-/** @param index of the worker, from 0 */
 export async function workerNetworkOf(
   spec: ClusterSpec,
-  index: number,
+  { podCidr }: Worker,
   directory: string,
   platform: NetworkPlatform,
 ): Promise<PodNetwork | null> {
@@ -41,7 +40,7 @@ export async function workerNetworkOf(
   const { createPodNetwork, createPodPlugins } = await import("../../containers/mod.ts");
   const config = {
     ...sharedBy(spec),
-    podCidr: podCidr(spec, index),
+    podCidr,
     ...(spec.cni === undefined ? {} : { plugins: createPodPlugins(spec.cni, platform) }),
   };
   const launcher = await createNetworkLauncher(directory, platform);

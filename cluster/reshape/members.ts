@@ -1,23 +1,13 @@
-import type { Platform } from "../../platform/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../store/mod.ts";
 import { defaultWaitMs } from "../deadlines.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
-import { completeIdentities } from "../pki/identities.ts";
-import { applySpec, askReload, componentsReady, markStale, requireRunning } from "../lifecycle/lifecycle.ts";
-import {
-  etcdUrl,
-  firstStoreMembers,
-  maxStoreNumber,
-  storeClientAddress,
-  storeClientAddresses,
-  storeMembers,
-  storeName,
-  storePeerAddress,
-} from "../model/addresses.ts";
-import { changeSpec } from "../spec_file.ts";
+import { firstStoreMembers, maxStoreNumber, storeMembers, storeName } from "../model/addresses.ts";
+import { components } from "../model/components.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { watermarkPath } from "../components/store_data.ts";
+import { gatewayUrl, type Instance, numberedInstance, raftMemberOf, storeClientAddresses } from "../model/topology.ts";
+import { applySpec, type ClusterControl, componentsReady, markStale, readRecord, writeRecord } from "./control.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
 
@@ -25,22 +15,25 @@ type StoreMembers = NonNullable<ClusterSpec["storeMembers"]>;
 
 /** etcd advises no more than seven. */
 const membersMax = 7;
-const pollMs = 50;
+const intervalMs = 50;
+/** The number of the member that is being added. */
+const addingRecord = "members/adding";
 
-/** Writes who belongs to the store into the spec, which every process reads when it starts. */
-export async function changeStoreMembers(
-  directory: string,
-  change: (members: StoreMembers) => StoreMembers,
-): Promise<ClusterSpec> {
-  return await changeSpec(directory, (spec) => {
-    const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: firstStoreMembers(spec).length };
-    return { ...spec, storeMembers: change(members) };
-  });
+interface JoinOptions {
+  readonly learner: boolean;
+  /** For each step. */
+  readonly waitMs: number;
 }
 
-/** @param name `store-3` */
-export function without(name: string): (members: StoreMembers) => StoreMembers {
-  return ({ numbers, next }) => ({ numbers: numbers.filter((number) => storeName(number) !== name), next });
+function withMembers(spec: ClusterSpec, change: (members: StoreMembers) => StoreMembers): ClusterSpec {
+  const members = spec.storeMembers ?? { numbers: firstStoreMembers(spec), next: firstStoreMembers(spec).length };
+  return { ...spec, storeMembers: change(members) };
+}
+
+/** The change of the spec, which every process reads when it starts, that takes a member out. @param name `store-3` */
+export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec {
+  return (spec) =>
+    withMembers(spec, ({ numbers, next }) => ({ numbers: numbers.filter((each) => storeName(each) !== name), next }));
 }
 
 /**
@@ -48,64 +41,69 @@ export function without(name: string): (members: StoreMembers) => StoreMembers {
  * the data, and votes from then on, unless it is to stay a learner. After an interrupted call, the next one finishes that member.
  */
 export async function addMember(
-  spec: ClusterSpec,
-  options: { readonly learner: boolean; readonly waitMs: number },
-  platform: Platform,
-): Promise<{ readonly name: string; readonly endpoint: string }> {
-  requireOwnMembers(spec);
-  const deadline = performance.now() + options.waitMs;
-  return await withStore(spec, platform, async (store) => {
+  control: ClusterControl,
+  options: JoinOptions,
+): Promise<{ readonly name: string; readonly endpoint: string | null }> {
+  return await withMembership(control, async (store) => {
     const present = await store.membership.list();
-    const recordPath = `${dataDirectory(spec.name)}/members/adding`;
-    const recorded = Number(await readTextIfPresent(recordPath) ?? NaN);
-    const isInterrupted = present.some(({ id }) => id === storeName(recorded));
+    const recorded = await readRecord<number>(control, addingRecord);
+    const isInterrupted = recorded !== null && present.some(({ id }) => id === storeName(recorded));
     if (!isInterrupted && present.length >= membersMax) {
       throw new CliError(
         exitCode.failed,
         `Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`,
       );
     }
-    const number = isInterrupted ? recorded : await claimNumber(spec);
-    await platform.disk.mkdir(`${dataDirectory(spec.name)}/members`);
-    await writeTextAtomic(recordPath, `${number}\n`);
-    await joinMember(spec, store, number, { learner: options.learner, deadline }, platform);
-    await platform.disk.remove(recordPath);
-    return { name: storeName(number), endpoint: etcdUrl(spec, number) };
+    const number = isInterrupted ? recorded : await claimNumber(control);
+    await writeRecord(control, addingRecord, number);
+    const name = await joinMember(control, store, number, options);
+    await control.platform.disk.remove(`${control.directory}/${addingRecord}`);
+    return { name, endpoint: gatewayUrl(await control.readSpec(), name) };
   });
 }
 
 /** A number is spent before it is used: whatever fails from here on, no other member will be known by it. */
-async function claimNumber(spec: ClusterSpec): Promise<number> {
-  const claimed = await changeStoreMembers(dataDirectory(spec.name), ({ numbers, next }) => {
-    if (next > maxStoreNumber) throw new CliError(exitCode.failed, "Cannot add a member: all its addresses were used");
-    return { numbers, next: next + 1 };
-  });
+async function claimNumber(control: ClusterControl): Promise<number> {
+  const claimed = await control.changeSpec((spec) =>
+    withMembers(spec, ({ numbers, next }) => {
+      if (next > maxStoreNumber) {
+        throw new CliError(exitCode.failed, "Cannot add a member: all its addresses were used");
+      }
+      return { numbers, next: next + 1 };
+    })
+  );
   return (claimed.storeMembers?.next ?? 1) - 1;
 }
 
-/** Idempotent: it goes on from wherever an earlier call with this number was interrupted. */
+/** Idempotent: it goes on from wherever an earlier call with this number was interrupted. @returns the member's name */
 async function joinMember(
-  spec: ClusterSpec,
+  control: ClusterControl,
   store: Store,
   number: number,
-  { learner, deadline }: { readonly learner: boolean; readonly deadline: number },
-  platform: Platform,
-): Promise<void> {
-  const name = storeName(number);
-  const root = dataDirectory(spec.name);
-  await completeIdentities({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
-  await allowEmptyStart(platform.disk, watermarkPath(root, spec, name));
-  if (!(await store.membership.list()).some(({ id }) => id === name)) {
-    const addresses = { peerAddress: storePeerAddress(number), clientAddress: storeClientAddress(number) };
-    await store.membership.add({ id: name, ...addresses, isLearner: true });
+  { learner, waitMs }: JoinOptions,
+): Promise<string> {
+  const { platform, directory } = control;
+  const spec = await control.readSpec();
+  const member = raftMemberOf(numberedInstance(spec, "store", number));
+  await control.issueCertificates({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
+  await allowEmptyStart(platform.disk, watermarkPath(directory, spec, member.id));
+  if (!(await store.membership.list()).some(({ id }) => id === member.id)) {
+    await store.membership.add({ ...member, isLearner: true });
   }
-  await changeStoreMembers(root, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }));
-  await askReload(spec.name, platform);
-  await componentsReady(spec.name, [name, `etcd-${number}`], deadline, platform);
-  while (!learner && !await promoted(store, name)) {
-    if (performance.now() > deadline) throw late(`${name} has not caught up with the others: it is a learner`);
-    await platform.timers.sleep(pollMs);
+  const grown = await control.changeSpec((spec) =>
+    withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }))
+  );
+  await control.reload();
+  const own = control.processesOf(grown).filter((each) =>
+    components[each.kind].per === "store member" && each.number === number
+  );
+  await componentsReady(control, own.map(({ name }) => name), waitMs);
+  if (learner || await poll(platform, { timeoutMs: waitMs, intervalMs }, () => promoted(store, member.id))) {
+    return member.id;
   }
+  throw new CliError(exitCode.notReady, `${member.id} has not caught up with the others: it is a learner`, {
+    hint: "deno task cluster status shows it; member remove undoes it",
+  });
 }
 
 /**
@@ -114,21 +112,13 @@ async function joinMember(
  * than before. The successor is recorded first: repeating an interrupted call finishes it.
  * @returns the successor's name
  */
-export async function replaceMember(
-  spec: ClusterSpec,
-  name: string,
-  waitMs: number,
-  platform: Platform,
-): Promise<string> {
-  requireOwnMembers(spec);
-  const deadline = performance.now() + waitMs;
-  const root = dataDirectory(spec.name);
-  return await withStore(spec, platform, async (store) => {
+export async function replaceMember(control: ClusterControl, name: string, waitMs: number): Promise<string> {
+  return await withMembership(control, async (store, spec) => {
     const members = await membersByQuorum(spec, store);
     const old = members.find(({ id }) => id === name);
-    const recordPath = `${root}/members/${encodeURIComponent(name)}.successor`;
-    const record = (successor: Successor) => writeTextAtomic(recordPath, JSON.stringify(successor) + "\n");
-    const recorded: Successor | null = JSON.parse(await readTextIfPresent(recordPath).catch(() => null) ?? "null");
+    const file = `members/${encodeURIComponent(name)}.successor`;
+    const record = (successor: Successor) => writeRecord(control, file, successor);
+    const recorded = await readRecord<Successor>(control, file).catch(() => null);
     if (old === undefined && recorded?.done === true) return storeName(recorded.number);
     const learner = old?.isLearner ?? recorded?.learner;
     if (learner === undefined) {
@@ -137,15 +127,14 @@ export async function replaceMember(
     }
     // A recorded successor that is no member has never joined, or was removed since and cannot come back.
     const hasJoined = recorded !== null && members.some(({ id }) => id === storeName(recorded.number));
-    const number = hasJoined ? recorded.number : await claimNumber(spec);
-    await platform.disk.mkdir(`${root}/members`);
+    const number = hasJoined ? recorded.number : await claimNumber(control);
     await record({ number, learner, done: false });
-    // There is room for one learner only, and it counts for no quorum.
+    // The store takes one learner only, and it counts for no quorum.
     if (old !== undefined && learner) await store.membership.remove(name);
-    await joinMember(spec, store, number, { learner, deadline }, platform);
+    await joinMember(control, store, number, { learner, waitMs });
     if (old !== undefined && !learner) await store.membership.remove(name);
-    await changeStoreMembers(root, without(name));
-    await askReload(spec.name, platform);
+    await control.changeSpec(withoutMember(name));
+    await control.reload();
     await record({ number, learner, done: true });
     return storeName(number);
   });
@@ -170,28 +159,26 @@ async function membersByQuorum(spec: ClusterSpec, store: Store): Promise<readonl
 }
 
 /** Whether the running cluster's store answers a linearizable read. */
-export async function hasQuorum(spec: ClusterSpec, platform: Platform): Promise<boolean> {
-  return await withStore(spec, platform, (store) => store.membership.list().then(() => true, () => false));
+export async function hasQuorum(control: ClusterControl): Promise<boolean> {
+  return await withRunningStore(control, (store) => store.membership.list().then(() => true, () => false));
 }
 
 /** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
-export async function removeMember(spec: ClusterSpec, name: string, platform: Platform): Promise<void> {
-  requireOwnMembers(spec);
-  await withStore(spec, platform, async (store) => {
+export async function removeMember(control: ClusterControl, name: string): Promise<void> {
+  await withMembership(control, async (store, spec) => {
     // An interrupted call may have removed it from the store and not from the spec.
     const isInSpec = storeMembers(spec).map(storeName).includes(name);
     if (!isInSpec || (await store.membership.list()).some(({ id }) => id === name)) await store.membership.remove(name);
   });
-  await applySpec(spec.name, defaultWaitMs, platform); // of another change that was interrupted
-  await markStale(spec.name, []);
-  await changeStoreMembers(dataDirectory(spec.name), without(name));
-  await applySpec(spec.name, defaultWaitMs, platform);
+  await applySpec(control, defaultWaitMs); // of another change that was interrupted
+  await markStale(control, []);
+  await control.changeSpec(withoutMember(name));
+  await applySpec(control, defaultWaitMs);
 }
 
 /** Lets a learner vote. */
-export async function promoteMember(spec: ClusterSpec, name: string, platform: Platform): Promise<void> {
-  requireOwnMembers(spec);
-  await withStore(spec, platform, (store) => store.membership.promote(name));
+export async function promoteMember(control: ClusterControl, name: string): Promise<void> {
+  await withMembership(control, (store) => store.membership.promote(name));
 }
 
 export interface MemberRow extends ClusterMember {
@@ -200,19 +187,14 @@ export interface MemberRow extends ClusterMember {
   readonly endpoint: string | null;
 }
 
-export async function listMembers(spec: ClusterSpec, platform: Platform): Promise<MemberRow[]> {
-  requireOwnMembers(spec);
-  return await withStore(spec, platform, async (store) => {
+export async function listMembers(control: ClusterControl): Promise<MemberRow[]> {
+  return await withMembership(control, async (store, spec) => {
     const [members, { leaderId }] = await Promise.all([store.membership.list(), store.status()]);
-    const running = new Map(storeMembers(spec).map((number) => [storeName(number), number]));
-    return members.map((member) => {
-      const number = running.get(member.id);
-      return {
-        ...member,
-        leader: member.id === leaderId,
-        endpoint: number === undefined ? null : etcdUrl(spec, number),
-      };
-    });
+    return members.map((member) => ({
+      ...member,
+      leader: member.id === leaderId,
+      endpoint: gatewayUrl(spec, member.id),
+    }));
   });
 }
 
@@ -236,37 +218,44 @@ function requireOwnMembers(spec: ClusterSpec): void {
 }
 
 /** Waits until a member has applied what the store has committed now: only then can the store spare another. */
-export async function caughtUp(spec: ClusterSpec, number: number, deadline: number, platform: Platform): Promise<void> {
-  await withStore(spec, platform, async (store) => {
+export async function caughtUp(
+  control: ClusterControl,
+  { name, address }: Pick<Instance, "name" | "address">,
+  timeoutMs: number,
+): Promise<void> {
+  await withRunningStore(control, async (store) => {
     const { revision } = await store.range({ key: Uint8Array.of(0) }); // linearizable: the leader's
-    const member = connectStore({ endpoints: [storeClientAddress(number)], only: true }, platform);
-    try {
-      while ((await member.status()).revision < revision) {
-        if (performance.now() > deadline) {
-          throw new CliError(exitCode.notReady, `${storeName(number)} has not caught up with the others`);
-        }
-        await platform.timers.sleep(pollMs);
-      }
-    } finally {
-      member.close();
-    }
+    const member = connectStore({ endpoints: [address], only: true }, control.platform);
+    const isCurrent = async () => (await member.status()).revision >= revision;
+    if (await poll(control.platform, { timeoutMs, intervalMs }, isCurrent).finally(() => member.close())) return;
+    throw new CliError(exitCode.notReady, `${name} has not caught up with the others`);
   });
 }
 
-async function withStore<T>(spec: ClusterSpec, platform: Platform, work: (store: Store) => Promise<T>): Promise<T> {
-  await requireRunning(spec.name, platform);
-  const before = Deno.cwd();
-  Deno.chdir(dataDirectory(spec.name)); // the members' sockets are named relative to it
-  const store = connectStore({ endpoints: storeClientAddresses(spec) }, platform);
-  try {
-    return await work(store);
-  } catch (error) {
-    if (!(error instanceof StoreError)) throw error;
-    throw new CliError(exitCode.failed, error.message, { cause: error });
-  } finally {
-    store.close();
-    Deno.chdir(before);
-  }
+/** Hands `work` a client of the cluster's own members. */
+export async function withStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
+  const endpoints = storeClientAddresses(await control.readSpec());
+  return await control.inDirectory(() => {
+    const store = connectStore({ endpoints }, control.platform);
+    return work(store).finally(() => store.close());
+  });
+}
+
+/** @throws CliError when the cluster does not run, and for the store's errors */
+async function withRunningStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
+  await control.status();
+  return await withStore(control, work).catch((error) => {
+    throw error instanceof StoreError ? new CliError(exitCode.failed, error.message, { cause: error }) : error;
+  });
+}
+
+async function withMembership<T>(
+  control: ClusterControl,
+  work: (store: Store, spec: ClusterSpec) => Promise<T>,
+): Promise<T> {
+  const spec = await control.readSpec();
+  requireOwnMembers(spec);
+  return await withRunningStore(control, (store) => work(store, spec));
 }
 
 /** False: it has not caught up yet, or there is no leader to say so. */
@@ -280,10 +269,4 @@ async function promoted(store: Store, name: string): Promise<boolean> {
     if (["LearnerNotReady", "NotLeader", "NoLeader", "Unavailable"].includes(error.code)) return false;
     throw error;
   }
-}
-
-function late(message: string): CliError {
-  return new CliError(exitCode.notReady, message, {
-    hint: "deno task cluster status shows it; member remove undoes it",
-  });
 }

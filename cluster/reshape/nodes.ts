@@ -1,11 +1,11 @@
 import type { Node } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { dataDirectory } from "../home.ts";
-import { maxWorkers, podCidr, workerName, workerNumbers } from "../model/addresses.ts";
+import { maxWorkers, workerName, workerNumbers } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { isReady } from "../lifecycle/wait_ready.ts";
+import { workerOf } from "../model/topology.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { applySpecChange, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 
@@ -35,7 +35,7 @@ export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node
   const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
   for (const number of workerNumbers(spec)) taken.add(workerName(number));
   return Array.from({ length: maxWorkers }, (_, i) => i + 1)
-    .filter((number) => !taken.has(workerName(number)) && !taken.has(podCidr(spec, number - 1)));
+    .filter((number) => !taken.has(workerName(number)) && !taken.has(workerOf(spec, number).podCidr));
 }
 
 /** Resolves when their Nodes are Ready. */
@@ -63,11 +63,11 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
   await requireReshapable(reshaping);
   await drain(reshaping, names, leaving);
   // Containers outlive their kubelet, so it has to end them first: those of static pods and DaemonSets too.
-  const directoryOf = (name: string) => `${dataDirectory(spec.name)}/data/kubelet-${name}`;
+  const directoryOf = (name: string) => `${reshaping.directory}/data/kubelet-${name}`;
   for (const name of names) {
     const manifests = `${directoryOf(name)}/manifests`;
     if ((await disk.list(manifests).catch(() => [])).length === 0) continue;
-    const kept = `${dataDirectory(spec.name)}/manifests-${name}-${reshaping.platform.random.uuid().slice(0, 8)}`;
+    const kept = `${reshaping.directory}/manifests-${name}-${reshaping.platform.random.uuid().slice(0, 8)}`;
     await disk.rename(manifests, kept);
     tell(`the files of ${name}'s static pods are kept in ${kept}`);
   }

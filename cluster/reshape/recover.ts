@@ -3,7 +3,7 @@ import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../.
 import { lockLifecycle } from "../directory.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
-import { askStatus, stopProcesses } from "../lifecycle/lifecycle.ts";
+import { askStatus, liveControl, stopProcesses } from "../lifecycle/lifecycle.ts";
 import { problemPath } from "../components/member_problems.ts";
 import { hasQuorum } from "./members.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
@@ -43,7 +43,7 @@ export async function recoverStore(
   const runs = await askStatus(name, platform) !== null;
   if (!runs) { for (const member of names) await installStaged(disk, root, spec, member); }
   const members = await inspect(spec, platform);
-  if (!isNeeded(spec, members, from, runs && await hasQuorum(spec, platform))) return null;
+  if (!isNeeded(spec, members, from, runs && await hasQuorum(liveControl(name, platform)))) return null;
   chooseSurvivor(spec, members, from);
   await stopProcesses(name, platform, containerGraceMs);
   const survivor = chooseSurvivor(spec, await inspect(spec, platform), from); // logs grow until the members end

@@ -1,6 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
-import { askReplace } from "../lifecycle/lifecycle.ts";
 import { processesOf } from "../model/topology.ts";
+import { replaceComponent } from "./control.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
 /** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */
@@ -8,11 +8,11 @@ export async function configureSchedulers(
   reshaping: Reshaping,
   schedulerProfiles: readonly ProfileSettings[],
 ): Promise<void> {
-  const { spec, platform, waitMs, tell } = reshaping;
+  const { spec, waitMs, tell } = reshaping;
   await requireReshapable(reshaping);
   await applySpecChange(reshaping, { schedulerProfiles });
   for (const { name, kind } of processesOf(spec)) {
-    if (kind === "scheduler") await askReplace(spec.name, name, waitMs, platform);
+    if (kind === "scheduler") await replaceComponent(reshaping, name, waitMs);
   }
   tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
 }

@@ -7,15 +7,14 @@ import { writeHandover } from "../supervisor/handover.ts";
 import { dataDirectory, layout, requireWritable } from "../home.ts";
 import {
   askFaults,
-  askReplace,
   endRecorded,
   launchPortForwarder,
   launchSupervisor,
   recordedProcesses,
   requireRunning,
 } from "../lifecycle/lifecycle.ts";
+import { replaceComponent } from "./control.ts";
 import { caughtUp } from "./members.ts";
-import { numberInName } from "../model/addresses.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
 import { findOnPath } from "../host/find_program.ts";
@@ -32,11 +31,27 @@ const endMs = 5_000;
  * @param options.all also balancer and gate, whose end is that of every client's connection
  */
 export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boolean }): Promise<void> {
-  const { spec, client, platform, waitMs, tell } = reshaping;
+  const { spec, platform, tell } = reshaping;
   const { name } = spec;
   await prepare(reshaping);
   const components = await replaceSupervisor(reshaping);
   tell("supervisor");
+  await replaceComponents(reshaping, components, all);
+  if (spec.joined === undefined) await rollAddOns(reshaping);
+  if (all && isRootless(spec)) {
+    await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
+    await launchPortForwarder(name, platform);
+    tell("gate");
+  }
+}
+
+/** The rolling part of an upgrade. @param components as the previous supervisor reported them */
+export async function replaceComponents(
+  reshaping: Reshaping,
+  components: readonly ComponentStatus[],
+  all: boolean,
+): Promise<void> {
+  const { client, platform, waitMs, tell } = reshaping;
   for (const component of inUpgradeOrder(components)) {
     const definition = definitionOf(component);
     if (definition.upgrade === "on request" && !all) continue;
@@ -44,18 +59,10 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
     await withNodeLeasesRenewed(
       silent,
       { ...platform, client },
-      () => askReplace(name, component.name, waitMs, platform),
+      () => replaceComponent(reshaping, component.name, waitMs),
     );
-    if (definition.isRaftMember) {
-      await caughtUp(spec, numberInName(component.name), performance.now() + waitMs, platform);
-    }
+    if (definition.isRaftMember) await caughtUp(reshaping, component, waitMs);
     tell(component.name);
-  }
-  if (spec.joined === undefined) await rollAddOns(reshaping);
-  if (all && isRootless(spec)) {
-    await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
-    await launchPortForwarder(name, platform);
-    tell("gate");
   }
 }
 
@@ -98,8 +105,7 @@ async function prepare({ spec, platform }: Reshaping): Promise<void> {
   await fetchDependencies(await keepProgram(name));
 }
 
-async function replaceSupervisor({ spec, platform }: Reshaping): Promise<readonly ComponentStatus[]> {
-  const directory = dataDirectory(spec.name);
+async function replaceSupervisor({ spec, platform, directory }: Reshaping): Promise<readonly ComponentStatus[]> {
   const { components, supervisorPid } = await requireRunning(spec.name, platform);
   const inherited = await writeHandover(directory, components);
   const old = identify(supervisorPid);

@@ -1,8 +1,8 @@
 import type { Platform } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { nodeAddress } from "../model/addresses.ts";
 import { identify, killAlone, runningProcess } from "../host/processes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
+import { workerOf } from "../model/topology.ts";
 
 /** The relay listens on every address of a node, so it uses a port that pods are unlikely to need. */
 const port = 15_001;
@@ -14,7 +14,7 @@ const againMs = 1_000;
  */
 export function relayOf(spec: ClusterSpec): { address: string; port: number } | undefined {
   if (!isRootless(spec)) return undefined;
-  return { address: nodeAddress(spec, 0), port };
+  return { address: workerOf(spec, 1).address, port };
 }
 
 /** Runs the egress relay, and restarts it for as long as this process lives. */

@@ -1,137 +1,124 @@
-import { must } from "../../base/assert.ts";
-import type { SimHost, World } from "../../platform/sim/mod.ts";
+import { isAlreadyExists } from "../../client/mod.ts";
+import { Mutex } from "../../platform/async/mod.ts";
+import { createSimAuthority, type World } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { restartDelayMs } from "./limits.ts";
-import { machinesOf, type Running, type SimKind, type SimPlan, startOn } from "./machines.ts";
+import { joinedSpec, joinObjects, sharedSpec } from "../machines/join_objects.ts";
+import { awaitRange, makeNode, workerNumberOf } from "../machines/node.ts";
+import { apiServerPort } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { applySpec, componentsReady } from "../reshape/control.ts";
+import { applySpecChange, type Reshaping } from "../reshape/reshaping.ts";
+import { replaceComponents } from "../reshape/upgrade.ts";
+import { callLimitMs } from "./limits.ts";
+import { type SimKind, SimProcess } from "./process.ts";
+import { type SimSite, SimSupervisor } from "./supervisor.ts";
 
-/** One machine and what runs on it. */
-export interface SimMachine {
-  readonly name: string;
-  readonly kind: SimKind;
-  /** Its process is there; it may still be starting. */
-  readonly running: boolean;
-  readonly ready: boolean;
-  readonly leads: boolean;
-  /** How often its process was started. */
-  readonly starts: number;
+export interface FleetOptions extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers"> {
+  readonly capacity: SimSite["capacity"];
 }
 
-class Machine implements SimMachine {
-  readonly name: string;
-  readonly kind: SimKind;
-  readonly index: number;
-  readonly host: SimHost;
-  starts = 0;
-  ready = false;
-  current: Running | null = null;
+/** The addresses by which the machines know each other. Nothing dials them. */
+const machinePrefix = "192.168.0";
 
-  constructor(kind: SimKind, index: number, name: string, host: SimHost) {
-    this.kind = kind;
-    this.index = index;
-    this.name = name;
-    this.host = host;
-  }
-
-  get running(): boolean {
-    return this.starts > 0 && this.host.running;
-  }
-
-  get leads(): boolean {
-    return this.current?.leads?.() ?? false;
-  }
-}
-
-/** All machines of a simulated cluster; like the live supervisor, it starts again what ended by itself. */
+/** All machines of a simulated cluster, and the commands that change them. */
 export class Fleet {
-  readonly #world: World;
-  readonly #plan: SimPlan;
-  readonly #machines = new Map<string, Machine>();
+  /** The machine with the control planes. */
+  readonly first: SimSupervisor;
+  readonly #site: SimSite;
+  readonly #joined: SimSupervisor[] = [];
+  /** As the reshape lock of a live cluster. */
+  readonly #changes = new Mutex();
 
-  constructor(world: World, plan: SimPlan) {
-    this.#world = world;
-    this.#plan = plan;
-    for (const { kind, index, name } of machinesOf(plan)) {
-      this.#machines.set(name, new Machine(kind, index, name, world.host(name)));
-    }
+  constructor(world: World, { capacity, ...shape }: FleetOptions) {
+    this.#site = { world, authority: createSimAuthority("sim"), platform: world.host("admin").platform, capacity };
+    this.first = new SimSupervisor(this.#site, {
+      version: 1,
+      name: "sim",
+      clusterId: "sim",
+      ...shape,
+      hollowNodes: 0,
+      // For the addresses of a cluster with a pod network. The kubelets' containers are hollow all the same.
+      runtime: "container",
+      podCidr: "10.244.0.0/16",
+      serviceCidr: "10.96.0.0/16",
+      slice: 64,
+      port: apiServerPort,
+    });
   }
 
-  get machines(): readonly SimMachine[] {
-    return [...this.#machines.values()];
+  get machines(): readonly SimProcess[] {
+    return [this.first, ...this.#joined].flatMap(({ processes }) => processes);
   }
 
   get ready(): boolean {
-    return this.machines.every((machine) => machine.running && machine.ready);
+    return this.machines.every(({ ready }) => ready);
   }
 
   members(): Member[] {
-    return [...this.#machines.values()].flatMap(({ current }) => current?.member === undefined ? [] : [current.member]);
+    return this.machines.flatMap(({ current }) => current?.member ?? []);
   }
 
   /** The machine whose component leads; of two that believe so, the later. */
   leader(kind: SimKind): string | null {
-    const leading = [...this.#machines.values()].filter((machine) => machine.kind === kind && machine.leads);
-    const term = (machine: Machine) => machine.current?.member?.status().term ?? 0;
+    const leading = this.machines.filter((machine) => machine.kind === kind && machine.leads);
+    const term = (machine: SimProcess) => machine.current?.member?.status().term ?? 0;
     return leading.toSorted((a, b) => term(b) - term(a))[0]?.name ?? null;
   }
 
-  startAll(): void {
-    for (const machine of this.#machines.values()) this.#start(machine);
+  /** @throws RangeError */
+  machine(name: string): SimProcess {
+    const found = this.machines.find((each) => each.name === name);
+    if (found !== undefined) return found;
+    throw new RangeError(`No machine "${name}": there are ${this.machines.map((each) => each.name).join(", ")}`);
   }
 
-  /** A process where there is none. */
-  start(name: string): void {
-    const machine = this.#machine(name);
-    if (!machine.running) this.#start(machine);
+  /** Runs one of the live cluster's changes, such as `scaleWorkers`. */
+  reshape(change: (reshaping: Reshaping) => Promise<void>, machine = this.first): Promise<void> {
+    return this.#changes.run(async () => {
+      const { control } = machine;
+      await applySpec(control, callLimitMs);
+      const client = machine.client(machine.spec.joined?.node ?? "admin");
+      const tell = (line: string) => control.platform.log.info(line);
+      await change({ ...control, spec: machine.spec, client, waitMs: callLimitMs, tell });
+      // A live machine that has joined reaches every apiserver through its balancer; a simulated one has none.
+      for (const each of this.#joined) each.spec = { ...each.spec, controlPlanes: this.first.spec.controlPlanes };
+    });
   }
 
-  /** Ends the process as SIGKILL does, or the machine as a power cut does. */
-  crash(name: string, options: { silent?: boolean; keepDisk?: boolean }): void {
-    const machine = this.#machine(name);
-    if (!machine.running) return;
-    machine.ready = false;
-    machine.current = null;
-    machine.host.crash(options);
+  /** Upgrades one machine after the other, the control planes first. */
+  async upgrade(): Promise<void> {
+    for (const machine of [this.first, ...this.#joined]) {
+      await this.reshape((reshaping) => replaceComponents(reshaping, machine.handOver(), true), machine);
+    }
   }
 
-  stall(name: string, durationMs: number): void {
-    this.#machine(name).host.stall(durationMs);
+  /** What `join` does once it has its certificate: it registers a Node, is given a pod range, and starts its components. */
+  join(node: string): Promise<void> {
+    return this.reshape(async (reshaping) => {
+      const { platform } = this.#site;
+      if (node === "admin" || this.machines.some(({ name }) => name === node)) {
+        throw new RangeError(`The name "${node}" is taken`);
+      }
+      const listen = `${machinePrefix}.1`;
+      await applySpecChange(reshaping, { listen });
+      for (const [info, object] of joinObjects("", sharedSpec(reshaping.spec))) {
+        await reshaping.client.create(info, object).catch((error) => isAlreadyExists(error) || Promise.reject(error));
+      }
+      const client = this.first.client(node);
+      await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform.timers);
+      const number = workerNumberOf(await awaitRange(client, node, platform.timers));
+      const { name, port } = reshaping.spec;
+      const joined = { node, number, server: `${listen}:${port}` };
+      const machine = new SimSupervisor(this.#site, joinedSpec(sharedSpec(reshaping.spec), { name, port, joined }));
+      this.#joined.push(machine);
+      machine.startAll();
+      await componentsReady(machine.control, machine.pool.statuses().map(({ name }) => name), callLimitMs);
+    });
   }
 
   /** Nothing runs any more. */
   end(): void {
-    for (const name of this.#machines.keys()) this.crash(name, {});
-  }
-
-  /** @throws RangeError */
-  check(name: string): string {
-    if (this.#machines.has(name)) return name;
-    throw new RangeError(`No machine "${name}": there are ${[...this.#machines.keys()].join(", ")}`);
-  }
-
-  #machine(name: string): Machine {
-    return must(this.#machines.get(this.check(name)), "checked");
-  }
-
-  #start(machine: Machine): void {
-    const platform = machine.starts === 0 ? machine.host.platform : machine.host.restart();
-    const life = ++machine.starts;
-    const isCurrent = () => machine.starts === life && machine.host.running;
-    const failed = (error: unknown) => {
-      if (!isCurrent()) return;
-      platform.log.error("ended by itself", { error: String(error) });
-      this.crash(machine.name, { keepDisk: true });
-      this.#world.schedule(restartDelayMs, () => {
-        if (machine.starts === life) this.start(machine.name);
-      });
-    };
-    const launch = async () => {
-      const running = await startOn(machine.kind, machine.index, this.#plan, platform);
-      if (!isCurrent()) return;
-      machine.current = running;
-      void running.member?.failed.then(failed);
-      await running.component.ready;
-      if (isCurrent()) machine.ready = true;
-    };
-    launch().catch(failed);
+    for (const { pool } of [this.first, ...this.#joined]) pool.abandon();
+    for (const machine of this.machines) machine.powerOff({});
   }
 }

@@ -6,7 +6,6 @@ export const startLimitMs = 60_000;
 export const leaderLimitMs = 30_000;
 /** Between two looks of `ready` and `until`. */
 export const lookMs = 50;
-/** What the supervisor waits before it starts again a process that ended by itself. */
-export const restartDelayMs = 100;
-export const maxControlPlanes = 7;
+/** Virtual milliseconds that scaling, a join or an upgrade may take. */
+export const changeLimitMs = 600_000;
 export const maxWorkers = 200;

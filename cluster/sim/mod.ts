@@ -9,6 +9,5 @@ export {
   type Within,
 } from "./sim_cluster.ts";
 export type { Duration } from "./duration.ts";
-export type { SimMachine } from "./fleet.ts";
-export type { SimKind } from "./machines.ts";
+export type { SimKind, SimMachine } from "./process.ts";
 export type { Manifest } from "./manifests.ts";

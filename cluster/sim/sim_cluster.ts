@@ -1,21 +1,20 @@
 import type { KubeObject } from "../../api/meta.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { ApiError, isAlreadyExists, isNotFound, type RestClient, TransportError } from "../../client/mod.ts";
-import {
-  createSimAuthority,
-  createWorld,
-  type SimHost,
-  type World,
-  type WorldOptions,
-} from "../../platform/sim/mod.ts";
+import { createWorld, type SimHost, type World, type WorldOptions } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { type TimerProfile, timersOf } from "../model/timers.ts";
+import { maxControlPlanes } from "../model/addresses.ts";
+import type { TimerProfile } from "../model/timers.ts";
+import { instancesOfKind } from "../model/topology.ts";
+import { scaleControlPlanes } from "../reshape/control_planes.ts";
+import { scaleWorkers } from "../reshape/nodes.ts";
 import { driveClient } from "./drive_client.ts";
 import { Driver } from "./driver.ts";
 import { type Duration, milliseconds } from "./duration.ts";
-import { Fleet, type SimMachine } from "./fleet.ts";
-import { callLimitMs, leaderLimitMs, lookMs, maxControlPlanes, maxWorkers, startLimitMs } from "./limits.ts";
-import { apiServerUrl, clientOf, type SimPlan } from "./machines.ts";
+import { Fleet, type FleetOptions } from "./fleet.ts";
+import { callLimitMs, changeLimitMs, leaderLimitMs, lookMs, maxWorkers, startLimitMs } from "./limits.ts";
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
+import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
 
 export interface SimOptions {
@@ -46,6 +45,8 @@ export interface SimChaos {
    * peers notice by timeouts only. It stays down until `restart`. Resolves with the machine's name.
    */
   kill(target: ChaosTarget, options?: { silent?: boolean; keepDisk?: boolean }): Promise<string>;
+  /** Ends the process at once, and leaves it to the supervisor to restart it. Resolves with the machine's name. */
+  crash(target: ChaosTarget): Promise<string>;
   /** Starts a killed machine again, on its surviving disk; one that runs is left alone. */
   restart(name: string): Promise<void>;
   /** Nothing runs there for so long; its clocks go on. */
@@ -81,6 +82,12 @@ export interface SimCluster extends AsyncDisposable {
   ready(target: string, options?: Within): Promise<void>;
   /** Waits for `check`, which is asked every 50 ms; while it throws an API error, it does not hold. */
   until(check: () => boolean | Promise<boolean>, options?: Within): Promise<void>;
+  /** As `scale control-planes` and `scale workers`: resolves when the new ones are ready, and the others have gone. */
+  scale(counts: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void>;
+  /** As `join` on another machine: resolves when its Node, which has this name, is Ready. */
+  join(node: string): Promise<void>;
+  /** As `upgrade` on every machine: a new supervisor replaces each process in turn. */
+  upgrade(): Promise<void>;
   /** Asks the apiserver of that name and no other. */
   clientOf(apiServer: string): RestClient;
   /** The store members that run. */
@@ -108,9 +115,8 @@ export async function startSimCluster(options: SimOptions): Promise<SimCluster> 
   const cluster = new Simulation(world, {
     controlPlanes: options.controlPlanes ?? 3,
     workers: options.workers ?? 3,
-    timers: timersOf(options.timers ?? "fast"),
+    timers: options.timers ?? "fast",
     capacity: options.capacity ?? { cpu: "4", memory: "8Gi", pods: "110" },
-    authority: createSimAuthority("sim"),
   });
   await cluster.start();
   return cluster;
@@ -121,19 +127,17 @@ class Simulation implements SimCluster {
   readonly clock: SimClock;
   readonly chaos: SimChaos;
   readonly #world: World;
-  readonly #plan: SimPlan;
   readonly #fleet: Fleet;
   readonly #driver: Driver;
   readonly #admin: SimHost;
   readonly #client: RestClient;
 
-  constructor(world: World, plan: SimPlan) {
+  constructor(world: World, options: FleetOptions) {
     this.#world = world;
-    this.#plan = plan;
     this.#driver = new Driver(world);
-    this.#fleet = new Fleet(world, plan);
+    this.#fleet = new Fleet(world, options);
     this.#admin = world.host("admin");
-    this.#client = this.#adminClient();
+    this.#client = this.#fleet.first.client("admin");
     this.client = driveClient(this.#client, this.#driver, callLimitMs);
     this.clock = {
       get nowMs() {
@@ -153,7 +157,7 @@ class Simulation implements SimCluster {
   }
 
   async start(): Promise<void> {
-    await this.#inWorld("start", async () => this.#fleet.startAll());
+    await this.#inWorld("start", async () => this.#fleet.first.startAll());
     await this.until(() => this.#fleet.ready, { within: startLimitMs });
     const workers = this.machines.filter(({ kind }) => kind === "worker");
     await Promise.all(workers.map(({ name }) => this.ready(`node/${name}`)));
@@ -169,12 +173,12 @@ class Simulation implements SimCluster {
     const info = resourceOf(object);
     const { name = "", namespace: own } = object.metadata ?? {};
     const namespace = info.namespaced ? own ?? "default" : undefined;
-    const placed = namespace === undefined ? object : { ...object, metadata: { ...object.metadata, namespace } };
+    const namespaced = namespace === undefined ? object : { ...object, metadata: { ...object.metadata, namespace } };
     try {
-      await this.#client.create(info, placed);
+      await this.#client.create(info, namespaced);
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
-      await this.#client.patch(info, { name, ...(namespace === undefined ? {} : { namespace }) }, "merge", placed);
+      await this.#client.patch(info, omitUndefined({ name, namespace }), "merge", namespaced);
     }
   }
 
@@ -197,10 +201,33 @@ class Simulation implements SimCluster {
     await this.#driver.drive(look, milliseconds(options.within ?? callLimitMs), what);
   }
 
+  async scale({ controlPlanes, workers }: Pick<SimOptions, "controlPlanes" | "workers">): Promise<void> {
+    checkOptions(omitUndefined({ seed: this.seed, controlPlanes, workers }));
+    await this.#driver.drive(
+      async () => {
+        if (controlPlanes !== undefined) await this.#fleet.reshape((it) => scaleControlPlanes(it, controlPlanes));
+        if (workers !== undefined) await this.#fleet.reshape((it) => scaleWorkers(it, workers, { force: false }));
+      },
+      changeLimitMs,
+      "scale",
+    );
+  }
+
+  async join(node: string): Promise<void> {
+    await this.#driver.drive(() => this.#fleet.join(node), changeLimitMs, `join ${node}`);
+    await this.ready(`node/${node}`);
+  }
+
+  async upgrade(): Promise<void> {
+    await this.#driver.drive(() => this.#fleet.upgrade(), changeLimitMs, "upgrade");
+  }
+
   clientOf(apiServer: string): RestClient {
-    const index = Number(/^apiserver-(\d+)$/.exec(this.#fleet.check(apiServer))?.[1]);
-    if (!Number.isInteger(index)) throw new RangeError(`${apiServer} is no apiserver`);
-    return driveClient(this.#adminClient([apiServerUrl(index)]), this.#driver, callLimitMs);
+    const { first } = this.#fleet;
+    const { name } = this.#fleet.machine(apiServer);
+    const instance = instancesOfKind(first.spec, "apiserver").find((each) => each.name === name);
+    if (instance === undefined) throw new RangeError(`${apiServer} is no apiserver`);
+    return driveClient(first.client("admin", [instance.address]), this.#driver, callLimitMs);
   }
 
   members(): Member[] {
@@ -216,23 +243,18 @@ class Simulation implements SimCluster {
     if (this.#admin.running) this.#admin.crash();
   }
 
-  #adminClient(endpoints?: string[]): RestClient {
-    const tls = this.#plan.authority.issue("kubernetes-admin", ["system:masters"]);
-    return clientOf(this.#plan, tls, this.#admin.platform, "sauropod-sim", endpoints);
-  }
-
   /** Does something to the world from outside: under the tripwires, and no time goes by. */
   async #inWorld<T>(what: string, act: () => Promise<T>): Promise<T> {
     return await this.#driver.drive(act, callLimitMs, what);
   }
 
   async #nameOf(target: ChaosTarget): Promise<string> {
-    if (typeof target === "string") return this.#fleet.check(target);
+    if (typeof target === "string") return this.#fleet.machine(target).name;
     let name = this.#fleet.leader(target.kind);
     if (name === null) {
       await this.until(() => (name = this.#fleet.leader(target.kind)) !== null, { within: leaderLimitMs });
     }
-    return this.#fleet.check(name ?? "");
+    return this.#fleet.machine(name ?? "").name;
   }
 
   #chaos(): SimChaos {
@@ -240,17 +262,22 @@ class Simulation implements SimCluster {
     return {
       kill: async (target, options = {}) => {
         const name = await this.#nameOf(target);
-        await this.#inWorld(`kill ${name}`, async () => this.#fleet.crash(name, options));
+        await this.#inWorld(`kill ${name}`, async () => this.#fleet.machine(name).powerOff(options));
         return name;
       },
-      restart: (name) => this.#inWorld(`restart ${name}`, async () => this.#fleet.start(name)),
+      crash: async (target) => {
+        const name = await this.#nameOf(target);
+        await this.#inWorld(`crash ${name}`, async () => this.#fleet.machine(name).exit(1));
+        return name;
+      },
+      restart: (name) => this.#inWorld(`restart ${name}`, async () => this.#fleet.machine(name).powerOn()),
       pause: async (target, duration) => {
         const name = await this.#nameOf(target);
-        this.#fleet.stall(name, milliseconds(duration));
+        this.#fleet.machine(name).stall(milliseconds(duration));
         return name;
       },
       partition: (names) => {
-        for (const name of names) this.#fleet.check(name);
+        for (const name of names) this.#fleet.machine(name);
         const others = [...this.machines.map(({ name }) => name), "admin"].filter((name) => !names.includes(name));
         network.partition(names, others);
       },

@@ -2,14 +2,14 @@ import type { FrameConnection, Log } from "../../platform/mod.ts";
 import { describeFaults } from "../faults/names.ts";
 import type { FaultPublisher } from "../faults/publisher.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
-import type { ProcessPool } from "./process_pool.ts";
+import { ProcessHost } from "./process_host.ts";
 import { ownVersions } from "./versions.ts";
 
 const connectionsMax = 1_024;
 
 /** What the requests on the control socket act on. */
 export interface ControlTarget {
-  readonly pool: Pick<ProcessPool, "report" | "heartbeat" | "statuses">;
+  readonly host: ProcessHost;
   readonly faults: FaultPublisher;
   reload(): Promise<void>;
   replace(name: string): Promise<void>;
@@ -28,7 +28,7 @@ export function controlHandler(target: ControlTarget, log: Log): (connection: Fr
 }
 
 function handle(request: ControlRequest | null, connection: FrameConnection, target: ControlTarget, log: Log): void {
-  const { pool, faults } = target;
+  const { host, faults } = target;
   const respond = (response: ControlResponse) => void connection.send(encodeControl(response));
   const done = () => respond({ op: "done" });
   const refuse = (reason: unknown) => respond({ op: "refused", reason: String(reason) });
@@ -37,13 +37,13 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
     case "heartbeat":
       return refuse("not a request");
     case "report":
-      pool.report(request);
+      host.pool.report(request);
       return done();
     case "listen": {
       faults.subscribe(request.name, connection);
       const toFaults = connection.onFrame;
       connection.onFrame = (frame) => {
-        if (decodeRequest(frame)?.op === "heartbeat") pool.heartbeat(request.name, request.pid);
+        if (decodeRequest(frame)?.op === "heartbeat") host.heartbeat(request.name, request.pid);
         else toFaults(frame);
       };
       return;
@@ -55,7 +55,7 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
         respond({ op: "faults", ...result });
       }, refuse);
     case "status":
-      return respond({ op: "status", supervisorPid: Deno.pid, versions: ownVersions, components: pool.statuses() });
+      return respond({ op: "status", supervisorPid: Deno.pid, versions: ownVersions, components: host.statuses() });
     case "reload":
       return void target.reload().then(done, refuse);
     case "replace":

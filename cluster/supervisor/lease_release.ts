@@ -1,23 +1,23 @@
 import { releaseLease } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { adminClient } from "../api_access.ts";
-import { type ComponentKind, components } from "../model/components.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { components } from "../model/components.ts";
+import type { Instance } from "../model/topology.ts";
 
 /**
  * Frees the Lease of a component whose process has ended, so that a standby leads at once and a Lease may be long enough
  * for a busy machine. Nothing is lost when it fails: the Lease expires, or the restarted process finds it is its own.
  */
 export async function releaseLeaseOf(
-  { kind, name }: { readonly kind: ComponentKind; readonly name: string },
-  spec: ClusterSpec,
+  { kind, name }: Instance,
+  connect: () => RestClient,
   platform: Platform,
 ): Promise<void> {
   const lease = components[kind].lease;
   if (lease === undefined) return;
   try {
     const lock = { namespace: "kube-system", name: lease, holder: name };
-    if (await releaseLease(adminClient(spec, platform), lock, platform.clock)) {
+    if (await releaseLease(connect(), lock, platform.clock)) {
       platform.log.info("released the Lease of a component that ended", { component: name, lease });
     }
   } catch (error) {

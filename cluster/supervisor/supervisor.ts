@@ -1,27 +1,24 @@
-import { Mutex } from "../../platform/async/mod.ts";
+import { Mutex, poll } from "../../platform/async/mod.ts";
 import type { Component, Listener, Platform } from "../../platform/mod.ts";
 import { createFaultPublisher, encodeTable } from "../faults/publisher.ts";
 import { type FaultTable, noFaults } from "../faults/table.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { startWaves } from "../model/components.ts";
 import type { Pace } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
 import { encodeControl } from "./control.ts";
 import { controlHandler } from "./control_server.ts";
 import type { Inherited } from "./handover.ts";
-import { ProcessPool, type ProcessPoolConfig } from "./process_pool.ts";
+import { ProcessHost, type ProcessHostConfig } from "./process_host.ts";
 import { heartbeatMs } from "./watchdog.ts";
 
 /** In a rolling restart, each component gets this long to become ready before the next one is restarted. */
 const readyAgainMs = 30_000;
 const readyPollMs = 25;
 const logCheckMs = 30_000;
-/** A wave starts at the latest this long after the one before it was due, whether or not that one is ready. */
-const waveMs = 5_000;
 /** Time for the response to `shutdown` to be sent before the process exits. */
 const lastResponseMs = 20;
 
-export interface SupervisorConfig extends ProcessPoolConfig {
+export interface SupervisorConfig extends ProcessHostConfig {
   /** The instances that should run. Called at the start, and whenever the cluster's spec has changed. */
   readonly wanted: () => readonly Instance[];
   /** The processes that the previous supervisor started. */
@@ -46,8 +43,9 @@ export function startSupervisor(
   config: SupervisorConfig,
   deps: Pick<Platform, "clock" | "timers" | "network" | "log">,
 ): Supervisor {
-  const { clock, timers, network, log } = deps;
-  const pool = new ProcessPool(config, deps);
+  const { timers, network, log } = deps;
+  const host = new ProcessHost(config, deps);
+  const { pool } = host;
   const stopped = Promise.withResolvers<void>();
   let stopping: Promise<void> | null = null;
   let listener: Listener | null = null;
@@ -55,7 +53,7 @@ export function startSupervisor(
   const saveFaults = (table: FaultTable) =>
     writeTextAtomic(`${config.dataDirectory}/${layout.faults}`, encodeTable(table));
   const faults = createFaultPublisher({ save: saveFaults }, { timers, encode: encodeControl });
-  const stopAll = () => stopping ??= pool.stopAll();
+  const stopAll = () => stopping ??= host.stopAll();
   const replace = (name: string) => pool.replace(name, () => stopping !== null);
 
   /** Runs changes one at a time, and none once the supervisor is stopping. */
@@ -71,11 +69,13 @@ export function startSupervisor(
   }
 
   async function restart(pace: Pace): Promise<void> {
-    if (pace === "together") return void await Promise.all(pool.runningNames().map(replace));
-    for (const name of pool.runningNames()) {
+    const running = pool.statuses().filter(({ pid }) => pid !== null).map(({ name }) => name);
+    if (pace === "together") return void await Promise.all(running.map(replace));
+    for (const name of running) {
       await replace(name);
-      const deadline = clock.monotonic() + readyAgainMs;
-      while (pool.isStarting(name) && clock.monotonic() < deadline) await timers.sleep(readyPollMs);
+      const isSettled = () =>
+        !pool.statuses().some((each) => each.name === name && !each.ready && each.state !== "stopped");
+      await poll(deps, { timeoutMs: readyAgainMs, intervalMs: readyPollMs }, isSettled);
     }
   }
 
@@ -94,7 +94,7 @@ export function startSupervisor(
   async function start(): Promise<void> {
     await saveFaults(noFaults); // Faults do not outlive a supervisor.
     const accept = controlHandler({
-      pool,
+      host,
       faults,
       reload,
       replace: (name) => serialized(() => replace(name)),
@@ -105,10 +105,9 @@ export function startSupervisor(
       },
     }, log);
     listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
-    pool.start(config.wanted(), config.inherited ?? []);
-    for (let wave = 1; wave < startWaves.length; wave++) timers.schedule(wave * waveMs, () => pool.startWave(wave));
-    every(logCheckMs, () => pool.truncateLargeLogs());
-    every(heartbeatMs, () => pool.checkHealth());
+    host.start(config.wanted(), config.inherited ?? []);
+    every(logCheckMs, () => host.truncateLargeLogs());
+    every(heartbeatMs, () => host.checkHealth());
   }
 
   return {

@@ -6,7 +6,6 @@ import { utf8 } from "../../base/bytes.ts";
 import { parse, stringify } from "yaml";
 import { fetchedTool, kubectlTool } from "../../cli/npm_tools.ts";
 import { dataDirectory, layout } from "../../cluster/home.ts";
-import { storeClientAddress } from "../../cluster/model/addresses.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { type Api, apiOver } from "./api.ts";
@@ -60,7 +59,7 @@ async function access(): Promise<Access> {
 /** Compacts the members' store to where it is: as a read says that all members agree on, the status of one may be behind. */
 async function compact(): Promise<void> {
   // Of all members, since where they say that the leader is holds in the cluster's own directory alone.
-  const endpoints = [0, 1, 2].map((i) => storeClientAddress(i).replace("unix:", `unix:${dataDirectory(name)}/`));
+  const endpoints = [0, 1, 2].map((i) => `unix:${dataDirectory(name)}/run/store-${i}.sock`);
   const store = connectStore({ endpoints }, createDenoPlatform({ component: "conformance", logLevel: "error" }));
   try {
     const { revision } = await store.range({ key: utf8("/registry/health"), countOnly: true });

@@ -65,7 +65,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
   }, { client: admin, platform });
   const opened: string[] = [];
   const keeper = startMachineController({
-    place: { podPrefix: "10.64", homeAddress: "192.168.1.1", joinedAs: null },
+    identity: { podPrefix: "10.64", homeAddress: "192.168.1.1", joinedAs: null },
     routes: {
       open: ({ podCidr, machine }) => Promise.resolve(void opened.push(`${podCidr} by ${machine}`)).then(() => null),
       close: () => Promise.resolve(),

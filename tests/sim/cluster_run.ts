@@ -24,8 +24,8 @@ export interface ClusterReport {
 /** A seed that showed something wrong. The message says how to see it again. */
 export class ClusterFailure extends Error {
   override readonly name = "ClusterFailure";
-  constructor(seed: number, what: string, options?: ErrorOptions) {
-    super(`seed ${seed}: ${what}\n  reproduce: deno task sim --cluster --seed ${seed}`, options);
+  constructor(seed: number, what: string, { flags = "", ...options }: ErrorOptions & { flags?: string } = {}) {
+    super(`seed ${seed}: ${what}\n  reproduce: deno task sim --cluster${flags} --seed ${seed}`, options);
   }
 }
 

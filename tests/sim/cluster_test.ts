@@ -2,6 +2,7 @@ import { deepEqual, equal, notEqual, ok, rejects } from "node:assert/strict";
 import { configMaps } from "../../api/resources.ts";
 import { startSimCluster } from "../../cluster/sim/mod.ts";
 import { runStory } from "./cluster_story.ts";
+import { runOperationsSeed } from "./operations_run.ts";
 
 Deno.test("a simulated cluster replaces a dead node's pods after its store leader and an apiserver died; the same seed does the same", async () => {
   const first = await runStory(7);
@@ -71,4 +72,16 @@ Deno.test("SimChaos.kill() finds leaders, and a restarted machine serves again",
   await rejects(chaos.kill("worker-9"), RangeError);
   await cluster.apply(new URL("../../examples/hello.yaml", import.meta.url).pathname);
   await cluster.ready("deploy/hello", { within: "30s" });
+});
+
+Deno.test("a simulated cluster is restarted, scaled, joined and upgraded without losing a write; the same seed does the same", async () => {
+  deepEqual(await runOperationsSeed(1), await runOperationsSeed(1));
+});
+
+Deno.test("the supervisor of a simulated cluster releases a crashed leader's Lease, so a standby leads before it expires", async () => {
+  await using cluster = await startSimCluster({ seed: 4, workers: 1 });
+  const crashed = await cluster.chaos.crash({ kind: "scheduler", leader: true });
+  const leads = () =>
+    cluster.machines.some(({ kind, name, leads }) => kind === "scheduler" && leads && name !== crashed);
+  await cluster.until(leads, { within: "300ms" });
 });

@@ -10,12 +10,11 @@ import { encodeAtRest } from "../../../apiserver/watchcache/splice.ts";
 import { must } from "../../../base/assert.ts";
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { ApiError, createTransport, type RestClient, type Transport } from "../../../client/mod.ts";
+import { apiServerUrls } from "../../../cluster/model/topology.ts";
 import { Driver } from "../../../cluster/sim/driver.ts";
 import { Fleet } from "../../../cluster/sim/fleet.ts";
-import { apiServerUrl, clientOf, type SimPlan } from "../../../cluster/sim/machines.ts";
-import { timersOf } from "../../../cluster/model/timers.ts";
 import type { Platform, TlsStreams } from "../../../platform/mod.ts";
-import { createSimAuthority, createWorld, type World } from "../../../platform/sim/mod.ts";
+import { createWorld, type World } from "../../../platform/sim/mod.ts";
 import { badNamespace, type BadObject, drawObjects } from "./objects.ts";
 
 export interface BadObjectsReport {
@@ -73,7 +72,6 @@ async function loadModules(): Promise<void> {
 class Scene {
   readonly #world: World;
   readonly #problems: Set<string>;
-  readonly #plan: SimPlan;
   readonly #fleet: Fleet;
   readonly #driver: Driver;
   readonly #admin: Platform;
@@ -84,19 +82,20 @@ class Scene {
     this.#world = world;
     this.#problems = problems;
     const capacity = { cpu: "64", memory: "64Gi", pods: "1000" };
-    const authority = createSimAuthority("sim");
-    this.#plan = { controlPlanes: 1, workers: 1, timers: timersOf("fast"), capacity, authority };
-    this.#fleet = new Fleet(world, this.#plan);
+    this.#fleet = new Fleet(world, { controlPlanes: 1, workers: 1, timers: "fast", capacity });
     this.#driver = new Driver(world);
     this.#admin = world.host("admin").platform;
-    const tls = authority.issue("kubernetes-admin", ["system:masters"]);
-    this.#client = clientOf(this.#plan, tls, this.#admin, "test");
-    this.#transport = createTransport({ endpoints: [apiServerUrl(0)], tls }, this.#admin);
+    const { first } = this.#fleet;
+    this.#client = first.client("admin");
+    this.#transport = createTransport(
+      { endpoints: apiServerUrls(first.spec), tls: first.identity("admin") },
+      this.#admin,
+    );
   }
 
   async play(objects: readonly BadObject[]): Promise<void> {
     await this.#step("the cluster starts", async () => {
-      this.#fleet.startAll();
+      this.#fleet.first.startAll();
       await this.#until(() => this.#fleet.ready);
       await this.#client.create(resources.namespaces, { metadata: { name: badNamespace } });
     });
@@ -108,8 +107,8 @@ class Scene {
     await this.#step("every kind is listed", () => this.#listAll());
     await this.#step("the cluster starts again", async () => {
       const restarted = this.#fleet.machines.filter(({ kind }) => kind !== "store");
-      for (const { name } of restarted) this.#fleet.crash(name, { keepDisk: true });
-      for (const { name } of restarted) this.#fleet.start(name);
+      for (const machine of restarted) machine.powerOff({ keepDisk: true });
+      for (const machine of restarted) machine.powerOn();
       await this.#until(() => this.#fleet.ready);
     });
     await this.#step("the canary rolls out again", () => this.#updateCanary());
@@ -156,7 +155,7 @@ class Scene {
 
   async #startAddOns(): Promise<void> {
     const { platform } = this.#world.host("add-ons");
-    const client = clientOf(this.#plan, this.#plan.authority.issue("add-ons", ["system:masters"]), platform, "add-ons");
+    const client = this.#fleet.first.client("admin", undefined, platform);
     await platform.disk.writeFileAtomic(
       "/Corefile",
       utf8(".:53 {\n kubernetes cluster.local {\n pods verified\n }\n}\n"),

@@ -1,0 +1,63 @@
+import { startApiServer } from "../../apiserver/mod.ts";
+import { startKubelet } from "../../kubelet/mod.ts";
+import type { Component } from "../../platform/mod.ts";
+import type { Member } from "../../store/mod.ts";
+import type { PodRoutes } from "../machines/controller.ts";
+import type { ComponentKind } from "../model/components.ts";
+import { apiServerConfig } from "../wiring/apiserver.ts";
+import { apiTransport, componentClient } from "../wiring/clients.ts";
+import type { InstanceContext } from "../wiring/context.ts";
+import { startControllerManagerInstance } from "../wiring/controller_manager.ts";
+import { kubeletConfig } from "../wiring/kubelet.ts";
+import { startMachinesInstance } from "../wiring/machines.ts";
+import { startSchedulerInstance } from "../wiring/scheduler.ts";
+import { connectMembers, startStoreInstance } from "../wiring/store.ts";
+
+/** A component that was started. */
+export interface Running {
+  readonly component: Component;
+  /** Of a store member. */
+  readonly member?: Member;
+  /** Absent for what reports its role to the supervisor, or has none. */
+  readonly leads?: () => boolean;
+}
+
+/** @param capacity of a node */
+type Start = (context: InstanceContext, capacity: Readonly<Record<string, string>>) => Promise<Running> | Running;
+
+/** Small: the simulated disk holds every byte of every member twice. */
+const segmentBytes = 256 * 1024;
+
+/** Simulated pods have no network, so there is nothing to route. */
+const noRoutes: PodRoutes = { open: async () => null, close: async () => {}, admit: async () => {} };
+
+/**
+ * The kinds that the simulator runs, by the live cluster's wiring. The balancer, the proxy and the etcd gateway are not among
+ * them: simulated connections carry whole messages and not bytes, and all hosts share one address space.
+ */
+export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
+  async store(context) {
+    const member = await startStoreInstance(context, { segmentBytes });
+    return { component: member, member, leads: () => member.status().leaderId === context.instance.name };
+  },
+  async apiserver(context) {
+    // Signatures end in an order that no seed decides: here, who asks for a token gets an error.
+    const config = apiServerConfig(context, { privateKeyPem: "", publicKeyPem: "" });
+    return { component: await startApiServer(config, context.platform, connectMembers(context)) };
+  },
+  "controller-manager": (context) => ({ component: startControllerManagerInstance(context, {}) }),
+  scheduler(context) {
+    const { scheduler } = startSchedulerInstance(context, {}, {});
+    return { component: scheduler, leads: () => scheduler.isLeader };
+  },
+  kubelet(context, capacity) {
+    const config = kubeletConfig(context);
+    // JSON: the msgpack codec is loaded on first use by the event loop, at a moment that no seed decides.
+    const client = componentClient("kubelet", apiTransport(context, { tls: config.tls }), "json");
+    return { component: startKubelet({ ...config, runtime: "hollow", capacity }, { client, ...context.platform }) };
+  },
+  machines(context) {
+    const readRequest = () => Promise.reject(new Error("The simulator cannot read certificate requests"));
+    return { component: startMachinesInstance(context, noRoutes, { readRequest }) };
+  },
+};

@@ -1,0 +1,127 @@
+import { must } from "../../base/assert.ts";
+import { createRestClient, createTransport } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
+import { Mutex } from "../../platform/async/mod.ts";
+import type { Platform, TlsIdentity } from "../../platform/mod.ts";
+import type { SimAuthority, World } from "../../platform/sim/mod.ts";
+import { certificatesOf } from "../model/components.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { timersOf } from "../model/timers.ts";
+import { type Instance, instancesOf, topologyOf } from "../model/topology.ts";
+import type { ClusterControl } from "../reshape/control.ts";
+import { withoutMember } from "../reshape/members.ts";
+import type { ComponentStatus } from "../supervisor/control.ts";
+import { releaseLeaseOf } from "../supervisor/lease_release.ts";
+import { InstancePool } from "../supervisor/pool.ts";
+import { ownVersions } from "../supervisor/versions.ts";
+import { apiTransport } from "../wiring/clients.ts";
+import type { InstanceContext } from "../wiring/context.ts";
+import { type Running, simulatedKinds } from "./components.ts";
+import { SimProcess } from "./process.ts";
+
+/** What all machines of a simulated cluster share. */
+export interface SimSite {
+  readonly world: World;
+  readonly authority: SimAuthority;
+  /** Where the supervisors and the administrator run. */
+  readonly platform: Platform;
+  /** Of every node. */
+  readonly capacity: Readonly<Record<string, string>>;
+}
+
+/** The supervisor of one machine of the topology, with its spec: the live pool, on simulated processes. */
+export class SimSupervisor {
+  spec: ClusterSpec;
+  pool: InstancePool;
+  readonly control: ClusterControl;
+  readonly #site: SimSite;
+  readonly #processes = new Map<string, SimProcess>();
+
+  constructor(site: SimSite, spec: ClusterSpec) {
+    this.#site = site;
+    this.spec = spec;
+    this.pool = this.#newPool();
+    const changes = new Mutex();
+    this.control = {
+      platform: site.platform,
+      directory: "/cluster",
+      readSpec: async () => this.spec,
+      changeSpec: async (change) => this.spec = change(this.spec),
+      issueCertificates: async () => {}, // `identity` issues each when it is asked for.
+      processesOf: simulatedInstances,
+      status: async () => ({ components: this.pool.statuses(), versions: ownVersions }),
+      reload: () => changes.run(() => this.pool.reconcile(simulatedInstances(this.spec))),
+      replace: (name) => changes.run(() => this.pool.replace(name)),
+      inDirectory: (work) => work(),
+    };
+  }
+
+  get processes(): SimProcess[] {
+    return simulatedInstances(this.spec).map((instance) => this.#processOf(instance));
+  }
+
+  startAll(): void {
+    this.pool.start(simulatedInstances(this.spec));
+  }
+
+  /** Replaces the pool by one that inherits the processes, as an upgrade does. @returns their last statuses */
+  handOver(): ComponentStatus[] {
+    const statuses = this.pool.statuses();
+    this.pool.abandon();
+    this.pool = this.#newPool();
+    this.pool.start(simulatedInstances(this.spec), statuses);
+    return statuses;
+  }
+
+  /** The certificate that the component definitions name so, or else that of the Node of this name. */
+  identity(name: string): TlsIdentity {
+    const defined = certificatesOf(this.spec).find(({ file }) => file === name);
+    const { commonName, organizations } = defined ??
+      { commonName: `system:node:${name}`, organizations: ["system:nodes"] };
+    return this.#site.authority.issue(commonName, organizations);
+  }
+
+  /** A client of all apiservers, or of those named. */
+  client(identity: string, endpoints?: readonly string[], platform = this.#site.platform): RestClient {
+    const tls = this.identity(identity);
+    const transport = endpoints === undefined
+      ? apiTransport({ currentSpec: () => this.spec, platform }, { tls })
+      : createTransport({ endpoints, tls }, platform);
+    return createRestClient(transport, { encoding: "json", userAgent: "sauropod-sim" });
+  }
+
+  async start(instance: Instance, platform: Platform, reportRole: InstanceContext["reportRole"]): Promise<Running> {
+    return await must(simulatedKinds[instance.kind], "only those are wanted")({
+      spec: this.spec,
+      currentSpec: () => this.spec,
+      instance,
+      timers: timersOf(this.spec.timers),
+      platform,
+      dataDirectory: "",
+      identity: (name) => this.identity(name),
+      reportRole,
+    }, this.#site.capacity);
+  }
+
+  #newPool(): InstancePool {
+    const { platform } = this.#site;
+    return new InstancePool({
+      spawn: (instance) => this.#processOf(instance).spawn(),
+      end: async (instances) =>
+        void await Promise.all(instances.map((each) => this.#processOf(each).stop(platform.timers))),
+      onMemberRemoved: ({ name }) => void this.control.changeSpec(withoutMember(name)).then(this.control.reload),
+      onEnded: (instance) => void releaseLeaseOf(instance, () => this.client("admin"), platform),
+    }, platform);
+  }
+
+  #processOf(instance: Instance): SimProcess {
+    return this.#processes.getOrInsertComputed(instance.name, () => {
+      const machine = this.spec.joined === undefined ? "" : `@${topologyOf(this.spec).local.name}`;
+      return new SimProcess(instance, this.#site.world.host(instance.worker?.node ?? instance.name + machine), this);
+    });
+  }
+}
+
+function simulatedInstances(spec: ClusterSpec): Instance[] {
+  return instancesOf(spec).filter(({ kind }) => kind in simulatedKinds);
+}

@@ -1,0 +1,37 @@
+import { kindsWith } from "../../api/kinds/gated.ts";
+import type { ApiServerConfig } from "../../apiserver/mod.ts";
+import { serviceCidr, simulatedRange } from "../model/addresses.ts";
+import { tcpEndpoint } from "../model/topology.ts";
+import type { InstanceContext } from "./context.ts";
+
+/** The part of an apiserver's configuration that follows from the topology and the spec. @param keys sign and verify tokens */
+export function apiServerConfig(
+  { spec, instance, timers, identity }: InstanceContext,
+  keys: { readonly privateKeyPem: string; readonly publicKeyPem: string },
+): ApiServerConfig {
+  const { address, host, port } = tcpEndpoint(instance);
+  const { enable = [], disable = [] } = spec.apiServer?.admissionPlugins ?? {};
+  return {
+    name: instance.name,
+    kinds: kindsWith(spec.featureGates),
+    address,
+    advertise: { address: host, port },
+    tls: identity("apiserver"),
+    kubeletClient: identity("apiserver-kubelet-client"),
+    serviceAccount: { ...keys, issuer: "https://kubernetes.default.svc.cluster.local" },
+    // Where nobody judges nodes, nobody would take away the taint that a new one is given.
+    admissionPlugins: {
+      enable,
+      disable: spec.nodeLifecycle === false ? [...disable, "TaintNodesByCondition"] : disable,
+    },
+    serviceCidr: serviceCidr(spec),
+    ...simulatedRange(spec),
+    allowLoopbackEndpoints: true,
+    traceSamplingPerMillion: spec.traceSamplingPerMillion ?? 0,
+    timers: {
+      endpointReconcileMs: timers.apiServer.endpointReconcileMs,
+      eventTtlMs: spec.apiServer?.eventTtlMs,
+      podTolerationSeconds: timers.node.podEvictionMs / 1000,
+    },
+  };
+}

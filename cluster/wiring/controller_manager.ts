@@ -1,0 +1,47 @@
+import { omitUndefined } from "../../base/objects.ts";
+import { createBatchingTransport, type Transport } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
+import { type ControllerManagerConfig, startControllerManager } from "../../controllers/mod.ts";
+import type { Component } from "../../platform/mod.ts";
+import { machineAnnotation } from "../machines/spec.ts";
+import { bareNodesCidr, loadBalancerCidr } from "../model/addresses.ts";
+import { hollowSlowness } from "../model/timers.ts";
+import { apiTransport, componentClient, electionTransport } from "./clients.ts";
+import type { InstanceContext } from "./context.ts";
+
+type HostConfig =
+  & Pick<ControllerManagerConfig, "signing" | "localVolumes" | "connectCsi">
+  & Pick<ControllerManagerConfig["timers"], "isKubeletRunning">;
+
+export function startControllerManagerInstance(
+  context: InstanceContext,
+  { isKubeletRunning, ...hostConfig }: HostConfig,
+): Component & { readonly client: RestClient } {
+  const { spec, currentSpec, instance, timers, platform, reportRole } = context;
+  const tls = context.identity("controller-manager");
+  const clientOver = (transport: Transport) => componentClient("controller-manager", transport);
+  const electionClient = clientOver(electionTransport(context, tls));
+  const transport = apiTransport(context, { tls });
+  // What is decided together leaves together, but waits for no earlier batch: a slow webhook would hold up everything.
+  const client = clientOver(createBatchingTransport(transport, Infinity));
+  const eventClient = clientOver(createBatchingTransport(transport));
+  const manager = startControllerManager({
+    identity: instance.name,
+    timers: {
+      ...timers.leaderElection,
+      nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
+      nodeMonitorGraceMs: timers.node.monitorGraceMs,
+      hollowSlowness: () => hollowSlowness(currentSpec()),
+      podEvictionMs: timers.node.podEvictionMs,
+      ...omitUndefined({ isKubeletRunning, autoscalerPeriodMs: spec.timers === "fast" ? 5_000 : undefined }),
+    },
+    nodeLifecycle: spec.nodeLifecycle ?? true,
+    clusterCaPem: tls.ca,
+    loadBalancerCidr: loadBalancerCidr(spec),
+    ...(spec.allocateNodeCidrs && { nodeRanges: { cidr: bareNodesCidr, exceptAnnotation: machineAnnotation } }),
+    featureGates: spec.featureGates,
+    onRole: reportRole,
+    ...hostConfig,
+  }, { client, electionClient, eventClient, platform });
+  return { ready: manager.ready, stop: () => manager.stop(), client };
+}

@@ -1,0 +1,28 @@
+import { uninitializedTaint } from "../../api/cloud.ts";
+import { otherDiskLabel } from "../../api/volume_binding.ts";
+import { must } from "../../base/assert.ts";
+import type { KubeletConfig } from "../../kubelet/mod.ts";
+import { hasDns } from "../addons.ts";
+import { dnsServiceAddress } from "../model/addresses.ts";
+import { tcpEndpoint } from "../model/topology.ts";
+import type { InstanceContext } from "./context.ts";
+
+/** The part of a kubelet's configuration that follows from the topology and the spec. */
+export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {
+  const worker = must(instance.worker, "a kubelet runs on a worker");
+  return {
+    nodeName: worker.node,
+    nodeAddress: worker.address,
+    podCidr: worker.podCidr,
+    port: tcpEndpoint(instance).port,
+    runtime: spec.runtime,
+    containerObstacle: spec.containerObstacle,
+    ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
+    ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
+    hasOwnRoot: spec.isolateNodes === true,
+    dataDirectory: `${dataDirectory}/data/${instance.name}`,
+    clusterDns: hasDns(spec) ? [dnsServiceAddress(spec)] : [],
+    tls: identity(worker.node),
+    timers: timers.node,
+  };
+}

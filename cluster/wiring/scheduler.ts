@@ -1,0 +1,33 @@
+import { createBatchingTransport, type Transport } from "../../client/mod.ts";
+import type { RestClient } from "../../client/types.ts";
+import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
+import { schedulingOf } from "../components/scheduling.ts";
+import { apiTransport, componentClient, electionTransport } from "./clients.ts";
+import type { InstanceContext } from "./context.ts";
+
+/** @returns the scheduler, and a client with its identity */
+export function startSchedulerInstance(
+  context: InstanceContext,
+  hostConfig: Pick<SchedulerConfig, "onScheduled">,
+  hostDeps: Pick<SchedulerDeps, "modules" | "http">,
+): { readonly scheduler: Scheduler; readonly client: RestClient } {
+  const { spec, instance, timers, platform } = context;
+  const tls = context.identity("scheduler");
+  const clientOver = (transport: Transport) => componentClient("scheduler", transport);
+  const transport = apiTransport(context, { tls });
+  const scheduler = startScheduler({
+    identity: instance.name,
+    schedulerName: "default-scheduler",
+    ...schedulingOf(spec),
+    timers: timers.leaderElection,
+    ...hostConfig,
+  }, {
+    // Binds leave together; so do Events, of which a batch would hold binds up.
+    client: clientOver(createBatchingTransport(transport)),
+    eventClient: clientOver(createBatchingTransport(transport)),
+    electionClient: clientOver(electionTransport(context, tls)),
+    ...hostDeps,
+    ...platform,
+  });
+  return { scheduler, client: clientOver(transport) };
+}

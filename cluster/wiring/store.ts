@@ -1,0 +1,73 @@
+import { omitUndefined } from "../../base/objects.ts";
+import { lossyDisk } from "../../platform/faults/mod.ts";
+import type { Tracer } from "../../platform/tracing/mod.ts";
+import {
+  connectStore,
+  createWrongRaft,
+  type Member,
+  type MemberConfig,
+  startMember,
+  type Store,
+  StoreError,
+  storeLimits,
+} from "../../store/mod.ts";
+import { installStaged, storeIdOf, watermarkOf } from "../components/store_data.ts";
+import { memberOptions } from "../components/store_options.ts";
+import { firstStoreMembers } from "../model/addresses.ts";
+import { instancesOfKind, raftMemberOf, storeClientAddresses } from "../model/topology.ts";
+import type { InstanceContext } from "./context.ts";
+
+/** Telling of a new leader waits until the first writes through it are answered. */
+const roleDelayMs = 50;
+/** The commit index moves all the time: telling it once a second is enough for people. */
+const detailMs = 1_000;
+
+export async function startStoreInstance(
+  { spec, instance, timers, platform, reportRole }: InstanceContext,
+  { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes"> & { readonly tracer?: Tracer },
+): Promise<Member> {
+  const { bug } = spec;
+  if (bug !== undefined) platform.log.warn("TEST-ONLY: this store is wrong on purpose", { bug });
+  const disk = spec.losesPageCache ? lossyDisk(platform.disk, { skipSync: bug === "skip-fsync" }) : platform.disk;
+  await installStaged(platform.disk, ".", spec, instance.name);
+  const member = await startMember(
+    {
+      clusterId: storeIdOf(spec),
+      id: instance.name,
+      members: instancesOfKind(spec, "store").map(raftMemberOf),
+      join: !firstStoreMembers(spec).includes(instance.number),
+      dataDirectory: `data/${instance.name}`,
+      // A store that is wrong on purpose must get to show it.
+      ...(bug === undefined ? { watermark: await watermarkOf(platform.disk, ".", spec, instance.name) } : {}),
+      timers: timers.store,
+      ...memberOptions(spec.storeOptions ?? {}),
+      ...(spec.leaseCheckpoints === true ? { leaseCheckpointIntervalMs: storeLimits.leaseCheckpointIntervalMs } : {}),
+      ...hostConfig,
+    },
+    { ...platform, disk, ...omitUndefined({ tracer }) },
+    bug === undefined || bug === "skip-fsync" ? {} : { createRaft: (config) => createWrongRaft(bug, config) },
+  );
+  const tell = () => {
+    const { leaderId, term, commitIndex, revision } = member.status();
+    const role = leaderId === instance.name ? "leader" : leaderId === "" ? "no leader" : "follower";
+    reportRole(role, `term ${term}, commit ${commitIndex}, revision ${revision}`);
+  };
+  const keepTelling = () => {
+    tell();
+    platform.timers.schedule(detailMs, keepTelling);
+  };
+  keepTelling();
+  member.onLeaderChange(() => platform.timers.schedule(roleDelayMs, tell));
+  return member;
+}
+
+/** Whether a member failed, or refused to start, because it was removed from the store. */
+export function wasRemoved(error: unknown): boolean {
+  return error instanceof StoreError && error.code === "MemberNotFound";
+}
+
+/** A client of the cluster's own members, which asks the nearest first. */
+export function connectMembers({ spec, currentSpec, instance, platform }: InstanceContext): Store {
+  const currentEndpoints = () => storeClientAddresses(currentSpec());
+  return connectStore({ endpoints: storeClientAddresses(spec, instance.number), currentEndpoints }, platform);
+}
