@@ -23,7 +23,7 @@ export interface RunOptions {
   readonly timeoutMs?: number;
 }
 
-const cliFlags = [
+export const cliFlags = [
   "run",
   "--allow-all",
   "--quiet",
@@ -183,7 +183,8 @@ export class TestHome {
 
   /** Polls until `condition` holds; it alone decides, the time only bounds it. */
   async until(what: string, condition: () => Promise<boolean>, timeoutMs = 60_000): Promise<void> {
-    await until(condition, { description: what, timeoutMs, intervalMs: 100 });
+    // Most checks start kubectl or the CLI, which costs a tenth of a CPU-second or more.
+    await until(condition, { description: what, timeoutMs, intervalMs: 250 });
   }
 
   /** What the cluster's processes wrote last, for a failing test. */

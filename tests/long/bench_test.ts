@@ -55,7 +55,7 @@ Deno.test("bench scheduling binds every pod once, reports each latency of each p
     await Deno.remove(out, { recursive: true });
   }
   for (const home of await benchHomes()) {
-    if (!before.has(home)) assert.deepEqual(await processesUnder(`/tmp/${home}`), [], "left behind");
+    if (!before.has(home)) assert.deepEqual(await processesUnder(home), [], "left behind");
   }
 });
 

@@ -8,6 +8,7 @@ const runsAlone: readonly string[] = [
 
 /** Live tests that download from npm. The others get a network namespace with only a loopback, where that is possible. */
 const needsRegistry: readonly string[] = [
+  "tests/e2e/client_node_test.ts",
   "tests/e2e/clients_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/long/kubectl_suite_test.ts",
@@ -46,13 +47,19 @@ const slowest: readonly string[] = [
   "tests/long/recovery_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/long/store_seeds_test.ts",
+  "tests/e2e/first_light_test.ts",
+  "tests/e2e/containers_test.ts",
   "tests/e2e/",
   "tests/sim/",
   "tests/integration/",
-  "cluster/",
-  "containers/",
-  "kubelet/",
   "apiserver/",
+  "store/",
+  "kubelet/",
+  "platform/",
+  "containers/",
+  "proxy/",
+  "cluster/",
+  "bench/",
 ];
 
 /** For the test that no list goes stale when files move. */

@@ -1,5 +1,5 @@
 import { ownNetworkVariable } from "../../containers/testing/own_network.ts";
-import { processesUnder, run } from "../../tests/e2e/harness.ts";
+import { cliFlags, processesUnder, run } from "../../tests/e2e/harness.ts";
 import type { Job } from "./plan.ts";
 import { fileStartedBy } from "./report.ts";
 
@@ -19,8 +19,6 @@ export interface JobResult {
 
 /** Runs the rest of a command line in a new network namespace. */
 export const unshareNetwork = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"] as const;
-
-const cliPath = new URL("../../cluster/main.ts", import.meta.url).pathname;
 
 /** Runs a job with a temporary directory of its own, and then removes that and whatever still uses it. */
 export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptions): Promise<JobResult> {
@@ -99,5 +97,5 @@ async function cleanUp(directory: string): Promise<void> {
 /** Only `down` knows a cluster's containers, cgroups and network devices. */
 async function takeDown(slicesPath: string, directory: string): Promise<void> {
   const env = { SAUROPOD_HOME: slicesPath.replace(/\/[^/]+$/, ""), KUBECONFIG: `${directory}/kubeconfig` };
-  await run(Deno.execPath(), ["run", "--allow-all", "--quiet", "--no-check", cliPath, "down", "--all"], { env });
+  await run(Deno.execPath(), [...cliFlags, "down", "--all"], { env });
 }
