@@ -7,39 +7,52 @@ import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 /** Set to "own" in a process that has its network namespace already. */
 export const ownNetworkVariable = "SAUROPOD_TEST_NETWORK";
 
-function reason(): string | null {
+const isRoot = Deno.uid() === 0;
+
+/** The arguments of `unshare` that run a command in a new network namespace, and without root in a user namespace. */
+export function unshareArgs(...command: readonly string[]): string[] {
+  const user = isRoot ? [] : ["--map-root-user", "--mount"];
+  return [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...command];
+}
+
+function skipReason(): string | null {
   if (Deno.build.os !== "linux") return "network namespaces need Linux";
-  if (Deno.uid() !== 0) return "this test runs as root";
-  return requires("unshare", "ip");
+  const missing = requires("unshare", "ip");
+  if (missing !== null || isRoot) return missing;
+  const { success } = new Deno.Command("unshare", { args: unshareArgs("true") }).outputSync();
+  return success ? null : "this user cannot create user namespaces";
 }
 
 /**
- * The tests that `define` makes, run by a Deno of their own.
+ * Runs the tests that `define` makes in another Deno process, in a new network namespace.
  * @param file `import.meta.url` of the caller, whose other tests belong into another file
  */
 export function inOwnNetwork(file: string, define: () => void): void {
-  if (Deno.env.get(ownNetworkVariable) === "own") return define();
-  const missing = reason();
-  const name = `${file.slice(file.lastIndexOf("/") + 1)}, in a network of its own`;
-  Deno.test({
-    ...skipIf(missing, name),
-    async fn() {
-      const test = [
-        Deno.execPath(),
-        "test",
-        "--allow-all",
-        "--no-check",
-        "--quiet",
-        "--unstable-net",
-        new URL(file).pathname,
-      ];
-      const { success, stdout, stderr } = await new Deno.Command("unshare", {
-        args: ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...test],
-        env: { [ownNetworkVariable]: "own", NO_COLOR: "1" },
-      }).output();
-      const said = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("\n");
-      if (!success) throw new Error(said);
-      console.log(said.trim().split("\n").slice(0, -1).join("\n"));
-    },
+  if (Deno.env.get(ownNetworkVariable) === "own") define();
+  else testInChild(file, skipReason());
+}
+
+/** Like {@linkcode inOwnNetwork}, for tests that need more than a user namespace gives: cgroups, devices, other user IDs. */
+export function asRootInOwnNetwork(file: string, define: () => void): void {
+  if (isRoot) inOwnNetwork(file, define);
+  else testInChild(file, "this test runs as root");
+}
+
+function testInChild(file: string, reason: string | null): void {
+  Deno.test(skipIf(reason, `${file.slice(file.lastIndexOf("/") + 1)}, in a network of its own`), async (t) => {
+    const flags = ["--allow-all", "--no-check", "--quiet", "--unstable-net"];
+    const { success, stdout, stderr } = await new Deno.Command("unshare", {
+      args: unshareArgs(Deno.execPath(), "test", ...flags, new URL(file).pathname),
+      env: { [ownNetworkVariable]: "own", NO_COLOR: "1" },
+    }).output();
+    const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("\n");
+    if (!success) throw new Error(output);
+    console.log(output.trim().split("\n").slice(0, -1).join("\n"));
+    for (const name of ignoredTests(output)) await t.step({ name, ignore: true, fn() {} });
   });
+}
+
+/** The names of the ignored tests and steps in the output of `deno test`. */
+export function ignoredTests(output: string): string[] {
+  return [...output.matchAll(/^\s*(.+) \.\.\. ignored/gm)].map(([, name = ""]) => name);
 }

@@ -3,11 +3,12 @@ import { parseArgs } from "node:util";
 import { buildPage } from "../../cluster/dashboard_page.ts";
 import { fetchDependencies } from "../../cluster/lifecycle/dependencies.ts";
 import { ownProgram } from "../../cluster/program.ts";
+import { unshareArgs } from "../../containers/testing/own_network.ts";
 import { findKubectl, run } from "../../tests/e2e/harness.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { type Job, mayStart, planJobs } from "./plan.ts";
 import { type Counts, countsOf, failureOf } from "./report.ts";
-import { runJob, unshareNetwork } from "./run_job.ts";
+import { runJob } from "./run_job.ts";
 
 const fileTimeoutMs = 600_000;
 /** Files of a job that take less are not listed. */
@@ -85,8 +86,9 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { except: { type: "string", multiple: true, default: [] } },
 });
-const [unshare, ...unshareArgs] = unshareNetwork;
-const canUnshareNetwork = await run(unshare, [...unshareArgs, "true"]).then(({ code }) => code === 0, () => false);
+// Not in a user namespace: there the clusters would take an ordinary user for root.
+const canUnshareNetwork = Deno.uid() === 0 &&
+  await run("unshare", unshareArgs("true")).then(({ code }) => code === 0, () => false);
 const jobs = planJobs(selectFiles(positionals, values.except), canUnshareNetwork);
 await prefetch(jobs);
 

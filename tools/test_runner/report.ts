@@ -1,4 +1,5 @@
 /** Reads what `deno test` prints. */
+import { ignoredTests } from "../../containers/testing/own_network.ts";
 
 export interface Counts {
   readonly passed: number;
@@ -19,7 +20,7 @@ export function countsOf(output: string, succeeded: boolean): Counts {
   return {
     passed: Number(summary?.[1] ?? 0),
     failed: succeeded ? 0 : Math.max(1, Number(summary?.[2] ?? 0)),
-    skipped: [...output.matchAll(/^\s*(.+) \.\.\. ignored/gm)].map(([, name = ""]) => name),
+    skipped: ignoredTests(output),
   };
 }
 

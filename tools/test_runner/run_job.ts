@@ -1,4 +1,4 @@
-import { ownNetworkVariable } from "../../containers/testing/own_network.ts";
+import { ownNetworkVariable, unshareArgs } from "../../containers/testing/own_network.ts";
 import { cliFlags, processesUnder, run } from "../../tests/e2e/harness.ts";
 import type { Job } from "./plan.ts";
 import { fileStartedBy } from "./report.ts";
@@ -17,9 +17,6 @@ export interface JobResult {
   readonly secondsByFile: ReadonlyMap<string, number>;
 }
 
-/** Runs the rest of a command line in a new network namespace. */
-export const unshareNetwork = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"] as const;
-
 /** Runs a job with a temporary directory of its own, and then removes that and whatever still uses it. */
 export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptions): Promise<JobResult> {
   // The name is short because sockets lie below it; the mode lets tests run programs as another user.
@@ -32,7 +29,7 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
     args: [
       ...["-c", 'exec "$@" >>"$0" 2>&1', logPath],
       ...["nice", "-n", job.kind === "cpuBound" ? "10" : "0"],
-      ...job.hasOwnNetwork ? unshareNetwork : [],
+      ...job.hasOwnNetwork ? ["unshare", ...unshareArgs()] : [],
       ...[Deno.execPath(), "test", "--allow-all", "--no-check", "--quiet", "--unstable-net", ...job.files],
     ],
     cwd: root,
