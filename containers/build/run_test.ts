@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import { busybox } from "../launch/testing.ts";
-import { inOwnNetwork } from "../testing/own_network.ts";
+import { asRootInOwnNetwork } from "../testing/own_network.ts";
 import { filesOf, type TestBuilds, withBuilds } from "./testing.ts";
 
 const base = `FROM scratch AS base
@@ -18,7 +18,7 @@ async function prepare(builds: TestBuilds): Promise<void> {
 
 const isOwn = (name: string) => !/^(bin|etc)\//.test(name);
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("RUN gets its resolv.conf where the image has a link to nothing", () =>
     withBuilds(async (builds) => {
       await prepare(builds);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dockerArchive, tarOf } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 
 /** `deno task soak:busy`: a default cluster under ten busy loops per core, while images unpack and their pods start. */
@@ -54,7 +54,7 @@ async function historyOf(test: TestHome): Promise<{ components: string[]; nodes:
   };
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("a busy machine makes no node NotReady, evicts no pod and restarts nothing", async () => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await makeBusyboxRoot(`${test.home}/root`);

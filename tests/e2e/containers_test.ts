@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { run, TestHome } from "./harness.ts";
 import { isolationSteps } from "./isolation_steps.ts";
 
@@ -72,7 +72,7 @@ async function links(): Promise<string> {
   return (await run("ip", ["-brief", "link"])).stdout;
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("images run, are reached, limited, adopted, restarted, and leave nothing", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const before = await links();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ingress } from "../../addons/ingress/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";
 import { run, TestHome } from "../e2e/harness.ts";
@@ -47,7 +47,7 @@ async function curl(...args: string[]): Promise<string> {
   return stdout + stderr;
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("add-ons come and go on a running cluster, route requests and measure pods", async (t) => {
     await using test = await TestHome.make();
     async function cluster(line: string): Promise<string> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
@@ -28,7 +28,7 @@ EXPOSE $PORT
 CMD httpd -f -p $PORT -h /app
 `;
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("an image is built of a Dockerfile with two stages, runs in a pod, and is read by other tools", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const [root, context] = [`${test.home}/base`, `${test.home}/app`];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { run, TestHome } from "../e2e/harness.ts";
 
 const objects = (path: string) => `
@@ -47,7 +47,7 @@ metadata: { name: closed }
 spec: { podSelector: { matchLabels: { app: other } }, policyTypes: [Ingress, Egress] }
 `;
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("up --isolate-nodes gives each worker its own ports and files", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     const flags = "--control-planes 1 --workers 2 --all-in-one --addons none --timers upstream --wait 240s";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { findKubectl, succeeded, TestHome } from "../e2e/harness.ts";
 import { loggingSteps, runLogClients } from "./observing/logging.ts";
@@ -11,7 +11,7 @@ Deno.test("the outside clients can be loaded", async () => {
   succeeded(await runLogClients());
 });
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("a cluster's logs, usage and alerts, as outside programs see them", async (t) => {
     await using test = await TestHome.make();
     const cluster = (line: string) => test.clusterOk(...line.split(" "));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { push } from "../../containers/images/test_registry.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
@@ -65,7 +65,7 @@ async function knownUser(home: string): Promise<string[]> {
   return ["--mount", "sh", "-c", `${mounts.join(" && ")} && exec "$@"`, "sh"];
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("an ordinary user's containers are isolated, reached through the API, and leave nothing", async (t) => {
     const home = await makeHome();
     const copy = await readableCopy(home);

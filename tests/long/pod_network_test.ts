@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { connectMachine, homeAddress, tryMachine } from "../e2e/second_machine.ts";
 
@@ -67,7 +67,7 @@ async function refuses(hostname: string, port: number): Promise<boolean> {
   }
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("isolated pods reach each other, Services and the API, from other machines too, and down leaves no trace of their network", async () => {
     const machine = await connectMachine();
     try {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { becomes } from "../../proxy/testing/world.ts";
@@ -110,7 +110,7 @@ async function answers(address: string, count: number): Promise<string[]> {
   return [...stdout.matchAll(/"pod":"([^"]+)"/g)].map(([, name = ""]) => name);
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("Services, names and policies of two clusters side by side", async (t) => {
     await using test = await TestHome.make();
     const [nft, userspace] = [await upCluster(test, "nft"), await upCluster(test, "userspace")];

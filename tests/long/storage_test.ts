@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { csiMarks } from "../../api/csi.ts";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { MountingDriver } from "./storage/mounting_driver.ts";
@@ -20,7 +20,7 @@ async function loadImage(test: TestHome): Promise<void> {
   await test.clusterOk("image", "load", `${test.home}/image.tar`);
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("volumes are made, copied, moved, grown and removed", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
     await loadImage(test);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { inOwnNetwork } from "../../containers/testing/own_network.ts";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { findKubectl, root, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 /** The commands of a page's console blocks, each with the lines that it shows below them. */
@@ -12,7 +12,7 @@ function stepsOf(page: string): { command: string; shown: string[] }[] {
   });
 }
 
-inOwnNetwork(import.meta.url, () => {
+asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("the commands of docs/how-it-works.md print what it shows", async () => {
     await using test = await TestHome.make();
     const steps = stepsOf(await Deno.readTextFile(`${root}docs/how-it-works.md`));
