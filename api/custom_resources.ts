@@ -1,3 +1,4 @@
+import { hasCondition } from "./conditions.ts";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "./gen/types.ts";
 import type { ResourceInfo } from "./resources.ts";
 
@@ -22,10 +23,6 @@ export function versionInfo(
     subresources: [...(scale === undefined ? [] : ["scale"]), ...(status === undefined ? [] : ["status"])],
     type: `${group.split(".").reverse().join(".")}.${version.name}.${names.kind}`,
   };
-}
-
-export function hasCondition(definition: Readonly<CustomResourceDefinition>, type: string): boolean {
-  return definition.status?.conditions?.some((it) => it.type === type && it.status === "True") === true;
 }
 
 /**

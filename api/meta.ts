@@ -9,3 +9,12 @@ export interface KubeObject {
   kind?: string;
   metadata?: ObjectMeta;
 }
+
+export function hasFinalizer(object: Readonly<KubeObject>, finalizer: string): boolean {
+  return object.metadata?.finalizers?.includes(finalizer) === true;
+}
+
+/** Whether deletion has been requested. The object remains until its grace period ends and its finalizers are gone. */
+export function isDeleted(object: Readonly<KubeObject>): boolean {
+  return object.metadata?.deletionTimestamp !== undefined;
+}

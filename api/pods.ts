@@ -1,4 +1,5 @@
 /** Questions about pods that several rooms ask. Pure; quantities in what they are handed must be valid. */
+import { findCondition } from "./conditions.ts";
 import type {
   Container,
   ObjectMeta,
@@ -99,7 +100,7 @@ export function isSidecar(container: Container): boolean {
 }
 
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
-  return pod.status?.conditions?.find((condition) => condition.type === type);
+  return findCondition(pod, type);
 }
 
 export function isPodReady(pod: Pod): boolean {

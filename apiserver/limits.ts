@@ -56,8 +56,7 @@ export const limits = {
   /** Keys per page when a cache loads, or a list is read at an old revision. */
   rangePageKeys: 1000,
   /** First and longest pause before the store watch is opened again. */
-  rewatchBaseMs: 20,
-  rewatchMaxMs: 2000,
+  rewatch: { initialMs: 20, maxMs: 2000 },
   /** How long a request waits until the cache has reached a revision. */
   cacheWaitMs: 3000,
   /** How often a waiting request asks the store watch for its progress. */
@@ -83,8 +82,7 @@ export const limits = {
   allocationAttempts: 16,
   /** How long one store call is tried again while there is no leader or no answer, and the pauses between. */
   storeRetryForMs: 10_000,
-  storeRetryBaseMs: 20,
-  storeRetryMaxMs: 250,
+  storeRetry: { initialMs: 20, maxMs: 250 },
   /** Longest label or field selector, and largest `limit`. */
   selectorLength: 16 * 1024,
 

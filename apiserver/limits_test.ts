@@ -9,7 +9,7 @@ Deno.test("the bounds fit one another", () => {
     "a watch resumed from the whole ring is not stalled by it",
   );
   assert.ok(limits.ringFrames < limits.ringEvents);
-  assert.ok(limits.rewatchBaseMs < limits.rewatchMaxMs && limits.storeRetryBaseMs < limits.storeRetryMaxMs);
+  assert.ok(limits.rewatch.initialMs < limits.rewatch.maxMs && limits.storeRetry.initialMs < limits.storeRetry.maxMs);
   assert.ok(limits.progressPollMs < limits.cacheWaitMs);
   assert.ok(limits.mutationsInFlight < limits.contendedAttempts, "all who write at once succeed");
   assert.ok(limits.depth <= codecLimits.depthMax);

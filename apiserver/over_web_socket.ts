@@ -1,6 +1,6 @@
 import { concatBytes, fromUtf8 } from "../base/bytes.ts";
 import { badRequest } from "../api/status.ts";
-import { acceptKey, ServerWebSocket } from "../platform/websocket/mod.ts";
+import { acceptHeaders, ServerWebSocket } from "../platform/websocket/mod.ts";
 import { offeredProtocols } from "./authn/websocket_token.ts";
 import type { Exchange } from "./exchange.ts";
 import { limits } from "./limits.ts";
@@ -25,17 +25,9 @@ export function overWebSocket(exchange: Exchange, response: Response, framing: F
     void response.body?.cancel();
     throw badRequest(`requested protocols are not supported: client supports [${offered.join(" ")}]`);
   }
-  const { response: switched, connection } = upgradeBytes(webSocketAnswer(headers, protocol));
+  const { response: switched, connection } = upgradeBytes(acceptHeaders(headers, protocol));
   void pass(response.body, new ServerWebSocket(connection), framing, protocol === "base64.binary.k8s.io");
   return switched;
-}
-
-/** The headers of the 101 that accepts a WebSocket. */
-export function webSocketAnswer(request: Headers, protocol: string | undefined): Headers {
-  const answer = new Headers({ upgrade: "websocket", connection: "Upgrade" });
-  answer.set("sec-websocket-accept", acceptKey(request.get("sec-websocket-key") ?? ""));
-  if (protocol !== undefined) answer.set("sec-websocket-protocol", protocol);
-  return answer;
 }
 
 async function pass(

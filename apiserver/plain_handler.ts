@@ -1,5 +1,5 @@
 import { kubernetesVersion } from "../api/version.ts";
-import type { Bytes } from "../base/bytes.ts";
+import { type Bytes, utf8 } from "../base/bytes.ts";
 import { type Clock, metricsContentType } from "../platform/mod.ts";
 import { methodNotServed, notAcceptable, pathNotFound } from "../api/status.ts";
 import {
@@ -16,7 +16,7 @@ import type { Document, OpenApiDocuments } from "./discovery/openapi.ts";
 import type { Json } from "../api/json_value.ts";
 import type { Exchange } from "./exchange.ts";
 import { type MediaClause, parseAccept } from "./negotiate.ts";
-import { pageNotFound, respondBytes, respondJson, textBytes } from "./respond.ts";
+import { pageNotFound, respondBytes, respondJson } from "./respond.ts";
 import { encodeYaml } from "../api/codec/mod.ts";
 import { agree } from "./resource_handler.ts";
 import { handleHealth, type HealthChecks } from "./health.ts";
@@ -60,7 +60,7 @@ export function handlePlain(deps: PlainDeps, exchange: Exchange): Response {
     case "/version":
       return respondJson(200, versionDocument(kubernetesVersion));
     case "/metrics":
-      return respondBytes(200, metricsContentType, textBytes(deps.metrics()));
+      return respondBytes(200, metricsContentType, utf8(deps.metrics()));
   }
   if (parts[0] === "version") throw pathNotFound();
   return pageNotFound();
@@ -156,13 +156,13 @@ function aggregatedVersion({ type, parameters }: MediaClause): "v2" | "v2beta1" 
 /** As JSON, or as YAML for who prefers that. */
 function negotiated(exchange: Exchange, document: Json): Response {
   const { encoding } = agree(exchange, { shapes: false });
-  if (encoding === "yaml") return taggedBytes(exchange, textBytes(encodeYaml(document)), "application/yaml");
+  if (encoding === "yaml") return taggedBytes(exchange, utf8(encodeYaml(document)), "application/yaml");
   return tagged(exchange, document, "application/json");
 }
 
 /** With an ETag, and 304 where the client has that version. */
 function tagged(exchange: Exchange, value: Json, contentType: string): Response {
-  return taggedBytes(exchange, textBytes(`${JSON.stringify(value)}\n`), contentType);
+  return taggedBytes(exchange, utf8(`${JSON.stringify(value)}\n`), contentType);
 }
 
 function taggedBytes(exchange: Exchange, bytes: Bytes, contentType: string, hash = contentHash(bytes)): Response {

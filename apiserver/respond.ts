@@ -7,11 +7,6 @@ import { limits } from "./limits.ts";
 import { type Encoding, negotiate } from "./negotiate.ts";
 import { encodeProtobuf } from "./protobuf/encode.ts";
 
-/** UTF-8 in a buffer of its own kind, as Response bodies want it. */
-export function textBytes(text: string): Bytes {
-  return utf8(text);
-}
-
 export function respondBytes(code: number, contentType: string, body: Bytes): Response {
   return new BytesResponse(body, { status: code, headers: headersOf(contentType, body.length) });
 }
@@ -23,11 +18,11 @@ function headersOf(contentType: string, length: number): Record<string, string> 
 }
 
 export function respondJson(code: number, value: unknown): Response {
-  return respondBytes(code, "application/json", textBytes(`${jsonText(value)}\n`));
+  return respondBytes(code, "application/json", utf8(`${jsonText(value)}\n`));
 }
 
 export function respondText(code: number, text: string): Response {
-  return respondBytes(code, "text/plain; charset=utf-8", textBytes(text));
+  return respondBytes(code, "text/plain; charset=utf-8", utf8(text));
 }
 
 /** @param encoding what the client reads best; msgpack clients read JSON here too */
@@ -44,7 +39,7 @@ function encodedStatus(code: number, status: Status, encoding: Encoding): Respon
     case "protobuf":
       return respondBytes(code, "application/vnd.kubernetes.protobuf", encodeProtobuf({ ...status }, statusType));
     case "yaml":
-      return respondBytes(code, "application/yaml", textBytes(encodeYaml(status)));
+      return respondBytes(code, "application/yaml", utf8(encodeYaml(status)));
     default:
       return respondJson(code, status);
   }

@@ -1,3 +1,4 @@
+import { backoffMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
 import { equalBytes, fromUtf8 } from "../base/bytes.ts";
 import type { TraceContext } from "../base/trace_context.ts";
@@ -238,8 +239,7 @@ export class StoreAccess {
   async #attempts<T>(call: Call<T>): Promise<Done<T>> {
     const deadline = this.#clock.monotonic() + limits.storeRetryForMs;
     let uncertain = false;
-    let pauseMs: number = limits.storeRetryBaseMs;
-    for (;;) {
+    for (let retries = 0;; retries++) {
       try {
         return { answer: await call(), uncertain };
       } catch (error) {
@@ -251,8 +251,8 @@ export class StoreAccess {
         }
       }
       // An aborted pause ends early; the next attempt is the last one.
-      await this.#timers.sleep(pauseMs * (0.5 + this.#random.next() / 2), this.#stopping.signal).catch(() => {});
-      pauseMs = Math.min(pauseMs * 2, limits.storeRetryMaxMs);
+      const pauseMs = backoffMs(limits.storeRetry, retries) * (0.5 + this.#random.next() / 2);
+      await this.#timers.sleep(pauseMs, this.#stopping.signal).catch(() => {});
     }
   }
 }

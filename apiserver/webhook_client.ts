@@ -1,4 +1,4 @@
-import { readUpTo } from "../platform/async/mod.ts";
+import { abortAfter, readUpTo } from "../platform/async/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import { parseExact } from "../api/codec/json.ts";
@@ -52,13 +52,12 @@ export async function askWebhook(
   const via = service === undefined ? undefined : serviceAddress(caller, service);
   if (via === null) throw fail(`no endpoints available for service ${JSON.stringify(service?.name ?? "")}`);
   const ca = caBundle === undefined ? undefined : decodeBase64(caBundle);
-  const abort = new AbortController();
-  const timer = caller.timers.schedule(seconds * 1000, () => abort.abort());
+  using deadline = abortAfter(caller.timers, seconds * 1000);
   try {
     const response = await caller.postHttps({
       url,
       body,
-      signal: abort.signal,
+      signal: deadline.signal,
       ...(ca === undefined ? {} : { ca: fromUtf8(ca) }),
       ...(via === undefined ? {} : { via }),
     });
@@ -67,10 +66,8 @@ export async function askWebhook(
     return parseExact(answer);
   } catch (error) {
     if (error instanceof UnreachableError) throw error;
-    if (abort.signal.aborted) throw fail("context deadline exceeded");
+    if (deadline.signal.aborted) throw fail("context deadline exceeded");
     throw error instanceof SyntaxError ? new UnreachableError("the response is not JSON") : fail(errorMessage(error));
-  } finally {
-    timer.cancel();
   }
 }
 

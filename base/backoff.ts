@@ -17,3 +17,8 @@ export function backoffMs({ initialMs, maxMs }: Backoff, retry: number): number 
 export function withJitter(delayMs: number, random: number): number {
   return delayMs * (0.5 + random);
 }
+
+/** Returns the delay that follows `previousMs`, or the first delay. It is for callers that store the delay itself. */
+export function nextDelayMs({ initialMs, maxMs }: Backoff, previousMs: number | undefined): number {
+  return previousMs === undefined ? initialMs : Math.min(maxMs, 2 * previousMs);
+}

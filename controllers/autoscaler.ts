@@ -8,6 +8,7 @@ import { quote } from "../api/go_text.ts";
 import { equalJson } from "../api/json_value.ts";
 import { matchesSelector, parseSelector, type Selector } from "../api/labels.ts";
 import { horizontalPodAutoscalers, pathOf, type ResourceInfo } from "../api/resources.ts";
+import { errorMessage } from "../base/errors.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { decide, eventsFor } from "./core/action.ts";
 import {
@@ -21,7 +22,7 @@ import {
 import type { ScalingHistory } from "./core/autoscaler_behavior.ts";
 import type { Problem } from "./core/autoscaler_replicas.ts";
 import { index, type Informers } from "./informers.ts";
-import { groupOf, isOf, problemOf, readJson } from "./look_up.ts";
+import { groupOf, isOf, readJson } from "./look_up.ts";
 import { type MetricScope, readMetric } from "./metrics_client.ts";
 import { selected } from "./owned.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
@@ -52,7 +53,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
       if (!info.namespaced) return { problem: `${info.kind} is not namespaced` };
       return { info, scale: await readJson(client, pathOf(info, namespace, reference.name, "scale")) as Scale };
     } catch (error) {
-      return { problem: problemOf(error) };
+      return { problem: errorMessage(error) };
     }
   }
 
@@ -66,7 +67,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     try {
       selector = parseSelector(scope.selector);
     } catch (error) {
-      const problem = `couldn't convert selector into a corresponding internal selector object: ${problemOf(error)}`;
+      const problem = `couldn't convert selector into a corresponding internal selector object: ${errorMessage(error)}`;
       return { reason: "InvalidSelector", problem };
     }
     selectors.set(key, selector);
@@ -94,7 +95,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
     }];
     return await client.patch(info, { name, namespace, subresource: "scale" }, "json", patch).then(
       () => null,
-      problemOf,
+      errorMessage,
     );
   }
 
@@ -155,7 +156,7 @@ export function autoscalerController(informers: Informers, client: RestClient, p
         const event = eventsFor(horizontalPodAutoscalers, autoscaler)(
           "Warning",
           "FailedUpdateStatus",
-          problemOf(error),
+          errorMessage(error),
         );
         await context.execute(decide([{ kind: "announce", event }]));
       }

@@ -1,7 +1,6 @@
 import { encodeBase64 } from "../base/base64.ts";
 import type { Secret } from "../api/gen/types.ts";
 import { utf8 } from "../base/bytes.ts";
-import { keyOf } from "../client/mod.ts";
 import {
   clusterInfoKey,
   isTokenSecret,
@@ -10,24 +9,18 @@ import {
   signingTokens,
 } from "./core/bootstrap_token.ts";
 import type { Informers } from "./informers.ts";
+import { controllerFor } from "./object_controller.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** Clears bootstrap tokens away when their time is over. */
 export function tokenCleaner({ secrets }: Informers): Controller {
-  return {
+  return controllerFor(secrets, {
     name: "token-cleaner",
     queueName: "token_cleaner",
-    objects: secrets,
-    keys: () => secrets.list().filter(isTokenSecret).map(keyOf),
-    subscribe(enqueue) {
-      const look = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(keyOf(secret));
-      secrets.subscribe({ added: look, updated: (_, secret) => look(secret) });
-    },
-    async sync(key, context) {
-      const secret = secrets.get(key);
-      if (secret !== undefined) await context.execute(reconcileToken(secret, context.now));
-    },
-  };
+    concerns: isTokenSecret,
+    reconcile: (secret, context) => context.execute(reconcileToken(secret, context.now)),
+  });
 }
 
 /**
@@ -41,10 +34,10 @@ export function bootstrapSigner({ configMaps, secrets }: Informers): Controller 
     keys: () => [clusterInfoKey],
     subscribe(enqueue) {
       const ofToken = (secret: Readonly<Secret>) => isTokenSecret(secret) && enqueue(clusterInfoKey);
-      secrets.subscribe({ added: ofToken, updated: (_, secret) => ofToken(secret), deleted: ofToken });
+      onLatest(secrets, ofToken, ofToken);
       const ofInfo = (info: { metadata?: { namespace?: string; name?: string } }) =>
         `${info.metadata?.namespace}/${info.metadata?.name}` === clusterInfoKey && enqueue(clusterInfoKey);
-      configMaps.subscribe({ added: ofInfo, updated: (_, info) => ofInfo(info) });
+      onLatest(configMaps, ofInfo);
     },
     async sync(key, context) {
       const info = configMaps.get(key);

@@ -1,10 +1,11 @@
+import type { NewCondition } from "../api/conditions.ts";
 import { decodeBase64, encodeBase64 } from "../base/base64.ts";
 import type { CertificateSigningRequest } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { certificateSigningRequests, subjectAccessReviews } from "../api/resources.ts";
 import { formatTime } from "../api/time.ts";
 import { fromUtf8, utf8 } from "../base/bytes.ts";
-import { keyOf, type RestClient } from "../client/mod.ts";
+import type { RestClient } from "../client/mod.ts";
 import type { Certificates, Random } from "../platform/mod.ts";
 import type { Action } from "./core/action.ts";
 import {
@@ -17,6 +18,7 @@ import {
 } from "./core/certificate_request.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { controllerFor } from "./object_controller.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
 export interface Signing {
@@ -67,20 +69,10 @@ export function certificateRequestController(
     }
   }
 
-  return {
+  return controllerFor(requests, {
     name: "certificatesigningrequest",
     queueName: "certificate",
-    objects: requests,
-    keys: () => requests.list().map(keyOf),
-    subscribe(enqueue) {
-      requests.subscribe({
-        added: (request) => enqueue(keyOf(request)),
-        updated: (_, request) => enqueue(keyOf(request)),
-      });
-    },
-    async sync(key, context) {
-      const request = requests.get(key);
-      if (request === undefined) return;
+    async reconcile(request, context) {
       const action = await step(request, context);
       if (action !== null) return await context.execute({ actions: [action] });
       const { certificate = "" } = request.status ?? {};
@@ -92,7 +84,7 @@ export function certificateRequestController(
           : { actions: [], requeueAfterMs: Math.min(requeueAfterMs, limits.requestLookMs) },
       );
     },
-  };
+  });
 }
 
 function text(base64: string): string {
@@ -123,13 +115,7 @@ async function isAllowed(client: RestClient, { spec }: Request, { subresource }:
   return answer.status?.allowed === true;
 }
 
-interface Condition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason: string;
-  readonly message: string;
-  readonly lastUpdateTime?: string;
-}
+type Condition = NewCondition & { readonly lastUpdateTime?: string };
 
 function approved({ message }: AutoApproval): Condition {
   return { type: "Approved", status: "True", reason: "AutoApproved", message };

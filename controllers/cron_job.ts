@@ -5,6 +5,7 @@ import { keyOf } from "../client/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { reconcileCronJob, waitAfterChange } from "./core/cron_job.ts";
 import { index, type Informers } from "./informers.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 export function cronJobController({ cronJobs, jobs }: Informers, clock: Clock): Controller {
@@ -20,9 +21,8 @@ export function cronJobController({ cronJobs, jobs }: Informers, clock: Clock): 
       cronJobs.subscribe({
         added: (cronJob) => enqueue(keyOf(cronJob)),
         updated: (old, cronJob) => enqueue(keyOf(cronJob), waitAfterChange(old, cronJob, clock.now())),
-        deleted: () => {},
       });
-      jobs.subscribe({ added: enqueueFor, updated: (_, job) => enqueueFor(job), deleted: enqueueFor });
+      onLatest(jobs, enqueueFor, enqueueFor);
     },
     async sync(key, context) {
       const cronJob = cronJobs.get(key);

@@ -8,6 +8,7 @@ import { placementOf, type Verdict, verdictOn } from "./core/daemon_pods.ts";
 import { reconcileDaemonSet } from "./core/daemon_set.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { controllerFor } from "./object_controller.ts";
 import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
@@ -30,24 +31,16 @@ export function daemonSetController(informers: Informers): Controller {
     return nodes;
   }
 
-  return {
+  return controllerFor(daemonSets, {
     name: info.singular,
-    objects: daemonSets,
-    keys: () => daemonSets.list().map(keyOf),
+    forget: (key) => failures.delete(key),
     subscribe(enqueue) {
-      daemonSets.subscribe({
-        added: (object) => enqueue(keyOf(object)),
-        updated: (_, object) => enqueue(keyOf(object)),
-        deleted: (object) => failures.delete(keyOf(object)),
-      });
       const wakeOwner = ownerEnqueuer(info.kind, daemonSets, enqueue);
       followOwned(pods, wakeOwner);
       followOwned(informers.controllerRevisions, wakeOwner);
       followNodes(informers, enqueue);
     },
-    async sync(key, context) {
-      const daemonSet = daemonSets.get(key);
-      if (daemonSet === undefined) return;
+    async reconcile(daemonSet, context, key) {
       const failed = failuresOf(key, daemonSet, context.now);
       const decision = reconcileDaemonSet({
         daemonSet,
@@ -60,7 +53,7 @@ export function daemonSetController(informers: Informers): Controller {
       for (const node of decision.failedOn) failed.set(node, failedAgain(failed.get(node), context.now));
       await context.execute(decision);
     },
-  };
+  });
 }
 
 /** Heartbeats change nodes all the time; only what decides about daemons wakes a DaemonSet, and only one it matters to. */

@@ -1,11 +1,11 @@
 import type { Pod, ReplicaSet } from "../api/gen/types.ts";
 import { controllerOf } from "../api/pods.ts";
-import { keyOf } from "../client/mod.ts";
 import { reconcileDeployment } from "./core/deployment.ts";
 import { replicaSetName } from "./core/deployment_sets.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { controllerFor } from "./object_controller.ts";
 import { followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
@@ -13,18 +13,12 @@ export function deploymentController(informers: Informers): Controller {
   const { deployments, pods, replicaSets } = informers;
   const createFailures = new Map<string, string>();
 
-  return {
+  return controllerFor(deployments, {
     name: "deployment",
     workers: limits.workloadWorkers,
-    objects: deployments,
-    keys: () => deployments.list().map(keyOf),
+    forget: (key) => createFailures.delete(key),
     subscribe(enqueue) {
       const wakeOwner = ownerEnqueuer("Deployment", deployments, enqueue);
-      deployments.subscribe({
-        added: (object) => enqueue(keyOf(object)),
-        updated: (_, object) => enqueue(keyOf(object)),
-        deleted: (object) => createFailures.delete(keyOf(object)),
-      });
       followOwned(replicaSets, wakeOwner);
       // Recreate waits for the last old pod to be gone; that event reaches no ReplicaSet that still exists, perhaps.
       pods.subscribe({
@@ -37,9 +31,7 @@ export function deploymentController(informers: Informers): Controller {
         },
       });
     },
-    async sync(key, context) {
-      const deployment = deployments.get(key);
-      if (deployment === undefined) return;
+    async reconcile(deployment, context, key) {
       const { uid = "", namespace = "" } = deployment.metadata ?? {};
       const owned = replicaSets.byIndex(index.controller, uid);
       const recreate = deployment.spec?.strategy?.type === "Recreate";
@@ -63,5 +55,5 @@ export function deploymentController(informers: Informers): Controller {
         throw error;
       }
     },
-  };
+  });
 }

@@ -10,6 +10,7 @@ import { matchesLabelSelector } from "../api/labels.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { needsScales, reconcileBudget, type Scale } from "./core/disruption.ts";
 import { expireDisruption, pendingDisruption } from "./core/disruption_target.ts";
+import { controllerFor } from "./object_controller.ts";
 import { scalesOf } from "./scales.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
@@ -25,15 +26,9 @@ export function disruptionController(informers: Informers, client: RestClient): 
     return pods.byIndex(index.namespace, budget.metadata?.namespace ?? "").filter((pod) => isSelected(budget, pod));
   }
 
-  return {
+  return controllerFor(podDisruptionBudgets, {
     name: "disruption",
-    objects: podDisruptionBudgets,
-    keys: () => podDisruptionBudgets.list().map(keyOf),
     subscribe(enqueue) {
-      podDisruptionBudgets.subscribe({
-        added: (budget) => enqueue(keyOf(budget)),
-        updated: (_, budget) => enqueue(keyOf(budget)),
-      });
       const inNamespace = (namespace: string | undefined) =>
         podDisruptionBudgets.byIndex(index.namespace, namespace ?? "");
       const ofPod = (pod: Readonly<Pod>) => {
@@ -58,9 +53,7 @@ export function disruptionController(informers: Informers, client: RestClient): 
       replicationControllers.subscribe({ updated: rescaled });
       statefulSets.subscribe({ updated: rescaled });
     },
-    async sync(key, context) {
-      const budget = podDisruptionBudgets.get(key);
-      if (budget === undefined) return;
+    async reconcile(budget, context) {
       const namespace = budget.metadata?.namespace ?? "";
       const selected = podsOf(budget);
       const scales = needsScales(budget)
@@ -68,24 +61,16 @@ export function disruptionController(informers: Informers, client: RestClient): 
         : new Map<string, Scale>();
       await context.execute(reconcileBudget({ budget, pods: selected, scales }, context.now));
     },
-  };
+  });
 }
 
 export function staleDisruptionController({ pods }: Informers): Controller {
-  return {
+  return controllerFor(pods, {
     name: "stale-pod-disruption",
     queueName: "stale_pod_disruption",
-    objects: pods,
-    keys: () => pods.list().filter(pendingDisruption).map(keyOf),
-    subscribe(enqueue) {
-      const wake = (pod: Readonly<Pod>) => pendingDisruption(pod) && enqueue(keyOf(pod));
-      pods.subscribe({ added: wake, updated: (_, pod) => wake(pod) });
-    },
-    async sync(key, context) {
-      const pod = pods.get(key);
-      if (pod !== undefined) await context.execute(expireDisruption(pod, context.now));
-    },
-  };
+    concerns: (pod) => pendingDisruption(pod) !== undefined,
+    reconcile: (pod, context) => context.execute(expireDisruption(pod, context.now)),
+  });
 }
 
 /** An empty selector of policy/v1 selects every pod of the namespace. */

@@ -1,21 +1,17 @@
-import type { Node, Pod, Service } from "../api/gen/types.ts";
-import { matchesSelector, selectorFromLabels } from "../api/labels.ts";
+import type { Node, Service } from "../api/gen/types.ts";
 import { keyOf } from "../client/mod.ts";
 import { trafficWeight, wantsTopologyHints, zoneLabel } from "./core/endpoint_hints.ts";
 import { managedByLabel, managedByUs, reconcileEndpointSlices, serviceNameLabel } from "./core/endpoint_slice.ts";
 import { nextTriggers, type Triggers } from "./core/trigger_time.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
+import { followServicePods, podsOfService } from "./service_pods.ts";
 
 export function endpointSliceController(informers: Informers): Controller {
   const { endpointSlices, nodes, pods, services } = informers;
   const triggers = new Map<string, Triggers>();
-
-  function selects(service: Readonly<Service>, pod: Readonly<Pod>): boolean {
-    const selector = service.spec?.selector ?? {};
-    return Object.keys(selector).length > 0 && matchesSelector(selectorFromLabels(selector), pod.metadata?.labels);
-  }
 
   return {
     name: "endpointslice",
@@ -23,24 +19,9 @@ export function endpointSliceController(informers: Informers): Controller {
     objects: services,
     keys: () => services.list().map(keyOf),
     subscribe(enqueue) {
-      function enqueueFor(pod: Readonly<Pod>): void {
-        for (const service of services.byIndex(index.namespace, pod.metadata?.namespace ?? "")) {
-          if (selects(service, pod)) enqueue(keyOf(service), limits.gatherMs);
-        }
-      }
-      services.subscribe({
-        added: (object) => enqueue(keyOf(object)),
-        updated: (_, object) => enqueue(keyOf(object)),
-        deleted: (object) => enqueue(keyOf(object)),
-      });
-      pods.subscribe({
-        added: enqueueFor,
-        updated(old, pod) {
-          if (old.metadata?.labels !== pod.metadata?.labels) enqueueFor(old);
-          enqueueFor(pod);
-        },
-        deleted: enqueueFor,
-      });
+      const enqueueOwn = (service: Readonly<Service>) => enqueue(keyOf(service));
+      onLatest(services, enqueueOwn, enqueueOwn);
+      const enqueueFor = followServicePods(informers, enqueue);
       function nodeChanged(old: Readonly<Node>, node: Readonly<Node>): void {
         const moved = old.metadata?.labels?.[zoneLabel] !== node.metadata?.labels?.[zoneLabel];
         if (moved) pods.byIndex(index.node, node.metadata?.name ?? "").forEach(enqueueFor);
@@ -56,19 +37,13 @@ export function endpointSliceController(informers: Informers): Controller {
         const name = slice.metadata?.labels?.[serviceNameLabel];
         if (name !== undefined) enqueue(`${slice.metadata?.namespace ?? ""}/${name}`);
       };
-      endpointSlices.subscribe({
-        added: enqueueService,
-        updated: (_, slice) => enqueueService(slice),
-        deleted: enqueueService,
-      });
+      onLatest(endpointSlices, enqueueService, enqueueService);
     },
     async sync(key, context) {
       const service = services.get(key);
       if (service === undefined) return void triggers.delete(key);
       const zones = new Map<string, string>();
-      const selected = pods.byIndex(index.namespace, service.metadata?.namespace ?? "").filter((pod) =>
-        selects(service, pod)
-      );
+      const selected = podsOfService(informers, service);
       for (const { spec } of selected) {
         const name = spec?.nodeName ?? "";
         const zone = nodes.get(name)?.metadata?.labels?.[zoneLabel];

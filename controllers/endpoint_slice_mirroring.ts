@@ -3,6 +3,7 @@ import { keyOf } from "../client/mod.ts";
 import { managedByLabel, serviceNameLabel } from "./core/endpoint_slice.ts";
 import { mirroredBy, reconcileMirroring } from "./core/endpoint_slice_mirroring.ts";
 import { index, type Informers } from "./informers.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** Mirrors Endpoints that people keep by hand into slices. Keys are those of the Endpoints, and of their Service. */
@@ -15,9 +16,9 @@ export function endpointSliceMirroringController(informers: Informers): Controll
     keys: () => endpoints.list().map(keyOf),
     subscribe(enqueue) {
       const own = (object: Readonly<KubeObject>) => enqueue(keyOf(object));
-      endpoints.subscribe({ added: own, updated: (_, object) => own(object), deleted: own });
+      onLatest(endpoints, own, own);
       // Whether a Service has a selector decides whose its slices are.
-      services.subscribe({ added: own, updated: (_, object) => own(object), deleted: own });
+      onLatest(services, own, own);
       const ofSlice = ({ metadata }: Readonly<KubeObject>) => {
         const name = metadata?.labels?.[serviceNameLabel];
         if (name === undefined || metadata?.labels?.[managedByLabel] !== mirroredBy) return;

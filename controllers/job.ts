@@ -10,7 +10,7 @@ import { release } from "./core/job_pods.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
+import { claimable, followOwned, onLatest, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** Keys of pods that no Job will count; a Job's key is `namespace/name`, and no namespace begins so. */
@@ -39,15 +39,11 @@ export function jobController(informers: Informers): Controller {
       for (const pod of pods.list()) if (isStrayNow(pod)) yield strayPrefix + keyOf(pod);
     },
     subscribe(enqueue) {
-      jobs.subscribe({
-        added: (job) => enqueue(keyOf(job)),
-        updated: (_, job) => enqueue(keyOf(job)),
-        deleted(job) {
-          backoffs.delete(keyOf(job));
-          for (const pod of pods.byIndex(index.controller, job.metadata?.uid ?? "")) {
-            if (isTracked(pod)) enqueue(strayPrefix + keyOf(pod));
-          }
-        },
+      onLatest(jobs, (job) => enqueue(keyOf(job)), (job) => {
+        backoffs.delete(keyOf(job));
+        for (const pod of pods.byIndex(index.controller, job.metadata?.uid ?? "")) {
+          if (isTracked(pod)) enqueue(strayPrefix + keyOf(pod));
+        }
       });
       const wakeOwner = ownerEnqueuer(info.kind, jobs, enqueue);
       followOwned(pods, (pod) => {

@@ -1,5 +1,4 @@
 /** Finding what an object refers to. */
-import { errorMessage } from "../base/errors.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { namespaces, type ResourceInfo } from "../api/resources.ts";
 import { errorFromBody } from "../api/status.ts";
@@ -38,10 +37,6 @@ export async function readJson(client: RestClient, path: string): Promise<unknow
   const answer = await client.raw(path);
   if (answer.ok) return await answer.json();
   throw errorFromBody(answer.status, await answer.json().catch(() => ""));
-}
-
-export function problemOf(error: unknown): string {
-  return errorMessage(error);
 }
 
 /** Waits until the informers show all that has been written so far. @throws when one does not soon: try again later */

@@ -6,12 +6,13 @@ import { validateLabelSelector } from "../api/labels.ts";
 import { parseMilli } from "../api/quantity.ts";
 import { namespaces, type ResourceInfo } from "../api/resources.ts";
 import { parseTime } from "../api/time.ts";
+import { errorMessage } from "../base/errors.ts";
 import { goDurationMs } from "../base/go_duration.ts";
 import { isNotFound, type RestClient } from "../client/mod.ts";
 import { type Reading, seriesText } from "./core/autoscaler_metrics.ts";
 import type { Problem, Sample } from "./core/autoscaler_replicas.ts";
 import type { UsageSample } from "./core/container_usage.ts";
-import { problemOf, readJson } from "./look_up.ts";
+import { readJson } from "./look_up.ts";
 
 export interface MetricScope {
   readonly namespace: string;
@@ -42,7 +43,7 @@ export async function readMetric(client: RestClient, spec: V2MetricSpec, scope: 
     // Without a metrics server; people search for these very words.
     const why = resource !== undefined && isNotFound(error)
       ? "the server could not find the requested resource (get pods.metrics.k8s.io)"
-      : problemOf(error);
+      : errorMessage(error);
     return { problem: `unable to fetch metrics from ${api}: ${why}` };
   }
 }
@@ -65,7 +66,7 @@ export async function readUsage(
       }))
     );
   } catch (error) {
-    return { problem: `unable to fetch metrics from resource metrics API: ${problemOf(error)}` };
+    return { problem: `unable to fetch metrics from resource metrics API: ${errorMessage(error)}` };
   }
 }
 

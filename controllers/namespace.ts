@@ -1,7 +1,7 @@
 import { errorMessage } from "../base/errors.ts";
 import { representative } from "../api/custom_resources.ts";
 import type { CustomResourceDefinition, Namespace } from "../api/gen/types.ts";
-import type { KubeObject } from "../api/meta.ts";
+import { isDeleted, type KubeObject } from "../api/meta.ts";
 import {
   customResourceDefinitions,
   namespaces as namespacesInfo,
@@ -15,6 +15,7 @@ import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { extensionResources } from "./extension_resources.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 /** What a round of deletion left behind. */
@@ -85,26 +86,26 @@ export function namespaceController(informers: Informers, client: RestClient): C
   return {
     name: "namespace",
     objects: namespaces,
-    keys: () => namespaces.list().filter(isTerminating).map(keyOf),
+    keys: () => namespaces.list().filter(isDeleted).map(keyOf),
     subscribe(enqueue) {
       const enqueueTerminating = (namespace: Readonly<Namespace>) => {
-        if (isTerminating(namespace)) enqueue(keyOf(namespace));
+        if (isDeleted(namespace)) enqueue(keyOf(namespace));
       };
-      namespaces.subscribe({ added: enqueueTerminating, updated: (_, object) => enqueueTerminating(object) });
+      onLatest(namespaces, enqueueTerminating);
       informers.onWatched(({ info, informer }) => {
         if (!info.namespaced) return;
         informer.subscribe({
           deleted(object) {
             const namespace = namespaces.get(object.metadata?.namespace ?? "");
             // Each round lists all that is left: not one for every pod that ends.
-            if (namespace !== undefined && isTerminating(namespace)) enqueue(keyOf(namespace), limits.ownWritePollMs);
+            if (namespace !== undefined && isDeleted(namespace)) enqueue(keyOf(namespace), limits.ownWritePollMs);
           },
         });
       });
     },
     async sync(key, context) {
       const namespace = namespaces.get(key);
-      if (namespace === undefined || !isTerminating(namespace)) return;
+      if (namespace === undefined || !isDeleted(namespace)) return;
       if (!(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
       const left: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
       // Pods first (KEP-5080): what they use must not vanish under them.
@@ -130,10 +131,6 @@ export function namespaceController(informers: Informers, client: RestClient): C
       await context.execute({ ...decision, requeueAfterMs });
     },
   };
-}
-
-function isTerminating(namespace: Readonly<Namespace>): boolean {
-  return namespace.metadata?.deletionTimestamp !== undefined;
 }
 
 async function finalize(client: RestClient, namespace: Readonly<Namespace>): Promise<void> {

@@ -16,6 +16,7 @@ import { evictionIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { nodeMetrics } from "./node_metrics.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 export const leaseNamespace = "kube-node-lease";
@@ -164,7 +165,7 @@ export function nodeLifecycleController(
       const noticeLease = (lease: Readonly<Lease>) => {
         if (lease.metadata?.namespace === leaseNamespace) notice(lease.metadata.name ?? "");
       };
-      leases.subscribe({ added: noticeLease, updated: (_, lease) => noticeLease(lease) });
+      onLatest(leases, noticeLease);
     },
     async sync(key, context) {
       if (key === rollCall) return await context.execute(decide([], callRoll()));

@@ -6,6 +6,7 @@ import { allocateRanges, rangesOf } from "./core/node_ranges.ts";
 import { inBatches } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
 const onlyKey = "all";
@@ -29,11 +30,7 @@ export function nodeRangeController({ nodes }: Informers, { cidr, exceptAnnotati
     keys: () => [onlyKey],
     subscribe(enqueue) {
       const wake = () => enqueue(onlyKey, limits.gatherMs);
-      nodes.subscribe({
-        added: (node) => waits(node) && wake(),
-        updated: (_, node) => waits(node) && wake(),
-        deleted: wake,
-      });
+      onLatest(nodes, (node) => waits(node) && wake(), wake);
     },
     async sync(_key, context) {
       const actions = allocateRanges(pool, nodes.list(), nodes.list().filter(waits));

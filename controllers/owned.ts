@@ -58,3 +58,12 @@ export function selected(pods: Informer<Pod>, namespace: string, selector: Selec
 export function onAnyChange<T extends KubeObject>(informer: Informer<T>, changed: (object: Readonly<T>) => void): void {
   informer.subscribe({ added: changed, updated: (old, next) => [old, next].forEach(changed), deleted: changed });
 }
+
+/** Calls `changed` with the new state of each added or updated object, and `deleted` with each deleted one. */
+export function onLatest<T extends KubeObject>(
+  informer: Pick<Informer<T>, "subscribe">,
+  changed: (object: Readonly<T>) => void,
+  deleted: (object: Readonly<T>) => void = () => {},
+): void {
+  informer.subscribe({ added: changed, updated: (_, object) => changed(object), deleted });
+}

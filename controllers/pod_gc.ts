@@ -2,10 +2,11 @@ import type { Pod } from "../api/gen/types.ts";
 import { isPodActive } from "../api/pods.ts";
 import { nodes as nodesInfo } from "../api/resources.ts";
 import type { Clock } from "../platform/mod.ts";
-import { isNotFound, type RestClient } from "../client/mod.ts";
+import type { RestClient } from "../client/mod.ts";
 import { collectPods, isOutOfService } from "./core/pod_gc.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { lookUp } from "./look_up.ts";
 import { onAnyChange } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
@@ -39,19 +40,9 @@ export function podGarbageCollector(
       if (nodes.get(name) !== undefined) continue;
       const since = missedAt.get(name) ?? now;
       missedAt.set(name, since);
-      if (now - since >= timers.quarantineMs && await isGone(name)) absent.add(name);
+      if (now - since >= timers.quarantineMs && await lookUp(client, nodesInfo, name) === undefined) absent.add(name);
     }
     return absent;
-  }
-
-  async function isGone(name: string): Promise<boolean> {
-    try {
-      await client.get(nodesInfo, name);
-      return false;
-    } catch (error) {
-      if (isNotFound(error)) return true;
-      throw error;
-    }
   }
 
   return {

@@ -15,12 +15,13 @@ import {
   type VerticalAutoscaler,
   verticalAutoscalers,
 } from "../api/vertical_autoscalers.ts";
+import { errorMessage } from "../base/errors.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { type Action, decide } from "./core/action.ts";
 import { type History, learn, type Measured, restoreHistory, saveHistory, statusOf } from "./core/recommender.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { isOf, problemOf, readJson, type Watched } from "./look_up.ts";
+import { isOf, readJson, type Watched } from "./look_up.ts";
 import { readUsage } from "./metrics_client.ts";
 import { selected } from "./owned.ts";
 import type { Controller } from "./runner.ts";
@@ -65,7 +66,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
       const samples = await readUsage(client, namespace, formatSelector(selector));
       return { pods: selected(informers.pods, namespace, selector), samples };
     } catch (error) {
-      return { problem: problemOf(error) };
+      return { problem: errorMessage(error) };
     }
   }
 

@@ -2,13 +2,14 @@ import type { Pod, ReplicaSet } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { replicaSets, replicationControllers, type ResourceInfo } from "../api/resources.ts";
 import { controllerOf, isPodActive } from "../api/pods.ts";
-import { type Informer, keyOf } from "../client/mod.ts";
+import type { Informer } from "../client/mod.ts";
 import type { Decision } from "./core/action.ts";
 import { reconcileReplicaSet, type ReplicaSetView } from "./core/replica_set.ts";
 import { asReplicaSet } from "./core/replication_controller.ts";
 import { ActionError } from "./execute.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { controllerFor } from "./object_controller.ts";
 import { followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 
@@ -44,26 +45,13 @@ function replicasController<T extends KubeObject>(
     return counts;
   }
 
-  // The compiler does not see that a Readonly<T> is a KubeObject when T extends it.
-  const nameOf = (owner: Readonly<T>) => keyOf(owner as KubeObject);
-
-  return {
+  return controllerFor(owners, {
     name: info.singular,
     queueName: info.kind === "ReplicationController" ? "replicationmanager" : "replicaset",
     workers: limits.workloadWorkers,
-    objects: owners,
-    keys: () => owners.list().map(nameOf),
-    subscribe(enqueue) {
-      owners.subscribe({
-        added: (object) => enqueue(nameOf(object)),
-        updated: (_, object) => enqueue(nameOf(object)),
-        deleted: (object) => failures.delete(nameOf(object)),
-      });
-      followOwned(pods, ownerEnqueuer(info.kind, owners, enqueue));
-    },
-    async sync(key, context) {
-      const object = owners.get(key);
-      if (object === undefined) return;
+    forget: (key) => failures.delete(key),
+    subscribe: (enqueue) => followOwned(pods, ownerEnqueuer(info.kind, owners, enqueue)),
+    async reconcile(object, context, key) {
       const replicaSet = read(object);
       const { uid = "", namespace = "" } = replicaSet.metadata ?? {};
       const owned = pods.byIndex(index.controller, uid);
@@ -90,7 +78,7 @@ function replicasController<T extends KubeObject>(
       }
       failures.delete(key);
     },
-  };
+  });
 }
 
 /** The status belongs to the object as it is served, however the core read it. */

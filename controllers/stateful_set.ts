@@ -6,28 +6,21 @@ import { isClaimOf } from "./core/stateful_claims.ts";
 import { reconcileStatefulSet } from "./core/stateful_set.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { controllerFor } from "./object_controller.ts";
 import { claimable, followOwned, ownerEnqueuer } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
 
 export function statefulSetController(informers: Informers): Controller {
   const { persistentVolumeClaims, pods, statefulSets } = informers;
-  return {
+  return controllerFor(statefulSets, {
     name: info.singular,
-    objects: statefulSets,
-    keys: () => statefulSets.list().map(keyOf),
     subscribe(enqueue) {
-      statefulSets.subscribe({
-        added: (object) => enqueue(keyOf(object)),
-        updated: (_, object) => enqueue(keyOf(object)),
-      });
       const wakeOwner = ownerEnqueuer(info.kind, statefulSets, enqueue);
       followOwned(pods, wakeOwner);
       followOwned(informers.controllerRevisions, wakeOwner);
       followClaims(informers, enqueue);
     },
-    async sync(key, context) {
-      const statefulSet = statefulSets.get(key);
-      if (statefulSet === undefined) return;
+    async reconcile(statefulSet, context) {
       const { namespace = "" } = statefulSet.metadata ?? {};
       await context.execute(reconcileStatefulSet({
         statefulSet,
@@ -37,7 +30,7 @@ export function statefulSetController(informers: Informers): Controller {
         burst: limits.burstReplicas,
       }, context.now));
     },
-  };
+  });
 }
 
 /** A pod may wait for the claim of an earlier one to be gone. */

@@ -8,6 +8,7 @@ import { inBatches } from "./execute.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp } from "./look_up.ts";
+import { onLatest } from "./owned.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
 /** Refusals that another try would meet again. */
@@ -79,11 +80,7 @@ export function storageMigrator(migrations: Informer<Migration>, informers: Info
     objects: migrations,
     keys: () => migrations.list().map(keyOf),
     subscribe: (enqueue) =>
-      migrations.subscribe({
-        added: (object) => enqueue(keyOf(object)),
-        updated: (_, object) => enqueue(keyOf(object)),
-        deleted: ({ metadata }) => passes.delete(metadata?.uid),
-      }),
+      onLatest(migrations, (object) => enqueue(keyOf(object)), ({ metadata }) => passes.delete(metadata?.uid)),
     async sync(key, context) {
       const migration = migrations.get(key);
       if (migration === undefined || isIn(migration, "Succeeded", "Failed")) passes.delete(migration?.metadata?.uid);

@@ -11,7 +11,8 @@ import { attributesClassesOf, protectAttributesClass, protectClaim, protectVolum
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { catchUp, lookUp } from "./look_up.ts";
-import { onAnyChange } from "./owned.ts";
+import { controllerFor } from "./object_controller.ts";
+import { onAnyChange, onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import type { Drivers } from "./storage/drivers.ts";
 
@@ -28,11 +29,9 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
   /** Claims without a volume that say this class; "" for those that say none. */
   const pendingOf = (className: string) => claims.byIndex(index.pendingClass, className);
 
-  return {
+  return controllerFor(claims, {
     name: "persistentvolume-binder",
     queueName: "claims",
-    objects: claims,
-    keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
       const wakePending = (className: string) => pendingOf(className).forEach((claim) => enqueue(keyOf(claim)));
       const wakeFor = (volume: Readonly<PersistentVolume>) => {
@@ -41,25 +40,18 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
         if (claimRef === undefined) wakePending(classOf(volume) ?? "");
         else enqueue(`${claimRef.namespace}/${claimRef.name}`);
       };
-      claims.subscribe({
-        added: (claim) => enqueue(keyOf(claim)),
-        updated: (_, claim) => enqueue(keyOf(claim)),
-        deleted: () => {},
-      });
-      volumes.subscribe({ added: wakeFor, updated: (_, volume) => wakeFor(volume), deleted: wakeFor });
+      onLatest(volumes, wakeFor, wakeFor);
       const classChanged = ({ metadata }: { metadata?: { name?: string } }) => {
         wakePending(metadata?.name ?? "");
         wakePending("");
       };
-      storageClasses.subscribe({ added: classChanged, updated: (_, next) => classChanged(next), deleted: () => {} });
+      onLatest(storageClasses, classChanged);
       // A claim says which pod it waits for, once that pod has had time to be scheduled.
       pods.subscribe({
         added: (pod) => !pod.spec?.nodeName && claimKeysOf(pod).forEach((key) => enqueue(key, limits.consumerWaitMs)),
       });
     },
-    async sync(key, context) {
-      const claim = claims.get(key);
-      if (claim === undefined) return;
+    async reconcile(claim, context, key) {
       const className = classOf(claim);
       const nodeName = claim.metadata?.annotations?.[bindingMarks.selectedNode];
       const defaults = storageClasses.list()
@@ -78,7 +70,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
       });
       await context.execute(decision);
     },
-  };
+  });
 }
 
 /** Says of each volume whether it is free, bound or given up. */
@@ -93,30 +85,21 @@ export function volumeController(
     return await lookUp<PersistentVolumeClaim>(client, persistentVolumeClaims, name, namespace) ?? null;
   }
 
-  return {
+  return controllerFor(volumes, {
     name: "persistentvolume-reclaimer",
     queueName: "volumes",
-    objects: volumes,
-    keys: () => volumes.list().map(keyOf),
     subscribe(enqueue) {
       const wakeFor = (claim: Readonly<PersistentVolumeClaim>) => {
         for (const volume of volumes.byIndex(index.claimed, keyOf(claim))) enqueue(keyOf(volume));
       };
-      claims.subscribe({ added: wakeFor, updated: (_, claim) => wakeFor(claim), deleted: wakeFor });
-      volumes.subscribe({
-        added: (volume) => enqueue(keyOf(volume)),
-        updated: (_, volume) => enqueue(keyOf(volume)),
-        deleted: () => {},
-      });
+      onLatest(claims, wakeFor, wakeFor);
     },
-    async sync(key, context) {
-      const volume = volumes.get(key);
-      if (volume === undefined) return;
+    async reconcile(volume, context) {
       const { claimRef } = volume.spec ?? {};
       const claim = claimRef?.uid === undefined ? null : await look(claimRef);
       await context.execute(reconcileVolume(volume, claim));
     },
-  };
+  });
 }
 
 /** Keeps claims that pods use, however early they are deleted. */
@@ -131,47 +114,26 @@ export function claimProtection({ persistentVolumeClaims: claims, pods }: Inform
     return items.some(uses(key));
   }
 
-  return {
+  return controllerFor(claims, {
     name: "persistentvolumeclaim-protection",
     queueName: "pvcprotection",
-    objects: claims,
-    keys: () => claims.list().map(keyOf),
     subscribe(enqueue) {
       const wakeFor = (pod: Readonly<Pod>) => claimKeysOf(pod).forEach((key) => enqueue(key));
-      claims.subscribe({
-        added: (claim) => enqueue(keyOf(claim)),
-        updated: (_, claim) => enqueue(keyOf(claim)),
-        deleted: () => {},
-      });
-      pods.subscribe({ added: () => {}, updated: () => {}, deleted: wakeFor });
+      pods.subscribe({ deleted: wakeFor });
     },
-    async sync(key, context) {
-      const claim = claims.get(key);
-      if (claim === undefined) return;
+    async reconcile(claim, context, key) {
       const isDeleted = claim.metadata?.deletionTimestamp !== undefined;
       await context.execute(protectClaim(claim, isDeleted && await isUsed(key, claim.metadata?.namespace ?? "")));
     },
-  };
+  });
 }
 
 export function volumeProtection({ persistentVolumes: volumes }: Informers): Controller {
-  return {
+  return controllerFor(volumes, {
     name: "persistentvolume-protection",
     queueName: "pvprotection",
-    objects: volumes,
-    keys: () => volumes.list().map(keyOf),
-    subscribe(enqueue) {
-      volumes.subscribe({
-        added: (volume) => enqueue(keyOf(volume)),
-        updated: (_, volume) => enqueue(keyOf(volume)),
-        deleted: () => {},
-      });
-    },
-    async sync(key, context) {
-      const volume = volumes.get(key);
-      if (volume !== undefined) await context.execute(protectVolume(volume));
-    },
-  };
+    reconcile: (volume, context) => context.execute(protectVolume(volume)),
+  });
 }
 
 export function attributesClassProtection(informers: Informers, client: RestClient): Controller {
@@ -209,14 +171,8 @@ export function ephemeralVolumeController({ persistentVolumeClaims: claims, pods
     objects: pods,
     keys: () => pods.list().filter(isConcerned).map(keyOf),
     subscribe(enqueue) {
-      pods.subscribe({
-        added: (pod) => isConcerned(pod) && enqueue(keyOf(pod)),
-        updated: () => {},
-        deleted: () => {},
-      });
+      pods.subscribe({ added: (pod) => isConcerned(pod) && enqueue(keyOf(pod)) });
       claims.subscribe({
-        added: () => {},
-        updated: () => {},
         // Deleted under a pod that still needs it.
         deleted: (claim) =>
           pods.byIndex(index.claim, keyOf(claim)).filter(isConcerned).map(keyOf).forEach((key) => enqueue(key)),

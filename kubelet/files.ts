@@ -1,4 +1,7 @@
+import { fromUtf8 } from "../base/bytes.ts";
+import { withFile, writeFile } from "../platform/files.ts";
 import type { Disk } from "../platform/mod.ts";
+import * as limits from "./limits.ts";
 
 /**
  * Replaces a file so that readers see the old or the new content. Not synced: what the kubelet writes down serves the
@@ -7,12 +10,7 @@ import type { Disk } from "../platform/mod.ts";
  */
 export async function replaceFile(disk: Disk, path: string, bytes: Uint8Array, mode?: number): Promise<void> {
   const temporary = `${path}.new`;
-  const file = await disk.open(temporary, { create: true, truncate: true });
-  try {
-    await file.writeAt(0, bytes);
-  } finally {
-    file.close();
-  }
+  await writeFile(disk, temporary, bytes);
   if (mode !== undefined) await disk.setMode(temporary, mode);
   await disk.rename(temporary, path);
 }
@@ -30,13 +28,25 @@ export async function readIfPresent(disk: Disk, path: string): Promise<Uint8Arra
 /** The last bytes of a file, however long it is; none when it is missing, or no file. */
 export async function readEnd(disk: Disk, path: string, maxBytes: number): Promise<Uint8Array> {
   if ((await disk.inspect(path))?.kind !== "file") return new Uint8Array(0);
-  const file = await disk.open(path, {});
-  try {
+  return await withFile(disk, path, {}, async (file) => {
     const size = await file.size();
     const length = Math.min(size, maxBytes);
     return await file.readAt(size - length, length);
-  } finally {
-    file.close();
+  });
+}
+
+/** Returns a file's text, or "" if it cannot be read. */
+export function readTextOrEmpty(disk: Disk, path: string): Promise<string> {
+  return disk.readFile(path).then(fromUtf8, () => "");
+}
+
+/** Reads one chunk of a log. The file may not be written yet, or be rotated away or removed: then it reads as empty. */
+export async function readLogChunk(disk: Disk, path: string, offset: number): Promise<Uint8Array> {
+  try {
+    return await withFile(disk, path, {}, (file) => file.readAt(offset, limits.logChunkBytes));
+  } catch (error) {
+    if (await disk.stat(path) === null) return new Uint8Array(0);
+    throw error;
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Container, LifecycleHandler, Probe } from "../api/gen/types.ts";
 import { errorMessage } from "../base/errors.ts";
+import { abortAfter } from "../platform/async/mod.ts";
 import type { DialHttp2 } from "../platform/grpc/mod.ts";
 import type { CallHttps, Streams, Timers } from "../platform/mod.ts";
 import { askHealth } from "./grpc_probe.ts";
@@ -88,14 +89,8 @@ async function withTimeout(
 ): Promise<Outcome> {
   if ("signal" in until) return await settled(work, until.signal);
   const { timeoutMs } = until;
-  const abort = new AbortController();
-  const late = new Error(`it took more than ${timeoutMs / 1000} s`);
-  const timer = timers.schedule(timeoutMs, () => abort.abort(late));
-  try {
-    return await settled(work, abort.signal);
-  } finally {
-    timer.cancel();
-  }
+  using deadline = abortAfter(timers, timeoutMs, () => new Error(`it took more than ${timeoutMs / 1000} s`));
+  return await settled(work, deadline.signal);
 }
 
 async function settled(work: (signal: AbortSignal) => Promise<Outcome>, signal: AbortSignal): Promise<Outcome> {

@@ -1,10 +1,9 @@
-import { fromUtf8 } from "../base/bytes.ts";
 import { kubernetesVersion } from "../api/version.ts";
 import type { NodeSystemInfo } from "../api/gen/types.ts";
 import { formatQuantity, parseInteger, quantityFromInteger } from "../api/quantity.ts";
 import type { Disk } from "../platform/mod.ts";
 import { type Threshold, thresholdAmount } from "./core/eviction/thresholds.ts";
-import { listIfPresent, readIfPresent } from "./files.ts";
+import { listIfPresent, readTextOrEmpty } from "./files.ts";
 
 export interface HostFacts {
   readonly capacity: Readonly<Record<string, string>>;
@@ -12,7 +11,7 @@ export interface HostFacts {
 }
 
 async function text(disk: Disk, path: string): Promise<string> {
-  return fromUtf8(await readIfPresent(disk, path).catch(() => null) ?? new Uint8Array(0)).trim();
+  return (await readTextOrEmpty(disk, path)).trim();
 }
 
 /**

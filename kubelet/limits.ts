@@ -121,17 +121,14 @@ export const startingStatusMs = 150;
 /** Waits between tries to write a status, to register the node, or to renew its lease. */
 export const apiRetry = { initialMs: 200, maxMs: 5_000 } as const;
 /** The longest pause after an unexpected exception in the sync of a pod. */
-export const syncBackoffMaxMs = 30_000;
-/** Pod workers that may wait for a lost API write: one per pod, so bounded by the pods. */
-export const maxStatusTries = 1_000_000;
+export const syncBackoff = { initialMs: 200, maxMs: 30_000 } as const;
 /** A heartbeat that is later than this, and than its period, is logged. */
 export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
 /** Between two looks for drivers' sockets. */
 export const pluginPollMs = 1_000;
-/** A pod's start looks for an attachment or a certificate after pauses that double from the first to the second of these. */
-export const answerPauseMs = 50;
-export const answerPauseMaxMs = 1_600;
+/** The pauses between checks for a controller's response. After the last one, the pod's next sync tries again. */
+export const responsePausesMs = [50, 100, 200, 400, 800, 1_600] as const;
 /** A certificate that is not renewed this long after its signer wanted gets an event. */
 export const certificateOverdueMs = 600_000;

@@ -2,7 +2,6 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
-import { backoffMs, withJitter } from "../base/backoff.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../client/mod.ts";
 import type { Clock, Log, Random, Timer, Timers } from "../platform/mod.ts";
 import {
@@ -14,6 +13,7 @@ import {
   nodeStatusDiffers,
   noNews,
 } from "./core/node.ts";
+import { retry } from "./retry.ts";
 import * as limits from "./limits.ts";
 
 type NodeObject = Node & KubeObject;
@@ -205,18 +205,8 @@ export class NodeStatusManager {
     }
   }
 
-  async #retry(what: string, work: () => Promise<void>): Promise<void> {
-    const { timers, random, log } = this.#deps;
-    const { signal } = this.#abort;
-    for (let retries = 0; !signal.aborted; retries++) {
-      try {
-        return await work();
-      } catch (error) {
-        if (signal.aborted) return;
-        const waitMs = backoffMs(limits.apiRetry, retries);
-        log.warn(`failed to ${what}, will retry`, { node: this.#node.name, waitMs, error: String(error) });
-        await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
-      }
-    }
+  #retry(what: string, work: () => Promise<void>): Promise<void> {
+    const entry = { message: `failed to ${what}, will retry`, node: this.#node.name };
+    return retry(this.#deps, this.#abort.signal, entry, work);
   }
 }

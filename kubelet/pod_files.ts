@@ -1,10 +1,11 @@
 import { fromUtf8, utf8 } from "../base/bytes.ts";
 import type { Pod } from "../api/gen/types.ts";
+import { writeFile } from "../platform/files.ts";
 import type { Disk } from "../platform/mod.ts";
 import { podText } from "./core/containers.ts";
 import { type DnsSettings, type DnsWarning, parseResolvConf, podDns } from "./core/dns.ts";
 import { managedHosts, nodeHosts, podNames } from "./core/host_names.ts";
-import { readEnd, readIfPresent } from "./files.ts";
+import { readEnd, readTextOrEmpty } from "./files.ts";
 import * as limits from "./limits.ts";
 
 export interface PodFilesConfig {
@@ -29,15 +30,11 @@ export interface PodFiles {
 export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
   const { dataDirectory, clusterDns, clusterDomain } = config;
 
-  async function textOf(path: string): Promise<string> {
-    return fromUtf8(await readIfPresent(disk, path).catch(() => null) ?? new Uint8Array(0));
-  }
-
   /** systemd-resolved answers at the machine's loopback, which no pod reaches; whom it asks itself stands elsewhere. */
   async function hostResolvConf(): Promise<string> {
-    const text = await textOf("/etc/resolv.conf");
+    const text = await readTextOrEmpty(disk, "/etc/resolv.conf");
     if (!/^nameserver\s+127\.0\.0\.53\s*$/m.test(text)) return text;
-    return await textOf("/run/systemd/resolve/resolv.conf") || text;
+    return await readTextOrEmpty(disk, "/run/systemd/resolve/resolv.conf") || text;
   }
 
   function wordsPath(podUid: string, container: string, attempt: number): string {
@@ -47,12 +44,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
   /** Written in place: running containers have this very file mounted. */
   async function write(path: string, text: string, mode: number): Promise<void> {
     await disk.mkdir(path.slice(0, path.lastIndexOf("/")));
-    const file = await disk.open(path, { create: true, truncate: true });
-    try {
-      await file.writeAt(0, utf8(text));
-    } finally {
-      file.close();
-    }
+    await writeFile(disk, path, utf8(text));
     await disk.setMode(path, mode);
   }
 
@@ -65,7 +57,7 @@ export function createPodFiles(config: PodFilesConfig, disk: Disk): PodFiles {
       const path = `${dataDirectory}/pods/${pod.metadata?.uid}/etc-hosts`;
       const { hostNetwork, hostAliases = [] } = pod.spec ?? {};
       const text = hostNetwork === true
-        ? nodeHosts(await textOf("/etc/hosts"), hostAliases)
+        ? nodeHosts(await readTextOrEmpty(disk, "/etc/hosts"), hostAliases)
         : managedHosts([podIP], podNames(pod, clusterDomain), hostAliases);
       // Containers can write to it, and make it as long as they like.
       if (fromUtf8(await readEnd(disk, path, utf8(text).length + 1)) !== text) await write(path, text, 0o644);

@@ -2,7 +2,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Container, Pod, PodStatus } from "../api/gen/types.ts";
 import { isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
-import { backoffMs, withJitter } from "../base/backoff.ts";
+import { nextDelayMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
 import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
@@ -26,6 +26,7 @@ import type { NodeContext } from "./node_context.ts";
 import { Prober } from "./prober.ts";
 import { removePod } from "./remove_pod.ts";
 import { resizeContainers } from "./resize.ts";
+import { retry } from "./retry.ts";
 import { runPodSandbox } from "./run_sandbox.ts";
 import { fieldPathOf, startContainer } from "./start_container.ts";
 import { StatusWriter } from "./status_writer.ts";
@@ -302,10 +303,8 @@ export class PodWorker {
     if (this.#stopped) return;
     const { log, events, clock, timers } = this.#node;
     const now = clock.monotonic();
-    const isRepeated = now - this.#failure.atMs < 2 * limits.syncBackoffMaxMs;
-    const pauseMs = isRepeated
-      ? Math.min(2 * this.#failure.pauseMs, limits.syncBackoffMaxMs)
-      : limits.apiRetry.initialMs;
+    const isRepeated = now - this.#failure.atMs < 2 * limits.syncBackoff.maxMs;
+    const pauseMs = nextDelayMs(limits.syncBackoff, isRepeated ? this.#failure.pauseMs : undefined);
     this.#failure = { atMs: now, pauseMs };
     log.error("cannot sync a pod", { pod: this.uid, retryInMs: pauseMs, error: String(error) });
     events.event(referenceTo(pods, this.#pod), "Warning", "FailedSync", `error syncing pod: ${error}`);
@@ -426,18 +425,8 @@ export class PodWorker {
   }
 
   /** Retries `work` with back-off until it succeeds or the kubelet stops. */
-  async retry(work: () => Promise<void>): Promise<void> {
-    const { timers, random, log } = this.#node;
-    for (let retries = 0; !this.#stopped; retries++) {
-      try {
-        return await work();
-      } catch (error) {
-        if (this.#stopped) return;
-        const waitMs = backoffMs(limits.apiRetry, retries);
-        log.warn("pod operation failed, will retry", { pod: this.uid, waitMs, error: String(error) });
-        await timers.sleep(withJitter(waitMs, random.next()), this.#abort.signal).catch(() => {});
-      }
-    }
+  retry(work: () => Promise<void>): Promise<void> {
+    return retry(this.#node, this.#abort.signal, { message: "pod operation failed, will retry", pod: this.uid }, work);
   }
 }
 

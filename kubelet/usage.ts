@@ -1,5 +1,4 @@
 import type { Pod } from "../api/gen/types.ts";
-import { fromUtf8 } from "../base/bytes.ts";
 import type { Clock, Disk } from "../platform/mod.ts";
 import { type MachineFiles, readMachineUsage } from "./core/machine_usage.ts";
 import { nodeMetrics } from "./core/node_metrics.ts";
@@ -7,7 +6,7 @@ import { type PodOnNode, type UsageSample, type UsedPod, usedPods } from "./core
 import { cadvisorMetrics, resourceMetrics } from "./core/usage_metrics.ts";
 import { usageSummary } from "./core/usage_summary.ts";
 import type { MeasuredStorage } from "./eviction/pod_storage.ts";
-import { readIfPresent } from "./files.ts";
+import { readTextOrEmpty } from "./files.ts";
 import * as limits from "./limits.ts";
 import type { RuntimeStats } from "./runtime/host_types.ts";
 
@@ -36,15 +35,11 @@ export function createUsage(deps: UsageDeps): Usage {
   let [older, newer]: [UsageSample | null, UsageSample | null] = [null, null];
   let latest: { readonly atMs: number; readonly sample: Promise<UsageSample> } | null = null;
 
-  async function text(path: string): Promise<string> {
-    return fromUtf8(await readIfPresent(disk, path).catch(() => null) ?? new Uint8Array(0));
-  }
-
   async function machineFiles(): Promise<MachineFiles> {
     const [stat, memory, network] = await Promise.all([
-      text("/proc/stat"),
-      text("/proc/meminfo"),
-      text("/proc/net/dev"),
+      readTextOrEmpty(disk, "/proc/stat"),
+      readTextOrEmpty(disk, "/proc/meminfo"),
+      readTextOrEmpty(disk, "/proc/net/dev"),
     ]);
     return { stat, memory, network };
   }
@@ -86,7 +81,11 @@ export function createUsage(deps: UsageDeps): Usage {
       return resourceMetrics(usedPods(deps.pods(), now.runtime), now);
     },
     async nodeMetrics() {
-      const [files, load, space] = await Promise.all([machineFiles(), text("/proc/loadavg"), disk.space(deps.storage)]);
+      const [files, load, space] = await Promise.all([
+        machineFiles(),
+        readTextOrEmpty(disk, "/proc/loadavg"),
+        disk.space(deps.storage),
+      ]);
       return nodeMetrics({ ...files, load, disk: { ...space, path: deps.storage }, takenAtMs: clock.now() });
     },
     async cadvisorMetrics() {

@@ -1,8 +1,10 @@
+import { findCondition, transitionTime } from "../api/conditions.ts";
 import { podCondition } from "../api/pods.ts";
 import { podGroups, pods, type ResourceInfo } from "../api/resources.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { formatTime } from "../api/time.ts";
 import type { PodCondition, V1alpha2PodGroup } from "../api/gen/types.ts";
+import { backoffMs } from "../base/backoff.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
 import type { Clock, Log, Timers } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
@@ -58,7 +60,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
         }
       }
       try {
-        await deps.timers.sleep(100 * 2 ** tries, deps.stop);
+        await deps.timers.sleep(backoffMs({ initialMs: 200, maxMs: Infinity }, tries - 1), deps.stop);
       } catch {
         return false;
       }
@@ -80,9 +82,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
       status: "False",
       reason,
       message,
-      lastTransitionTime: before?.status === "False" && before.lastTransitionTime !== undefined
-        ? before.lastTransitionTime
-        : formatTime(deps.clock.now()),
+      lastTransitionTime: transitionTime(before, "False", deps.clock.now()),
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
     waiting.set(info.uid, async () => {
@@ -118,7 +118,7 @@ export function createReporter(deps: ReporterDeps): Reporter {
     },
     group(group, isScheduled) {
       const [type, status] = ["PodGroupScheduled", isScheduled ? "True" : "False"];
-      const before = group.status?.conditions?.find((each) => each.type === type)?.status;
+      const before = findCondition(group, type)?.status;
       if (before === "True" || before === status) return;
       const [reason, message] = isScheduled ? ["Scheduled", ""] : ["Unschedulable", "pod group is unschedulable"];
       const conditions = [{ type, status, reason, message, lastTransitionTime: formatTime(deps.clock.now()) }];

@@ -53,8 +53,7 @@ export const storeLimits = {
   clientInFlightMax: 2_048,
   /** Calls of one client that wait for a leader to appear. */
   clientWaitingMax: 8_192,
-  clientReconnectMsMin: 10,
-  clientReconnectMsMax: 500,
+  clientReconnect: { initialMs: 10, maxMs: 500 },
   clientRetryMs: 10,
   /** After another member became leader, what the old one has not answered by then counts as lost. */
   clientLeaderGraceMs: 300,

@@ -1,3 +1,4 @@
+import { backoffMs, withJitter } from "../base/backoff.ts";
 import type { Address, Clock, FrameConnection, Frames, Random, Timer, Timers, TlsIdentity } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { answer, asError, MessageReader, sendMessage, watchCode, watchFields } from "./messages.ts";
@@ -53,7 +54,7 @@ export class Link {
   #heardMs = 0;
   #sweep: Timer | null = null;
   #redial: Timer | null = null;
-  #pauseMs: number = storeLimits.clientReconnectMsMin;
+  #redials = 0;
   #closed = false;
 
   constructor(parts: { endpoint: Address; tls: TlsIdentity | undefined; deps: LinkDeps; changed: () => void }) {
@@ -152,8 +153,7 @@ export class Link {
 
   #retry(): void {
     if (this.#closed) return;
-    const pauseMs = this.#pauseMs * (0.5 + this.#deps.random.next());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, storeLimits.clientReconnectMsMax);
+    const pauseMs = withJitter(backoffMs(storeLimits.clientReconnect, this.#redials++), this.#deps.random.next());
     this.#redial = this.#deps.timers.schedule(pauseMs, () => void this.#dial());
   }
 
@@ -230,7 +230,7 @@ export class Link {
       }
       case answer.leader: {
         this.#news = { memberId: asText(message[2]), leaderId: asText(message[3]), term: asInteger(message[4]) };
-        this.#pauseMs = storeLimits.clientReconnectMsMin;
+        this.#redials = 0;
         return this.#changed();
       }
     }

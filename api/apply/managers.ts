@@ -1,6 +1,6 @@
 import type { ManagedFieldsEntry } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
-import { quote } from "../go_text.ts";
+import { compareStrings, quote } from "../go_text.ts";
 import {
   equalSets,
   type FieldSet,
@@ -56,13 +56,9 @@ export function encodeManagers(managers: readonly FieldManager[]): ManagedFields
 }
 
 function inOrder(a: FieldManager, b: FieldManager): number {
-  return compareText(a.operation, b.operation) || compareText(a.time ?? "", b.time ?? "") ||
-    compareText(a.manager, b.manager) || compareText(a.apiVersion, b.apiVersion) ||
-    compareText(a.subresource, b.subresource);
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return compareStrings(a.operation, b.operation) || compareStrings(a.time ?? "", b.time ?? "") ||
+    compareStrings(a.manager, b.manager) || compareStrings(a.apiVersion, b.apiVersion) ||
+    compareStrings(a.subresource, b.subresource);
 }
 
 /** The oldest updating managers of one version become one, until no more than the bound are left. */
@@ -116,7 +112,7 @@ export function conflictsOf(
     const shared = intersection(manager.fields, fields);
     if (!isEmpty(shared)) conflicts.push({ manager, fields: shared });
   }
-  return conflicts.sort((a, b) => compareText(identifier(a.manager), identifier(b.manager)));
+  return conflicts.sort((a, b) => compareStrings(identifier(a.manager), identifier(b.manager)));
 }
 
 /** What upstream sorts by: the entry as JSON. */

@@ -1,12 +1,9 @@
 /** A Job's status, which any controller may write (`spec.managedBy`). @see KEP-4368 */
+import { hasCondition } from "../conditions.ts";
 import { duplicate, type FieldError, invalid, invalidBare, required } from "../field_errors.ts";
 import type { Job, JobStatus } from "../gen/types.ts";
 import { eachItem, nonNegative, repeats } from "./common.ts";
 import { parseIntervals } from "./job_indexes.ts";
-
-function has({ status }: Job, type: string): boolean {
-  return status?.conditions?.some((condition) => condition.type === type && condition.status === "True") === true;
-}
 
 export function validateJobStatus(job: Job, old: Job): FieldError[] {
   return [
@@ -14,7 +11,7 @@ export function validateJobStatus(job: Job, old: Job): FieldError[] {
     ...validateIndexes(job),
     ...conditionProblems(job, old).map((problem) => invalidBare("status.conditions", problem)),
     ...validateTimes(job, old),
-    ...has(job, "Complete") || has(job, "Failed") ? validateFinished(job) : [],
+    ...hasCondition(job, "Complete") || hasCondition(job, "Failed") ? validateFinished(job) : [],
   ];
 }
 
@@ -74,7 +71,7 @@ function validateIndexes({ spec, status = {} }: Job): FieldError[] {
 
 function conditionProblems(job: Job, old: Job): string[] {
   const [complete, failed, target, met] = ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"].map((type) =>
-    has(job, type)
+    hasCondition(job, type)
   );
   const rules: [boolean | undefined, string][] = [
     [complete && failed, "cannot set Complete=True and Failed=true conditions"],
@@ -87,14 +84,17 @@ function conditionProblems(job: Job, old: Job): string[] {
       complete && !met && job.spec?.successPolicy !== undefined,
       "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True",
     ],
-    [!met && has(old, "SuccessCriteriaMet"), "cannot disable the SuccessCriteriaMet=True condition"],
+    [!met && hasCondition(old, "SuccessCriteriaMet"), "cannot disable the SuccessCriteriaMet=True condition"],
     [
-      met && has(old, "Complete") && !has(old, "SuccessCriteriaMet"),
+      met && hasCondition(old, "Complete") && !hasCondition(old, "SuccessCriteriaMet"),
       "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions",
     ],
     ...["Failed", "Complete", "FailureTarget"].map((
       type,
-    ): [boolean, string] => [has(old, type) && !has(job, type), `cannot disable the terminal ${type}=True condition`]),
+    ): [boolean, string] => [
+      hasCondition(old, type) && !hasCondition(job, type),
+      `cannot disable the terminal ${type}=True condition`,
+    ]),
   ];
   return rules.flatMap(([broken, problem]) => broken ? [problem] : []);
 }
@@ -105,9 +105,9 @@ function validateTimes(job: Job, old: Job): FieldError[] {
   const path = "status.completionTime";
   const errors: FieldError[] = [];
   if (completionTime === undefined) {
-    if (has(job, "Complete")) errors.push(required(path, "completionTime is required for Complete jobs"));
+    if (hasCondition(job, "Complete")) errors.push(required(path, "completionTime is required for Complete jobs"));
   } else {
-    if (!has(job, "Complete")) {
+    if (!hasCondition(job, "Complete")) {
       errors.push(invalid(path, completionTime, "cannot set completionTime when there is no Complete=True condition"));
     }
     if (completionTime < (startTime ?? "")) {
@@ -117,7 +117,7 @@ function validateTimes(job: Job, old: Job): FieldError[] {
       errors.push(invalid(path, completionTime, "field is immutable"));
     }
   }
-  const mayRestart = job.spec?.suspend === true || has(old, "Suspended");
+  const mayRestart = job.spec?.suspend === true || hasCondition(old, "Suspended");
   if (before.startTime !== undefined && startTime !== before.startTime && !mayRestart) {
     errors.push(required("status.startTime", "startTime cannot be removed for unsuspended job"));
   }

@@ -1,7 +1,7 @@
+import { transitionTime } from "../../api/conditions.ts";
 import type { APIService } from "../../api/gen/types.ts";
 import { apiServices, endpointSlices, type ResourceInfo, services } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
-import { formatTime } from "../../api/time.ts";
 import { loopbackUser } from "../authn/user.ts";
 import { groupVersions } from "../discovery/resources.ts";
 import { limits } from "../limits.ts";
@@ -250,8 +250,7 @@ function saysSo({ status }: APIService, { status: wanted, reason, message }: Ver
 function withVerdict(service: APIService, verdict: Verdict, now: number): APIService {
   const conditions = service.status?.conditions ?? [];
   const before = conditions.find((it) => it.type === "Available");
-  const kept = before?.status === verdict.status ? before.lastTransitionTime : undefined;
-  const condition = { type: "Available", lastTransitionTime: kept ?? formatTime(now), ...verdict };
+  const condition = { type: "Available", lastTransitionTime: transitionTime(before, verdict.status, now), ...verdict };
   const others = conditions.filter((it) => it.type !== "Available");
   return { ...service, status: { ...service.status, conditions: [...others, condition] } };
 }

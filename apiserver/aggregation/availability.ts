@@ -1,6 +1,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import type { APIServiceCondition, EndpointSlice, Service } from "../../api/gen/types.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
+import { abortAfter } from "../../platform/async/mod.ts";
 import { limits } from "../limits.ts";
 import type { RemoteCaller } from "./call.ts";
 import { parseCached } from "../watchcache/cached.ts";
@@ -67,25 +68,16 @@ async function checkDiscovery(
   let failure = "";
   for (let attempt = 0; attempt < limits.availabilityAttempts && !stopping.aborted; attempt++) {
     const headers = [["accept", "application/json"] as const, ...identityLines(checker)];
-    const abort = new AbortController();
-    const timer = registry.timers.schedule(limits.remoteCallMs, () => abort.abort());
+    using deadline = abortAfter(registry.timers, limits.remoteCallMs);
     try {
-      const call = {
-        method: "GET",
-        path,
-        headers,
-        body: null,
-        signal: AbortSignal.any([abort.signal, stopping]),
-        unverified: true,
-      };
+      const signal = AbortSignal.any([deadline.signal, stopping]);
+      const call = { method: "GET", path, headers, body: null, signal, unverified: true };
       const response = await callRemote(registry, spec, call);
       await response.body?.cancel();
       if (response.status >= 200 && response.status < 300) return null;
       failure = `bad status from ${url}: ${response.status}`;
     } catch (error) {
       failure = `Get ${JSON.stringify(url)}: ${errorMessage(error)}`;
-    } finally {
-      timer.cancel();
     }
   }
   return `failing or missing response from ${url}: ${failure}`;

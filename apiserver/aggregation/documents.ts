@@ -1,4 +1,5 @@
 import { dig, isRecord, items, type Json, record, text, texts } from "../../api/json_value.ts";
+import { abortAfter } from "../../platform/async/mod.ts";
 import { limits } from "../limits.ts";
 import type { RemoteCaller } from "./call.ts";
 import { callRemote, identityLines, readJson } from "./call.ts";
@@ -21,17 +22,12 @@ export async function fetchDocuments(
   const { group = "", version = "" } = spec;
   const ask = async (path: string, accept: string, user: string, groups: readonly string[]) => {
     const headers = [["accept", accept] as const, ...identityLines({ name: user, uid: "", groups })];
-    const abort = new AbortController();
-    const timer = registry.timers.schedule(limits.remoteCallMs, () => abort.abort());
-    try {
-      const call = { method: "GET", path, headers, body: null, signal: AbortSignal.any([abort.signal, stopping]) };
-      const response = await callRemote(registry, spec, call);
-      if (response.status === 200) return await readJson(response);
-      await response.body?.cancel();
-      return null;
-    } finally {
-      timer.cancel();
-    }
+    using deadline = abortAfter(registry.timers, limits.remoteCallMs);
+    const call = { method: "GET", path, headers, body: null, signal: AbortSignal.any([deadline.signal, stopping]) };
+    const response = await callRemote(registry, spec, call);
+    if (response.status === 200) return await readJson(response);
+    await response.body?.cancel();
+    return null;
   };
   const discover = (path: string, accept: string) => ask(path, accept, "system:kube-aggregator", ["system:masters"]);
   const schema = (path: string) => ask(path, "application/json", "system:aggregator", []).catch(() => null);

@@ -2,6 +2,7 @@ import { errorMessage } from "../../base/errors.ts";
 import type { APIService } from "../../api/gen/types.ts";
 import { apiServices } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
+import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { UpgradeAnswer } from "../../platform/mod.ts";
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning } from "../exchange.ts";
@@ -111,32 +112,7 @@ function passedOn(response: Response, done: () => void): Response {
     done();
     return new Response(null, { status, headers });
   }
-  return new Response(ending(response.body, done), { status, headers });
-}
-
-/** The same bytes; `done` runs once, when they have ended or nobody wants more. */
-function ending(
-  body: ReadableStream<Uint8Array<ArrayBuffer>>,
-  done: () => void,
-): ReadableStream<Uint8Array<ArrayBuffer>> {
-  const reader = body.getReader();
-  return new ReadableStream<Uint8Array<ArrayBuffer>>({
-    async pull(controller) {
-      try {
-        const next = await reader.read();
-        if (!next.done) return controller.enqueue(next.value);
-        done();
-        controller.close();
-      } catch (error) {
-        done();
-        controller.error(error);
-      }
-    },
-    async cancel(reason) {
-      done();
-      await reader.cancel(reason);
-    },
-  }, { highWaterMark: 0 });
+  return new Response(onStreamEnd(response.body, done), { status, headers });
 }
 
 /** As Go's http.Error says it. */

@@ -1,3 +1,4 @@
+import { abortAfter } from "../../platform/async/mod.ts";
 import { splice, type UpgradeAnswer } from "../../platform/mod.ts";
 import { dropWebSocketToken } from "../authn/websocket_token.ts";
 import type { Exchange } from "../exchange.ts";
@@ -26,10 +27,10 @@ export async function passUpgradeToRemote(
   if (protocols !== null) offered.set("sec-websocket-protocol", protocols);
   dropWebSocketToken(offered);
   const hold = holdLongRunning(registry);
-  const abort = new AbortController();
-  const timer = registry.timers.schedule(
+  using deadline = abortAfter(
+    registry.timers,
     limits.upgradeDialMs,
-    () => abort.abort(new DOMException("the server did not answer in time", "TimeoutError")),
+    () => new DOMException("the server did not answer in time", "TimeoutError"),
   );
   try {
     const answer = await upgradeRemote(registry, spec, {
@@ -37,7 +38,7 @@ export async function passUpgradeToRemote(
       path: `${url.pathname}${url.search}`,
       // Only the first bytes of a refusal's text are kept: not compressed, please.
       headers: [...forwarded.filter(([name]) => name !== "accept-encoding" && !offered.has(name)), ...offered],
-      signal: abort.signal,
+      signal: deadline.signal,
     });
     if (answer.connection === null) {
       hold.release();
@@ -50,7 +51,5 @@ export async function passUpgradeToRemote(
   } catch (error) {
     hold.release();
     throw error;
-  } finally {
-    timer.cancel();
   }
 }

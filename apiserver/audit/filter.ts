@@ -1,5 +1,6 @@
 import { errorMessage } from "../../base/errors.ts";
 import { ApiError } from "../../api/status.ts";
+import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
 import { attributesOf } from "../authz/attributes.ts";
 import { type AuditRecord, type Exchange, type Filter, isLongRunning } from "../exchange.ts";
@@ -80,27 +81,9 @@ async function answered(
   return new Response(bytes, { status: response.status, headers: response.headers });
 }
 
-/** The same response, with word of when its body has ended, by whichever side. */
-function followed(response: Response, onEnd: () => void): Response {
-  const reader = (response.body as ReadableStream<Uint8Array>).getReader();
-  const body = new ReadableStream<Uint8Array>({
-    async pull(controller) {
-      try {
-        const { done, value } = await reader.read();
-        if (!done) return controller.enqueue(value);
-        onEnd();
-        controller.close();
-      } catch (error) {
-        onEnd();
-        controller.error(error);
-      }
-    },
-    async cancel(reason) {
-      onEnd();
-      await reader.cancel(reason);
-    },
-  }, { highWaterMark: 0 });
-  return new Response(body, { status: response.status, headers: response.headers });
+/** Returns the same response, and calls `onEnd` when either side ends its body. */
+function followed({ body, status, headers }: Response, onEnd: () => void): Response {
+  return new Response(body && onStreamEnd(body, onEnd), { status, headers });
 }
 
 /** Writes of requests that nobody proven sent: outside authentication. */

@@ -1,4 +1,5 @@
-import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
+import { abortAfter, readUpTo } from "../../platform/async/mod.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 import { TokenError } from "./token_authenticator.ts";
@@ -12,23 +13,14 @@ export async function askJson(
   timers: Timers,
   ask: (signal: AbortSignal) => Promise<Response>,
 ): Promise<unknown> {
-  const abort = new AbortController();
-  const timer = timers.schedule(limits.issuerAnswerMs, () => abort.abort(new TokenError(`${what} does not answer`)));
+  using deadline = abortAfter(timers, limits.issuerAnswerMs, () => new TokenError(`${what} does not answer`));
   try {
-    const response = await ask(abort.signal);
-    const parts: Uint8Array[] = [];
-    let size = 0;
-    for await (const part of response.body ?? []) {
-      size += part.length;
-      // Leaving the loop cancels the stream.
-      if (size > limits.issuerAnswerBytes) throw new TokenError(`${what} answers too much`);
-      parts.push(part);
-    }
+    const response = await ask(deadline.signal);
+    const body = await readUpTo(response.body, limits.issuerAnswerBytes);
+    if (body === null) throw new TokenError(`${what} answers too much`);
     if (!response.ok) throw new TokenError(`${what} answers ${response.status}`);
-    return JSON.parse(fromUtf8(concatBytes(parts)));
+    return JSON.parse(fromUtf8(body));
   } catch (error) {
     throw error instanceof SyntaxError ? new TokenError(`${what} does not answer with JSON`) : error;
-  } finally {
-    timer.cancel();
   }
 }

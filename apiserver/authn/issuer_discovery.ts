@@ -1,8 +1,9 @@
 import { methodNotAllowed } from "../../api/status.ts";
+import { utf8 } from "../../base/bytes.ts";
 import type { Exchange } from "../exchange.ts";
 import type { ServiceAccountTokens } from "./service_account_tokens.ts";
 import type { ServerConfig } from "../config.ts";
-import { respondBytes, textBytes } from "../respond.ts";
+import { respondBytes } from "../respond.ts";
 
 type Needs = { readonly tokens: ServiceAccountTokens; readonly config: ServerConfig };
 
@@ -34,7 +35,7 @@ export async function handleIssuerDiscovery(registry: Needs, exchange: Exchange)
       id_token_signing_alg_values_supported: [key.alg],
     },
   ] as const;
-  const response = respondBytes(200, type, textBytes(JSON.stringify(document)));
+  const response = respondBytes(200, type, utf8(JSON.stringify(document)));
   response.headers.set("cache-control", "public, max-age=3600");
   return response;
 }

@@ -1,4 +1,4 @@
-import { readUpTo } from "../../platform/async/mod.ts";
+import { raceTimeout, readUpTo } from "../../platform/async/mod.ts";
 import { requestEntityTooLarge, timeout } from "../../api/status.ts";
 import { BytesRequest } from "../../platform/bytes_response.ts";
 import type { Timers } from "../../platform/mod.ts";
@@ -28,17 +28,10 @@ export function readBody(timers: Pick<Timers, "schedule">): Filter {
 }
 
 /** What is still to come when it is too late is nobody's: the server cuts it off with the end of the answer. */
-async function inTime<T>(timers: Pick<Timers, "schedule">, reading: Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>();
-  const timer = timers.schedule(
-    limits.requestBodyMs,
-    () => late.reject(timeout("request did not complete within the allotted timeout")),
-  );
-  try {
-    return await Promise.race([reading, late.promise]);
-  } finally {
-    timer.cancel();
-  }
+function inTime<T>(timers: Pick<Timers, "schedule">, reading: Promise<T>): Promise<T> {
+  return raceTimeout(timers, limits.requestBodyMs, reading, () => {
+    throw timeout("request did not complete within the allotted timeout");
+  });
 }
 
 async function readWhole(request: Request): Promise<Uint8Array<ArrayBuffer>> {

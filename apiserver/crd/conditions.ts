@@ -1,5 +1,5 @@
+import { transitionTime } from "../../api/conditions.ts";
 import type { CustomResourceDefinitionCondition } from "../../api/gen/types.ts";
-import { formatTime } from "../../api/time.ts";
 
 export interface Condition {
   readonly type: "NamesAccepted" | "Established" | "Terminating" | "KubernetesAPIApprovalPolicyConformant";
@@ -15,7 +15,6 @@ export function withCondition(
   now: number,
 ): CustomResourceDefinitionCondition[] {
   const before = conditions.find((it) => it.type === condition.type);
-  const kept = before?.status === condition.status ? before.lastTransitionTime : undefined;
-  const next = { lastTransitionTime: kept ?? formatTime(now), ...condition };
+  const next = { lastTransitionTime: transitionTime(before, condition.status, now), ...condition };
   return before === undefined ? [...conditions, next] : conditions.map((it) => it.type === condition.type ? next : it);
 }

@@ -1,6 +1,6 @@
+import { hasCondition } from "../../api/conditions.ts";
 import type { CustomResourceDefinition, CustomResourceDefinitionNames } from "../../api/gen/types.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
-import { hasCondition } from "../../api/custom_resources.ts";
 
 export interface NamesDecision {
   readonly accepted: CustomResourceDefinitionNames;

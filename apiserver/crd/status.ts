@@ -1,5 +1,5 @@
+import { hasCondition } from "../../api/conditions.ts";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
-import { hasCondition } from "../../api/custom_resources.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { customResourceDefinitions, type ResourceInfo } from "../../api/resources.ts";
 import { loopbackUser } from "../authn/user.ts";

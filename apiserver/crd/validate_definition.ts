@@ -1,6 +1,6 @@
 /** A definition beyond its metadata. @see apiextensions-apiserver pkg/apis/apiextensions/validation */
 import type { ExpressionEngine } from "../../api/cel/expressions.ts";
-import { hasCondition } from "../../api/custom_resources.ts";
+import { hasCondition } from "../../api/conditions.ts";
 import { type FieldError, forbidden, invalid, required } from "../../api/field_errors.ts";
 import type { CustomResourceDefinition as Definition, CustomResourceDefinitionNames } from "../../api/gen/types.ts";
 import { dns1123Subdomain } from "../../api/names.ts";

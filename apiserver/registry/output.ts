@@ -2,7 +2,7 @@ import { jsonText } from "../../api/codec/json.ts";
 import { withNulls } from "../../api/nulls.ts";
 import { invariant } from "../../base/assert.ts";
 import { brief } from "../../base/byte_pool.ts";
-import { type Bytes, concatBytes } from "../../base/bytes.ts";
+import { type Bytes, concatBytes, utf8 } from "../../base/bytes.ts";
 import { partsWithout } from "../../base/json_peek.ts";
 import { apiVersionOf, listKindOf, type ResourceInfo } from "../../api/resources.ts";
 import type { ApiError } from "../../api/status.ts";
@@ -13,7 +13,7 @@ import type { Encoding, Negotiated } from "../negotiate.ts";
 import { encodeProtobuf, encodeRaw, envelope, listMessage, watchFrame } from "../protobuf/encode.ts";
 import { typeOfKind } from "../protobuf/types.ts";
 import { BackwardWriter } from "../../base/protobuf_writer.ts";
-import { respondBytes, respondParts, textBytes } from "../respond.ts";
+import { respondBytes, respondParts } from "../respond.ts";
 import type { Printer } from "../../api/table/columns.ts";
 import { type IncludeObject, parseBytes, partialMetadata, table, type TableOptions, tableRow } from "../table/table.ts";
 import { type CachedObject, type ChangeType, jsonFrame } from "../watchcache/cached.ts";
@@ -92,9 +92,9 @@ export function respondValue(code: number, value: unknown, negotiated: Negotiate
 function encodeValue(value: unknown, negotiated: Negotiated): Bytes {
   switch (negotiated.encoding) {
     case "json":
-      return textBytes(`${jsonText(value, negotiated.pretty ? 2 : undefined)}\n`);
+      return utf8(`${jsonText(value, negotiated.pretty ? 2 : undefined)}\n`);
     case "yaml":
-      return textBytes(encodeYaml(value));
+      return utf8(encodeYaml(value));
     case "msgpack":
       return encodeMsgpack(value);
     case "protobuf":
@@ -175,12 +175,12 @@ function typeLength(info: ResourceInfo): number {
   return headOf(info).length - '"metadata":{'.length;
 }
 
-const openers = [textBytes("{"), textBytes(",{")] as const;
-const listEnd = textBytes("]}\n");
+const openers = [utf8("{"), utf8(",{")] as const;
+const listEnd = utf8("]}\n");
 
 /** @param skipped bytes at the start of each object */
 function jsonList(head: Json, objects: readonly CachedObject[], negotiated: Negotiated, skipped: number): Bytes[] {
-  const parts: Bytes[] = [textBytes(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
+  const parts: Bytes[] = [utf8(`${JSON.stringify(head).slice(0, -1)},"items":[`)];
   for (const [index, object] of objects.entries()) {
     const [first = object.bytes, ...rest] = wantedParts(object.bytes, negotiated);
     parts.push(openers[index === 0 ? 0 : 1], first.subarray(Math.max(1, skipped)), ...rest);
@@ -255,7 +255,7 @@ const frameOf: Readonly<Record<Encoding, (type: FrameType, object: unknown) => B
 };
 
 function jsonLine(type: FrameType, object: unknown): Bytes {
-  return textBytes(`${jsonText({ type, object })}\n`);
+  return utf8(`${jsonText({ type, object })}\n`);
 }
 
 function msgpackFrame(type: FrameType, object: unknown): Bytes {

@@ -1,3 +1,4 @@
+import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
 
@@ -20,17 +21,10 @@ export class Turns {
     const before = this.#last.get(key);
     const { promise: done, resolve } = Promise.withResolvers<void>();
     this.#last.set(key, done);
-    if (before !== undefined) await this.#wait(before);
+    if (before !== undefined) await raceTimeout(this.#timers, limits.turnWaitMs, before, () => {});
     return () => {
       if (this.#last.get(key) === done) this.#last.delete(key);
       resolve();
     };
-  }
-
-  async #wait(before: Promise<void>): Promise<void> {
-    const { promise: late, resolve } = Promise.withResolvers<void>();
-    const timer = this.#timers.schedule(limits.turnWaitMs, resolve);
-    await Promise.race([before, late]);
-    timer.cancel();
   }
 }

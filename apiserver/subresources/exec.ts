@@ -1,4 +1,5 @@
 import { badRequest, internal } from "../../api/status.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
 import type { WebSocketChannel } from "../../platform/mod.ts";
 import { offeredProtocols } from "../authn/websocket_token.ts";
 import type { ServerDeps } from "../config.ts";
@@ -94,21 +95,15 @@ async function dial(registry: Objects & LongRunning, deps: ServerDeps, url: stri
   const client = kubeletClient(deps);
   let late = false;
   const dialled = client.webSocket(url, { protocols: [protocols[0]] });
-  // A kubelet that answers after we gave up is hung up on.
+  // A connection that opens after the timeout is closed.
   dialled.then((channel) => late && channel.close(), () => {});
-  let timer = { cancel() {} };
-  const tooLate = new Promise<never>((_, reject) => {
-    timer = registry.timers.schedule(limits.kubeletDialMs, () => {
-      late = true;
-      reject(internal("the kubelet did not answer in time"));
-    });
-  });
   try {
-    return await Promise.race([dialled, tooLate]);
+    return await raceTimeout(registry.timers, limits.kubeletDialMs, dialled, () => {
+      late = true;
+      throw internal("the kubelet did not answer in time");
+    });
   } catch (error) {
     throw late ? error : internal(error);
-  } finally {
-    timer.cancel();
   }
 }
 

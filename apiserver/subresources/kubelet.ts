@@ -2,8 +2,10 @@ import type { KubeObject } from "../../api/meta.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { ApiError, badRequest, failure, internal, notFound, serviceUnavailable } from "../../api/status.ts";
 import { joinHostPort } from "../../base/ip.ts";
-import type { HttpClient } from "../../platform/mod.ts";
+import { abortAfter } from "../../platform/async/mod.ts";
+import type { HttpClient, Timers } from "../../platform/mod.ts";
 import { dig, items, record, text, texts, whole } from "../../api/json_value.ts";
+import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import { keyOf, readCurrent } from "../registry/write.ts";
 
@@ -99,4 +101,10 @@ export async function kubeletFailure(answer: Response): Promise<ApiError> {
     default:
       return internal(text);
   }
+}
+
+/** Aborts a request to a kubelet whose response does not begin in time. Declare the result with `using`. */
+export function kubeletDeadline(timers: Timers): ReturnType<typeof abortAfter> {
+  const reason = () => new DOMException("the kubelet did not answer in time", "TimeoutError");
+  return abortAfter(timers, limits.kubeletDialMs, reason);
 }

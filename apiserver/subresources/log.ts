@@ -2,15 +2,14 @@ import { type FieldError, forbidden, invalid as invalidField } from "../../api/f
 import { quote } from "../../api/go_text.ts";
 import { parseTimeExact } from "../../api/time.ts";
 import { ApiError, badRequest, internal, invalid } from "../../api/status.ts";
+import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { ServerDeps } from "../config.ts";
-import { limits } from "../limits.ts";
 import type { Objects } from "../registry/context.ts";
 import type { LongRunning } from "../long_running.ts";
 import { holdLongRunning } from "../long_running.ts";
 import { integerParameter, isTrue } from "../query.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { findContainer, kubeletClient, kubeletFailure } from "./kubelet.ts";
-import { counted } from "./proxy.ts";
+import { findContainer, kubeletClient, kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 
 /** GET pods/NAME/log: the kubelet's text, passed on as it comes. */
 export async function handleLog(
@@ -24,25 +23,19 @@ export async function handleLog(
   if (place.kubelet === null) return new Response(null, { status: 204 });
   const path = ["containerLogs", request.namespace, request.name, place.container].map(encodeURIComponent).join("/");
   const hold = holdLongRunning(registry);
-  const abort = new AbortController();
-  const timer = registry.timers.schedule(
-    limits.kubeletDialMs,
-    () => abort.abort(new DOMException("the kubelet did not answer in time", "TimeoutError")),
-  );
+  using deadline = kubeletDeadline(registry.timers);
   try {
     const answer = await kubeletClient(deps).fetch(`https://${place.kubelet.address}/${path}?${query}`, {
       redirect: "error",
-      signal: abort.signal,
+      signal: deadline.signal,
     });
     if (!answer.ok) throw await kubeletFailure(answer);
-    const body = answer.body === null ? null : counted(answer.body, hold.release);
+    const body = answer.body === null ? null : onStreamEnd(answer.body, hold.release);
     if (body === null) hold.release();
     return new Response(body, { headers: { "content-type": "text/plain" } });
   } catch (error) {
     hold.release();
     throw error instanceof ApiError ? error : internal(error);
-  } finally {
-    timer.cancel();
   }
 }
 

@@ -1,6 +1,6 @@
-import type { Bytes } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { ApiError, failure, internal } from "../../api/status.ts";
+import { onStreamEnd } from "../../platform/async/mod.ts";
 import type { ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { holdLongRunning } from "../long_running.ts";
@@ -84,29 +84,7 @@ function passOn(answer: Response, prefix: string, ended: () => void): Response {
   if (location !== null && location.startsWith("/")) headers.set("location", prefix + location);
   const empty = answer.body === null || answer.status === 204 || answer.status === 304;
   if (empty) ended();
-  const body = answer.body === null || empty ? null : counted(answer.body, ended);
+  const body = answer.body === null || empty ? null : onStreamEnd(answer.body, ended);
   if (answer.status < 200 || answer.status > 599) throw internal(`the backend answered ${answer.status}`);
   return new Response(body, { status: answer.status, headers });
-}
-
-/** The same stream; `ended` is called once, however it ends. */
-export function counted(source: ReadableStream<Uint8Array>, ended: () => void): ReadableStream<Bytes> {
-  const reader = source.getReader();
-  return new ReadableStream<Bytes>({
-    async pull(controller) {
-      try {
-        const { done, value } = await reader.read();
-        if (!done) return controller.enqueue(new Uint8Array(value));
-        ended();
-        controller.close();
-      } catch (error) {
-        ended();
-        controller.error(error);
-      }
-    },
-    async cancel(reason) {
-      ended();
-      await reader.cancel(reason);
-    },
-  }, { highWaterMark: 0 });
 }

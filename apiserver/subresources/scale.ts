@@ -1,3 +1,4 @@
+import { utf8 } from "../../base/bytes.ts";
 import type { Applying } from "../registry/writing.ts";
 import { decodeRequest } from "../request_body.ts";
 import { applyTypeOf } from "../../api/apply/mod.ts";
@@ -12,7 +13,6 @@ import { validateMeta } from "../../api/rules/meta.ts";
 import { conflict, invalid, notFound } from "../../api/status.ts";
 import { age } from "../../api/table/cells.ts";
 import { columns, type Printer } from "../../api/table/columns.ts";
-import { textBytes } from "../respond.ts";
 import { scaleFieldNames } from "../crd/json_path.ts";
 import type { Exchange } from "../exchange.ts";
 import { isApply, writeOptions } from "../write_options.ts";
@@ -51,7 +51,7 @@ export async function handleScale(
   const options = output(registry, exchange, agree(exchange), { printer, info: scales });
   const strategy = registry.strategy(request.info);
   const respond = (object: KubeObject) =>
-    respondObject(200, scales, textBytes(JSON.stringify(scaleOf(object, strategy.scale))), options);
+    respondObject(200, scales, utf8(JSON.stringify(scaleOf(object, strategy.scale))), options);
   if (request.verb === "get") {
     const key = keyOf(strategy, request.namespace, request.name);
     const { object } = await readCurrent(registry, key, strategy.cache.resource);

@@ -1,13 +1,12 @@
 import { ApiError, internal } from "../../api/status.ts";
 import { type HttpClient, splice, type UpgradeAnswer } from "../../platform/mod.ts";
-import { ServerWebSocket } from "../../platform/websocket/mod.ts";
+import { acceptHeaders, ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { dropWebSocketToken } from "../authn/websocket_token.ts";
 import type { Exchange } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import { holdLongRunning } from "../long_running.ts";
 import type { LongRunning } from "../long_running.ts";
-import { webSocketAnswer } from "../over_web_socket.ts";
-import { kubeletFailure } from "./kubelet.ts";
+import { kubeletDeadline, kubeletFailure } from "./kubelet.ts";
 import { type StreamType, translateStreams } from "./translate.ts";
 
 /** Whether this request's connection and this client can carry an upgrade's bytes through. */
@@ -60,7 +59,7 @@ export async function passUpgrade(
       throw await kubeletFailure(new Response(answer.text, { status: Math.max(200, answer.status) }));
     }
     if (streams !== undefined) {
-      const { response, connection } = upgradeBytes(webSocketAnswer(exchange.request.headers, "v5.channel.k8s.io"));
+      const { response, connection } = upgradeBytes(acceptHeaders(exchange.request.headers, "v5.channel.k8s.io"));
       void translateStreams(new ServerWebSocket(connection), answer.connection, streams).finally(hold.release);
       return response;
     }
@@ -81,15 +80,7 @@ async function ask(
   method: string,
   headers: Headers,
 ): Promise<UpgradeAnswer> {
-  const abort = new AbortController();
-  const timer = registry.timers.schedule(
-    limits.kubeletDialMs,
-    () => abort.abort(new DOMException("the kubelet did not answer in time", "TimeoutError")),
-  );
-  try {
-    if (client.upgrade === undefined) throw internal("this connection cannot be upgraded");
-    return await client.upgrade(url, { method, headers, signal: abort.signal });
-  } finally {
-    timer.cancel();
-  }
+  using deadline = kubeletDeadline(registry.timers);
+  if (client.upgrade === undefined) throw internal("this connection cannot be upgraded");
+  return await client.upgrade(url, { method, headers, signal: deadline.signal });
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../base/backoff.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import type { Log, Random, Timer, Timers } from "../../platform/mod.ts";
 import { type Store, StoreError, type StoreEvent, type Watch } from "../../store/types.ts";
@@ -37,7 +38,7 @@ export class StoreFeed {
   #watch: Watch | null = null;
   /** Tells callbacks of an abandoned watch from those of the present one. */
   #attempt = 0;
-  #pauseMs: number = limits.rewatchBaseMs;
+  #retries = 0;
   #retry: Timer | null = null;
   #poll: Timer | null = null;
   #waiters: Waiter[] = [];
@@ -97,7 +98,7 @@ export class StoreFeed {
     const pending: PendingChange[] = [];
     this.#connect(cache);
     this.#adding.set(cache, pending);
-    let pauseMs: number = limits.rewatchBaseMs;
+    let retries = 0;
     // A reload loads every cache there is, this one too.
     while (this.#adding.get(cache) === pending && !this.#stopped) {
       try {
@@ -111,8 +112,7 @@ export class StoreFeed {
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
         this.#log.warn("Cannot load the cache of a resource", { prefix: cache.resource.prefix, error: error.message });
-        await this.#timers.sleep(pauseMs);
-        pauseMs = Math.min(pauseMs * 2, limits.rewatchMaxMs);
+        await this.#timers.sleep(backoffMs(limits.rewatch, retries++));
       }
     }
   }
@@ -237,7 +237,7 @@ export class StoreFeed {
       {
         onCreated: () => {
           if (attempt !== this.#attempt) return;
-          this.#pauseMs = limits.rewatchBaseMs;
+          this.#retries = 0;
           if (this.#waiters.length > 0) this.#askProgress();
         },
         onEvents: (events, revision) => {
@@ -271,8 +271,8 @@ export class StoreFeed {
   #again(fn: () => void): void {
     if (this.#stopped) return;
     this.#retry?.cancel();
-    this.#retry = this.#timers.schedule(this.#pauseMs * (0.5 + this.#random.next() / 2), fn);
-    this.#pauseMs = Math.min(this.#pauseMs * 2, limits.rewatchMaxMs);
+    const pauseMs = backoffMs(limits.rewatch, this.#retries++) * (0.5 + this.#random.next() / 2);
+    this.#retry = this.#timers.schedule(pauseMs, fn);
   }
 
   #apply(events: readonly StoreEvent[], revision: number): void {

@@ -126,7 +126,7 @@ Deno.test("StoreFeed pauses longer and longer, up to its bound, while no member 
   assert.equal(it.feed.synced, false);
   await it.time.advance(60_000);
   const attempts = it.cuttable.starts.length;
-  assert.ok(attempts > 60_000 / limits.rewatchMaxMs && attempts < 100, String(attempts));
+  assert.ok(attempts > 60_000 / limits.rewatch.maxMs && attempts < 100, String(attempts));
 });
 
 Deno.test("StoreFeed loads anew and ends every watch when the store has compacted past it", async () => {

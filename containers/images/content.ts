@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Archives, Compression } from "../../platform/archives.ts";
+import { withFile } from "../../platform/files.ts";
 import { type Disk, DiskError, type Processes, type Random } from "../../platform/mod.ts";
 import { type Digest, digestOf, hexOf } from "./digest.ts";
 import { inheritDirectories } from "./inherit.ts";
@@ -70,12 +71,7 @@ export class Content {
 
   /** Of a layer's blob, by its first bytes. */
   async compressionOf(digest: Digest): Promise<Compression> {
-    const file = await this.#parts.disk.open(this.blobPath(digest), {});
-    try {
-      return compressionOf(await file.readAt(0, 4));
-    } finally {
-      file.close();
-    }
+    return compressionOf(await withFile(this.#parts.disk, this.blobPath(digest), {}, (file) => file.readAt(0, 4)));
   }
 
   async hasLayer(diffId: Digest): Promise<boolean> {

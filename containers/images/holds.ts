@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Archives } from "../../platform/archives.ts";
+import { writeFile } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Hold } from "./catalog.ts";
 import { digestOf, hexOf } from "./digest.ts";
@@ -28,12 +29,7 @@ export class Holds {
   }
 
   async add(hold: Hold): Promise<void> {
-    const file = await this.#disk.open(this.#pathOf(hold), { create: true, truncate: true });
-    try {
-      await file.writeAt(0, utf8(JSON.stringify(hold)));
-    } finally {
-      file.close();
-    }
+    await writeFile(this.#disk, this.#pathOf(hold), utf8(JSON.stringify(hold)));
   }
 
   async drop(hold: Hold): Promise<void> {

@@ -33,3 +33,6 @@ export const maxStalledDownloads = 4;
 export const useNoteMs = 30_000;
 /** A credential helper may wait for a locked keyring; after this long the pull goes on without it. */
 export const credentialHelperTimeoutMs = 15_000;
+
+/** Between two attempts at a request to a registry or a web server. */
+export const requestBackoff = { initialMs: 500, maxMs: maxRetryAfterMs } as const;

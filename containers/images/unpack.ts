@@ -23,12 +23,12 @@ export function compressionOf(head: Uint8Array): Compression {
   return isSkippable || head[0] === 0x28 && head[1] === 0xb5 && head[2] === 0x2f && head[3] === 0xfd ? "zstd" : "none";
 }
 
-/** A file's bytes, a large piece at a time. */
-export async function* readPieces(disk: Disk, path: string): AsyncGenerator<Uint8Array> {
+/** Reads the bytes of a file from `start` up to `end`, in large chunks. */
+export async function* readPieces(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
   const file = await disk.open(path, {});
   try {
-    for (let at = 0;;) {
-      const piece = await file.readAt(at, readChunkBytes);
+    for (let at = start; at < end;) {
+      const piece = await file.readAt(at, Math.min(readChunkBytes, end - at));
       if (piece.length === 0) return;
       at += piece.length;
       yield piece;

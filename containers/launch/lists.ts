@@ -1,4 +1,5 @@
 /** Writes system-call lists to disk and runs them with the boot program. */
+import { writeFile } from "../../platform/files.ts";
 import { errorName } from "../syscalls/errors.ts";
 import { bootProgram, listAddress, maxListBytes } from "../syscalls/executable.ts";
 import type { Processor } from "../syscalls/numbers.ts";
@@ -58,8 +59,7 @@ export class Lists {
     const path = `${directory}/list`;
     // A running process may still have the old file mapped, so it is unlinked and not overwritten.
     await disk.remove(path);
-    const file = await disk.open(path, { create: true });
-    await file.writeAt(0, bytes).finally(() => file.close());
+    await writeFile(disk, path, bytes, { create: true });
     return await this.#spawn(program, directory, options);
   }
 

@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { writeFile } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { ipv4Bytes, type Range } from "./addresses.ts";
 import type { Route } from "./links.ts";
@@ -100,12 +101,7 @@ async function setForwarding(disk: ProcFiles, value: "0" | "1"): Promise<void> {
     const path = `${ipv4Settings}/conf/${link}/forwarding`;
     try {
       if (fromUtf8(await disk.readFile(path)).trim() === value) continue;
-      const file = await disk.open(path, {});
-      try {
-        await file.writeAt(0, utf8(value));
-      } finally {
-        file.close();
-      }
+      await writeFile(disk, path, utf8(value), {});
     } catch (error) {
       // A link may have gone meanwhile.
       if ((await disk.list(`${ipv4Settings}/conf`)).includes(link)) throw error;

@@ -1,7 +1,7 @@
 import type { Archives, Hash } from "../../platform/archives.ts";
 import type { Disk, DiskFile, Random } from "../../platform/mod.ts";
 import { type Digest, digestOf, hexOf } from "../images/digest.ts";
-import { readChunkBytes } from "../images/limits.ts";
+import { readPieces } from "../images/unpack.ts";
 import { RegistryError } from "./errors.ts";
 import { maxUploads } from "./limits.ts";
 
@@ -41,18 +41,8 @@ export class Blobs {
   }
 
   /** The bytes from `start` up to `end`. */
-  async *read(digest: Digest, start: number, end: number): AsyncGenerator<Uint8Array> {
-    const file = await this.#parts.disk.open(this.#pathOf(digest), {});
-    try {
-      for (let at = start; at < end;) {
-        const piece = await file.readAt(at, Math.min(readChunkBytes, end - at));
-        if (piece.length === 0) return;
-        at += piece.length;
-        yield piece;
-      }
-    } finally {
-      file.close();
-    }
+  read(digest: Digest, start: number, end: number): AsyncGenerator<Uint8Array> {
+    return readPieces(this.#parts.disk, this.#pathOf(digest), start, end);
   }
 
   async remove(digest: Digest): Promise<void> {

@@ -1,10 +1,11 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { pods as podsInfo } from "../../api/resources.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { referenceTo } from "../../client/mod.ts";
 import { decide } from "../core/action.ts";
 import { index } from "../informers.ts";
 import * as limits from "../limits.ts";
-import { catchUp, problemOf } from "../look_up.ts";
+import { catchUp } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";
 import type { Controller, ControllerDeps } from "../runner.ts";
 import { type Fit, type Template, templateOf } from "./core/layout.ts";
@@ -80,7 +81,7 @@ export function clusterAutoscaler(
     try {
       await pool.create(added);
     } catch (error) {
-      for (const pod of helped) tell(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${problemOf(error)}`);
+      for (const pod of helped) tell(pod, "Warning", "FailedScaleUp", `Scale-up failed: ${errorMessage(error)}`);
       throw error;
     }
     addedTotal.add(added.length);
@@ -98,7 +99,7 @@ export function clusterAutoscaler(
       });
       tell(pod, "Normal", "ScaleDown", "deleting pod for node scale down");
     } catch (error) {
-      log.debug("cannot evict yet", { namespace, name, error: problemOf(error) });
+      log.debug("cannot evict yet", { namespace, name, error: errorMessage(error) });
     }
   }
 

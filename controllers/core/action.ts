@@ -1,3 +1,4 @@
+import { compareStrings } from "../../api/go_text.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 
@@ -103,10 +104,6 @@ export function withoutZeros<T extends object>(object: T, fields: readonly (keyo
 
 /** Order of creation, then by name: the order in which cores go through objects. */
 export function byCreation(a: Readonly<KubeObject>, b: Readonly<KubeObject>): number {
-  return compare(a.metadata?.creationTimestamp ?? "", b.metadata?.creationTimestamp ?? "") ||
-    compare(a.metadata?.name ?? "", b.metadata?.name ?? "");
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return compareStrings(a.metadata?.creationTimestamp ?? "", b.metadata?.creationTimestamp ?? "") ||
+    compareStrings(a.metadata?.name ?? "", b.metadata?.name ?? "");
 }

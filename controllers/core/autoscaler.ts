@@ -1,4 +1,5 @@
 /** One round of a HorizontalPodAutoscaler. @see kubernetes pkg/controller/podautoscaler/horizontal.go */
+import { type NewCondition, setConditions } from "../../api/conditions.ts";
 import type {
   Pod,
   V2HorizontalPodAutoscaler,
@@ -15,7 +16,6 @@ import { type Action, type PendingEvent, withoutZeros } from "./action.ts";
 import { applyScalingBehavior, type ScalingHistory, withChange } from "./autoscaler_behavior.ts";
 import { type Failure, type Proposal, propose, type Reading } from "./autoscaler_metrics.ts";
 import type { Problem } from "./autoscaler_replicas.ts";
-import { type Verdict, withVerdicts } from "./conditions.ts";
 
 /** --horizontal-pod-autoscaler-tolerance */
 const usualTolerance = "0.1";
@@ -37,7 +37,7 @@ export interface Refusal extends Problem {
 
 /** What is to be said of a round. */
 export interface Findings {
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly NewCondition[];
   readonly events: readonly Pick<PendingEvent, "type" | "reason" | "message">[];
   /** In place of what the status says of these. */
   readonly figures: Partial<V2HorizontalPodAutoscalerStatus>;
@@ -158,7 +158,7 @@ export function reportRound(
   now: number,
 ): Action[] {
   const info = horizontalPodAutoscalers;
-  const conditions = withVerdicts(autoscaler.status?.conditions, findings.verdicts, now);
+  const conditions = setConditions(autoscaler.status?.conditions, findings.verdicts, now);
   const status = withoutZeros({ desiredReplicas: 0, ...autoscaler.status, ...findings.figures, conditions }, [
     "currentReplicas",
   ]);
@@ -184,11 +184,11 @@ function toleranceOf(rules: V2HPAScalingRules | undefined): number {
   return Number(parseQuantity(rules?.tolerance ?? usualTolerance).nanos) / 1e9;
 }
 
-function able(status: "True" | "False", reason: string, was: string): Verdict {
+function able(status: "True" | "False", reason: string, was: string): NewCondition {
   return { type: "AbleToScale", status, reason, message: `the HPA controller was ${was}` };
 }
 
-function inactive(reason: string, message: string): Verdict {
+function inactive(reason: string, message: string): NewCondition {
   return { type: "ScalingActive", status: "False", reason, message };
 }
 

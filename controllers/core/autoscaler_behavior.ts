@@ -1,6 +1,6 @@
 /** From what the metrics ask for to what is done: stabilization windows, rates and bounds (KEP-853). */
+import type { NewCondition } from "../../api/conditions.ts";
 import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from "../../api/gen/types.ts";
-import type { Verdict } from "./conditions.ts";
 
 /** --horizontal-pod-autoscaler-downscale-stabilization */
 const downWindowSeconds = 300;
@@ -38,7 +38,7 @@ export function applyScalingBehavior(
   sizes: { readonly current: number; readonly wanted: number },
   history: ScalingHistory,
   now: number,
-): { replicas: number; verdicts: Verdict[]; history: ScalingHistory } {
+): { replicas: number; verdicts: NewCondition[]; history: ScalingHistory } {
   const { current, wanted } = sizes;
   const upSeconds = behavior?.scaleUp?.stabilizationWindowSeconds ?? 0;
   const downSeconds = behavior?.scaleDown?.stabilizationWindowSeconds ?? downWindowSeconds;

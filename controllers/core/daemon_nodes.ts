@@ -1,6 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { isPodAvailable, isPodReady } from "../../api/pods.ts";
 import { daemonSets } from "../../api/resources.ts";
+import { nextDelayMs } from "../../base/backoff.ts";
 import { type Action, byCreation, eventsFor, sooner } from "./action.ts";
 import { isUpdated } from "./daemon_pods.ts";
 import { allowsSurge, type Changes, type DaemonState } from "./daemon_rolling.ts";
@@ -13,19 +14,16 @@ export interface FailedPod {
 }
 
 /** The first failed pod goes at once, later ones after 1 s, 2 s, 4 s, up to 15 min (upstream's). */
-const firstDelayMs = 1_000;
-const longestDelayMs = 15 * 60_000;
+const backoff = { initialMs: 1_000, maxMs: 15 * 60_000 };
 
 /** What is remembered when a failed pod is deleted. A node that was quiet for long begins anew. */
 export function failedAgain(before: FailedPod | undefined, now: number): FailedPod {
-  const delayMs = before === undefined || isForgotten(before, now)
-    ? firstDelayMs
-    : Math.min(2 * before.delayMs, longestDelayMs);
-  return { delayMs, since: now };
+  const previousMs = before === undefined || isForgotten(before, now) ? undefined : before.delayMs;
+  return { delayMs: nextDelayMs(backoff, previousMs), since: now };
 }
 
 export function isForgotten({ since }: FailedPod, now: number): boolean {
-  return now - since > 2 * longestDelayMs;
+  return now - since > 2 * backoff.maxMs;
 }
 
 export interface Managed extends Changes {

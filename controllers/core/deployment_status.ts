@@ -1,3 +1,4 @@
+import { type NewCondition, transitionTime } from "../../api/conditions.ts";
 import type { Deployment, DeploymentCondition, DeploymentStatus } from "../../api/gen/types.ts";
 import { quote } from "../../api/go_text.ts";
 import { formatTime, parseTime } from "../../api/time.ts";
@@ -32,18 +33,15 @@ export function conditionOf(status: DeploymentStatus | undefined, type: string):
  */
 export function withCondition(
   conditions: readonly DeploymentCondition[],
-  condition: { type: string; status: string; reason: string; message: string },
+  condition: NewCondition,
   now: number,
   fresh = false,
 ): DeploymentCondition[] {
   const known = conditions.find((each) => each.type === condition.type);
   if (known?.status === condition.status && known.reason === condition.reason && !fresh) return [...conditions];
-  const time = formatTime(now);
-  const since = known?.status === condition.status ? known.lastTransitionTime ?? time : time;
-  return [
-    ...conditions.filter((each) => each.type !== condition.type),
-    { ...condition, lastUpdateTime: time, lastTransitionTime: since },
-  ];
+  const lastTransitionTime = transitionTime(known, condition.status, now);
+  const others = conditions.filter((each) => each.type !== condition.type);
+  return [...others, { ...condition, lastUpdateTime: formatTime(now), lastTransitionTime }];
 }
 
 /** Progressing is Unknown while paused, so that the time paused does not count as lack of progress. */

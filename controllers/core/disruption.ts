@@ -1,3 +1,4 @@
+import { setConditions } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { LabelSelector, Pod, PodDisruptionBudget } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -5,7 +6,6 @@ import { controllerOf, isPodReady } from "../../api/pods.ts";
 import { podDisruptionBudgets, pods as podsInfo } from "../../api/resources.ts";
 import { parseTime } from "../../api/time.ts";
 import { type Action, decide, type Decision, eventsFor, sooner } from "./action.ts";
-import { withVerdicts } from "./conditions.ts";
 
 export interface DisruptionView {
   readonly budget: Readonly<PodDisruptionBudget>;
@@ -152,7 +152,7 @@ function conditionsOf(
 ) {
   const [type, status] = ["DisruptionAllowed", reason === "SufficientPods" ? "True" : "False"];
   const observedGeneration = (reason === "SyncFailed" ? stored?.observedGeneration : metadata?.generation) ?? 0;
-  return withVerdicts(stored?.conditions, [{ type, status, reason, message }], now)
+  return setConditions(stored?.conditions, [{ type, status, reason, message }], now)
     .map((each) => each.type === type && observedGeneration > 0 ? { ...each, observedGeneration } : each);
 }
 

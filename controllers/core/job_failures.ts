@@ -2,11 +2,11 @@
 import type { Job, Pod, PodFailurePolicyRule } from "../../api/gen/types.ts";
 import { podCondition } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
+import { backoffMs } from "../../base/backoff.ts";
 import { failureCountKey, ignoredFailureCountKey } from "./job_indexes.ts";
 
-const backoffMs = 10_000;
-/** Upstream's constant; its documentation still speaks of six minutes. */
-const maxBackoffMs = 600_000;
+/** The maximum is upstream's constant, although its documentation still says six minutes. */
+const backoff = { initialMs: 10_000, maxMs: 600_000 };
 
 /** Pods that failed since one last succeeded. Kept in memory: a new leader begins anew, as upstream's does. */
 export interface BackoffRecord {
@@ -35,8 +35,7 @@ export function recordFinished(
 /** Milliseconds to wait before a failed pod is replaced: 10 s, doubled with each failure. @param now ms since the epoch */
 export function backoffLeft({ failures, lastFailureMs }: BackoffRecord, now: number): number {
   if (failures === 0) return 0;
-  const wait = Math.min(backoffMs * 2 ** Math.min(failures - 1, 30), maxBackoffMs);
-  return Math.max(0, lastFailureMs + wait - now);
+  return Math.max(0, lastFailureMs + backoffMs(backoff, failures - 1) - now);
 }
 
 /** When the last container ended; else when the pod ceased to be ready or was deleted; ms since the epoch. */

@@ -1,8 +1,8 @@
+import { type NewCondition, setConditions } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { Namespace } from "../../api/gen/types.ts";
 import { namespaces } from "../../api/resources.ts";
 import { decide, type Decision } from "./action.ts";
-import { type Verdict, withVerdicts } from "./conditions.ts";
 
 /** What a live look at a Terminating namespace found. */
 export interface NamespaceView {
@@ -30,7 +30,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
   if (finalize && !stays) return { ...decide([]), finalize };
   const left = [...remaining].sort().map(([resource, count]) => `${resource} has ${count} resource instances`);
   const held = [...finalizers].sort().map(([name, count]) => `${name} in ${count} resource instances`);
-  const wanted: Verdict[] = [
+  const wanted: NewCondition[] = [
     silent.length === 0
       ? {
         type: "NamespaceDeletionDiscoveryFailure",
@@ -91,7 +91,7 @@ export function reconcileNamespace(view: NamespaceView, now: number): Decision &
         message: `Some content in the namespace has finalizers remaining: ${held.join(", ")}`,
       },
   ];
-  const conditions = withVerdicts(namespace.status?.conditions, wanted, now);
+  const conditions = setConditions(namespace.status?.conditions, wanted, now);
   const status = { ...namespace.status, conditions };
   if (equalJson(status, namespace.status)) return { ...decide([]), finalize };
   const object: Namespace = { ...namespace, status };

@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/conditions.ts";
 import type { Node, NodeCondition, Pod, Taint, Toleration } from "../../api/gen/types.ts";
 import { isPodActive, isPodReady, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { nodes, pods } from "../../api/resources.ts";
@@ -42,7 +43,7 @@ export interface NodeTimers {
 }
 
 export function isNodeReady(node: Readonly<Node>): boolean {
-  return condition(node, "Ready")?.status === "True";
+  return findCondition(node, "Ready")?.status === "True";
 }
 
 /** The taint for which the pods of a lost node leave. */
@@ -67,7 +68,7 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
     const conditions = silencedConditions(node, now);
     if (conditions !== null) {
       const object: Node = { ...node, status: { ...node.status, conditions } };
-      const wasReady = condition(node, "Ready")?.status === "True";
+      const wasReady = findCondition(node, "Ready")?.status === "True";
       return decide([
         { kind: "updateStatus", info: nodes, object },
         ...(wasReady ? [statusEvent(node)] : []),
@@ -79,19 +80,15 @@ export function reconcileNode(view: NodeView, timers: NodeTimers, now: number): 
     const patch = { spec: { taints: taints.length === 0 ? null : taints } };
     return decide([{ kind: "patch", info: nodes, object: node, patch }], untilSilent);
   }
-  const unready = condition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
+  const unready = findCondition(node, "Ready")?.status === "Unknown" ? markNotReady(view.pods, now) : [];
   const eviction = evict(view, timers, now);
   return decide([...unready, ...eviction.actions], sooner(untilSilent, eviction.requeueAfterMs));
-}
-
-function condition(node: Readonly<Node>, type: string): NodeCondition | undefined {
-  return node.status?.conditions?.find((each) => each.type === type);
 }
 
 /** The conditions of a node that stopped posting, or null when they say so already. */
 function silencedConditions(node: Readonly<Node>, now: number): NodeCondition[] | null {
   const before = node.status?.conditions ?? [];
-  const missing = heartbeatConditions.filter((type) => condition(node, type) === undefined);
+  const missing = heartbeatConditions.filter((type) => findCondition(node, type) === undefined);
   const answered = before.filter((each) => heartbeatConditions.includes(each.type) && each.status !== "Unknown");
   if (missing.length === 0 && answered.length === 0) return null;
   const time = formatTime(now);
@@ -137,7 +134,7 @@ export function membershipEvent(node: Readonly<Node>, reason: "RegisteredNode" |
 function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: number): Taint[] | null {
   const before = node.spec?.taints ?? [];
   const wanted: Taint[] = [];
-  const ready = condition(node, "Ready")?.status;
+  const ready = findCondition(node, "Ready")?.status;
   const condemned = ready === "Unknown" ? unreachableTaint : ready === "False" ? notReadyTaint : undefined;
   if (condemned !== undefined) {
     wanted.push({ key: condemned, effect: "NoSchedule" });
@@ -149,7 +146,7 @@ function wantedTaints({ node, evictionHeld, condemnationHeld }: NodeView, now: n
     wanted.push(...before.filter((taint) => taint.key === notReadyTaint));
   }
   for (const [type, key] of Object.entries(pressureTaints)) {
-    if (condition(node, type)?.status === "True") wanted.push({ key, effect: "NoSchedule" });
+    if (findCondition(node, type)?.status === "True") wanted.push({ key, effect: "NoSchedule" });
   }
   if (node.spec?.unschedulable === true) wanted.push({ key: unschedulableTaint, effect: "NoSchedule" });
   const managed = before.filter((taint) => managedKeys.has(taint.key));

@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/conditions.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
@@ -39,7 +40,7 @@ export function collectPods(view: PodGcView, now: number): Decision {
 /** Declared so by an administrator, and indeed not ready. */
 export function isOutOfService(node: Readonly<Node>): boolean {
   const declared = node.spec?.taints?.some((taint) => taint.key === outOfServiceTaint) ?? false;
-  const ready = node.status?.conditions?.find((condition) => condition.type === "Ready");
+  const ready = findCondition(node, "Ready");
   return declared && ready?.status !== "True";
 }
 

@@ -1,4 +1,5 @@
 /** A round of one VerticalPodAutoscaler: what was measured goes into its history, and the history into its status. */
+import { type NewCondition, setConditions } from "../../api/conditions.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import {
@@ -22,7 +23,6 @@ import {
 import type { Action } from "./action.ts";
 import type { Problem } from "./autoscaler_replicas.ts";
 import { controllerReference } from "./claim.ts";
-import { type Verdict, withVerdicts } from "./conditions.ts";
 import { ContainerUsage, type Estimate, type UsageSample } from "./container_usage.ts";
 import { dayMs } from "./usage_histogram.ts";
 
@@ -82,12 +82,12 @@ export function statusOf(
   const staying = status?.conditions?.filter(({ type }) => verdicts.some((each) => each.type === type));
   return {
     recommendation: wanted.length === 0 ? {} : { containerRecommendations },
-    conditions: withVerdicts(staying, verdicts, now),
+    conditions: setConditions(staying, verdicts, now),
   };
 }
 
-function verdictsOn(measured: Measured, isProvided: boolean): Verdict[] {
-  const verdicts: Verdict[] = [];
+function verdictsOn(measured: Measured, isProvided: boolean): NewCondition[] {
+  const verdicts: NewCondition[] = [];
   let why = { reason: "", message: "" };
   if ("problem" in measured) {
     const message = `Cannot read targetRef. Reason: ${measured.problem}`;

@@ -1,4 +1,5 @@
 /** ServiceCIDRs, and the IPAddresses that say which Service has which address (KEP-1880). */
+import { setConditions } from "../../api/conditions.ts";
 import type { IPAddress, Service, ServiceCIDR } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { ipAddresses, serviceCidrs, services } from "../../api/resources.ts";
@@ -6,7 +7,6 @@ import { addressRecord, isAddressRecord } from "../../api/service_addresses.ts";
 import { parseTime } from "../../api/time.ts";
 import { isIn, parseIp } from "../../base/ip.ts";
 import { type Action, byCreation, decide, type Decision, eventsFor, setFinalizer } from "./action.ts";
-import { withVerdicts } from "./conditions.ts";
 
 const finalizer = "networking.k8s.io/service-cidr-finalizer";
 /** For every apiserver to hear of a deletion, and give out no more of the range (upstream waits 10 s). */
@@ -23,7 +23,7 @@ export interface ServiceCidrView {
 export function reconcileServiceCidr({ serviceCidr, all, addresses }: ServiceCidrView, now: number): Decision {
   function say(status: string, reason: string, message: string): Decision {
     const before = serviceCidr.status?.conditions;
-    const conditions = withVerdicts(before, [{ type: "Ready", status, reason, message }], now);
+    const conditions = setConditions(before, [{ type: "Ready", status, reason, message }], now);
     const object = { ...serviceCidr, status: { conditions } };
     return decide(equalJson(conditions, before) ? [] : [{ kind: "updateStatus", info: serviceCidrs, object }]);
   }

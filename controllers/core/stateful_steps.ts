@@ -1,5 +1,6 @@
 /** What a StatefulSet does about its pods next: make, mend, remove, replace. */
 import type { ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
+import { isDeleted } from "../../api/meta.ts";
 import { isPodAvailable, isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumeClaims, pods, statefulSets } from "../../api/resources.ts";
 import { type Action, eventsFor } from "./action.ts";
@@ -100,15 +101,11 @@ function replacement(state: StatefulState): Action[] {
   const from = firstOrdinal(set) + (strategy?.rollingUpdate?.partition ?? 0);
   for (let ordinal = firstOrdinal(set) + replicasOf(set) - 1; ordinal >= from; ordinal--) {
     const pod = state.pods.get(ordinal);
-    if (pod === undefined || isPodTerminal(pod) || isTerminating(pod)) return [];
+    if (pod === undefined || isPodTerminal(pod) || isDeleted(pod)) return [];
     if (revisionOf(pod) !== update.metadata?.name) return deletion(state, [pod]);
     if (!isAvailable(state, pod)) return [];
   }
   return [];
-}
-
-function isTerminating(pod: Readonly<Pod>): boolean {
-  return pod.metadata?.deletionTimestamp !== undefined;
 }
 
 function isPending(pod: Readonly<Pod>): boolean {
@@ -116,7 +113,7 @@ function isPending(pod: Readonly<Pod>): boolean {
 }
 
 function isAvailable({ set, now }: StatefulState, pod: Readonly<Pod>): boolean {
-  return pod.status?.phase === "Running" && !isTerminating(pod) &&
+  return pod.status?.phase === "Running" && !isDeleted(pod) &&
     isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now);
 }
 
@@ -163,13 +160,13 @@ function newPod({ set, current, update }: StatefulState, ordinal: number): Pod {
 }
 
 function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Action[] {
-  const objects = doomed.filter((pod) => !isTerminating(pod));
+  const objects = doomed.filter((pod) => !isDeleted(pod));
   return objects.length === 0 ? [] : [{ kind: "delete", info: pods, objects, ...podEvents(state, "Delete") }];
 }
 
 /** Gives a pod what it lacks of its identity, and its claims their owners. */
 function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
-  if (isTerminating(pod)) return [];
+  if (isDeleted(pod)) return [];
   const patch = missingIdentity(state.set, ordinal, pod);
   const claims = tendClaims(state, ordinal, pod, patch?.["spec"] !== undefined);
   if (patch === undefined) {

@@ -1,7 +1,7 @@
+import { setConditions } from "../../api/conditions.ts";
 import type { CustomResourceDefinition, V1beta1StorageVersionMigration as Migration } from "../../api/gen/types.ts";
 import { customResourceDefinitions, storageVersionMigrations } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
-import { withVerdicts } from "./conditions.ts";
 
 const reasons = {
   Running: "StorageVersionMigrationInProgress",
@@ -16,7 +16,7 @@ export function isIn({ status }: Readonly<Migration>, ...phases: Phase[]): boole
 }
 
 export function enterPhase(migration: Readonly<Migration>, type: Phase, now: number, message = ""): Action {
-  const conditions = withVerdicts(migration.status?.conditions, [
+  const conditions = setConditions(migration.status?.conditions, [
     { type: "Running", status: "False", reason: reasons.Running, message: "" },
     { type, status: "True", reason: reasons[type], message },
   ], now);

@@ -1,5 +1,6 @@
 import { uniqueVolumePrefix } from "../../api/csi.ts";
 import type { PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
+import { isDeleted } from "../../api/meta.ts";
 import { isPodTerminal } from "../../api/pods.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
@@ -8,7 +9,7 @@ import { attachmentName } from "../../platform/csi/mod.ts";
 import { decide } from "../core/action.ts";
 import { isManaged, reconcileAttachments, type VolumeOnNode } from "../core/storage/attach_detach.ts";
 import { attachedTo, storageIndex, uniqueNamesOf } from "../core/storage/indexes.ts";
-import { areBound, isDeleted } from "../core/storage/objects.ts";
+import { areBound } from "../core/storage/objects.ts";
 import { index } from "../informers.ts";
 import { lookUp } from "../look_up.ts";
 import { onAnyChange } from "../owned.ts";

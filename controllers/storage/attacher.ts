@@ -1,5 +1,6 @@
 import { volumeUse } from "../../api/csi.ts";
 import type { PersistentVolume, VolumeAttachment } from "../../api/gen/types.ts";
+import { hasFinalizer, isDeleted } from "../../api/meta.ts";
 import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
 import { volumeErrorBytesMax } from "../../api/rules/storage.ts";
 import { formatTime } from "../../api/time.ts";
@@ -9,7 +10,7 @@ import { readSecret } from "../../client/secrets.ts";
 import { fromPairs, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import { hasFinalizer, isDeleted, patchStatus } from "../core/storage/objects.ts";
+import { patchStatus } from "../core/storage/objects.ts";
 import type { Controller } from "../runner.ts";
 import { attempt, enqueuer, type Storage } from "./context.ts";
 

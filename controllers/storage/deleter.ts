@@ -1,11 +1,12 @@
 import type { PersistentVolume } from "../../api/gen/types.ts";
+import { isDeleted } from "../../api/meta.ts";
 import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
 import { bindingMarks } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import { driverVolume, eventAction, finalizers, isDeleted } from "../core/storage/objects.ts";
+import { driverVolume, eventAction, finalizers } from "../core/storage/objects.ts";
 import { rememberedSecret, secretMarks } from "../core/storage/parameters.ts";
 import { lookUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";

@@ -1,5 +1,6 @@
 import { volumeUse } from "../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { hasFinalizer, isDeleted } from "../../api/meta.ts";
 import { persistentVolumeClaims as claimsInfo, persistentVolumes } from "../../api/resources.ts";
 import { bindingMarks, classOf, localProvisioner, waitsForConsumer } from "../../api/volume_binding.ts";
 import { isNotFound, keyOf, type RestClient } from "../../client/mod.ts";
@@ -9,16 +10,7 @@ import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
 import { cloneOrigin, type Origin, restoreOrigin } from "../core/storage/data_source.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import {
-  annotate,
-  claimKeyOf,
-  dataSourceOf,
-  eventAction,
-  finalizers,
-  hasFinalizer,
-  isDeleted,
-  provisionerOf,
-} from "../core/storage/objects.ts";
+import { annotate, claimKeyOf, dataSourceOf, eventAction, finalizers, provisionerOf } from "../core/storage/objects.ts";
 import { orderVolume, volumeFor, volumeNameFor, type VolumeOrder } from "../core/storage/provision.ts";
 import { contentNameOf } from "../core/storage/snapshot.ts";
 import { topologiesOf } from "../core/storage/topology.ts";

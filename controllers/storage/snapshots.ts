@@ -1,17 +1,11 @@
 import type { PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { hasFinalizer, isDeleted } from "../../api/meta.ts";
 import { persistentVolumeClaims } from "../../api/resources.ts";
 import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "../../api/snapshots.ts";
 import { keyOf } from "../../client/mod.ts";
 import { decide, setFinalizer } from "../core/action.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
-import {
-  claimKeyOf,
-  dataSourceOf,
-  finalizers,
-  hasFinalizer,
-  isDeleted,
-  provisionerOf,
-} from "../core/storage/objects.ts";
+import { claimKeyOf, dataSourceOf, finalizers, provisionerOf } from "../core/storage/objects.ts";
 import { contentNameOf, reconcileSnapshot } from "../core/storage/snapshot.ts";
 import { catchUp } from "../look_up.ts";
 import type { Controller } from "../runner.ts";

@@ -1,10 +1,11 @@
+import { isDeleted } from "../../api/meta.ts";
 import { type VolumeSnapshotContent, volumeSnapshotContents as contentsInfo } from "../../api/snapshots.ts";
 import { formatTime } from "../../api/time.ts";
 import { isNotFound, keyOf } from "../../client/mod.ts";
 import { readSecret } from "../../client/secrets.ts";
 import { type CsiAnswer, isFinal, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
-import { annotate, eventAction, finalizers, isDeleted, patchStatus } from "../core/storage/objects.ts";
+import { annotate, eventAction, finalizers, patchStatus } from "../core/storage/objects.ts";
 import { driverParameters, rememberedSecret, reserved, secretMarks, secretOf } from "../core/storage/parameters.ts";
 import { contentMarks, nextForContent, snapshotTokens } from "../core/storage/snapshot.ts";
 import * as limits from "../limits.ts";

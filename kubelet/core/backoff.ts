@@ -1,21 +1,18 @@
+import { type Backoff, nextDelayMs } from "../../base/backoff.ts";
+
 /** One key's back-off, as client-go's flowcontrol.Backoff keeps it. Milliseconds. */
 export interface CrashBackoff {
   delayMs: number;
   lastUpdateMs: number;
 }
 
-export interface BackoffLimits {
-  readonly initialMs: number;
-  readonly maxMs: number;
-}
-
 /** After twice the longest wait without a failure, the next failure counts as the first. */
-function expired(entry: CrashBackoff, eventMs: number, limits: BackoffLimits): boolean {
+function expired(entry: CrashBackoff, eventMs: number, limits: Backoff): boolean {
   return eventMs - entry.lastUpdateMs > 2 * limits.maxMs;
 }
 
 /** When a retry of what failed at `eventMs` may begin; `eventMs` itself when there is nothing to wait for. */
-export function retryAt(entry: CrashBackoff | undefined, eventMs: number, limits: BackoffLimits): number {
+export function retryAt(entry: CrashBackoff | undefined, eventMs: number, limits: Backoff): number {
   if (entry === undefined || expired(entry, eventMs, limits)) return eventMs;
   return eventMs + entry.delayMs;
 }
@@ -25,13 +22,10 @@ export function nextBackoff(
   entry: CrashBackoff | undefined,
   eventMs: number,
   nowMs: number,
-  limits: BackoffLimits,
+  limits: Backoff,
 ): CrashBackoff {
   const fresh = entry === undefined || expired(entry, eventMs, limits);
-  return {
-    delayMs: fresh ? limits.initialMs : Math.min(entry.delayMs * 2, limits.maxMs),
-    lastUpdateMs: nowMs,
-  };
+  return { delayMs: nextDelayMs(limits, fresh ? undefined : entry.delayMs), lastUpdateMs: nowMs };
 }
 
 /** A duration in Go's words: `10s`, `1m20s`, `5m0s`, `1.5s`, `200ms`. */

@@ -1,3 +1,4 @@
+import { transitionTime } from "../../api/conditions.ts";
 import type { ContainerImage, Node, NodeCondition, NodeStatus, NodeSystemInfo, Taint } from "../../api/gen/types.ts";
 import { formatTime } from "../../api/time.ts";
 import type { Pressure } from "./eviction/thresholds.ts";
@@ -89,16 +90,8 @@ function conditions(before: readonly NodeCondition[], pressures: readonly Pressu
     ["Ready", "True", "KubeletReady", "kubelet is posting ready status"],
   ];
   return facts.map(([type, status, reason, message]) => {
-    const old = before.find((each) => each.type === type);
-    const kept = old?.status === status ? old.lastTransitionTime : undefined;
-    return {
-      type,
-      status,
-      reason,
-      message,
-      lastHeartbeatTime: formatTime(now),
-      lastTransitionTime: kept ?? formatTime(now),
-    };
+    const lastTransitionTime = transitionTime(before.find((each) => each.type === type), status, now);
+    return { type, status, reason, message, lastHeartbeatTime: formatTime(now), lastTransitionTime };
   });
 }
 

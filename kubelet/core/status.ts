@@ -1,3 +1,4 @@
+import { findCondition, transitionTime } from "../../api/conditions.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type {
   Container,
@@ -236,7 +237,7 @@ function podReady(pod: Readonly<Pod>, ready: Condition): Condition {
   if (ready.status !== "True") return { ...ready, type: "Ready" };
   const missing: string[] = [];
   for (const { conditionType } of pod.spec?.readinessGates ?? []) {
-    const condition = pod.status?.conditions?.find((each) => each.type === conditionType);
+    const condition = findCondition(pod, conditionType);
     if (condition === undefined) {
       missing.push(`corresponding condition of pod readiness gate "${conditionType}" does not exist.`);
     } else if (condition.status !== "True") {
@@ -279,8 +280,7 @@ function dated(input: StepInput, memory: PodMemory, conditions: readonly Conditi
   }
   return conditions.map((condition) => {
     const old = memory.conditions.get(condition.type) ?? before.find((each) => each.type === condition.type);
-    const kept = old !== undefined && old.status === condition.status ? old.lastTransitionTime : undefined;
-    const lastTransitionTime = kept ?? formatTime(input.now);
+    const lastTransitionTime = transitionTime(old, condition.status, input.now);
     memory.conditions.set(condition.type, { status: condition.status, lastTransitionTime });
     return {
       ...condition,

@@ -1,5 +1,6 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { isCriticalPod } from "../../api/pods.ts";
+import { poll } from "../../platform/async/mod.ts";
 import type { Clock, Disk, Log, Timer, Timers } from "../../platform/mod.ts";
 import { evictionMessage } from "../core/eviction/messages.ts";
 import { type Candidate, type PodUsage, rankForEviction } from "../core/eviction/rank.ts";
@@ -194,12 +195,9 @@ export class EvictionManager {
     }
   }
 
-  /** What it held is free only then. */
+  /** Waits for the pod to be removed, because its resources are free only then. */
   async #untilGone(pod: EvictablePod): Promise<void> {
-    const { clock, timers } = this.#deps;
-    const deadline = clock.monotonic() + limits.evictedGoneMs;
-    while (!this.#stopped && !pod.isGone() && clock.monotonic() < deadline) {
-      await timers.sleep(limits.evictedPollMs);
-    }
+    const options = { timeoutMs: limits.evictedGoneMs, intervalMs: limits.evictedPollMs };
+    await poll(this.#deps, options, () => this.#stopped || pod.isGone());
   }
 }

@@ -1,8 +1,7 @@
-import { fromUtf8 } from "../../base/bytes.ts";
 import type { Disk, DiskSpace } from "../../platform/mod.ts";
 import type { Observation, Observations, Signal } from "../core/eviction/thresholds.ts";
 import { readMachineUsage } from "../core/machine_usage.ts";
-import { readIfPresent } from "../files.ts";
+import { readTextOrEmpty } from "../files.ts";
 
 /**
  * What is left of the machine. Images and pods share a disk, so both are told the same of it. What this machine does not
@@ -10,12 +9,11 @@ import { readIfPresent } from "../files.ts";
  * @param storage on the disk that pods use
  */
 export async function readSignals(disk: Disk, storage: string): Promise<Observations> {
-  const text = async (path: string) => fromUtf8(await readIfPresent(disk, path).catch(() => null) ?? new Uint8Array(0));
   const [memory, load, pidMax, threadsMax, space] = await Promise.all([
-    text("/proc/meminfo"),
-    text("/proc/loadavg"),
-    text("/proc/sys/kernel/pid_max"),
-    text("/proc/sys/kernel/threads-max"),
+    readTextOrEmpty(disk, "/proc/meminfo"),
+    readTextOrEmpty(disk, "/proc/loadavg"),
+    readTextOrEmpty(disk, "/proc/sys/kernel/pid_max"),
+    readTextOrEmpty(disk, "/proc/sys/kernel/threads-max"),
     disk.space(storage),
   ]);
   const found = new Map<Signal, Observation>();

@@ -1,5 +1,6 @@
 import { concatBytes, utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Timers } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, ExecSession, TerminalSize } from "../runtime/types.ts";
@@ -77,12 +78,8 @@ class Peer {
   }
 
   /** The terminal's size, which clients send first; undefined when it does not come soon. */
-  async size(): Promise<TerminalSize | undefined> {
-    const late = Promise.withResolvers<undefined>();
-    const timer = this.#timers.schedule(limits.terminalSizeWaitMs, () => late.resolve(undefined));
-    const size = await Promise.race([this.#size.promise, late.promise]);
-    timer.cancel();
-    return size;
+  size(): Promise<TerminalSize | undefined> {
+    return raceTimeout(this.#timers, limits.terminalSizeWaitMs, this.#size.promise, () => undefined);
   }
 
   /** From now on a terminal follows its window. One that has gone need not. */

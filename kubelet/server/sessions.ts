@@ -1,6 +1,6 @@
 import type { RequestContext, Timers } from "../../platform/mod.ts";
 import { bytesCarrier } from "../../platform/spdy/mod.ts";
-import { acceptKey, ServerWebSocket } from "../../platform/websocket/mod.ts";
+import { acceptHeaders, ServerWebSocket } from "../../platform/websocket/mod.ts";
 import { streamReadBytes } from "../limits.ts";
 import {
   forwardOverChannels,
@@ -51,13 +51,6 @@ function noneIn(offered: readonly string[], known: readonly string[]): Refused {
   };
 }
 
-function webSocketAnswer(request: Request, protocol: string): Headers {
-  const headers = new Headers({ upgrade: "websocket", connection: "Upgrade" });
-  headers.set("sec-websocket-accept", acceptKey(request.headers.get("sec-websocket-key") ?? ""));
-  if (protocol !== "") headers.set("sec-websocket-protocol", protocol);
-  return headers;
-}
-
 function spdyAnswer(protocol: string): Headers {
   return new Headers({ upgrade: "SPDY/3.1", connection: "Upgrade", "x-stream-protocol-version": protocol });
 }
@@ -78,7 +71,7 @@ export function openSession(
     const protocol = channelProtocols.find((each) => each.name === name);
     if (protocol === undefined) return noneIn(offered, known);
     if (upgradeBytes !== undefined) {
-      const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol.name));
+      const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol.name));
       const link = webSocketLink(new ServerWebSocket(connection), protocol);
       // As upstream: an empty message on the lowest channel that is written says that the streams stand.
       void link.send(
@@ -124,14 +117,14 @@ export function openPortForward(
   const protocol = offered.length === 0 ? "" : choose(offered, known);
   if (protocol === undefined) return noneIn(offered, known);
   if (protocol === tunnelProtocol) {
-    const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol));
+    const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol));
     return { response, done: forwardOverSpdy(webSocketCarrier(new ServerWebSocket(connection)), target) };
   }
   const query = new URL(request.url).searchParams;
   // `ports` is what an apiserver of the previous release sends.
   const ports = portsOf(query.getAll(query.has("port") ? "port" : "ports"));
   if (ports === null) return { refusal: 'query parameter "port" is required' };
-  const { response, connection } = upgradeBytes(webSocketAnswer(request, protocol));
+  const { response, connection } = upgradeBytes(acceptHeaders(request.headers, protocol));
   const base64 = protocol.includes("base64");
   return { response, done: forwardOverChannels(new ServerWebSocket(connection), ports, base64, target) };
 }

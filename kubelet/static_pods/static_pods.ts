@@ -2,9 +2,9 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isMirrorPod, mirrorAnnotation } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
-import { backoffMs, withJitter } from "../../base/backoff.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Log, Random, Timers } from "../../platform/mod.ts";
+import { retry } from "../retry.ts";
 import * as limits from "../limits.ts";
 
 type PodObject = Pod & KubeObject;
@@ -142,19 +142,11 @@ export class StaticPods {
   async #syncMirror(state: StaticPodState): Promise<void> {
     if (state.syncingMirror) return;
     state.syncingMirror = true;
-    const { log, timers, random } = this.#deps;
     const { signal } = this.#abort;
-    let retries = 0;
-    while (!signal.aborted) {
-      try {
-        if (!await this.#syncMirrorOnce(state)) break;
-      } catch (error) {
-        if (signal.aborted) break;
-        const waitMs = backoffMs(limits.apiRetry, retries++);
-        log.warn("failed to sync the mirror pod, will retry", { pod: state.name, waitMs, error: String(error) });
-        await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
-      }
-    }
+    const entry = { message: "failed to sync the mirror pod, will retry", pod: state.name };
+    await retry(this.#deps, signal, entry, async () => {
+      while (!signal.aborted && await this.#syncMirrorOnce(state));
+    });
     state.syncingMirror = false;
   }
 

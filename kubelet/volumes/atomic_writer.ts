@@ -1,3 +1,4 @@
+import { writeFile } from "../../platform/files.ts";
 import type { VolumeFiles } from "../core/volume_files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { listIfPresent, readIfPresent } from "../files.ts";
@@ -57,12 +58,7 @@ async function writeAll(disk: Disk, root: string, files: VolumeFiles): Promise<v
       await disk.mkdir(parent);
       await disk.setMode(parent, 0o755);
     }
-    const file = await disk.open(`${root}/${path}`, { create: true });
-    try {
-      await file.writeAt(0, bytes);
-    } finally {
-      file.close();
-    }
+    await writeFile(disk, `${root}/${path}`, bytes, { create: true });
     if (uid !== undefined) await disk.setOwner(`${root}/${path}`, { uid });
     await disk.setMode(`${root}/${path}`, mode);
   }

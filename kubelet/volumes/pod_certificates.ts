@@ -71,7 +71,7 @@ export class PodCertificates {
       namespace: pod.metadata?.namespace ?? "",
       fieldSelector: `spec.nodeName=${pod.spec?.nodeName},metadata.name=${name}`,
     };
-    for (let pauseMs = limits.answerPauseMs; pauseMs <= limits.answerPauseMaxMs; pauseMs *= 2) {
+    for (const pauseMs of limits.responsePausesMs) {
       await timers.sleep(pauseMs);
       const { items: [found] } = await client.list<Request>(podCertificateRequests, own);
       if (found?.spec.stubPKCS10Request !== encodeBase64(request)) {

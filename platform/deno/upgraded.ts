@@ -2,7 +2,7 @@ import type { TLSSocket } from "node:tls";
 import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
 import { maxUnreadUpgradedBytes, maxUpgradeHeadBytes } from "../limits.ts";
 import { type ByteConnection, type HttpHandler, NetworkError, type WebSocketChannel } from "../mod.ts";
-import { acceptKey, opcodes, ServerWebSocket } from "../websocket/mod.ts";
+import { acceptHeaders, opcodes, ServerWebSocket } from "../websocket/mod.ts";
 import type { Caller } from "./authorities.ts";
 import { asksForUpgrade, encodeHead, headLength, type HttpHead, parseHead } from "./http_head.ts";
 import type { FlowControl } from "./tls_server.ts";
@@ -143,20 +143,13 @@ export async function serveUpgrade(
   const response = await handler(new Request(url, { method, headers: [...lines] }), {
     ...caller,
     upgradeWebSocket: (request, protocol) => {
-      const { response } = upgradeBytes(webSocketAnswer(request, protocol));
+      const { response } = upgradeBytes(acceptHeaders(request.headers, protocol));
       return { response, channel: channelOver(new ServerWebSocket(connection), protocol) };
     },
     upgradeBytes,
   });
   if (response === upgraded) return;
   await respond(connection, response);
-}
-
-function webSocketAnswer(request: Request, protocol: string): Headers {
-  const headers = new Headers({ upgrade: "websocket", connection: "Upgrade" });
-  headers.set("sec-websocket-accept", acceptKey(request.headers.get("sec-websocket-key") ?? ""));
-  if (protocol !== "") headers.set("sec-websocket-protocol", protocol);
-  return headers;
 }
 
 /** For handlers that take a WebSocket as the web has it: messages are pushed, from the turn after this one. */

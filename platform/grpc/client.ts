@@ -1,4 +1,5 @@
 import { errorMessage } from "../../base/errors.ts";
+import { raceTimeout } from "../async/mod.ts";
 import { errorCode, type Field, type Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import { type Address, NetworkError, type Timer, type Timers, type TlsIdentity } from "../mod.ts";
 import { frameMessage, MessageReader } from "./framing.ts";
@@ -113,20 +114,14 @@ export class GrpcClient {
       },
     });
     this.#connection = dialled;
-    const timeout = Promise.withResolvers<never>();
-    const timer = this.#timers.schedule(
-      timeoutMs,
-      () => timeout.reject(new NetworkError(`no connection in ${timeoutMs} ms`)),
-    );
     try {
-      return await Promise.race([dialled, timeout.promise]);
+      return await raceTimeout(this.#timers, timeoutMs, dialled, () => {
+        throw new NetworkError(`no connection in ${timeoutMs} ms`);
+      });
     } catch (error) {
       if (this.#connection === dialled) this.#connection = null;
       dialled.then((late) => late.close(), () => {});
-      const text = errorMessage(error);
-      throw new GrpcError(grpcCode.unavailable, text, { cause: error, notSent: true });
-    } finally {
-      timer.cancel();
+      throw new GrpcError(grpcCode.unavailable, errorMessage(error), { cause: error, notSent: true });
     }
   }
 }

@@ -87,3 +87,11 @@ export class ServerWebSocket {
     }
   }
 }
+
+/** Returns the headers of the 101 response that accepts a WebSocket. An empty `protocol` selects none. */
+export function acceptHeaders(request: Headers, protocol = ""): Headers {
+  const headers = new Headers({ upgrade: "websocket", connection: "Upgrade" });
+  headers.set("sec-websocket-accept", acceptKey(request.get("sec-websocket-key") ?? ""));
+  if (protocol !== "") headers.set("sec-websocket-protocol", protocol);
+  return headers;
+}

@@ -1,3 +1,3 @@
 /** RFC 6455 over a connection that has been upgraded, the server's side. */
-export { acceptKey, ServerWebSocket } from "./connection.ts";
+export { acceptHeaders, acceptKey, ServerWebSocket } from "./connection.ts";
 export { type Message, opcodes, WebSocketError } from "./frames.ts";

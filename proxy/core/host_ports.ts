@@ -1,4 +1,5 @@
 import type { Pod } from "../../api/gen/types.ts";
+import { isDeleted } from "../../api/meta.ts";
 import { type Endpoint, type Route, routeKey } from "./table.ts";
 
 /**
@@ -7,7 +8,7 @@ import { type Endpoint, type Route, routeKey } from "./table.ts";
  */
 export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: string): [string, Route][] {
   const routes = new Map<string, Route>();
-  for (const pod of pods.toSorted((a, b) => Number(isEnding(a)) - Number(isEnding(b)))) {
+  for (const pod of pods.toSorted((a, b) => Number(isDeleted(a)) - Number(isDeleted(b)))) {
     const podIP = pod.status?.podIP ?? "";
     const isOver = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
     if (podIP === "" || isOver || pod.spec?.hostNetwork === true) continue;
@@ -25,10 +26,6 @@ export function hostPortRoutes(pods: readonly Readonly<Pod>[], nodeAddress: stri
     }
   }
   return [...routes];
-}
-
-function isEnding(pod: Readonly<Pod>): boolean {
-  return pod.metadata?.deletionTimestamp !== undefined;
 }
 
 function routeToOne(

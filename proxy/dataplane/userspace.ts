@@ -1,5 +1,5 @@
 import { parseAddress, tcpAddress } from "../../platform/address.ts";
-import { Mutex } from "../../platform/async/mod.ts";
+import { abortAfter, Mutex } from "../../platform/async/mod.ts";
 import type {
   ByteConnection,
   Clock,
@@ -218,10 +218,9 @@ class Userspace implements Dataplane {
         clock.monotonic(),
       );
       if (endpoint === null) return null;
-      const abort = new AbortController();
-      const timer = timers.schedule(limits.dialTimeoutMs, () => abort.abort(new Error("the endpoint does not answer")));
+      using deadline = abortAfter(timers, limits.dialTimeoutMs, () => new Error("the endpoint does not answer"));
       try {
-        return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), { signal: abort.signal });
+        return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), { signal: deadline.signal });
       } catch (error) {
         tried.add(endpointKey(endpoint));
         log.debug("failed to connect to an endpoint", {
@@ -229,8 +228,6 @@ class Userspace implements Dataplane {
           endpoint: endpointKey(endpoint),
           error: String(error),
         });
-      } finally {
-        timer.cancel();
       }
     }
     return null;

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../base/backoff.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { pods } from "../../api/resources.ts";
 import type { Pod } from "../../api/gen/types.ts";
@@ -29,9 +30,8 @@ export interface BindOrder {
 
 const beforeBind = [["permit", "Permit"], ["preBind", "PreBind"]] as const;
 
-/** First delay between two looks at a pod whose bind got no answer; doubles up to the maximum. */
-const lookAgainBaseMs = 50;
-const lookAgainMaxMs = 2_000;
+/** Between two reads of a pod whose bind got no response. */
+const lookupBackoff = { initialMs: 50, maxMs: 2_000 };
 
 /** Runs binds beside the scheduling loop. The caller keeps `size` within `limits.maxConcurrentBinds`. */
 export class Binder {
@@ -136,8 +136,7 @@ export class Binder {
    * others must not be given room that it may hold; and its bind slot, since nobody answers anyway.
    */
   async #look(info: PodInfo, nodeName: string, failure: Error): Promise<Error | null> {
-    for (let delayMs = lookAgainBaseMs;; delayMs = Math.min(delayMs * 2, lookAgainMaxMs)) {
-      if (this.#deps.stop.aborted) return failure;
+    for (let retries = 0; !this.#deps.stop.aborted; retries++) {
       try {
         const pod = await this.#deps.client.get<Pod>(pods, info.name, info.namespace);
         return pod.metadata?.uid === info.uid && pod.spec?.nodeName === nodeName ? null : failure;
@@ -145,12 +144,9 @@ export class Binder {
         if (isNotFound(error)) return failure;
         this.#deps.log.debug("Cannot determine whether a pod was bound", { pod: info.key, error: String(error) });
       }
-      try {
-        await this.#deps.timers.sleep(delayMs, this.#deps.stop);
-      } catch {
-        return failure;
-      }
+      await this.#deps.timers.sleep(backoffMs(lookupBackoff, retries), this.#deps.stop).catch(() => {});
     }
+    return failure;
   }
 }
 

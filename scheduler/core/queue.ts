@@ -1,3 +1,4 @@
+import { backoffMs } from "../../base/backoff.ts";
 import { Heap } from "../../base/heap.ts";
 import type { ClusterEvent } from "./events.ts";
 import type { PodInfo } from "./node_info.ts";
@@ -346,7 +347,7 @@ export class SchedulingQueue {
 
   #backoffMs(count: number): number {
     const { initialBackoffMs, maxBackoffMs } = this.#config;
-    return Math.min(initialBackoffMs * 2 ** Math.min(count - 1, 30), maxBackoffMs);
+    return backoffMs({ initialMs: initialBackoffMs, maxMs: maxBackoffMs }, count - 1);
   }
 }
 

@@ -1,5 +1,6 @@
 import { errorMessage } from "../../base/errors.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
+import { abortAfter } from "../../platform/async/mod.ts";
 import type { Http, HttpClient, Log, Timers } from "../../platform/mod.ts";
 import type { BindPlugin } from "../binding/plugin.ts";
 import type { ExtenderResult, NodeInfo, PodInfo } from "../core/node_info.ts";
@@ -114,15 +115,14 @@ export class Extenders {
   async #ask(extender: Extender, verb: Verb, args: object, mayFail = false): Promise<unknown> {
     const url = `${extender.urlPrefix.replace(/\/+$/, "")}/${extender[verb]}`;
     const timeoutMs = extender.httpTimeout || defaultTimeoutMs;
-    const late = new AbortController();
-    const timer = this.#deps.timers.schedule(timeoutMs, () => late.abort());
+    using deadline = abortAfter(this.#deps.timers, timeoutMs);
     try {
       const headers = { "content-type": "application/json" };
       const response = await extender.client.fetch(url, {
         method: "POST",
         headers,
         body: JSON.stringify(args),
-        signal: late.signal,
+        signal: deadline.signal,
       });
       const body = await response.text();
       if (response.status !== 200) throw new Error(`code ${response.status}`);
@@ -130,12 +130,10 @@ export class Extenders {
       if (field(answer, "error")) throw new Error(text(field(answer, "error")));
       return answer;
     } catch (cause) {
-      const why = late.signal.aborted ? `no answer within ${timeoutMs} ms` : errorMessage(cause);
+      const why = deadline.signal.aborted ? `no answer within ${timeoutMs} ms` : errorMessage(cause);
       const error = new Error(`failed ${extender[verb]} with extender at URL ${url}, ${why}`, { cause });
       if (!mayFail) throw error;
       return void this.#deps.log.warn("An ignorable extender failed and is skipped", { error: error.message });
-    } finally {
-      timer.cancel();
     }
   }
 }

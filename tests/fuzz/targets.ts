@@ -51,7 +51,7 @@ import { parseImage } from "../../base/image_name.ts";
 import { parseCidr, parseIp, parseIpMixed, parseIpv4Range } from "../../base/ip.ts";
 import { peekText } from "../../base/json_peek.ts";
 import { prng } from "../../base/prng.ts";
-import { ProtobufError, ProtobufError as ObjectProtobufError } from "../../base/protobuf.ts";
+import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/supervisor/control.ts";
 import { configurable } from "../../cli/verbs/up.ts";
 import { readConfiguration } from "../../cluster/config/read.ts";
@@ -534,7 +534,7 @@ const bytes: readonly Target[] = [
     "an object's protobuf",
     bytesLike(podSamples.map((pod) => encodeProtobuf(pod, pods.type))),
     (input) => void decodeProtobuf(input, pods.type),
-    [ObjectProtobufError],
+    [ProtobufError],
   ),
   target(
     "batch of requests",

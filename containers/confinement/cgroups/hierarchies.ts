@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { writeFile } from "../../../platform/files.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 
 /** The controllers that container limits and statistics need. */
@@ -195,12 +196,7 @@ function controllersIn(text: string): string[] {
 
 /** Writes to a cgroup file in a single write(2), which the kernel treats as one command. */
 export async function write(disk: Disk, path: string, text: string): Promise<void> {
-  const file = await disk.open(path, {});
-  try {
-    await file.writeAt(0, utf8(text));
-  } finally {
-    file.close();
-  }
+  await writeFile(disk, path, utf8(text), {});
 }
 
 /** Returns a file's text, or null if it cannot be read. */

@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { raceTimeout } from "../../../platform/async/mod.ts";
 import { type Disk, DiskError, type Processes, type Timers } from "../../../platform/mod.ts";
 import { isRecord, parseJsonRecord, textOf, textOfUserFile } from "../documents.ts";
 import { credentialHelperTimeoutMs } from "../limits.ts";
@@ -86,21 +87,15 @@ async function askHelper(
   registry: string,
 ): Promise<RegistryCredentials> {
   const child = processes.spawn(program, { args: ["get"], env, cwd: "/", stdin: "piped" });
-  const late = Promise.withResolvers<never>();
-  const timer = timers.schedule(credentialHelperTimeoutMs, () => {
-    child.kill("SIGKILL");
-    late.reject(new Error(`no answer within ${credentialHelperTimeoutMs / 1000} s`));
-  });
   const writer = child.stdin?.getWriter();
   // A helper that ends without reading says why in its output.
   void writer?.write(utf8(registry === "docker.io" ? "https://index.docker.io/v1/" : registry))
     .then(() => writer.close()).catch(() => {});
-  const ended = Promise.all([
-    new Response(child.stdout).text(),
-    new Response(child.stderr).text(),
-    child.exited,
-  ]);
-  const [output, errors, { code }] = await Promise.race([ended, late.promise]).finally(() => timer.cancel());
+  const ended = Promise.all([new Response(child.stdout).text(), new Response(child.stderr).text(), child.exited]);
+  const [output, errors, { code }] = await raceTimeout(timers, credentialHelperTimeoutMs, ended, () => {
+    child.kill("SIGKILL");
+    throw new Error(`no answer within ${credentialHelperTimeoutMs / 1000} s`);
+  });
   if (code !== 0) throw new Error(`${output} ${errors}`.trim().split("\n")[0]?.slice(0, 200) || `exit code ${code}`);
   const answer = parseJsonRecord(output, "its answer");
   const [username, password] = [textOf(answer.Username), textOf(answer.Secret)];

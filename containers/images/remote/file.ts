@@ -1,8 +1,9 @@
+import { backoffMs } from "../../../base/backoff.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import type { Archives } from "../../../platform/archives.ts";
 import { DiskError, type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
 import { type Digest, digestOf } from "../digest.ts";
-import { attemptsPerRequest, downloadStallMs } from "../limits.ts";
+import { attemptsPerRequest, downloadStallMs, requestBackoff } from "../limits.ts";
 import { tarText } from "../tar/writer.ts";
 import { ImageError } from "../types.ts";
 
@@ -49,7 +50,7 @@ export async function fetchFile(
         if (error instanceof ImageError || error instanceof DiskError) throw error;
         const why = errorMessage(error);
         if (attempt >= attemptsPerRequest) throw new ImageError("unreachable", why, { cause: error });
-        await timers.sleep(250 * 2 ** attempt, signal);
+        await timers.sleep(backoffMs(requestBackoff, attempt - 1), signal);
       }
     }
   } finally {

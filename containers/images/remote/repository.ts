@@ -1,6 +1,14 @@
+import { backoffMs } from "../../../base/backoff.ts";
 import { type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
 import { isRecord, parseJsonRecord, textOf } from "../documents.ts";
-import { attemptsPerRequest, maxRedirects, maxRetryAfterMs, maxTokenBytes, responseTimeoutMs } from "../limits.ts";
+import {
+  attemptsPerRequest,
+  maxRedirects,
+  maxRetryAfterMs,
+  maxTokenBytes,
+  requestBackoff,
+  responseTimeoutMs,
+} from "../limits.ts";
 import { ImageError, type RegistryCredentials } from "../types.ts";
 import { type Challenge, parseChallenges } from "./challenge.ts";
 import { failureOf, readText, unreachable } from "./failures.ts";
@@ -181,7 +189,10 @@ export class Repository {
 
   async #pause(attempt: number, retryAfter: string | null, signal?: AbortSignal): Promise<void> {
     const asked = Number(retryAfter ?? 0) * 1000;
-    await this.#parts.timers.sleep(Math.min(Math.max(asked || 0, 250 * 2 ** attempt), maxRetryAfterMs), signal);
+    await this.#parts.timers.sleep(
+      Math.min(Math.max(asked || 0, backoffMs(requestBackoff, attempt - 1)), maxRetryAfterMs),
+      signal,
+    );
   }
 
   /** Finds the next thing to show that the server's challenge asks for. False: there is none left. */

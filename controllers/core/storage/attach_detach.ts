@@ -1,9 +1,11 @@
+import { hasCondition } from "../../../api/conditions.ts";
 import { csiMarks } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
+import { isDeleted } from "../../../api/meta.ts";
 import { nodes, pods, volumeAttachments } from "../../../api/resources.ts";
 import * as limits from "../../limits.ts";
 import { type Action, decide, type Decision, sooner } from "../action.ts";
-import { eventAction, isDeleted, patchStatus } from "./objects.ts";
+import { eventAction, patchStatus } from "./objects.ts";
 
 /** One volume on one node. */
 export interface VolumeOnNode {
@@ -94,7 +96,7 @@ function follow(view: AttachView, site: VolumeOnNode, { status }: Readonly<Volum
 function waitBeforeDetach({ uniqueName }: AttachView, { node, unwantedMs }: VolumeOnNode): number {
   if (node?.status?.volumesInUse?.includes(uniqueName) !== true) return 0;
   if (node.spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service")) return 0;
-  const isReady = node.status.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+  const isReady = hasCondition(node, "Ready");
   return isReady ? Infinity : limits.forceDetachMs - unwantedMs;
 }
 

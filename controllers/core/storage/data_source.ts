@@ -1,9 +1,10 @@
 /** Whether a claim may be filled from what it names. A string says why not. */
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import { hasFinalizer, isDeleted } from "../../../api/meta.ts";
 import { parseInteger } from "../../../api/quantity.ts";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "../../../api/snapshots.ts";
 import { requestedSize } from "../../../api/volume_binding.ts";
-import { areBound, dataSourceOf, driverVolume, finalizers, hasFinalizer, isDeleted, provisionerOf } from "./objects.ts";
+import { areBound, dataSourceOf, driverVolume, finalizers, provisionerOf } from "./objects.ts";
 
 /** CSI's VolumeContentSource. */
 export type Origin = { readonly volume: { readonly id: string } } | { readonly snapshot: { readonly id: string } };

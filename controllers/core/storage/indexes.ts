@@ -2,9 +2,9 @@
 import { uniqueVolumeName, uniqueVolumePrefix } from "../../../api/csi.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from "../../../api/gen/types.ts";
 import { dig, texts } from "../../../api/json_value.ts";
-import type { KubeObject } from "../../../api/meta.ts";
+import { hasFinalizer, type KubeObject } from "../../../api/meta.ts";
 import { isManaged } from "./attach_detach.ts";
-import { dataSourceOf, finalizers, hasFinalizer } from "./objects.ts";
+import { dataSourceOf, finalizers } from "./objects.ts";
 
 export const storageIndex = {
   /** The unique name of a CSI volume, and of those that a Node lists as attached. */

@@ -18,14 +18,6 @@ export const finalizers = {
   content: "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection",
 } as const;
 
-export function hasFinalizer(object: Readonly<KubeObject>, finalizer: string): boolean {
-  return object.metadata?.finalizers?.includes(finalizer) === true;
-}
-
-export function isDeleted(object: Readonly<KubeObject>): boolean {
-  return object.metadata?.deletionTimestamp !== undefined;
-}
-
 /** Whose volume it is, and what it is called there. A local volume goes by its name, never by its path. */
 export function driverVolume(volume: Readonly<PersistentVolume> | undefined): CSIPersistentVolumeSource | undefined {
   if (volume?.metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return volume?.spec?.csi;

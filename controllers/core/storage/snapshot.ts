@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { equalJson, record } from "../../../api/json_value.ts";
+import { hasFinalizer, isDeleted } from "../../../api/meta.ts";
 import { apiVersionOf } from "../../../api/resources.ts";
 import {
   defaultSnapshotClassMark,
@@ -11,17 +12,7 @@ import {
 } from "../../../api/snapshots.ts";
 import { formatTime } from "../../../api/time.ts";
 import { type Action, setFinalizer } from "../action.ts";
-import {
-  annotate,
-  areBound,
-  driverVolume,
-  eventAction,
-  finalizers,
-  hasFinalizer,
-  isDeleted,
-  patchStatus,
-  sizeText,
-} from "./objects.ts";
+import { annotate, areBound, driverVolume, eventAction, finalizers, patchStatus, sizeText } from "./objects.ts";
 import { rememberSecret, secretMarks, secretOf, type Tokens } from "./parameters.ts";
 
 /** Annotations of a content, by which this controller and the driver's side work together. */

@@ -1,5 +1,5 @@
-import type { Disk, DiskFile } from "../../../platform/mod.ts";
-import { listIfPresent } from "../../files.ts";
+import type { Disk } from "../../../platform/mod.ts";
+import { listIfPresent, readLogChunk } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { LogChunk, LogCursor } from "../types.ts";
 
@@ -84,19 +84,7 @@ export class LogFiles {
     return this.#generation ??= Math.max(-1, ...old.map((each) => Number(each.slice(prefix.length)) || 0)) + 1;
   }
 
-  async #part(name: string, offset: number): Promise<Uint8Array> {
-    const path = `${this.#place.directory}/${name}`;
-    let file: DiskFile;
-    try {
-      file = await this.#disk.open(path, {});
-    } catch (error) {
-      if (await this.#disk.stat(path) === null) return new Uint8Array(0); // nothing written yet, or rotated away
-      throw error;
-    }
-    try {
-      return await file.readAt(offset, limits.logChunkBytes);
-    } finally {
-      file.close();
-    }
+  #part(name: string, offset: number): Promise<Uint8Array> {
+    return readLogChunk(this.#disk, `${this.#place.directory}/${name}`, offset);
   }
 }

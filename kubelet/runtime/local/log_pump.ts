@@ -3,7 +3,7 @@ import { Mutex } from "../../../platform/async/mod.ts";
 import type { Clock, Disk, DiskFile, Log, Timer, Timers } from "../../../platform/mod.ts";
 import { formatLog, type LogStream } from "../../core/cri_log.ts";
 import * as limits from "../../limits.ts";
-import { readIfPresent } from "../../files.ts";
+import { readIfPresent, readLogChunk } from "../../files.ts";
 import type { LogChunk, LogCursor } from "../types.ts";
 
 export interface LogPumpDeps {
@@ -106,7 +106,7 @@ export class LogPump {
     let { generation, offset } = cursor ?? { generation: this.#generation, offset: 0 };
     for (;;) {
       const current = generation >= this.#generation;
-      const bytes = await readPart(disk, current ? this.#logPath : `${this.#logPath}.${generation}`, offset);
+      const bytes = await readLogChunk(disk, current ? this.#logPath : `${this.#logPath}.${generation}`, offset);
       // The file was renamed while it was read: read it again under its new name.
       if (current && generation < this.#generation) continue;
       const whole = bytes.subarray(0, bytes.lastIndexOf(lineFeed) + 1);
@@ -224,20 +224,5 @@ export class LogPump {
     for (const stream of streams) this.#raw[stream]?.close();
     this.#log?.close();
     this.#state?.close();
-  }
-}
-
-async function readPart(disk: Disk, path: string, offset: number): Promise<Uint8Array> {
-  let file: DiskFile;
-  try {
-    file = await disk.open(path, {});
-  } catch (error) {
-    if (await disk.stat(path) === null) return new Uint8Array(0); // rotated away, or removed with its pod
-    throw error;
-  }
-  try {
-    return await file.readAt(offset, limits.logChunkBytes);
-  } finally {
-    file.close();
   }
 }

@@ -1,6 +1,6 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { KeyedMutex, Mutex } from "../../../platform/async/mod.ts";
+import { KeyedMutex, Mutex, raceTimeout } from "../../../platform/async/mod.ts";
 import type { Clock, Disk, Log, Random, Timer, Timers } from "../../../platform/mod.ts";
 import { isAlive } from "../../../platform/process_id.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
@@ -368,10 +368,7 @@ export class LocalRuntime implements ContainerRuntime {
   }
 
   async #readersDone({ readers }: Live): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const timer = this.#deps.timers.schedule(limits.logHoldMs, late.resolve);
-    await Promise.race([Promise.all(readers), late.promise]);
-    timer.cancel();
+    await raceTimeout(this.#deps.timers, limits.logHoldMs, Promise.all(readers), () => {});
   }
 
   readLog(id: string, cursor: LogCursor | null): Promise<LogChunk> {

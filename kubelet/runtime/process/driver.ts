@@ -1,5 +1,6 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { poll } from "../../../platform/async/mod.ts";
 import type { ChildProcess, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
 import { ProcessError } from "../../../platform/mod.ts";
 import { identify, isAlive } from "../../../platform/process_id.ts";
@@ -91,18 +92,15 @@ class ProcessDriver implements Driver {
   async endSandbox(sandbox: Readonly<Sandbox>): Promise<void> {
     this.#groups.delete(sandbox.id);
     if (!this.#used.delete(sandbox.id)) return;
-    const { clock, timers, log, disk, processes } = this.#deps;
-    // A killed process takes a moment to go, and its address must not be another pod's before that.
-    const deadline = clock.monotonic() + limits.killWaitMs;
-    for (;;) {
-      const left = await processesWith(disk, "SAUROPOD_SANDBOX_ID", sandbox.id);
-      if (left.length === 0) return;
-      if (clock.monotonic() > deadline) {
-        return log.warn("timed out waiting for a pod's processes to exit", { pod: sandbox.name, pids: left });
-      }
-      await signal(processes, left, "KILL");
-      await timers.sleep(10);
-    }
+    const { log, disk, processes } = this.#deps;
+    // A killed process takes a moment to exit, and its address must not go to another pod before that.
+    let pids: number[] = [];
+    const isEmpty = await poll(this.#deps, { timeoutMs: limits.killWaitMs, intervalMs: 10 }, async () => {
+      pids = await processesWith(disk, "SAUROPOD_SANDBOX_ID", sandbox.id);
+      await signal(processes, pids, "KILL");
+      return pids.length === 0;
+    });
+    if (!isEmpty) log.warn("timed out waiting for a pod's processes to exit", { pod: sandbox.name, pids });
   }
 
   sandboxStats({ id }: Readonly<Sandbox>) {

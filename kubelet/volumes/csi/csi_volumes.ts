@@ -141,7 +141,7 @@ export class CsiVolumes {
     const { client, nodeName, records, timers, signal } = this.#deps;
     const shows = ({ status }: Node) =>
       status?.volumesAttached?.some(({ name }) => name === uniqueVolumeName(publication));
-    for (let pauseMs = limits.answerPauseMs; pauseMs <= limits.answerPauseMaxMs; pauseMs *= 2) {
+    for (const pauseMs of limits.responsePausesMs) {
       if (shows(await client.get<Node>(nodes, nodeName))) {
         await records.add(publication);
         if (!shows(await this.#reportInUse())) break;

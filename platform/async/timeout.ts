@@ -1,0 +1,37 @@
+import type { Timers } from "../mod.ts";
+
+/**
+ * Returns a signal that aborts after `delayMs`, unless the result has been disposed of: declare it with `using`.
+ * @param reason creates the signal's reason. Default: an AbortError
+ */
+export function abortAfter(
+  timers: Pick<Timers, "schedule">,
+  delayMs: number,
+  reason?: () => unknown,
+): Disposable & { readonly signal: AbortSignal } {
+  const controller = new AbortController();
+  const timer = timers.schedule(delayMs, () => controller.abort(reason?.()));
+  return { signal: controller.signal, [Symbol.dispose]: () => timer.cancel() };
+}
+
+/** Waits for `promise`, or after `delayMs` returns or throws what `onTimeout` does. The work itself is not stopped. */
+export async function raceTimeout<T, F>(
+  timers: Pick<Timers, "schedule">,
+  delayMs: number,
+  promise: Promise<T>,
+  onTimeout: () => F,
+): Promise<T | F> {
+  const late = Promise.withResolvers<F>();
+  const timer = timers.schedule(delayMs, () => {
+    try {
+      late.resolve(onTimeout());
+    } catch (error) {
+      late.reject(error);
+    }
+  });
+  try {
+    return await Promise.race([promise, late.promise]);
+  } finally {
+    timer.cancel();
+  }
+}

@@ -1,0 +1,31 @@
+/** Common ways to read and write one file on a {@linkcode Disk}. */
+
+import type { Disk, DiskFile } from "./mod.ts";
+
+type Opener = Pick<Disk, "open">;
+type OpenOptions = Parameters<Disk["open"]>[1];
+
+/** Opens a file for `use`, and closes it afterwards. */
+export async function withFile<T>(
+  disk: Opener,
+  path: string,
+  options: OpenOptions,
+  use: (file: DiskFile) => Promise<T>,
+): Promise<T> {
+  const file = await disk.open(path, options);
+  try {
+    return await use(file);
+  } finally {
+    file.close();
+  }
+}
+
+/** Writes `bytes` in place, with one write and no sync. By default the file is created or truncated. */
+export function writeFile(
+  disk: Opener,
+  path: string,
+  bytes: Uint8Array,
+  options: OpenOptions = { create: true, truncate: true },
+): Promise<void> {
+  return withFile(disk, path, options, (file) => file.writeAt(0, bytes));
+}
