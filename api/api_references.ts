@@ -1,5 +1,6 @@
-import type { Container, Pod, PodSpec, Volume, VolumeProjection } from "./gen/types.ts";
+import type { Pod, PodSpec, Volume, VolumeProjection } from "./gen/types.ts";
 import { record } from "./json_value.ts";
+import { allContainers } from "./pods.ts";
 
 /** Volumes that a node can make without asking the API. */
 const independent: ReadonlySet<string> = new Set([
@@ -71,10 +72,6 @@ function ofProjection(source: Readonly<VolumeProjection>): string | null {
   return source.podCertificate === undefined ? null : "podcertificates";
 }
 
-function containersOf(spec: Readonly<PodSpec>): Container[] {
-  return [...spec.initContainers ?? [], ...spec.containers ?? [], ...spec.ephemeralContainers ?? []];
-}
-
 function namesSecrets(spec: Readonly<PodSpec>): boolean {
   const ofVolume = (volume: Readonly<Volume>) => {
     const source = record(record(volume)[sourceOf(volume)]);
@@ -83,7 +80,7 @@ function namesSecrets(spec: Readonly<PodSpec>): boolean {
       (volume.projected?.sources ?? []).some(({ secret }) => secret !== undefined);
   };
   return (spec.imagePullSecrets ?? []).length > 0 || (spec.volumes ?? []).some(ofVolume) ||
-    containersOf(spec).some(({ env = [], envFrom = [] }) =>
+    allContainers(spec).some(({ env = [], envFrom = [] }) =>
       env.some(({ valueFrom }) => valueFrom?.secretKeyRef !== undefined) ||
       envFrom.some(({ secretRef }) => secretRef !== undefined)
     );
@@ -93,7 +90,7 @@ function namesConfigMaps(spec: Readonly<PodSpec>): boolean {
   const ofVolume = ({ configMap, projected }: Readonly<Volume>) =>
     configMap !== undefined || (projected?.sources ?? []).some((source) => source.configMap !== undefined);
   return (spec.volumes ?? []).some(ofVolume) ||
-    containersOf(spec).some(({ env = [], envFrom = [] }) =>
+    allContainers(spec).some(({ env = [], envFrom = [] }) =>
       env.some(({ valueFrom }) => valueFrom?.configMapKeyRef !== undefined) ||
       envFrom.some(({ configMapRef }) => configMapRef !== undefined)
     );

@@ -4,6 +4,7 @@
  * what they are made of.
  * @see kubernetes pkg/apis/autoscaling/v1/conversion.go
  */
+import { tryParseJson } from "../base/json.ts";
 import {
   newBehavior,
   newMetric,
@@ -189,12 +190,7 @@ function readList<T>(
 
 function parsed(annotations: Annotations, name: string): unknown {
   const text = annotations[name];
-  if (text === undefined) return undefined;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return text === undefined ? undefined : tryParseJson(text);
 }
 
 /** Null for what is not of the type. */

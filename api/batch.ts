@@ -1,5 +1,6 @@
 import { brief } from "../base/byte_pool.ts";
 import { concatBytes, fromUtf8 } from "../base/bytes.ts";
+import { isRecord } from "../base/json.ts";
 
 /**
  * The body of `POST /apis/sauropod.dev/v1/batch` and of its answer: for each request, resp. answer, one line of JSON that
@@ -111,7 +112,7 @@ function headOf(text: string): Head {
   } catch (error) {
     throw new BatchError("A head is not JSON", { cause: error });
   }
-  if (typeof head !== "object" || head === null || Array.isArray(head)) throw new BatchError("A head is no object");
+  if (!isRecord(head)) throw new BatchError("A head is no object");
   return head as Head;
 }
 

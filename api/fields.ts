@@ -56,9 +56,3 @@ export function matchesFields(selector: FieldSelector, read: (field: string) => 
 export function requiredValue(selector: FieldSelector, field: string): string | undefined {
   return selector.find((term) => term.field === field && term.operator === "=")?.value;
 }
-
-export function formatFieldSelector(selector: FieldSelector): string {
-  return selector.map(({ field, operator, value }) => `${field}${operator}${value.replace(/[\\,=]/g, "\\$&")}`).join(
-    ",",
-  );
-}

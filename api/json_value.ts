@@ -1,9 +1,9 @@
 /** Plain JSON values, handled without trusting their keys or their shape. */
-export type Json = Record<string, unknown>;
 
-export function isRecord(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
+import { isRecord, type Json } from "../base/json.ts";
+import { compareStrings } from "./go_text.ts";
+
+export { isRecord, items, type Json, record, text, texts, whole } from "../base/json.ts";
 
 /** `dig(pod, "spec", "nodeName")`; undefined where there is no such field. */
 export function dig(value: unknown, ...path: readonly string[]): unknown {
@@ -13,28 +13,6 @@ export function dig(value: unknown, ...path: readonly string[]): unknown {
     at = at[name];
   }
   return at;
-}
-
-// What is missing, and what is of another type, both read as empty.
-
-export function record(value: unknown): Json {
-  return isRecord(value) ? value : {};
-}
-
-export function items(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
-}
-
-export function text(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
-
-export function texts(value: unknown): string[] {
-  return items(value).filter((item): item is string => typeof item === "string");
-}
-
-export function whole(value: unknown): number {
-  return typeof value === "number" ? value : 0;
 }
 
 /** Sets an own property whatever its name: plain assignment of `__proto__` would change the prototype instead. */
@@ -71,4 +49,11 @@ export function equalJson(a: unknown, b: unknown): boolean {
   }
   for (const key of Object.keys(b)) if (b[key] !== undefined) unmatched--;
   return unmatched === 0;
+}
+
+/** A copy with its keys in the order in which Go prints a map. */
+export function sortKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeys);
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(Object.keys(value).sort(compareStrings).map((key) => [key, sortKeys(value[key])]));
 }

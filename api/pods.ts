@@ -6,6 +6,7 @@ import type {
   OwnerReference,
   Pod,
   PodCondition,
+  PodSpec,
   PodTemplateSpec,
   Taint,
   Toleration,
@@ -228,4 +229,9 @@ const systemCriticalPriority = 2_000_000_000;
 /** One that a node keeps whatever it lacks. */
 export function isCriticalPod(pod: Readonly<Pod>): boolean {
   return isStaticPod(pod) || isMirrorPod(pod) || (pod.spec?.priority ?? 0) >= systemCriticalPriority;
+}
+
+/** Returns the init containers, the containers and the ephemeral containers, in this order. */
+export function allContainers(spec: Readonly<PodSpec> | undefined): Container[] {
+  return [...spec?.initContainers ?? [], ...spec?.containers ?? [], ...spec?.ephemeralContainers ?? []];
 }

@@ -4,13 +4,9 @@ import type {
   CallHttps,
   Certificates,
   Ciphers,
-  Clock,
   HttpClient,
-  Log,
-  Metrics,
+  Platform,
   PostHttps,
-  Random,
-  Timers,
   TlsIdentity,
   UpgradeHttps,
 } from "../platform/mod.ts";
@@ -109,13 +105,8 @@ export interface ApiServerConfig extends ServerConfig {
   readonly kubeletClient: TlsIdentity;
 }
 
-export interface ServerDeps {
+export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly store: Store;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
-  readonly metrics: Metrics;
   /** Reaches kubelets; absent: log, exec and attach answer 503. */
   readonly kubelets?: HttpClient;
   /** Reaches pods, for `/proxy`, as nobody in particular; absent: 503. */

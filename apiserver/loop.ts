@@ -1,4 +1,4 @@
-import type { Log, Timer, Timers } from "../platform/mod.ts";
+import type { Log, Platform, Timer, Timers } from "../platform/mod.ts";
 import { limits } from "./limits.ts";
 
 /** Work that is done again whenever something may have changed: never twice at once, never forgotten. */
@@ -12,7 +12,7 @@ export class Loop {
   #stopped = false;
   #later: Timer | null = null;
 
-  constructor(name: string, work: () => Promise<void>, deps: { timers: Timers; log: Log }) {
+  constructor(name: string, work: () => Promise<void>, deps: Pick<Platform, "timers" | "log">) {
     this.#name = name;
     this.#work = work;
     this.#timers = deps.timers;

@@ -2,7 +2,7 @@ import { backoffMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
 import { equalBytes, fromUtf8 } from "../base/bytes.ts";
 import type { TraceContext } from "../base/trace_context.ts";
-import type { Clock, Histogram, Metrics, Random, Timers } from "../platform/mod.ts";
+import type { Clock, Histogram, Metrics, Platform, Random, Timers } from "../platform/mod.ts";
 import type { Span } from "../platform/tracing/mod.ts";
 import {
   type Compare,
@@ -61,10 +61,7 @@ const spanNames: Readonly<Record<StoreCall, string>> = {
   txn: "Txn etcd3",
 };
 
-interface AccessDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
+interface AccessDeps extends Pick<Platform, "clock" | "timers" | "random"> {
   readonly metrics?: Metrics;
   readonly isStale?: (key: Uint8Array) => boolean;
 }

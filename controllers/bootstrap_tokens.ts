@@ -1,4 +1,4 @@
-import { encodeBase64 } from "../base/base64.ts";
+import { encodeBase64Url } from "../base/base64.ts";
 import type { Secret } from "../api/gen/types.ts";
 import { utf8 } from "../base/bytes.ts";
 import {
@@ -54,13 +54,9 @@ export function bootstrapSigner({ configMaps, secrets }: Informers): Controller 
 
 /** HS256 over the content, which the JWS itself leaves out (RFC 7515 appendix F). */
 export async function detachedJws(content: string, keyId: string, secret: string): Promise<string> {
-  const header = base64Url(utf8(JSON.stringify({ alg: "HS256", kid: keyId })));
+  const header = encodeBase64Url(utf8(JSON.stringify({ alg: "HS256", kid: keyId })));
   const hmac = { name: "HMAC", hash: "SHA-256" };
   const key = await crypto.subtle.importKey("raw", new Uint8Array(utf8(secret)), hmac, false, ["sign"]);
-  const signed = new Uint8Array(utf8(`${header}.${base64Url(utf8(content))}`));
-  return `${header}..${base64Url(new Uint8Array(await crypto.subtle.sign("HMAC", key, signed)))}`;
-}
-
-function base64Url(bytes: Uint8Array): string {
-  return encodeBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+  const signed = new Uint8Array(utf8(`${header}.${encodeBase64Url(utf8(content))}`));
+  return `${header}..${encodeBase64Url(new Uint8Array(await crypto.subtle.sign("HMAC", key, signed)))}`;
 }

@@ -34,8 +34,7 @@ export function garbageCollector(informers: Informers, client: RestClient): Cont
     for (const watched of informers.all) {
       if (watched.informer.hasSynced) unlisted.delete(watched);
       else {
-        const since = unlisted.get(watched) ?? now;
-        unlisted.set(watched, since);
+        const since = unlisted.getOrInsert(watched, now);
         waits ||= now - since < limits.unlistedKindMs;
       }
     }

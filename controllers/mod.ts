@@ -111,9 +111,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const storage = storageControllers(informers, client, config);
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {
-    const recorder = recorders.get(component) ?? createEventRecorder({ component }, recorderDeps);
-    recorders.set(component, recorder);
-    return recorder;
+    return recorders.getOrInsertComputed(component, () => createEventRecorder({ component }, recorderDeps));
   }
   const runnerDeps = { client, informers, clock, timers, log, metrics, recorderOf };
   const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))

@@ -1,6 +1,6 @@
 import type { Lease, Node, Taint } from "../api/gen/types.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
-import type { Clock, Metrics } from "../platform/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import { keyOf } from "../client/mod.ts";
 import { type Action, decide, sooner } from "./core/action.ts";
 import {
@@ -46,7 +46,7 @@ export function nodeLifecycleController(
     readonly hollowSlowness?: (() => number) | undefined;
     readonly isKubeletRunning?: ((node: string, silentMs: number) => boolean) | undefined;
   },
-  { clock, metrics }: { readonly clock: Clock; readonly metrics: Metrics },
+  { clock, metrics }: Pick<Platform, "clock" | "metrics">,
 ): Controller {
   const { leases, nodes, pods } = informers;
   const memories = new Map<string, Memory>();
@@ -70,9 +70,17 @@ export function nodeLifecycleController(
     if (node === undefined) return;
     const now = clock.monotonic();
     const sign = signOf(node, leases.get(`${leaseNamespace}/${name}`));
-    const memory = memories.get(name) ??
-      { sign: "", signAt: now, seenAt: now, slowness: 1, isTroubled: false, taintedAt: new Map<string, number>() };
-    memories.set(name, memory);
+    const memory = memories.getOrInsertComputed(
+      name,
+      () => ({
+        sign: "",
+        signAt: now,
+        seenAt: now,
+        slowness: 1,
+        isTroubled: false,
+        taintedAt: new Map<string, number>(),
+      }),
+    );
     if (memory.sign !== sign) {
       // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
       if (now - heardAt > timers.graceMs / 2) { for (const each of memories.values()) each.seenAt = now; }

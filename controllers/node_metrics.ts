@@ -29,8 +29,7 @@ export function nodeMetrics(
     const zones = new Map<string, { all: number; ready: number }>();
     for (const node of nodes.list()) {
       const zone = zoneOf(node);
-      const counts = zones.get(zone) ?? { all: 0, ready: 0 };
-      zones.set(zone, counts);
+      const counts = zones.getOrInsertComputed(zone, () => ({ all: 0, ready: 0 }));
       counts.all++;
       if (nodes.isReady(node)) counts.ready++;
     }

@@ -38,8 +38,7 @@ export function podGarbageCollector(
     const absent = new Set<string>();
     for (const name of named) {
       if (nodes.get(name) !== undefined) continue;
-      const since = missedAt.get(name) ?? now;
-      missedAt.set(name, since);
+      const since = missedAt.getOrInsert(name, now);
       if (now - since >= timers.quarantineMs && await lookUp(client, nodesInfo, name) === undefined) absent.add(name);
     }
     return absent;

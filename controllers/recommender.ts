@@ -100,8 +100,7 @@ export function recommenderController(informers: Informers, client: RestClient, 
       if (checkpoints?.informer.hasSynced !== true) throw new Error("Cannot recommend yet: no checkpoints are listed");
       const { uid = "", namespace } = autoscaler.metadata ?? {};
       const saved = checkpoints.informer.byIndex(index.owner, uid).filter((it) => it.metadata?.namespace === namespace);
-      const history = histories.get(uid) ?? restoreHistory(saved, context.now);
-      histories.set(uid, history);
+      const history = histories.getOrInsertComputed(uid, () => restoreHistory(saved, context.now));
       const measured = await measure(autoscaler);
       learn(history, measured, context.now);
       const object = { ...autoscaler, status: statusOf(autoscaler, history, measured, context.now) };

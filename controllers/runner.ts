@@ -1,5 +1,5 @@
 import type { KubeObject } from "../api/meta.ts";
-import type { Clock, Log, Metrics, Timers } from "../platform/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import {
   createWorkQueue,
   createWorkQueueMetrics,
@@ -54,16 +54,12 @@ export interface Controller {
   sync(key: string, context: ReconcileContext): Promise<void>;
 }
 
-export interface ControllerDeps {
+export interface ControllerDeps extends Pick<Platform, "clock" | "timers" | "log" | "metrics"> {
   readonly client: RestClient;
   readonly informers: Pick<Informers, "all">;
   readonly recorder: EventRecorder;
   /** For Events that name a source of their own. */
   readonly recorderOf?: (source: string) => EventRecorder;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
-  readonly metrics: Metrics;
 }
 
 export interface ControllerRunner {

@@ -6,7 +6,7 @@ import { errorMessage } from "../base/errors.ts";
 import { buildEnv, envReferences } from "./core/env.ts";
 import { resourceFieldText } from "./core/resources.ts";
 import type { NodeContext } from "./node_context.ts";
-import { find, fromBase64 } from "./volumes/sources.ts";
+import { find } from "./volumes/sources.ts";
 
 export type Environment =
   | { readonly ok: true; readonly env: Readonly<Record<string, string>> }
@@ -31,7 +31,9 @@ export async function environmentOf(
     for (const name of references.secrets) {
       const object = await find(() => node.client.get<Secret & KubeObject>(secrets, name, namespace));
       if (object === null) continue;
-      const texts = Object.entries(object.data ?? {}).map(([key, text]) => [key, fromUtf8(fromBase64(text))]);
+      const texts = Object.entries(object.data ?? {}).map((
+        [key, text],
+      ) => [key, fromUtf8(Uint8Array.fromBase64(text))]);
       secretData.set(name, Object.fromEntries(texts));
     }
   } catch (error) {

@@ -1,4 +1,5 @@
 import { fromUtf8 } from "../base/bytes.ts";
+import { pathParts } from "../base/paths.ts";
 import { withFile, writeFile } from "../platform/files.ts";
 import type { Disk } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
@@ -59,7 +60,7 @@ export async function listIfPresent(disk: Disk, path: string): Promise<string[]>
  * A path of a container made safe to append to a directory: `/etc/config`. Null when it would leave the directory.
  */
 export function innerPath(path: string): string | null {
-  const parts = path.split("/").filter((part) => part !== "" && part !== ".");
+  const parts = pathParts(path);
   if (parts.includes("..") || path.includes("\0")) return null;
   return parts.map((part) => `/${part}`).join("");
 }

@@ -1,15 +1,12 @@
 import { fullName, parseImage } from "../base/image_name.ts";
 import type { ContainerImage } from "../api/gen/types.ts";
-import type { Clock, Disk, DiskSpace, Log, Timer, Timers } from "../platform/mod.ts";
+import type { Disk, DiskSpace, Platform, Timer } from "../platform/mod.ts";
 import { bytesToFree, sweepOrder, type SweptImage } from "./core/image_sweep.ts";
 import * as limits from "./limits.ts";
 import type { ContainerRuntime, ImageInfo } from "./runtime/types.ts";
 
-export interface ImageGcDeps {
+export interface ImageGcDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly runtime: ContainerRuntime;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
   /** Returns the space of the image file system. */
   readonly space: () => ReturnType<Disk["space"]>;
   /**
@@ -85,8 +82,7 @@ export class ImageGcManager {
     const ids = new Set(images.map(({ id }) => id));
     for (const id of this.#seen.keys()) if (!ids.has(id)) this.#seen.delete(id);
     return images.map((info) => {
-      const seen = this.#seen.get(info.id) ?? { firstSeenMs: now, lastUsedMs: 0 };
-      this.#seen.set(info.id, seen);
+      const seen = this.#seen.getOrInsertComputed(info.id, () => ({ firstSeenMs: now, lastUsedMs: 0 }));
       const isInUse = used.has(info.id) || (info.names ?? []).some((name) => used.has(inFull(name)));
       if (isInUse) seen.lastUsedMs = now;
       const { id, sizeBytes, pinned = false } = info;

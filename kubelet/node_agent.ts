@@ -5,7 +5,7 @@ import { isMirrorPod, isPodTerminal } from "../api/pods.ts";
 import { parseInteger } from "../api/quantity.ts";
 import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
 import { Semaphore } from "../platform/async/mod.ts";
-import type { Clock, Disk, DiskSpace, Log, Random, Timers } from "../platform/mod.ts";
+import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { type NodeDescription, pressureEvents } from "./core/node.ts";
@@ -48,19 +48,14 @@ export interface NodeAgentConfig {
   readonly eviction: EvictionConfig | null;
 }
 
-export interface NodeAgentDeps {
+export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "disk"> {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
   readonly metrics: KubeletMetrics;
   readonly runtime: ContainerRuntime;
   /** How probes and hooks reach pods; null: they are not sent. */
   readonly handlers: HandlerDeps | null;
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
-  readonly disk: Disk;
   /** What the node has left. */
   readonly observe: () => Promise<Observations>;
   /** Of the disk that images lie on; null: they take none. */

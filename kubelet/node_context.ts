@@ -1,7 +1,7 @@
 import type { Container, Pod, Service } from "../api/gen/types.ts";
 import type { EventRecorder, RestClient } from "../client/mod.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
-import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import type { LifecycleTimings, ResizeRefusal } from "./core/types.ts";
 import type { NodeFacts } from "./core/isolation.ts";
 import type { ImagePuller } from "./image_puller.ts";
@@ -12,7 +12,7 @@ import type { ContainerRuntime } from "./runtime/types.ts";
 import type { Volumes } from "./volumes/types.ts";
 
 /** What all pods of one node share. */
-export interface NodeContext {
+export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly nodeName: string;
   readonly hostIP: string;
   readonly clusterDomain: string;
@@ -27,10 +27,6 @@ export interface NodeContext {
   readonly podPidsLimit?: number;
   readonly client: RestClient;
   readonly events: EventRecorder;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
   readonly metrics: KubeletMetrics;
   readonly timings: LifecycleTimings;
   /** Containers that start at once. */

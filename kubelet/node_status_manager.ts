@@ -3,7 +3,7 @@ import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../client/mod.ts";
-import type { Clock, Log, Random, Timer, Timers } from "../platform/mod.ts";
+import type { Platform, Timer } from "../platform/mod.ts";
 import {
   type NodeDescription,
   nodeLabels,
@@ -21,12 +21,8 @@ type LeaseObject = Lease & KubeObject;
 
 const leaseNamespace = "kube-node-lease";
 
-export interface NodeStatusDeps {
+export interface NodeStatusDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
 }
 
 export interface NodeStatusTimers {

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Container, Pod, PodStatus } from "../api/gen/types.ts";
-import { isPodTerminal, isStaticPod } from "../api/pods.ts";
+import { allContainers, isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { nextDelayMs } from "../base/backoff.ts";
 import { errorMessage } from "../base/errors.ts";
@@ -8,7 +8,7 @@ import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { minimumGraceSeconds, startFailed, startSucceeded, step } from "./core/lifecycle.ts";
-import { allContainers, currentSandbox, latestOf } from "./core/containers.ts";
+import { currentSandbox, latestOf } from "./core/containers.ts";
 import { allocatedPod, resizeEnded, resizeMessage } from "./core/resize.ts";
 import {
   createPodMemory,

@@ -2,15 +2,12 @@ import type { Container, Pod, Probe } from "../api/gen/types.ts";
 import { isSidecar } from "../api/pods.ts";
 import { quietStartupAnnotation } from "../api/quiet_startup.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
-import type { Clock, Log, Timer, Timers } from "../platform/mod.ts";
+import type { Platform, Timer } from "../platform/mod.ts";
 import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
 
-export interface ProberDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
+export interface ProberDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   /** Null when pods cannot be reached: then no probe is sent, and all count as successful. */
   readonly handlers: HandlerDeps | null;
   /** At most `limits.maxProbesAtOnce` of one kubelet run together. */

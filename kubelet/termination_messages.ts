@@ -1,6 +1,6 @@
+import { allContainers } from "../api/pods.ts";
 import { concatBytes, fromUtf8 } from "../base/bytes.ts";
 import type { Pod } from "../api/gen/types.ts";
-import { allContainers } from "./core/containers.ts";
 import * as limits from "./limits.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { RuntimeContainer } from "./runtime/types.ts";

@@ -14,8 +14,8 @@ import { type Permits, permitsBy } from "./core/permits.ts";
 import type { Policies } from "./core/policies.ts";
 import { type Route, type RouteContext, routesOf, tableOf } from "./core/table.ts";
 import { sharing } from "./core/targets.ts";
-import { createDatagramDataplane, type DatagramDataplane } from "./dataplane/datagrams.ts";
-import { createUserspaceDataplane, type Dataplane } from "./dataplane/userspace.ts";
+import { DatagramDataplane } from "./dataplane/datagrams.ts";
+import { UserspaceDataplane } from "./dataplane/userspace.ts";
 import { HealthPorts } from "./health_ports.ts";
 import type { KernelWriter } from "./kernel/writer.ts";
 import * as limits from "./limits.ts";
@@ -70,7 +70,7 @@ class ServiceProxy {
   readonly #services: ServiceView;
   readonly #policies: PolicyView | null;
   readonly #ownPods: Informer<Pod & KubeObject> | null;
-  readonly #dataplanes: readonly [Dataplane, DatagramDataplane];
+  readonly #dataplanes: readonly [UserspaceDataplane, DatagramDataplane];
   readonly #healthPorts: HealthPorts | null;
   readonly #share: ReturnType<typeof sharing> | null;
   /** These three by Service. */
@@ -103,8 +103,8 @@ class ServiceProxy {
     const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
     const permits: Permits = (connection) => this.#permits?.(connection) ?? true;
     this.#dataplanes = [
-      createUserspaceDataplane(own, { ...deps, node, permits, streams: network.streams }),
-      createDatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
+      new UserspaceDataplane(own, { ...deps, node, permits, streams: network.streams }),
+      new DatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
     ];
     this.#healthPorts = own === null ? null : new HealthPorts(own.address, deps);
     this.#ownPods = podClient === undefined || own === null

@@ -68,8 +68,6 @@ export async function loadSelectors(): Promise<Selects> {
       if (known.size >= limits.maxDeviceSelectors) known.clear();
       known.set(expression, selector = { run: programOf(expression), answers: new WeakMap() });
     }
-    const answer = selector.answers.get(offer) ?? ask(selector.run, offer);
-    selector.answers.set(offer, answer);
-    return answer;
+    return selector.answers.getOrInsertComputed(offer, () => ask(selector.run, offer));
   };
 }

@@ -6,7 +6,7 @@ import { formatTime } from "../api/time.ts";
 import type { PodCondition, V1alpha2PodGroup } from "../api/gen/types.ts";
 import { backoffMs } from "../base/backoff.ts";
 import { type EventRecorder, isConflict, isNotFound, referenceTo, type RestClient } from "../client/mod.ts";
-import type { Clock, Log, Timers } from "../platform/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import type { PodInfo } from "./core/node_info.ts";
 import * as limits from "./limits.ts";
 
@@ -26,13 +26,10 @@ export interface Reporter {
   idle(): Promise<void>;
 }
 
-export interface ReporterDeps {
+export interface ReporterDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly client: RestClient;
   /** Each profile speaks in its own name. */
   readonly recorderOf: (info: PodInfo) => EventRecorder;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
   readonly stop: AbortSignal;
 }
 

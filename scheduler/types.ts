@@ -1,5 +1,5 @@
 import type { RestClient } from "../client/mod.ts";
-import type { Clock, Component, Http, Log, Metrics, Random, Timers, UserModules } from "../platform/mod.ts";
+import type { Component, Http, Platform, UserModules } from "../platform/mod.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import type { Explanation } from "./core/explanation.ts";
 import type { Plugin } from "./core/plugin.ts";
@@ -38,7 +38,7 @@ export interface SchedulingTiming {
   readonly bindMs: number;
 }
 
-export interface SchedulerDeps {
+export interface SchedulerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly client: RestClient;
   /** For the Lease alone, so that a renewal never waits behind binds; `client` when left out. */
   readonly electionClient?: RestClient;
@@ -47,11 +47,6 @@ export interface SchedulerDeps {
   /** Needed where profiles name plugins of the user's, resp. extenders. */
   readonly modules?: UserModules | undefined;
   readonly http?: Pick<Http, "client">;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
-  readonly metrics: Metrics;
 }
 
 export interface Scheduler extends Component {

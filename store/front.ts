@@ -1,7 +1,7 @@
 import { BytePool } from "../base/byte_pool.ts";
 import { fromLatin1 } from "../base/bytes.ts";
 import type { TraceContext } from "../base/trace_context.ts";
-import type { Clock, Random, Timer, Timers } from "../platform/mod.ts";
+import type { Platform, Timer } from "../platform/mod.ts";
 import type { Tracer } from "../platform/tracing/mod.ts";
 import { AutoCompaction, type CompactionPolicy } from "./auto_compaction.ts";
 import type { LeaseCheckpoint } from "./lease/lease_table.ts";
@@ -57,10 +57,7 @@ export interface Consensus {
   readonly membership?: Membership;
 }
 
-export interface FrontDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
+export interface FrontDeps extends Pick<Platform, "clock" | "timers" | "random"> {
   /** Absent: nothing that is proposed here is traced. */
   readonly tracer?: Tracer;
 }

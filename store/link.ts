@@ -1,14 +1,11 @@
 import { backoffMs, withJitter } from "../base/backoff.ts";
-import type { Address, Clock, FrameConnection, Frames, Random, Timer, Timers, TlsIdentity } from "../platform/mod.ts";
+import type { Address, FrameConnection, Frames, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { answer, asError, MessageReader, sendMessage, watchCode, watchFields } from "./messages.ts";
 import { type Revision, StoreError, type WatchRequest, type WatchSink } from "./types.ts";
 import { asArray, asBytes, asInteger, asText, decodeEvents, pack, unpack } from "./wire.ts";
 
-export interface LinkDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
+export interface LinkDeps extends Pick<Platform, "clock" | "timers" | "random"> {
   readonly frames: Frames;
 }
 

@@ -1,4 +1,4 @@
-import type { Address, Component, Platform, Random, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Component, Platform, Random, Timer } from "../platform/mod.ts";
 import type { Tracer } from "../platform/tracing/mod.ts";
 import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
 import { type Consensus, createMachine, type MachineRule, StoreFront } from "./front.ts";
@@ -12,35 +12,17 @@ import { decodeNote, noteKind } from "./notes.ts";
 import { Overflow, type OverflowFiles } from "../base/overflow.ts";
 import { Slabs } from "../base/slabs.ts";
 import { type Replica, type ReplicaTesting, startReplica } from "./replica/mod.ts";
+import type { ReplicaConfig } from "./replica/types.ts";
 import { ClientServer } from "./serve.ts";
 import { NoSpaceMonitor } from "./no_space_monitor.ts";
 import type { Store, StoreStatus } from "./types.ts";
-import type { WatermarkConfig } from "./wal/watermark.ts";
 import { decodeCommand, encodeCommand, WireError } from "./wire.ts";
 
-export interface MemberConfig {
-  readonly clusterId: string;
-  readonly id: string;
-  /** Where members listen; when the data directory is new and `join` is not set also who belongs to the cluster. */
-  readonly members: readonly { readonly id: string; readonly peerAddress: Address; readonly clientAddress: Address }[];
-  /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
-  readonly join?: boolean;
-  readonly dataDirectory: string;
-  /** Makes the member refuse to start from a log that was lost or rolled back. */
-  readonly watermark?: WatermarkConfig;
-  /** Required unless the addresses are unix sockets. */
-  readonly tls?: TlsIdentity;
-  readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
+export interface MemberConfig extends Omit<ReplicaConfig, "logOverflow"> {
   /** What the leader does when nobody else compacts. Default: it keeps 100,000 revisions. */
   readonly compaction?: CompactionPolicy;
-  /** Applied entries between two snapshots. */
-  readonly snapshotEntries?: number;
-  /** A segment of the log is laid out whole, in zeros, before it is written. Default 16 MiB. */
-  readonly segmentBytes?: number;
   /** Between two comparisons of the members' data by the leader (etcd: corrupt-check-time); 0: none. Default 10 s. */
   readonly hashCheckIntervalMs?: number;
-  /** Data of log entries kept in memory, the newest; older ones are on the disk. Default 256 KiB. */
-  readonly logResidentBytes?: number;
   /** Values of superseded versions kept in memory, the newest; older ones are on the disk. Default 4 MiB. */
   readonly historyResidentBytes?: number;
   /**

@@ -1,6 +1,6 @@
 import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
-import type { Address, Clock, Log, Network, Random, Timer, Timers, TlsIdentity } from "../platform/mod.ts";
+import type { Address, Network, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { type LeaderHint, Link, LostError, type Reply } from "./link.ts";
 import { checkTxn } from "./mvcc/check.ts";
@@ -42,12 +42,8 @@ export interface RemoteStoreConfig {
   readonly requestTimeoutMs?: number;
 }
 
-export interface RemoteStoreDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
+export interface RemoteStoreDeps extends Pick<Platform, "clock" | "timers" | "random" | "log"> {
   readonly network: Pick<Network, "frames">;
-  readonly log: Log;
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Pods. */
+import { copyField } from "../../base/objects.ts";
 import { internalDiff } from "../internal_form.ts";
 import { type FieldError, forbidden, invalid, required } from "../field_errors.ts";
 import type { Pod, PodSpec } from "../gen/types.ts";
@@ -169,13 +170,13 @@ function validateOnlyDeletedGates(next: PodSpec, old: PodSpec): FieldError[] {
 function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]): PodSpec {
   const munged = clone(spec);
   for (const list of ["containers", "initContainers"] as const) {
-    for (const [i, container] of (munged[list] ?? []).entries()) putBack(container, old[list]?.[i], "image");
+    for (const [i, container] of (munged[list] ?? []).entries()) copyField(container, old[list]?.[i], "image");
   }
-  putBack(munged, old, "activeDeadlineSeconds");
-  putBack(munged, old, "schedulingGates");
-  putBack(munged, old, "tolerations");
+  copyField(munged, old, "activeDeadlineSeconds");
+  copyField(munged, old, "schedulingGates");
+  copyField(munged, old, "tolerations");
   if ((old.terminationGracePeriodSeconds ?? 0) < 0 && munged.terminationGracePeriodSeconds === 1) {
-    putBack(munged, old, "terminationGracePeriodSeconds");
+    copyField(munged, old, "terminationGracePeriodSeconds");
   }
   if ((old.schedulingGates ?? []).length > 0) {
     for (const [key, value] of Object.entries(old.nodeSelector ?? {})) {
@@ -185,11 +186,11 @@ function withUpdatableFieldsOf(spec: PodSpec, old: PodSpec, errors: FieldError[]
         break;
       }
     }
-    putBack(munged, old, "nodeSelector");
+    copyField(munged, old, "nodeSelector");
     errors.push(...validateOnlyNarrowed(spec, old));
     const others = ({ affinity }: PodSpec) => ({ ...affinity, nodeAffinity: undefined });
-    if (equalJson(others(spec), others(old))) putBack(munged, old, "affinity");
-    else putBack(munged.affinity ??= {}, old.affinity, "nodeAffinity");
+    if (equalJson(others(spec), others(old))) copyField(munged, old, "affinity");
+    else copyField(munged.affinity ??= {}, old.affinity, "nodeAffinity");
   }
   return munged;
 }
@@ -219,10 +220,4 @@ function validateOnlyNarrowed(next: PodSpec, old: PodSpec): FieldError[] {
       : begins(term.matchExpressions, was.matchExpressions) && begins(term.matchFields, was.matchFields);
     return narrows ? [] : [invalid(`${path}[${i}]`, term, "only additions are allowed (no mutations or deletions)")];
   });
-}
-
-function putBack<T extends object, K extends keyof T>(to: T, from: T | undefined, key: K): void {
-  const value = from?.[key];
-  if (value === undefined) delete to[key];
-  else to[key] = value;
 }

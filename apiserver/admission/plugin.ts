@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
-import type { Certificates, Clock, Histogram, Log, PostHttps, Random, Timers } from "../../platform/mod.ts";
+import type { Certificates, Histogram, Platform, PostHttps } from "../../platform/mod.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Catalog } from "../catalog.ts";
 import type { Expressions } from "../../api/cel/expressions.ts";
@@ -50,20 +50,16 @@ export interface AdmissionPluginDefinition {
 }
 
 /** All that plug-ins are given to work with. */
-export interface AdmissionNeeds extends Modifying {
+export interface AdmissionNeeds extends Modifying, Pick<Platform, "clock" | "log" | "random" | "timers"> {
   readonly authorizer: Authorizer;
   readonly catalog: Catalog;
   /** Reads certificate requests; absent: they are stored unread. */
   readonly certificates: Certificates | undefined;
-  readonly clock: Clock;
   readonly config: Pick<ServerConfig, "simulatedCidr">;
   /** What policies and match conditions say, parsed. */
   readonly expressions: Expressions;
-  readonly log: Log;
   /** Reaches webhooks; absent: calling one fails. */
   readonly postHttps: PostHttps | undefined;
-  readonly random: Random;
-  readonly timers: Timers;
   readonly webhookSeconds: Histogram;
   /** For nodes that are not ready or unreachable; 0: pods get none. */
   readonly podTolerationSeconds: number;

@@ -1,6 +1,6 @@
 import { jsonText } from "../../api/codec/json.ts";
-import { utf8 } from "../../base/bytes.ts";
-import type { Disk, Log, Metrics } from "../../platform/mod.ts";
+import { concatBytes, utf8 } from "../../base/bytes.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { RotatingFile } from "../../platform/rotating_file.ts";
 import type { Json } from "../../api/json_value.ts";
 import { limits } from "../limits.ts";
@@ -21,7 +21,7 @@ export interface AuditFile extends AuditLog {
 /** Appends to `path`; a file that has grown too large becomes `path.1`, in the place of the one before it. */
 export function openAuditFile(
   path: string,
-  { disk, metrics, log }: { readonly disk: Disk; readonly metrics: Metrics; readonly log: Log },
+  { disk, metrics, log }: Pick<Platform, "disk" | "metrics" | "log">,
 ): AuditFile {
   const total = metrics.counter("apiserver_audit_event_total", "Audit events that were written.");
   const failures = metrics.counter("apiserver_audit_error_total", "Audit events that were lost, by plugin.");
@@ -35,7 +35,7 @@ export function openAuditFile(
   async function drain(): Promise<void> {
     while (waiting.length > 0) {
       const lines = waiting;
-      const bytes = joined(lines, waitingBytes);
+      const bytes = concatBytes(lines);
       waiting = [];
       waitingBytes = 0;
       try {
@@ -68,14 +68,4 @@ export function openAuditFile(
       file.close();
     },
   };
-}
-
-function joined(lines: readonly Uint8Array[], length: number): Uint8Array {
-  const all = new Uint8Array(length);
-  let at = 0;
-  for (const line of lines) {
-    all.set(line, at);
-    at += line.length;
-  }
-  return all;
 }

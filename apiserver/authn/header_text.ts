@@ -22,15 +22,6 @@ export function headerOfText(text: string): string {
   return toLatin1(utf8(text));
 }
 
-/** @param key in lower case; one that is not encoded well is taken as it stands */
-export function unescapeKey(key: string): string {
-  try {
-    return decodeURIComponent(key);
-  } catch {
-    return key;
-  }
-}
-
 export function escapeKey(key: string): string {
   return headerOfText(key).replace(
     /[^a-z0-9!#$&'*+.^_`|~-]/g,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { escapeKey, headerOfText, textOfHeader, unescapeKey } from "./header_text.ts";
+import { percentDecoded } from "../../base/percent_encoding.ts";
+import { escapeKey, headerOfText, textOfHeader } from "./header_text.ts";
 
 Deno.test("escapeKey() percent-encodes bytes of UTF-8 and % itself; unescapeKey() gives the key back from any case", () => {
   const cases = {
@@ -15,9 +16,9 @@ Deno.test("escapeKey() percent-encodes bytes of UTF-8 and % itself; unescapeKey(
   for (const [key, escaped] of Object.entries(cases)) {
     assert.equal(escapeKey(key), escaped);
     // As it arrives: in lower case.
-    assert.equal(unescapeKey(escaped.toLowerCase()), key === "Scopes" ? "scopes" : key);
+    assert.equal(percentDecoded(escaped.toLowerCase()), key === "Scopes" ? "scopes" : key);
   }
-  for (const odd of ["bad%zz", "%", "%c3", "%ff%fe"]) assert.equal(unescapeKey(odd), odd);
+  for (const odd of ["bad%zz", "%", "%c3", "%ff%fe"]) assert.equal(percentDecoded(odd), odd);
 });
 
 Deno.test("headerOfText() and textOfHeader() are UTF-8, a character a byte; what is not UTF-8 is null", () => {

@@ -1,7 +1,8 @@
 import { forbidden } from "../../api/status.ts";
+import { percentDecoded } from "../../base/percent_encoding.ts";
 import { hasNameWith, type HeaderLine, headerLines } from "../../platform/header_lines.ts";
 import type { Exchange } from "../exchange.ts";
-import { textOfHeader, unescapeKey } from "./header_text.ts";
+import { textOfHeader } from "./header_text.ts";
 import { anonymousName, authenticatedGroup, unauthenticatedGroup, type User } from "./user.ts";
 
 const prefix = "x-remote-";
@@ -44,7 +45,7 @@ function extraOf(lines: readonly HeaderLine[]): Record<string, string[]> {
   const extra: Record<string, string[]> = Object.create(null);
   for (const [header, value] of lines) {
     const name = header.toLowerCase();
-    if (name.startsWith(extraPrefix)) (extra[unescapeKey(name.slice(extraPrefix.length))] ??= []).push(text(value));
+    if (name.startsWith(extraPrefix)) (extra[percentDecoded(name.slice(extraPrefix.length))] ??= []).push(text(value));
   }
   return extra;
 }

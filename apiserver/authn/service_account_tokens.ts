@@ -1,5 +1,5 @@
 import { exportJWK, importPKCS8, importSPKI, type JWK, jwtVerify, SignJWT } from "jose";
-import { encodeBase64 } from "../../base/base64.ts";
+import { encodeBase64Url } from "../../base/base64.ts";
 import { dig, text, texts } from "../../api/json_value.ts";
 import { serviceAccountUser, type User } from "./user.ts";
 
@@ -159,7 +159,6 @@ async function publicJwk(pem: string): Promise<PublicJwk> {
 
 /** Upstream's: the SHA-256 of the key's DER form, in base64url without padding. */
 async function keyId(pem: string): Promise<string> {
-  const der = Uint8Array.from(atob(pem.replace(/-----[^-]+-----|\s/g, "")), (letter) => letter.charCodeAt(0));
-  const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", der));
-  return encodeBase64(hash).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+  const der = Uint8Array.fromBase64(pem.replace(/-----[^-]+-----|\s/g, "")); // As lenient as the import of the key.
+  return encodeBase64Url(new Uint8Array(await crypto.subtle.digest("SHA-256", der)));
 }

@@ -18,8 +18,7 @@ export function webSocketToken(headers: Headers): string | null {
   const encoded = token.slice(prefix.length);
   if (!/^[A-Za-z0-9_-]+$/.test(encoded)) return "";
   try {
-    const binary = atob(encoded.replaceAll("-", "+").replaceAll("_", "/"));
-    return fromUtf8(Uint8Array.from(binary, (char) => char.charCodeAt(0)));
+    return fromUtf8(Uint8Array.fromBase64(encoded, { alphabet: "base64url" }));
   } catch {
     return "";
   }

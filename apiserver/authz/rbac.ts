@@ -58,14 +58,11 @@ export const emptyPolicy: Policy = {
 export function indexBindings(bindings: readonly Binding[]): BindingIndex {
   const index = new Map<string, Map<string, Grant[]>>();
   for (const [order, binding] of bindings.entries()) {
-    let grants = index.get(binding.namespace);
-    if (grants === undefined) index.set(binding.namespace, grants = new Map());
+    const grants = index.getOrInsertComputed(binding.namespace, () => new Map());
     for (const subject of binding.subjects) {
       const key = keyOfSubject(subject, binding.namespace);
       if (key === null) continue;
-      const known = grants.get(key);
-      if (known === undefined) grants.set(key, [{ order, binding, subject }]);
-      else known.push({ order, binding, subject });
+      grants.getOrInsert(key, []).push({ order, binding, subject });
     }
   }
   return index;

@@ -1,6 +1,7 @@
 import { badRequest, internal } from "../../api/status.ts";
+import { percentDecoded } from "../../base/percent_encoding.ts";
 import { hasNameWith } from "../../platform/header_lines.ts";
-import { textOfHeader, unescapeKey } from "../authn/header_text.ts";
+import { textOfHeader } from "../authn/header_text.ts";
 import {
   anonymousName,
   authenticatedGroup,
@@ -49,7 +50,7 @@ function wantedIdentity(headers: Headers): Identity | null {
   const extra: Record<string, string[]> = Object.create(null);
   for (const [name, value] of headers) {
     if (!name.startsWith(prefix)) continue;
-    if (name.startsWith(extraPrefix)) extra[unescapeKey(name.slice(extraPrefix.length))] = valuesOf(value);
+    if (name.startsWith(extraPrefix)) extra[percentDecoded(name.slice(extraPrefix.length))] = valuesOf(value);
     else if (!known.has(name)) throw internal(`unknown impersonation header ${name}`);
   }
   const identity = {

@@ -12,13 +12,13 @@ import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { normalizeZeros } from "../../api/zero_values.ts";
 import { fieldErrorText, invalid } from "../../api/field_errors.ts";
 import { badRequest, invalid as invalidObject } from "../../api/status.ts";
-import { clone, dig, isRecord, type Json, text } from "../../api/json_value.ts";
+import { clone, dig, isRecord, type Json, sortKeys, text } from "../../api/json_value.ts";
 import { printPlain, quote } from "../../api/go_text.ts";
 import type { ObjectCodec } from "../registry/strategy.ts";
 import { dropNulls, setDefaults } from "./default.ts";
 import { prune } from "./prune.ts";
 import type { Schema } from "./schema.ts";
-import { objectMeta, sortKeys, walkValue } from "./validate_extensions.ts";
+import { objectMeta, walkValue } from "./validate_extensions.ts";
 
 /** Reads custom resources: defaults, then prunes; what was pruned is an unknown field to strict decoding. */
 export function customCodec(info: ResourceInfo, schema: () => Schema): ObjectCodec {

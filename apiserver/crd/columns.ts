@@ -1,11 +1,10 @@
 import { jsonText } from "../../api/codec/json.ts";
 import type { CustomResourceColumnDefinition } from "../../api/gen/types.ts";
-import { dig, type Json, text } from "../../api/json_value.ts";
+import { dig, type Json, sortKeys, text } from "../../api/json_value.ts";
 import type { Cell, Column, Printer } from "../../api/table/columns.ts";
 import { since } from "../../api/table/duration.ts";
 import { parseTime } from "../../api/time.ts";
 import { findFirst, type JsonPath, tryJsonPath } from "./json_path.ts";
-import { sortKeys } from "./validate_extensions.ts";
 
 const nameColumn: Column = {
   name: "Name",

@@ -174,9 +174,7 @@ export class Definitions implements Subscriber {
     const groups = new Map<string, DefinitionSource[]>();
     for (const source of this.#sources()) {
       const { group } = source.outline.spec;
-      const others = groups.get(group);
-      if (others === undefined) groups.set(group, [source]);
-      else others.push(source);
+      groups.getOrInsert(group, []).push(source);
     }
     const reported = new Map<string, string>();
     for (const [group, sources] of groups) {

@@ -120,9 +120,10 @@ class Run {
   #isUnchanged(place: Place): boolean {
     const compared = place.old === undefined ? place.anchor : place;
     if (compared === undefined) return false;
-    const same = this.#unchanged.get(compared) ?? isUnchanged(compared.value, compared.old, compared.schema);
-    this.#unchanged.set(compared, same);
-    return same;
+    return this.#unchanged.getOrInsertComputed(
+      compared,
+      () => isUnchanged(compared.value, compared.old, compared.schema),
+    );
   }
 
   /** Each evaluation has a budget of its own within the object's. */

@@ -1,12 +1,12 @@
 /** A schema's defaults must be valid values. @see apiextensions-apiserver pkg/apiserver/schema/defaulting */
 import { aggregateText, type FieldError, invalid } from "../../api/field_errors.ts";
-import { clone } from "../../api/json_value.ts";
+import { clone, sortKeys } from "../../api/json_value.ts";
 import type { Rules } from "./compile_rules.ts";
 import { metaFields, pruneValue } from "./prune.ts";
 import { checkRules } from "./rules.ts";
 import type { Schema } from "./schema.ts";
 import { validateValue } from "./validate.ts";
-import { embeddedErrors, resourceErrors, sortKeys } from "./validate_extensions.ts";
+import { embeddedErrors, resourceErrors } from "./validate_extensions.ts";
 
 /** Builds the resource around a value that lies in its apiVersion, kind or metadata. */
 type Surround = (value: unknown) => object;

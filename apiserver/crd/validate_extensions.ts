@@ -3,8 +3,7 @@ import { jsonText } from "../../api/codec/json.ts";
 import { decodeTyped, TypeMismatchError } from "../../api/codec/mod.ts";
 import { duplicate, type FieldError, invalid, required } from "../../api/field_errors.ts";
 import type { ObjectMeta } from "../../api/gen/types.ts";
-import { compareStrings } from "../../api/go_text.ts";
-import { isRecord, type Json } from "../../api/json_value.ts";
+import { isRecord, type Json, sortKeys } from "../../api/json_value.ts";
 import { dns1035Label } from "../../api/names.ts";
 import { validateMeta } from "../../api/rules/meta.ts";
 import { pathSegmentName } from "../../api/rules/schema_rules.ts";
@@ -61,13 +60,6 @@ export function listTypeErrors(root: unknown, rootSchema: Schema): FieldError[] 
 
 function pick(item: Json, keys: readonly string[]): Json {
   return Object.fromEntries(keys.filter((key) => Object.hasOwn(item, key)).map((key) => [key, item[key]]));
-}
-
-/** A copy with its keys in the order in which Go prints a map. */
-export function sortKeys(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortKeys);
-  if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.keys(value).sort(compareStrings).map((key) => [key, sortKeys(value[key])]));
 }
 
 /** The apiVersion, kind and metadata of every embedded resource. */

@@ -1,12 +1,12 @@
 import { digestOf } from "../../platform/sha256.ts";
 import { kinds } from "../../api/kinds/mod.ts";
-import type { ResourceInfo } from "../../api/resources.ts";
+import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import type { Strategy } from "../registry/strategy.ts";
 import { isStored } from "../unstored_resources.ts";
 import type { RemoteVersion } from "../aggregation/remote.ts";
 import type { Json } from "../../api/json_value.ts";
 import { localPriority, type Priority } from "./priorities.ts";
-import { type GroupVersion, groupVersionName, groupVersions, subresourceOf, verbsOf } from "./resources.ts";
+import { type GroupVersion, groupVersions, subresourceOf, verbsOf } from "./resources.ts";
 import { compareVersions } from "./versions.ts";
 
 /** What is served here, in discovery order, and what other servers serve. */
@@ -58,9 +58,7 @@ interface Group {
 function groupsOf(served: Served): Group[] {
   const groups = new Map<string, Version[]>();
   const add = (group: string, version: Version) => {
-    const known = groups.get(group);
-    if (known === undefined) groups.set(group, [version]);
-    else known.push(version);
+    groups.getOrInsert(group, []).push(version);
   };
   for (const it of groupVersions(served.resources)) {
     const priority = localPriority(it.group, it.version, served.isDynamic(it.group, it.version));
@@ -81,7 +79,7 @@ function byPreference(a: Version, b: Version): number {
 }
 
 function groupOf({ name, versions }: Group): Json {
-  const all = versions.map(({ version }) => ({ groupVersion: groupVersionName({ group: name, version }), version }));
+  const all = versions.map(({ version }) => ({ groupVersion: apiVersionOf({ group: name, version }), version }));
   return { name, versions: all, preferredVersion: all[0] };
 }
 
@@ -92,7 +90,7 @@ export function apiResourceList(served: Served, group: string, version: string):
   return {
     kind: "APIResourceList",
     ...(group === "" ? {} : { apiVersion: "v1" }),
-    groupVersion: groupVersionName(found),
+    groupVersion: apiVersionOf(found),
     resources: found.resources.flatMap((info) => [
       {
         name: info.resource,

@@ -1,3 +1,4 @@
+import { apiVersionOf } from "../../api/resources.ts";
 import { isCreateOnly } from "../unstored_resources.ts";
 import { type Bytes, concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { schemaOf } from "../../api/schema.ts";
@@ -10,7 +11,7 @@ import { contentHash } from "./etag.ts";
 import { openApiPaths, operationTypes } from "./openapi_paths.ts";
 import { customListSchema, customTypes, inDialect } from "./openapi_custom.ts";
 import { type Dialect, openApiSchema, typeClosure } from "./openapi_schema.ts";
-import { type GroupVersion, groupVersionName, groupVersions, subresourceOf } from "./resources.ts";
+import { type GroupVersion, groupVersions, subresourceOf } from "./resources.ts";
 
 export interface Document {
   /** JSON. */
@@ -26,7 +27,7 @@ type Schemas = ReadonlyMap<string, () => Json>;
 
 /** `api/v1` or `apis/apps/v1`: how the index names a group version. */
 function pathName(it: GroupVersion): string {
-  return it.group === "" ? `api/${it.version}` : `apis/${groupVersionName(it)}`;
+  return it.group === "" ? `api/${it.version}` : `apis/${apiVersionOf(it)}`;
 }
 
 /**

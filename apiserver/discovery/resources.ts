@@ -73,7 +73,3 @@ export function groupVersions(resources: readonly ResourceInfo[]): GroupVersion[
   for (const groupVersion of found.values()) groupVersion.resources.sort((a, b) => a.resource < b.resource ? -1 : 1);
   return [...found.values()];
 }
-
-export function groupVersionName(it: { group: string; version: string }): string {
-  return it.group === "" ? it.version : `${it.group}/${it.version}`;
-}

@@ -204,8 +204,7 @@ export class FlowControl {
     for (const [name, level] of this.#byName) if (!names.has(name) && level.executing === 0) this.#byName.delete(name);
     for (const configured of all) {
       const { name, uid, spec } = configured;
-      const level = this.#byName.get(name) ?? newLevel(name);
-      this.#byName.set(name, level);
+      const level = this.#byName.getOrInsertComputed(name, () => newLevel(name));
       level.uid = uid;
       const seats = Math.ceil(this.#total * sharesOf(configured) / Math.max(1, sum));
       level.seats = spec.type === "Exempt" ? null : seats;

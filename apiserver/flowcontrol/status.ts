@@ -1,13 +1,13 @@
 import type { FlowSchema, FlowSchemaCondition } from "../../api/gen/types.ts";
 import { flowSchemas, priorityLevelConfigurations } from "../../api/resources.ts";
 import { formatTime } from "../../api/time.ts";
-import type { Clock, Log, Timers } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { Loop } from "../loop.ts";
 import { applyStatus } from "../registry/apply_status.ts";
 import type { Modifying } from "../registry/context.ts";
 import type { ResourceCache, Subscriber } from "../watchcache/resource_cache.ts";
 
-type Needs = Modifying & { readonly clock: Clock; readonly log: Log; readonly timers: Timers };
+type Needs = Modifying & Pick<Platform, "clock" | "log" | "timers">;
 
 const manager = "api-priority-and-fairness-config-consumer-v1";
 

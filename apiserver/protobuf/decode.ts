@@ -2,6 +2,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { formatMicroTime, formatTime } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
+import { tryParseJson } from "../../base/json.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { limits } from "../limits.ts";
 import { isUnion, jsonSchemaProps, zeroCounts } from "../../api/go_shape.ts";
@@ -171,7 +172,7 @@ function decodeValue(value: bigint | Uint8Array, type: FieldType, depth: number)
     case "double":
       return doubleOf(bytesOf(value));
     case "bytes":
-      return btoa(Array.from(bytesOf(value), (byte) => String.fromCharCode(byte)).join(""));
+      return bytesOf(value).toBase64();
     case "time":
     case "microtime":
       return timeOf(bytesOf(value), type.kind);
@@ -249,10 +250,5 @@ function intOrString(bytes: Uint8Array): number | string {
 /** FieldsV1 and RawExtension: JSON text in field 1. */
 function anyOf(bytes: Uint8Array): unknown {
   const text = textAt(bytes, 1);
-  if (text === "") return undefined;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return text === "" ? undefined : tryParseJson(text);
 }

@@ -17,7 +17,7 @@ import type { FieldValidation } from "../../api/codec/mod.ts";
 import { kindOf } from "../../api/codec/typed.ts";
 import { JsonSyntaxError, jsonText, parseExact, parseJson } from "../../api/codec/json.ts";
 import { parseYaml, YamlSyntaxError } from "../../api/codec/yaml.ts";
-import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
+import { dig, isRecord, type Json, sortKeys, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../api/resources.ts";
 import { ApiError, applyConflict, badRequest, conflict, plainFailure } from "../../api/status.ts";
@@ -242,12 +242,6 @@ function annotationOf(config: KubeObject): string {
   const { annotations, ...meta } = config.metadata ?? {};
   const { [lastApplied]: _itself, ...others } = annotations ?? {};
   return `${
-    jsonText(sorted({ ...config, metadata: annotations === undefined ? meta : { ...meta, annotations: others } }))
+    jsonText(sortKeys({ ...config, metadata: annotations === undefined ? meta : { ...meta, annotations: others } }))
   }\n`;
-}
-
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
-  if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.keys(value).sort().map((key) => [key, sorted(value[key])]));
 }

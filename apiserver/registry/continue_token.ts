@@ -1,6 +1,7 @@
 import { parseJson } from "../../api/codec/json.ts";
 import { kindOf } from "../../api/codec/typed.ts";
 import { badRequest } from "../../api/status.ts";
+import { encodeBase64Url } from "../../base/base64.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../api/json_value.ts";
 
@@ -14,7 +15,7 @@ export interface ContinueToken {
 /** Upstream's own form: base64url without padding of `{"v":"meta.k8s.io/v1","rv":N,"start":"ns/name\u0000"}`. */
 export function encodeContinue(token: ContinueToken): string {
   const bytes = utf8(JSON.stringify({ v: "meta.k8s.io/v1", rv: token.revision, start: token.start }));
-  return btoa(String.fromCharCode(...bytes)).replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "");
+  return encodeBase64Url(bytes);
 }
 
 /** @param namespace of the request, which the page must not leave @throws ApiError 400 */

@@ -2,7 +2,7 @@ import { decodeRequest } from "../request_body.ts";
 import { type FieldError, invalid as invalidField, notSupported } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { ApiError, badRequest, invalid } from "../../api/status.ts";
-import { dig, isRecord, text } from "../../api/json_value.ts";
+import { dig, isRecord, text, texts } from "../../api/json_value.ts";
 import { integerParameter, isTrue } from "../query.ts";
 import { dryRunProblems } from "../write_options.ts";
 import type { DeleteOptions } from "./deletion.ts";
@@ -20,7 +20,7 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
   const seconds = dig(given, "gracePeriodSeconds");
   const policy = dig(given, "propagationPolicy") ?? undefined;
   const orphan = dig(given, "orphanDependents");
-  const dryRuns = [...new Set([...dryRun, ...listOf(dig(given, "dryRun"))])];
+  const dryRuns = [...new Set([...dryRun, ...texts(dig(given, "dryRun"))])];
   const isKnown = policy === undefined || policy === "Orphan" || policy === "Background" || policy === "Foreground";
   const problems: FieldError[] = [];
   if (policy !== undefined && orphan !== undefined) {
@@ -45,10 +45,6 @@ export function deleteOptionsOf(given: unknown, dryRun: readonly string[]): Dele
 function precondition(given: unknown, name: string): string | undefined {
   const value = dig(given, "preconditions", name);
   return typeof value === "string" ? value : undefined;
-}
-
-function listOf(value: unknown): string[] {
-  return Array.isArray(value) ? value.filter((it): it is string => typeof it === "string") : [];
 }
 
 function fromBody(body: Uint8Array, contentType: string): KubeObject {

@@ -3,6 +3,7 @@ import type { KubeObject, ObjectMeta } from "../../api/meta.ts";
 import { keepField } from "../../api/rules/generic.ts";
 import type { GroupVersionKind } from "../../api/schema.ts";
 import { invalid, notFound } from "../../api/status.ts";
+import { copyField } from "../../base/objects.ts";
 import type { Admission } from "../admission/plugin.ts";
 import { clone, dig } from "../../api/json_value.ts";
 import { attributesOn } from "../authz/attributes.ts";
@@ -190,12 +191,6 @@ function keepServerFields(object: KubeObject, old: KubeObject): void {
   if (meta.deletionGracePeriodSeconds === undefined) copyField(meta, before, "deletionGracePeriodSeconds");
   copyField(meta, before, "generation");
   copyField(meta, before, "resourceVersion");
-}
-
-function copyField<K extends keyof ObjectMeta>(to: ObjectMeta, from: ObjectMeta, key: K): void {
-  const value = from[key];
-  if (value === undefined) delete to[key];
-  else to[key] = value;
 }
 
 /** PUT namespaces/NAME/finalize changes spec.finalizers and nothing else. */

@@ -1,3 +1,4 @@
+import { percentDecoded } from "../percent_encoding.ts";
 import { unwrapped } from "./typed_text.ts";
 import { ValueError } from "./value_error.ts";
 
@@ -18,7 +19,7 @@ export function filePath(text: string, { home, variable, isWindows }: PathContex
   let path = unwrapped(text);
   if (path === "") throw new ValueError("Not a path: it is empty.");
   if (path.includes("\0")) throw new ValueError("Not a path: it has a zero byte.");
-  if (/^file:\/\/\//i.test(path)) path = decoded(path.slice(isWindows ? 8 : 7));
+  if (/^file:\/\/\//i.test(path)) path = percentDecoded(path.slice(isWindows ? 8 : 7));
   path = path.replace(
     /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g,
     (whole, braced, bare) => variable(braced ?? bare) ?? whole,
@@ -39,12 +40,4 @@ function refuseWindowsPath(path: string): void {
     throw new ValueError(`A path of Windows: from Linux it is /mnt/${drive.toLowerCase()}/${slashed(rest)}.`);
   }
   if (/^(\.{1,2}|~)?\\/.test(path)) throw new ValueError(`A path of Windows: write ${slashed(path)}.`);
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
 }

@@ -1,9 +1,9 @@
 import { fullName, parseImage } from "../../base/image_name.ts";
+import { isRecord, texts } from "../../base/json.ts";
 import type { Archives, Disk } from "../../platform/mod.ts";
 import type { FileTree } from "../../platform/archives.ts";
 import type { HostPlatform } from "../images/host_platform.ts";
 import type { ImageMaker, ImagePlan } from "../images/maker.ts";
-import { isRecord, textsOf } from "../images/documents.ts";
 import { ImageError, type ImageStore, type StoredImage } from "../images/types.ts";
 import { automaticArgs, expandAt, globalArgsOf, latestOf, platformArgs } from "./args.ts";
 import { emptyConfig } from "./config.ts";
@@ -73,9 +73,7 @@ export async function buildImage(parts: BuildParts, request: BuildRequest): Prom
   for (const note of dockerfile.notes) parts.report.note(note);
   const trees = new Map<string, FileTree>();
   const openLayer = (directory: string) => {
-    const tree = trees.get(directory) ?? parts.archives.openTree(directory);
-    trees.set(directory, tree);
-    return tree;
+    return trees.getOrInsertComputed(directory, () => parts.archives.openTree(directory));
   };
   try {
     return await parts.images.make(async (made) => {
@@ -225,7 +223,7 @@ class Build {
     this.#parts.report.done("cached");
     const { OnBuild, ...config } = isRecord(document.config) ? document.config : emptyConfig;
     // They are this stage's now, and nobody's after it.
-    const triggers = textsOf(OnBuild).map((trigger) => parseTrigger(trigger, line));
+    const triggers = texts(OnBuild).map((trigger) => parseTrigger(trigger, line));
     this.#total += triggers.length;
     for (const { name } of triggers.flatMap(argsIn)) this.#declared.add(name);
     const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));

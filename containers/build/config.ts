@@ -1,4 +1,4 @@
-import { isRecord, textOf, textsOf } from "../images/documents.ts";
+import { isRecord, text as textOf, texts } from "../../base/json.ts";
 import { BuildError } from "./errors.ts";
 import { cleaned } from "./files/source.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
@@ -16,7 +16,7 @@ const usualShell = ["/bin/sh", "-c"];
 
 export function environmentOf(config: RunConfig): Map<string, string> {
   return new Map(
-    textsOf(config.Env).map((line) => {
+    texts(config.Env).map((line) => {
       const at = line.indexOf("=");
       return at < 0 ? [line, ""] : [line.slice(0, at), line.slice(at + 1)];
     }),
@@ -29,7 +29,7 @@ export function workingDirectoryOf(config: RunConfig): string {
 
 export function argvOf(config: RunConfig, command: Command): string[] {
   if (command.kind === "exec") return [...command.argv];
-  const shell = textsOf(config.Shell);
+  const shell = texts(config.Shell);
   return [...(shell.length === 0 ? usualShell : shell), command.text];
 }
 
@@ -88,7 +88,7 @@ export function changeConfig(config: RunConfig, instruction: Instruction, contex
     case "healthcheck":
       return { ...config, Healthcheck: { Test: instruction.check.test, ...instruction.check.numbers } };
     case "onbuild":
-      return { ...config, OnBuild: [...textsOf(config.OnBuild), instruction.trigger] };
+      return { ...config, OnBuild: [...texts(config.OnBuild), instruction.trigger] };
     default:
       return null;
   }

@@ -1,4 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
+import { pathParts } from "../../base/paths.ts";
 import { digestOf } from "../images/digest.ts";
 import { ImageError } from "../images/types.ts";
 import { TarError } from "../images/tar/types.ts";
@@ -8,7 +9,7 @@ import { heredocOf, withoutTabs } from "./dockerfile/statements.ts";
 import type { CopyInstruction, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { Ignored } from "./files/ignore.ts";
-import { cleaned, partsOf, resolve, type SourceFiles } from "./files/source.ts";
+import { cleaned, resolve, type SourceFiles } from "./files/source.ts";
 import { isArchive, unpackedInto } from "./layers/archive.ts";
 import { CopyError, copyItems, type CopyPlan, type CopySource, sourcesOf } from "./layers/copy.ts";
 import { encodeItems, hashItems } from "./layers/item.ts";
@@ -138,6 +139,6 @@ function sourcesIn(
     if (!parents) return paths.map((path) => ({ files, path }));
     // What stands before a `/./` is not kept.
     const dropped = pattern.includes("/./") ? cleaned(pattern.slice(0, pattern.indexOf("/./"))).length : 0;
-    return paths.map((path) => ({ files, path, kept: partsOf(path).length - dropped }));
+    return paths.map((path) => ({ files, path, kept: pathParts(path).length - dropped }));
   });
 }

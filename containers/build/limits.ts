@@ -1,6 +1,3 @@
-/** Of a Dockerfile, which is read whole. */
-export const maxDockerfileBytes = 1024 * 1024;
-
 /** Of one word with its variables put in: what the kernel takes as one argument. `ENV A=$A$A` doubles with every line. */
 export const maxWordLength = 128 * 1024;
 

@@ -1,8 +1,8 @@
 import { utf8 } from "../../base/bytes.ts";
+import { isRecord } from "../../base/json.ts";
 import type { Archives, FileTree } from "../../platform/archives.ts";
 import { resolveUser, UserError } from "../confinement/mod.ts";
 import { digestOf } from "../images/digest.ts";
-import { isRecord } from "../images/documents.ts";
 import type { ImageParts, ImagePlan, MadeLayer } from "../images/maker.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { argvOf, changeConfig, emptyConfig, environmentOf, type RunConfig, workingDirectoryOf } from "./config.ts";

@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { isRecord } from "../../base/json.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { isDigest } from "../images/digest.ts";
-import { isRecord } from "../images/documents.ts";
 import type { ImageParts, MadeLayer } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 

@@ -1,7 +1,8 @@
 import { utf8 } from "../../base/bytes.ts";
+import { isRecord } from "../../base/json.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Digest } from "./digest.ts";
-import { isRecord, parseJsonRecord } from "./documents.ts";
+import { parseJsonRecord } from "./documents.ts";
 import type { Locks } from "./locks.ts";
 import type { ImageConfig } from "./types.ts";
 

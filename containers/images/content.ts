@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Archives, Compression } from "../../platform/archives.ts";
 import { withFile } from "../../platform/files.ts";
-import { type Disk, DiskError, type Processes, type Random } from "../../platform/mod.ts";
+import { DiskError, type Platform } from "../../platform/mod.ts";
 import { type Digest, digestOf, hexOf } from "./digest.ts";
 import { inheritDirectories } from "./inherit.ts";
 import { maxDocumentBytes } from "./limits.ts";
@@ -10,10 +10,7 @@ import { ImageError } from "./types.ts";
 import { compressionOf, type UnpackedLayer } from "./unpack.ts";
 import { type UnpackerProgram, Unpackers } from "./unpacker.ts";
 
-export interface ContentParts {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly random: Random;
+export interface ContentParts extends Pick<Platform, "disk" | "processes" | "random"> {
   readonly archives: Archives;
   readonly locks: Locks;
   readonly unpacker: UnpackerProgram;

@@ -1,4 +1,5 @@
 import { fromUtf8 } from "../../base/bytes.ts";
+import { isRecord, items, record, text, texts } from "../../base/json.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type ImageConfig, ImageError } from "./types.ts";
@@ -48,10 +49,6 @@ export interface HistoryEntry {
 
 type Json = Readonly<Record<string, unknown>>;
 
-export function isRecord(value: unknown): value is Json {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** @param what in the error's words: `the manifest of nginx:1` @throws {ImageError} */
 export function parseJsonRecord(document: Uint8Array | string, what: string): Json {
   let value: unknown;
@@ -76,29 +73,14 @@ export function textOfUserFile(bytes: Uint8Array, path: string): string {
   }
 }
 
-export function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
-
-export function textsOf(value: unknown): string[] {
-  return Array.isArray(value) ? value.filter((each) => typeof each === "string") : [];
-}
-
 function textMapOf(value: unknown): Record<string, string> {
-  if (!isRecord(value)) return {};
-  return Object.fromEntries(Object.entries(value).filter(([, each]) => typeof each === "string")) as Record<
-    string,
-    string
-  >;
-}
-
-function keysOf(value: unknown): string[] {
-  return isRecord(value) ? Object.keys(value) : [];
+  const entries = Object.entries(record(value));
+  return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === "string"));
 }
 
 function platformOf(value: unknown): DescribedPlatform | null {
   if (!isRecord(value)) return null;
-  return { os: textOf(value.os), architecture: textOf(value.architecture), variant: textOf(value.variant) };
+  return { os: text(value.os), architecture: text(value.architecture), variant: text(value.variant) };
 }
 
 function descriptorOf(value: unknown, what: string): Descriptor {
@@ -106,7 +88,7 @@ function descriptorOf(value: unknown, what: string): Descriptor {
     throw new ImageError("invalid", `${what} has a descriptor without a valid digest and size`);
   }
   return {
-    mediaType: textOf(value.mediaType),
+    mediaType: text(value.mediaType),
     digest: value.digest,
     size: Number(value.size),
     annotations: textMapOf(value.annotations),
@@ -135,8 +117,8 @@ export function parseManifest(bytes: Uint8Array, what: string): Manifest {
 /** @throws {ImageError} */
 export function parseConfig(bytes: Uint8Array, what: string): ConfigDocument {
   const json = parseJsonRecord(bytes, what);
-  const run = isRecord(json.config) ? json.config : {};
-  const diffIds = isRecord(json.rootfs) ? textsOf(json.rootfs.diff_ids) : [];
+  const run = record(json.config);
+  const diffIds = isRecord(json.rootfs) ? texts(json.rootfs.diff_ids) : [];
   if (!isRecord(json.rootfs) || !diffIds.every(isDigest)) {
     throw new ImageError("invalid", `${what} is not the configuration of a container image`);
   }
@@ -144,20 +126,20 @@ export function parseConfig(bytes: Uint8Array, what: string): ConfigDocument {
     platform: platformOf(json) ?? { os: "", architecture: "", variant: "" },
     diffIds,
     config: {
-      env: textsOf(run.Env),
-      entrypoint: textsOf(run.Entrypoint),
-      cmd: textsOf(run.Cmd),
-      workingDir: textOf(run.WorkingDir),
-      user: textOf(run.User),
-      stopSignal: textOf(run.StopSignal),
-      exposedPorts: keysOf(run.ExposedPorts),
-      volumes: keysOf(run.Volumes),
+      env: texts(run.Env),
+      entrypoint: texts(run.Entrypoint),
+      cmd: texts(run.Cmd),
+      workingDir: text(run.WorkingDir),
+      user: text(run.User),
+      stopSignal: text(run.StopSignal),
+      exposedPorts: Object.keys(record(run.ExposedPorts)),
+      volumes: Object.keys(record(run.Volumes)),
       labels: textMapOf(run.Labels),
     },
-    history: (Array.isArray(json.history) ? json.history : []).filter(isRecord).map((step) => ({
-      created: textOf(step.created),
-      createdBy: textOf(step.created_by),
-      comment: textOf(step.comment),
+    history: items(json.history).filter(isRecord).map((step) => ({
+      created: text(step.created),
+      createdBy: text(step.created_by),
+      comment: text(step.comment),
       emptyLayer: step.empty_layer === true,
     })),
   };

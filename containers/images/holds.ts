@@ -1,10 +1,10 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { isRecord, texts } from "../../base/json.ts";
 import type { Archives } from "../../platform/archives.ts";
 import { writeFile } from "../../platform/files.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Hold } from "./catalog.ts";
 import { digestOf, hexOf } from "./digest.ts";
-import { isRecord, textsOf } from "./documents.ts";
 
 /**
  * Who needs an image's layers: a small file each, so that containers that start side by side wait neither for each other
@@ -59,7 +59,7 @@ export class Holds {
     try {
       const value: unknown = JSON.parse(fromUtf8(await this.#disk.readFile(path)));
       if (!isRecord(value) || typeof value.path !== "string" || typeof value.image !== "string") return null;
-      return { path: value.path, image: value.image, diffIds: textsOf(value.diffIds) };
+      return { path: value.path, image: value.image, diffIds: texts(value.diffIds) };
     } catch {
       return null;
     }

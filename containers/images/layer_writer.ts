@@ -1,4 +1,5 @@
 import { fromLatin1, fromUtf8 } from "../../base/bytes.ts";
+import { pathParts } from "../../base/paths.ts";
 import type { FileTree, TreeFile } from "../../platform/archives.ts";
 import { DiskError } from "../../platform/mod.ts";
 import type { TarSink } from "./tar/reader.ts";
@@ -199,7 +200,7 @@ function allowed(work: () => void): boolean {
 
 /** `./usr//bin/` is `usr`, `bin`; nothing leads out. @throws {TarError} */
 function partsOf(path: string): string[] {
-  const parts = path.split("/").filter((part) => part !== "" && part !== ".");
+  const parts = pathParts(path);
   if (parts.includes("..")) throw refused(`${shown(path)} leads out of it`);
   return parts;
 }

@@ -1,19 +1,11 @@
 import { concatBytes, fromLatin1, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { fullName, parseImage } from "../../base/image_name.ts";
+import { isRecord, text, texts } from "../../base/json.ts";
 import type { Archives } from "../../platform/archives.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { Content, NewBlob } from "./content.ts";
 import type { Digest } from "./digest.ts";
-import {
-  type Descriptor,
-  isRecord,
-  mediaTypes,
-  parseConfig,
-  parseJsonRecord,
-  parseManifest,
-  textOf,
-  textsOf,
-} from "./documents.ts";
+import { type Descriptor, mediaTypes, parseConfig, parseJsonRecord, parseManifest } from "./documents.ts";
 import { chooseManifest, fits } from "./host_platform.ts";
 import { maxDocumentBytes } from "./limits.ts";
 import { admit, type ImageStorage } from "./storage.ts";
@@ -218,9 +210,9 @@ function dockerEntries(document: Uint8Array | undefined): { config: string; laye
   // An array, where the reader of documents expects an object.
   const { list } = parseJsonRecord(utf8(`{"list":${fromUtf8(document)}}`), "manifest.json");
   return (Array.isArray(list) ? list : []).filter(isRecord).map((entry) => ({
-    config: textOf(entry.Config),
-    layers: textsOf(entry.Layers),
-    names: textsOf(entry.RepoTags).map(parseImage).filter((name) => name !== null).map(fullName),
+    config: text(entry.Config),
+    layers: texts(entry.Layers),
+    names: texts(entry.RepoTags).map(parseImage).filter((name) => name !== null).map(fullName),
   }));
 }
 

@@ -1,7 +1,7 @@
 import { fullName, fullRepository, type ImageName, parseImage } from "../../base/image_name.ts";
 import type { Archives } from "../../platform/archives.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
-import { type Disk, DiskError, type Network, type Processes, type Timers } from "../../platform/mod.ts";
+import { DiskError, type Platform } from "../../platform/mod.ts";
 import { asImageError } from "./content.ts";
 import { type Digest, isDigest } from "./digest.ts";
 import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./documents.ts";
@@ -14,11 +14,7 @@ import type { RemoteRequest, Repository } from "./remote/repository.ts";
 import { admit, type ImageStorage } from "./storage.ts";
 import { ImageError, type PullOptions, type StoredImage } from "./types.ts";
 
-export interface PullParts {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly network: Network;
-  readonly timers: Timers;
+export interface PullParts extends Pick<Platform, "disk" | "processes" | "network" | "timers"> {
   readonly archives: Archives;
 }
 

@@ -1,9 +1,10 @@
 import { fullName, type ImageName } from "../../base/image_name.ts";
+import { text } from "../../base/json.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import type { Disk } from "../../platform/mod.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
-import { mediaTypes, parseJsonRecord, parseManifest, textOf } from "./documents.ts";
+import { mediaTypes, parseJsonRecord, parseManifest } from "./documents.ts";
 import { attemptsPerRequest, maxDownloads } from "./limits.ts";
 import type { PullParts } from "./pull.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
@@ -40,7 +41,7 @@ export async function pushImage(
       doneBytes += size;
       onProgress?.({ doneBytes, totalBytes });
     });
-    const type = textOf(parseJsonRecord(bytes, "the manifest").mediaType) || mediaTypes.ociManifest;
+    const type = text(parseJsonRecord(bytes, "the manifest").mediaType) || mediaTypes.ociManifest;
     const path = `manifests/${name.tag}`;
     const answer = await registry.ask({ method: "PUT", path, headers: { "content-type": type }, body: bytes, signal });
     await answer.body?.cancel();

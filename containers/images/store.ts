@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../base/bytes.ts";
 import { fullName, parseImage } from "../../base/image_name.ts";
 import type { Archives } from "../../platform/archives.ts";
-import type { Clock, Disk, Network, Processes, Random, Timers } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { type Catalog, CatalogFile, type ImageRecord } from "./catalog.ts";
 import { collectImages, sweep } from "./collect.ts";
 import { Content, usualLayers } from "./content.ts";
@@ -20,13 +20,8 @@ import { admit, findRecord, type ImageStorage, storedImage } from "./storage.ts"
 import { ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
-export interface ImageStoreParts {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
+export interface ImageStoreParts
+  extends Pick<Platform, "disk" | "processes" | "network" | "clock" | "timers" | "random"> {
   readonly archives: Archives;
 }
 

@@ -1,9 +1,9 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { isRecord, text as textOf, texts } from "../../base/json.ts";
 import type { Archives } from "../../platform/archives.ts";
 import { type ChildProcess, type Disk, DiskError, type Processes } from "../../platform/mod.ts";
 import { isDigest } from "./digest.ts";
-import { isRecord, textOf, textsOf } from "./documents.ts";
 import { ImageError } from "./types.ts";
 import { type UnpackedLayer, unpackLayer } from "./unpack.ts";
 
@@ -108,7 +108,7 @@ function answerOf(line: string): UnpackedLayer {
   const answer: unknown = JSON.parse(line);
   if (!isRecord(answer)) throw new ImageError("failed", `unexpected output from the layer unpacker: ${line}`);
   if (isDigest(answer.diffId)) {
-    return { diffId: answer.diffId, sizeBytes: Number(answer.sizeBytes), implied: textsOf(answer.implied) };
+    return { diffId: answer.diffId, sizeBytes: Number(answer.sizeBytes), implied: texts(answer.implied) };
   }
   const kind = answer.kind === "noSpace" || answer.kind === "invalid" ? answer.kind : "failed";
   throw new ImageError(kind, textOf(answer.message));

@@ -5,23 +5,12 @@ import { bootProgram, listAddress, maxListBytes } from "../syscalls/executable.t
 import type { Processor } from "../syscalls/numbers.ts";
 import { type Call, encode } from "../syscalls/program.ts";
 import { failedStepCode } from "../syscalls/steps.ts";
-import {
-  type ChildProcess,
-  type Disk,
-  DiskError,
-  ProcessError,
-  type Processes,
-  type Timers,
-} from "../../platform/mod.ts";
+import { type ChildProcess, DiskError, type Platform, ProcessError } from "../../platform/mod.ts";
 import { equalBytes } from "../../base/bytes.ts";
 import { type ListState, readState } from "./state.ts";
 import { LaunchError } from "./types.ts";
 
-export interface ListsPlatform {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly timers: Timers;
-}
+export type ListsPlatform = Pick<Platform, "disk" | "processes" | "timers">;
 
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;

@@ -72,9 +72,5 @@ export class Memory {
 }
 
 function remembered<Key>(places: Map<Key, number>, key: Key, place: () => number): number {
-  const known = places.get(key);
-  if (known !== undefined) return known;
-  const address = place();
-  places.set(key, address);
-  return address;
+  return places.getOrInsertComputed(key, () => place());
 }

@@ -129,9 +129,7 @@ function stateOf(view: DaemonSetView, owned: readonly Readonly<Pod>[], history: 
     if (isPodTerminal(pod) && pod.metadata?.deletionTimestamp !== undefined) continue;
     const name = targetNode(pod);
     if (name === undefined) continue;
-    const there = byName.get(name);
-    if (there === undefined) byName.set(name, [pod]);
-    else there.push(pod);
+    byName.getOrInsert(name, []).push(pod);
   }
   for (const there of byName.values()) if (there.length > 1) there.sort(scheduledFirst);
   const verdicts = view.nodes.map((node) => [node.metadata?.name ?? "", verdictOn(node, placement)] as const);

@@ -103,8 +103,7 @@ function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): 
     const lists = service.spec?.ports?.length ? portsOf(service, pod).map((port) => [oldPort(port)]) : [[]];
     for (const ports of lists) {
       const key = JSON.stringify(ports);
-      const served = byPort.get(key) ?? { ports, members: [] };
-      byPort.set(key, served);
+      const served = byPort.getOrInsertComputed(key, () => ({ ports, members: [] }));
       served.members.push(member);
     }
   }

@@ -56,8 +56,7 @@ export function learn(history: History, measured: Measured, now: number): void {
       const end = status?.containerStatuses?.find((each) => each.name === name)?.lastState?.terminated;
       const wasKilled = end?.reason === "OOMKilled" && now - (parseTime(end.finishedAt ?? "") ?? 0) < dayMs;
       if (sample === undefined && !wasKilled) continue;
-      const usage = history.get(name) ?? new ContainerUsage(undefined, now);
-      history.set(name, usage);
+      const usage = history.getOrInsertComputed(name, () => new ContainerUsage(undefined, now));
       if (sample !== undefined) usage.add(sample, now);
       if (wasKilled) usage.killed(pod, parseInteger(resources?.requests?.["memory"] ?? "0"), now);
     }

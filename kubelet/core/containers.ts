@@ -64,11 +64,6 @@ export function runsToItsEnd(pod: Readonly<Pod>, name: string): boolean {
   return controllerOf(pod.metadata)?.kind === "Job";
 }
 
-/** Of any kind: to be initialized, ordinary, or for debugging. */
-export function allContainers(spec: Readonly<PodSpec> | undefined): Container[] {
-  return [...spec?.initContainers ?? [], ...spec?.containers ?? [], ...spec?.ephemeralContainers ?? []];
-}
-
 /** Whether any of the ordinary containers has ever been made: then the init containers are behind us. */
 export function pastInit(spec: Readonly<PodSpec>, observed: ObservedPod): boolean {
   const names = new Set((spec.containers ?? []).map((container) => container.name));

@@ -1,6 +1,8 @@
+import { fromUtf8 } from "../../base/bytes.ts";
 import { fullRepository, parseImage } from "../../base/image_name.ts";
 import type { Secret } from "../../api/gen/types.ts";
 import { dig, isRecord, text } from "../../api/json_value.ts";
+import { tryParseJson } from "../../base/json.ts";
 
 /** What one registry, or a part of it, may be shown. */
 export interface RegistryLogin {
@@ -15,24 +17,16 @@ const dockerHub = "index.docker.io";
 
 /** The logins of a pull secret; none for Secrets of other types, and for what cannot be read. */
 export function loginsOf(secret: Readonly<Secret>): RegistryLogin[] {
-  const config = (key: string) => parse(fromBase64(secret.data?.[key] ?? ""));
+  const config = (key: string) => tryParseJson(fromBase64(secret.data?.[key] ?? ""));
   if (secret.type === "kubernetes.io/dockerconfigjson") return loginsIn(dig(config(".dockerconfigjson"), "auths"));
   return secret.type === "kubernetes.io/dockercfg" ? loginsIn(config(".dockercfg")) : [];
 }
 
 function fromBase64(text: string): string {
   try {
-    return new TextDecoder().decode(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+    return fromUtf8(Uint8Array.fromBase64(text));
   } catch {
     return "";
-  }
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }
 

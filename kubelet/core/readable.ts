@@ -1,8 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
-import { podLimits, podRequests } from "../../api/pods.ts";
+import { allContainers, podLimits, podRequests } from "../../api/pods.ts";
 import { podQosClass } from "../../api/qos.ts";
 import { errorMessage } from "../../base/errors.ts";
-import { allContainers } from "./containers.ts";
 import { storageExcess } from "./eviction/storage_limits.ts";
 import { hostPortsOf } from "./isolation.ts";
 
@@ -13,9 +12,7 @@ const known = new WeakMap<object, string | null>();
  * was stored past validation must be left out of them, or it would fail them for every pod.
  */
 export function whyUnreadable(pod: Readonly<Pod>): string | null {
-  let reason = known.get(pod);
-  if (reason === undefined) known.set(pod, reason = tryReading(pod));
-  return reason;
+  return known.getOrInsertComputed(pod, () => tryReading(pod));
 }
 
 function tryReading(pod: Readonly<Pod>): string | null {

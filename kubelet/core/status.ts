@@ -10,10 +10,10 @@ import type {
   PodStatus,
 } from "../../api/gen/types.ts";
 import { podQosClass } from "../../api/qos.ts";
-import { isSidecar } from "../../api/pods.ts";
+import { allContainers, isSidecar } from "../../api/pods.ts";
 import { formatTime } from "../../api/time.ts";
 import { goDuration, retryAt } from "./backoff.ts";
-import { allContainers, currentSandbox, latestOf, pastInit, podText, previousOf, restartsAfter } from "./containers.ts";
+import { currentSandbox, latestOf, pastInit, podText, previousOf, restartsAfter } from "./containers.ts";
 import { resizeConditions, resourceStatus } from "./resize.ts";
 import { mayRestartAll } from "./restart_all.ts";
 import type { ObservedContainer, PodMemory, StepInput } from "./types.ts";

@@ -1,5 +1,5 @@
 import type { Pod } from "../../api/gen/types.ts";
-import { allContainers } from "./containers.ts";
+import { allContainers } from "../../api/pods.ts";
 import type { MachineUsage } from "./machine_usage.ts";
 import type { ObservedContainer } from "./types.ts";
 import type { ContainerStats, RuntimeStats, SandboxStats, UsageStats } from "./usage_types.ts";

@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { isCriticalPod } from "../../api/pods.ts";
 import { poll } from "../../platform/async/mod.ts";
-import type { Clock, Disk, Log, Timer, Timers } from "../../platform/mod.ts";
+import type { Platform, Timer } from "../../platform/mod.ts";
 import { evictionMessage } from "../core/eviction/messages.ts";
 import { type Candidate, type PodUsage, rankForEviction } from "../core/eviction/rank.ts";
 import { storageExcess } from "../core/eviction/storage_limits.ts";
@@ -35,11 +35,7 @@ export interface EvictablePod {
   isGone(): boolean;
 }
 
-export interface EvictionDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly disk: Disk;
-  readonly log: Log;
+export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk" | "log"> {
   readonly observe: () => Promise<Observations>;
   readonly pods: () => readonly EvictablePod[];
   /** Whose pods have outgrown their own limits. */

@@ -1,7 +1,7 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { parseTime } from "../../api/time.ts";
-import type { Clock, Random, Timer, Timers } from "../../platform/mod.ts";
+import type { Platform, Timer } from "../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../core/address_pool.ts";
 import { logTime } from "../core/cri_log.ts";
 import { runsToItsEnd } from "../core/containers.ts";
@@ -50,7 +50,7 @@ export class HollowRuntime implements ContainerRuntime {
   readonly isolates = false;
   onChange: (podUid: string) => void = () => {};
   readonly #config: HollowRuntimeConfig;
-  readonly #deps: { readonly clock: Clock; readonly timers: Timers; readonly random: Random };
+  readonly #deps: Pick<Platform, "clock" | "timers" | "random">;
   readonly #addresses: AddressPool;
   readonly #sandboxes = new Map<string, Mutable<Sandbox>>();
   readonly #containers = new Map<string, Simulated>();
@@ -60,7 +60,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   constructor(
     config: HollowRuntimeConfig,
-    deps: { readonly clock: Clock; readonly timers: Timers; readonly random: Random },
+    deps: Pick<Platform, "clock" | "timers" | "random">,
   ) {
     this.#config = config;
     this.#deps = deps;

@@ -1,16 +1,14 @@
 import type { Pod } from "../../api/gen/types.ts";
+import { allContainers } from "../../api/pods.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { DelegatedAuth } from "../../client/mod.ts";
 import {
-  type Clock,
   type HttpHandler,
-  type Metrics,
   metricsContentType,
+  type Platform,
   type RequestContext,
   type Streams,
-  type Timers,
 } from "../../platform/mod.ts";
-import { allContainers } from "../core/containers.ts";
 import * as limits from "../limits.ts";
 import type { ContainerRuntime, RuntimeContainer } from "../runtime/types.ts";
 import type { Usage } from "../usage.ts";
@@ -24,10 +22,7 @@ export interface PodView {
   list(): readonly Readonly<Pod>[];
 }
 
-export interface KubeletServerDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly metrics: Metrics;
+export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "metrics"> {
   /** Whose metrics these are, for {@linkcode auth}; "": those of all nodes. */
   readonly nodeName: string;
   /** Says who beside the allowed peers may read metrics. */

@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { errorMessage } from "../../base/errors.ts";
-import type { Clock, Disk, DiskWatch, Log, Timer, Timers } from "../../platform/mod.ts";
+import type { DiskWatch, Platform, Timer } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 
 type PodObject = Pod & KubeObject;
@@ -12,11 +12,7 @@ export interface ManifestsConfig {
   readonly nodeName: string;
 }
 
-export interface ManifestsDeps {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
+export interface ManifestsDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
   /** All pods that the files describe now. */
   readonly onPods: (pods: readonly Readonly<PodObject>[]) => void;
   /** A file is no static pod; said once, until it changes its fault. */

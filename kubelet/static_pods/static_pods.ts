@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { isMirrorPod, mirrorAnnotation } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
 import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../../client/mod.ts";
-import type { Log, Random, Timers } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { retry } from "../retry.ts";
 import * as limits from "../limits.ts";
 
@@ -18,11 +18,8 @@ export interface StaticPodWorker {
   remove(): void;
 }
 
-export interface StaticPodsDeps {
+export interface StaticPodsDeps extends Pick<Platform, "timers" | "random" | "log"> {
   readonly client: RestClient;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
   /** Returns the registered Node, or null if there is none. */
   readonly node: () => Readonly<Node> | null;
   readonly run: (pod: Readonly<PodObject>) => StaticPodWorker;

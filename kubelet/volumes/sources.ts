@@ -108,7 +108,7 @@ class Reader {
     if (object === null) return this.#missing("configmap", name, selection);
     const data = new Map<string, Uint8Array>();
     for (const [key, text] of Object.entries(object.data ?? {})) data.set(key, utf8(text));
-    for (const [key, text] of Object.entries(object.binaryData ?? {})) data.set(key, fromBase64(text));
+    for (const [key, text] of Object.entries(object.binaryData ?? {})) data.set(key, Uint8Array.fromBase64(text));
     this.#select(data, selection, mode, "configmap references non-existent config key");
   }
 
@@ -117,7 +117,7 @@ class Reader {
     const object = await find<Secret & KubeObject>(() => this.#deps.client.get(secrets, name, namespace));
     if (object === null) return this.#missing("secret", name, selection);
     const data = new Map<string, Uint8Array>();
-    for (const [key, text] of Object.entries(object.data ?? {})) data.set(key, fromBase64(text));
+    for (const [key, text] of Object.entries(object.data ?? {})) data.set(key, Uint8Array.fromBase64(text));
     this.#select(data, selection, mode, "references non-existent secret key");
   }
 
@@ -191,8 +191,4 @@ export async function find<T>(get: () => Promise<T>): Promise<T | null> {
     if (isNotFound(error)) return null;
     throw error;
   }
-}
-
-export function fromBase64(text: string): Uint8Array {
-  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }

@@ -33,8 +33,7 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
   return {
     async get(pod, audience, expirationSeconds) {
       const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-      const ofPod = known.get(uid) ?? new Map<string, Token>();
-      known.set(uid, ofPod);
+      const ofPod = known.getOrInsertComputed(uid, () => new Map<string, Token>());
       const key = `${audience}\n${expirationSeconds}`;
       const found = ofPod.get(key);
       if (found !== undefined && clock.now() < found.renewAtMs) return found.issued;

@@ -1,12 +1,11 @@
 import type { HostPathVolumeSource, PersistentVolume, Pod, Volume } from "../../api/gen/types.ts";
-import { podLimits } from "../../api/pods.ts";
+import { allContainers, podLimits } from "../../api/pods.ts";
 import { integerValue, parseInteger } from "../../api/quantity.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
-import { allContainers } from "../core/containers.ts";
 import { hostPathOf } from "../core/csi_paths.ts";
 import type { HostMounts } from "../runtime/host_types.ts";
 import type { NodeCsi } from "./csi/mod.ts";

@@ -16,10 +16,10 @@ export function createHttp2Fetch(tls: Partial<TlsIdentity>): Pick<HttpClient, "f
   return {
     async fetch(url, { method = "GET", headers = {}, body: given = null, signal = null } = {}) {
       const target = new URL(url);
-      let fetcher = fetchers.get(target.host);
-      if (fetcher === undefined) {
-        fetchers.set(target.host, fetcher = new Http2Fetcher((closing) => dial(target, tls, closing)));
-      }
+      const fetcher = fetchers.getOrInsertComputed(
+        target.host,
+        () => new Http2Fetcher((closing) => dial(target, tls, closing)),
+      );
       const body = given === null || given instanceof Uint8Array ? given : await new Response(given).bytes();
       const fields: Field[] = [
         [":method", method],

@@ -1,4 +1,4 @@
-import type { Clock, Timer, Timers } from "../mod.ts";
+import type { Platform, Timer } from "../mod.ts";
 import { heldBytesMax } from "./limits.ts";
 import type { Direction } from "./links.ts";
 
@@ -11,7 +11,7 @@ interface Held {
 /** What one connection has under way in one direction: in order, each delivered when the link lets it through. */
 export class Lane {
   readonly #direction: Direction;
-  readonly #deps: { readonly clock: Clock; readonly timers: Timers };
+  readonly #deps: Pick<Platform, "clock" | "timers">;
   readonly #onOverflow: () => void;
   readonly #unsubscribe: () => void;
   #held: Held[] = [];
@@ -21,7 +21,7 @@ export class Lane {
 
   constructor(
     direction: Direction,
-    deps: { readonly clock: Clock; readonly timers: Timers },
+    deps: Pick<Platform, "clock" | "timers">,
     onOverflow: () => void,
   ) {
     this.#direction = direction;

@@ -1,4 +1,4 @@
-import type { Clock, Millis, Random, Timers } from "../mod.ts";
+import type { Clock, Millis, Platform, Timers } from "../mod.ts";
 import { resendMs } from "./limits.ts";
 
 /** What is wrong with one direction of one link. The words are the simulator's (`platform/sim/links.ts`). */
@@ -24,10 +24,10 @@ export interface LinkRule extends LinkCondition {
  */
 export class Direction {
   #condition: LinkCondition | null = null;
-  readonly #deps: { readonly timers: Timers; readonly random: Random };
+  readonly #deps: Pick<Platform, "timers" | "random">;
   readonly #changed = new Set<() => void>();
 
-  constructor(deps: { readonly timers: Timers; readonly random: Random }) {
+  constructor(deps: Pick<Platform, "timers" | "random">) {
     this.#deps = deps;
   }
 
@@ -99,13 +99,13 @@ export interface LinkFaultsConfig {
  */
 export class LinkFaults {
   readonly #config: LinkFaultsConfig;
-  readonly #deps: { readonly clock: Clock; readonly timers: Timers; readonly random: Random };
+  readonly #deps: Pick<Platform, "clock" | "timers" | "random">;
   readonly #links = new Map<string, Link>();
   #rules: readonly LinkRule[] = [];
 
   constructor(
     config: LinkFaultsConfig,
-    deps: { readonly clock: Clock; readonly timers: Timers; readonly random: Random },
+    deps: Pick<Platform, "clock" | "timers" | "random">,
   ) {
     this.#config = config;
     this.#deps = deps;

@@ -1,5 +1,5 @@
 import type { Field, Http2Stream } from "../http2/mod.ts";
-import type { Log, PeerIdentity, Timer, Timers } from "../mod.ts";
+import type { PeerIdentity, Platform, Timer } from "../mod.ts";
 import { frameMessage, MessageReader } from "./framing.ts";
 import { grpcLimits } from "./limits.ts";
 import { encodeGrpcMessage, grpcCode, GrpcError, parseGrpcTimeout } from "./status.ts";
@@ -34,10 +34,7 @@ export type GrpcMethod =
 /** By path: `/package.Service/Method`. */
 export type GrpcMethods = ReadonlyMap<string, GrpcMethod>;
 
-export interface GrpcDeps {
-  readonly timers: Timers;
-  readonly log: Log;
-}
+export type GrpcDeps = Pick<Platform, "timers" | "log">;
 
 /** What is to be done with each stream of an HTTP/2 server. */
 export type StreamHandler = (

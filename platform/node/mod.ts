@@ -4,6 +4,7 @@ import { setTimeout as after } from "node:timers";
 import { createLog, type LogLevel } from "../log.ts";
 import { createMetrics } from "../metrics.ts";
 import type { Clock, Log, Metrics, Network, Random, Timers } from "../mod.ts";
+import { sleepBy } from "../sleep.ts";
 import { createHttpClient } from "./http_client.ts";
 
 export { kubeconfigHost } from "./kubeconfig_host.ts";
@@ -19,26 +20,11 @@ export interface NodePlatform {
 }
 
 function createTimers(): Timers {
-  return {
-    schedule(delayMs, fn) {
-      const timer = after(fn, delayMs);
-      return { cancel: () => clearTimeout(timer) };
-    },
-    sleep(delayMs, signal) {
-      return new Promise((resolve, reject) => {
-        if (signal?.aborted) return reject(signal.reason);
-        const timer = after(() => {
-          signal?.removeEventListener("abort", onAbort);
-          resolve();
-        }, delayMs);
-        const onAbort = (): void => {
-          clearTimeout(timer);
-          reject(signal?.reason);
-        };
-        signal?.addEventListener("abort", onAbort, { once: true });
-      });
-    },
+  const schedule: Timers["schedule"] = (delayMs, fn) => {
+    const timer = after(fn, delayMs);
+    return { cancel: () => clearTimeout(timer) };
   };
+  return { schedule, sleep: sleepBy(schedule) };
 }
 
 function createRandom(): Random {

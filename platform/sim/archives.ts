@@ -28,9 +28,7 @@ export function createSimArchives(trees: Map<string, FileTree> = new Map()): Arc
       return transformed(bytes, compression === "gzip" ? zlib.gzipSync : zlib.zstdCompressSync);
     },
     openTree(directory) {
-      const tree = trees.get(directory) ?? createSimTree({ privileged: true });
-      trees.set(directory, tree);
-      return tree;
+      return trees.getOrInsertComputed(directory, () => createSimTree({ privileged: true }));
     },
   };
 }

@@ -1,3 +1,4 @@
+import { pathParts } from "../../base/paths.ts";
 import { Arena } from "./arena.ts";
 import type { Prng } from "../../base/prng.ts";
 import {
@@ -34,10 +35,6 @@ const maxLinks = 40;
 /** What a disk that nothing bounds says of itself. */
 const unlimitedBytes = 2 ** 40;
 const unlimitedFiles = 2 ** 26;
-
-function pathParts(path: string): string[] {
-  return path.split("/").filter((part) => part !== "" && part !== ".");
-}
 
 function failure(kind: DiskErrorKind, message: string): DiskError {
   return new DiskError(kind, message);

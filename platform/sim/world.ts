@@ -162,11 +162,7 @@ class SimWorld implements World {
   }
 
   host(name: string): SimHost {
-    const known = this.#hosts.get(name);
-    if (known !== undefined) return known;
-    const host = this.#createHost(name, this.#hosts.size);
-    this.#hosts.set(name, host);
-    return host;
+    return this.#hosts.getOrInsertComputed(name, () => this.#createHost(name, this.#hosts.size));
   }
 
   schedule(delayMs: number, fn: () => void): void {

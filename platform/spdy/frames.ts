@@ -60,25 +60,25 @@ function byteAt(bytes: Uint8Array, at: number): number {
 
 function parseFrame(bytes: Uint8Array): RawFrame {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const word = view.getUint32(0);
+  const uint32 = view.getUint32(0);
   const flags = view.getUint8(4);
   const payload = bytes.slice(headLength);
-  if (word >>> 31 === 0) return { kind: "data", stream: word, flags, payload };
-  const spoken = (word >>> 16) & 0x7fff;
+  if (uint32 >>> 31 === 0) return { kind: "data", stream: uint32, flags, payload };
+  const spoken = (uint32 >>> 16) & 0x7fff;
   if (spoken !== version) throw new SpdyError(`version ${spoken} is not spoken`);
-  return { kind: "control", type: word & 0xffff, flags, payload };
+  return { kind: "control", type: uint32 & 0xffff, flags, payload };
 }
 
-function head(word: number, flags: number, length: number): Uint8Array {
+function head(uint32: number, flags: number, length: number): Uint8Array {
   const bytes = new Uint8Array(headLength);
   const view = new DataView(bytes.buffer);
-  view.setUint32(0, word >>> 0);
+  view.setUint32(0, uint32 >>> 0);
   view.setUint32(4, ((flags << 24) | length) >>> 0);
   return bytes;
 }
 
 export function controlFrame(type: number, flags: number, ...payload: readonly (number | Uint8Array)[]): Uint8Array {
-  const parts = payload.map((part) => typeof part === "number" ? word(part) : part);
+  const parts = payload.map((part) => typeof part === "number" ? uint32(part) : part);
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   return concatBytes([head(0x8000_0000 | (version << 16) | type, flags, length), ...parts]);
 }
@@ -87,8 +87,8 @@ export function dataFrame(stream: number, flags: number, payload: Uint8Array): U
   return concatBytes([head(stream, flags, payload.length), payload]);
 }
 
-function word(value: number): Uint8Array {
+export function uint32(value: number): Uint8Array {
   const bytes = new Uint8Array(4);
-  new DataView(bytes.buffer).setUint32(0, value >>> 0);
+  new DataView(bytes.buffer).setUint32(0, value);
   return bytes;
 }

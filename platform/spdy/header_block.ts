@@ -1,7 +1,7 @@
 import { Unzlib } from "fflate";
 import { concatBytes, fromUtf8, utf8 } from "../../base/bytes.ts";
 import { adler32, headerDictionary } from "./dictionary.ts";
-import { SpdyError } from "./frames.ts";
+import { SpdyError, uint32 } from "./frames.ts";
 import { maxHeaderBytes, maxHeaders } from "./limits.ts";
 
 /** Names are lower case; several values of one name are joined by `, `. */
@@ -51,12 +51,6 @@ function plainBlock(headers: SpdyHeaders): Uint8Array {
   const block = concatBytes(parts);
   if (block.length > 0xffff) throw new SpdyError(`headers of ${block.length} bytes do not fit a frame`);
   return block;
-}
-
-function uint32(value: number): Uint8Array {
-  const bytes = new Uint8Array(4);
-  new DataView(bytes.buffer).setUint32(0, value);
-  return bytes;
 }
 
 /** Compressed bytes that are inflated at once: with deflate's factor of 1032 at most 264 KiB beyond the bound. */

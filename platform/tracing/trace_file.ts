@@ -1,6 +1,6 @@
 import { utf8 } from "../../base/bytes.ts";
 import { maxTraceBatchSpans, maxTraceFileBytes, maxWaitingSpans } from "../limits.ts";
-import type { Disk, Log, Metrics } from "../mod.ts";
+import type { Platform } from "../mod.ts";
 import { RotatingFile } from "../rotating_file.ts";
 import { otlpLine, type OtlpSpan } from "./otlp.ts";
 import type { SpanSink } from "./tracer.ts";
@@ -19,7 +19,7 @@ export interface TraceFile extends SpanSink {
 export function openTraceFile(
   path: string,
   service: string,
-  { disk, log, metrics }: { readonly disk: Disk; readonly log: Log; readonly metrics: Metrics },
+  { disk, log, metrics }: Pick<Platform, "disk" | "log" | "metrics">,
 ): TraceFile {
   const written = metrics.counter("sauropod_trace_spans_total", "Spans that were written.");
   const lost = metrics.counter("sauropod_trace_spans_lost_total", "Spans that the disk did not take.");

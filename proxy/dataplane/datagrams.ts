@@ -1,16 +1,12 @@
 import { Mutex } from "../../platform/async/mod.ts";
 import type {
-  Clock,
   Counter,
   DatagramAddress,
   Datagrams,
   DatagramSocket,
   Gauge,
-  Log,
-  Metrics,
-  Random,
+  Platform,
   Timer,
-  Timers,
 } from "../../platform/mod.ts";
 import { NetworkError } from "../../platform/mod.ts";
 import { type AffinityMap, choose, createAffinityMap, endpointKey } from "../core/choose.ts";
@@ -28,23 +24,10 @@ import type { Permits } from "../core/permits.ts";
 import type { Endpoint, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
-export interface DatagramDataplaneDeps {
+export interface DatagramDataplaneDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly datagrams: Datagrams;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
-  readonly metrics: Metrics;
   readonly node: NodeNetwork;
   readonly permits: Permits;
-}
-
-export interface DatagramDataplane {
-  /** Takes the table's place at once. Resolves when each address is bound here or found to be another's. */
-  apply(table: RouteTable): Promise<void>;
-  /** Policies have changed: questions that they held back are judged again. */
-  judgeAgain(): void;
-  stop(): Promise<void>;
 }
 
 interface Bound {
@@ -69,13 +52,8 @@ interface ClientFlow extends Flow {
  * cluster; the others try again from time to time and so take over when it dies. Each client of a service port has a
  * flow: an endpoint, and a socket of its own for that endpoint's answers. A flow ends when it has been idle, when its
  * endpoint has gone, or when it is the oldest of too many. Questions that an endpoint took with it are asked again.
- * @param own where node ports are served; null: nowhere
  */
-export function createDatagramDataplane(own: OwnNode | null, deps: DatagramDataplaneDeps): DatagramDataplane {
-  return new DatagramPlane(own, deps);
-}
-
-class DatagramPlane implements DatagramDataplane {
+export class DatagramDataplane {
   readonly #own: OwnNode | null;
   readonly #deps: DatagramDataplaneDeps;
   readonly #affinity: AffinityMap = createAffinityMap(limits.maxAffinityEntries);
@@ -91,6 +69,7 @@ class DatagramPlane implements DatagramDataplane {
   #sweep: Timer | null = null;
   #stopped = false;
 
+  /** @param own the node on which node ports are served, or null for none */
   constructor(own: OwnNode | null, deps: DatagramDataplaneDeps) {
     this.#own = own;
     this.#deps = deps;
@@ -98,6 +77,7 @@ class DatagramPlane implements DatagramDataplane {
     this.#flowCount = deps.metrics.gauge("sauropod_proxy_flows", "UDP clients that are being served.");
   }
 
+  /** Replaces the table at once. Resolves when each address is bound here, or found to belong to another proxy. */
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
     // Answers of an endpoint that has gone will not come: the client's next datagram goes elsewhere.
@@ -111,6 +91,7 @@ class DatagramPlane implements DatagramDataplane {
     return this.#mutex.run(() => this.#bindAll());
   }
 
+  /** Checks the denied DNS queries again, after the policies have changed. */
   judgeAgain(): void {
     const since = this.#deps.clock.monotonic() - limits.questionMs;
     for (const { key, datagram, client, cameAt } of this.#denied.splice(0)) {

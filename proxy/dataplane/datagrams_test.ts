@@ -5,7 +5,7 @@ import type { DatagramSocket, Platform } from "../../platform/mod.ts";
 import { loopbackNetwork } from "../core/listeners.ts";
 import { type Endpoint, type Route, routeKey, type RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
-import { createDatagramDataplane, type DatagramDataplane } from "./datagrams.ts";
+import { DatagramDataplane } from "./datagrams.ts";
 
 const clusterIP = "127.246.240.1";
 const service = { host: clusterIP, port: 5353 };
@@ -27,7 +27,7 @@ function table(endpoints: readonly Endpoint[]): RouteTable {
 }
 
 function planeOf(platform: Platform): DatagramDataplane {
-  return createDatagramDataplane(null, {
+  return new DatagramDataplane(null, {
     ...platform,
     node: loopbackNetwork,
     permits: () => true,

@@ -1,17 +1,6 @@
 import { parseAddress, tcpAddress } from "../../platform/address.ts";
 import { abortAfter, Mutex } from "../../platform/async/mod.ts";
-import type {
-  ByteConnection,
-  Clock,
-  Counter,
-  Log,
-  Metrics,
-  Random,
-  StreamListener,
-  Streams,
-  Timer,
-  Timers,
-} from "../../platform/mod.ts";
+import type { ByteConnection, Counter, Platform, StreamListener, Streams, Timer } from "../../platform/mod.ts";
 import { NetworkError, splice } from "../../platform/mod.ts";
 import { type AffinityMap, choose, createAffinityMap, endpointKey } from "../core/choose.ts";
 import {
@@ -27,23 +16,10 @@ import type { Permits } from "../core/permits.ts";
 import type { Endpoint, Route, RouteTable } from "../core/table.ts";
 import * as limits from "../limits.ts";
 
-export interface DataplaneDeps {
+export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly streams: Streams;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly log: Log;
-  readonly metrics: Metrics;
   readonly node: NodeNetwork;
   readonly permits: Permits;
-}
-
-export interface Dataplane {
-  /** Takes the table's place at once. Resolves when all its addresses are listened on, or have been found impossible. */
-  apply(table: RouteTable): Promise<void>;
-  /** Ports that answer elsewhere: `ip:port` to the port. */
-  readonly mapped: ReadonlyMap<string, number>;
-  stop(): Promise<void>;
 }
 
 interface Bound {
@@ -55,13 +31,9 @@ interface Bound {
  * TCP by userspace: every proxy of the cluster listens on each ClusterIP:port (SO_REUSEPORT: the kernel spreads the
  * connections), picks an endpoint and copies bytes. Where clients are to stay with their endpoint one proxy has the address
  * alone, and another takes over when it dies. A new table concerns new connections; those that are open keep theirs.
- * @param own where node ports are served; null: nowhere
  */
-export function createUserspaceDataplane(own: OwnNode | null, deps: DataplaneDeps): Dataplane {
-  return new Userspace(own, deps);
-}
-
-class Userspace implements Dataplane {
+export class UserspaceDataplane {
+  /** Maps `ip:port` to the port that is listened on instead. */
   readonly mapped = new Map<string, number>();
   readonly #own: OwnNode | null;
   readonly #deps: DataplaneDeps;
@@ -79,12 +51,14 @@ class Userspace implements Dataplane {
   #retry: Timer | null = null;
   #stopped = false;
 
+  /** @param own the node on which node ports are served, or null for none */
   constructor(own: OwnNode | null, deps: DataplaneDeps) {
     this.#own = own;
     this.#deps = deps;
     this.#connections = deps.metrics.counter("sauropod_proxy_connections_total", "Service connections by outcome.");
   }
 
+  /** Replaces the table at once. Resolves when each of its addresses has a listener, or has failed to get one. */
   apply(table: RouteTable): Promise<void> {
     this.#table = table;
     return this.#mutex.run(() => this.#listen());

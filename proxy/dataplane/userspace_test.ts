@@ -4,7 +4,7 @@ import type { ByteConnection, Listener } from "../../platform/mod.ts";
 import { loopbackNetwork } from "../core/listeners.ts";
 import type { Endpoint, Route, RouteTable } from "../core/table.ts";
 import { routeKey } from "../core/table.ts";
-import { createUserspaceDataplane, type Dataplane } from "./userspace.ts";
+import { UserspaceDataplane } from "./userspace.ts";
 
 const platform = createDenoPlatform({ component: "test", logLevel: "error" });
 const { streams } = platform.network;
@@ -66,11 +66,11 @@ async function ask(text: string, address = `tcp:${clusterIP}:8080`): Promise<str
 }
 
 async function withDataplane(
-  body: (dataplane: Dataplane) => Promise<void>,
+  body: (dataplane: UserspaceDataplane) => Promise<void>,
   nodeAddress: string | null = null,
 ): Promise<void> {
   const own = nodeAddress === null ? null : { name: "n1", address: nodeAddress };
-  const dataplane = createUserspaceDataplane(own, { ...platform, node: loopbackNetwork, permits: () => true, streams });
+  const dataplane = new UserspaceDataplane(own, { ...platform, node: loopbackNetwork, permits: () => true, streams });
   try {
     await body(dataplane);
   } finally {

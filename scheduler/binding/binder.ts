@@ -124,10 +124,14 @@ export class Binder {
   #nominate(order: BindOrder): Promise<unknown> {
     const { pod: { name, namespace, uid }, node } = order;
     const body = { metadata: { uid }, status: { nominatedNodeName: node } };
-    const written = this.#nominations.get(order) ??
-      this.#deps.client.patch(pods, { name, namespace, subresource: "status" }, "merge", body)
-        .catch((error) => this.#deps.log.debug("Cannot nominate a node", { pod: order.pod.key, error: String(error) }));
-    this.#nominations.set(order, written);
+    const written = this.#nominations.getOrInsertComputed(
+      order,
+      () =>
+        this.#deps.client.patch(pods, { name, namespace, subresource: "status" }, "merge", body)
+          .catch((error) =>
+            this.#deps.log.debug("Cannot nominate a node", { pod: order.pod.key, error: String(error) })
+          ),
+    );
     return written;
   }
 

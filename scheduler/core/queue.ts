@@ -1,5 +1,6 @@
 import { backoffMs } from "../../base/backoff.ts";
 import { Heap } from "../../base/heap.ts";
+import type { Mutable } from "../../base/objects.ts";
 import type { ClusterEvent } from "./events.ts";
 import type { PodInfo } from "./node_info.ts";
 import type { Profile } from "./profile.ts";
@@ -51,14 +52,7 @@ export interface QueuedPod {
   readonly gate: string | null;
 }
 
-interface Entry {
-  info: PodInfo;
-  timestamp: number;
-  firstTriedAt: number | null;
-  attempts: number;
-  plugins: readonly string[];
-  place: QueueName | "inFlight";
-  gate: string | null;
+interface Entry extends Mutable<QueuedPod> {
   /** Tries that found no node, and failures in a row: each sets its own backoff. */
   unschedulableCount: number;
   errorCount: number;

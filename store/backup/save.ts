@@ -1,4 +1,4 @@
-import type { Clock, Disk } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { pagesAt, revisionOf } from "../pages.ts";
 import { type Store, StoreError } from "../types.ts";
 import { type BackupHeader, type BackupLease, type BackupSummary, BackupWriter } from "./format.ts";
@@ -15,7 +15,7 @@ const endedLeaseTtlSeconds = 60;
 export async function saveBackup(
   store: Store,
   target: { readonly path: string; readonly clusterId: string; readonly note: string },
-  deps: { readonly disk: Disk; readonly clock: Clock },
+  deps: Pick<Platform, "disk" | "clock">,
 ): Promise<BackupSummary> {
   const { disk, clock } = deps;
   const { path, clusterId, note } = target;

@@ -1,5 +1,5 @@
 import { type DialHttp2, GrpcClient, grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
-import type { Address, Clock, Log, Timers, TlsIdentity } from "../../platform/mod.ts";
+import type { Address, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { storeLimits } from "../limits.ts";
 import { checkRange, checkTxn, isReadOnly } from "../mvcc/check.ts";
 import { errorOf } from "../front.ts";
@@ -39,10 +39,7 @@ export interface EtcdStoreConfig {
   readonly requestTimeoutMs?: number;
 }
 
-export interface EtcdStoreDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
+export interface EtcdStoreDeps extends Pick<Platform, "clock" | "timers" | "log"> {
   readonly dialHttp2: DialHttp2;
 }
 

@@ -1,21 +1,18 @@
 import type { GrpcContext, GrpcMethod } from "../../platform/grpc/mod.ts";
 import { GrpcError } from "../../platform/grpc/mod.ts";
-import type { Clock, Log, Scratch, Timers } from "../../platform/mod.ts";
+import type { Log, Platform, Scratch } from "../../platform/mod.ts";
 import type { Store } from "../types.ts";
 import { toEtcd } from "./errors.ts";
 import type { Headers } from "./headers.ts";
 import { etcdCodec, type Input, type Message, type MessageName } from "./messages.ts";
 
 /** What every service of the facade works with. */
-export interface Facade {
+export interface Facade extends Pick<Platform, "clock" | "timers" | "log"> {
   /** The cluster, through whichever member serves. */
   readonly store: Store;
   /** This gateway's own member: what is asked of "this endpoint". */
   readonly own: Store;
   readonly headers: Headers;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
   readonly sha256: Sha256;
   readonly openScratch: () => Scratch;
 }

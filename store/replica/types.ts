@@ -1,5 +1,5 @@
 import type { Overflow } from "../../base/overflow.ts";
-import type { Address, Clock, Disk, Log, Metrics, Network, Random, Timers, TlsIdentity } from "../../platform/mod.ts";
+import type { Address, Platform, TlsIdentity } from "../../platform/mod.ts";
 import type { ConfigurationChange } from "../raft/configuration.ts";
 import type { RaftConfig, RaftCore, RaftStatus } from "../raft/mod.ts";
 import type { ClusterMember } from "../types.ts";
@@ -41,22 +41,15 @@ export interface ReplicaConfig {
   readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
   /** Applied entries between snapshots. */
   readonly snapshotEntries?: number;
+  /** A segment of the log is filled with zeros before it is written. Default 16 MiB. */
   readonly segmentBytes?: number;
   /** Where the older part of the log lies, beside the log itself; the caller's to clear in the end. Absent: in memory. */
   readonly logOverflow?: Overflow;
-  /** Data of the newest entries that stay in memory. */
+  /** How much data of the newest log entries stays in memory; older ones are on disk. Default 256 KiB. */
   readonly logResidentBytes?: number;
 }
 
-export interface ReplicaDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly disk: Disk;
-  readonly network: Network;
-  readonly log: Log;
-  readonly metrics: Metrics;
-}
+export type ReplicaDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "network" | "log" | "metrics">;
 
 /** Places where a crash is interesting. */
 export type FailpointName =

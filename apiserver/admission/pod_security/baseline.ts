@@ -1,8 +1,8 @@
 import type { Container, SELinuxOptions } from "../../../api/gen/types.ts";
+import { allContainers } from "../../../api/pods.ts";
 import {
   badContainers,
   type Check,
-  containersOf,
   containerText,
   joinQuoted,
   plural,
@@ -69,7 +69,7 @@ function capabilities({ spec }: Subject): Violation | null {
     (securityContext?.capabilities?.add ?? []).filter((it) => !allowedCapabilities.has(it));
   const names = badContainers(spec, (container) => added(container).length > 0);
   if (names.length === 0) return null;
-  const list = joinQuoted(sortedSet(containersOf(spec).flatMap(added)));
+  const list = joinQuoted(sortedSet(allContainers(spec).flatMap(added)));
   return {
     reason: "non-default capabilities",
     detail: `${containerText(names)} must not include ${list} in securityContext.capabilities.add`,
@@ -94,7 +94,7 @@ function hostPorts({ spec }: Subject): Violation | null {
     (ports ?? []).flatMap(({ hostPort = 0 }) => hostPort === 0 ? [] : [hostPort]);
   const names = badContainers(spec, (container) => portsOf(container).length > 0);
   if (names.length === 0) return null;
-  const ports = sortedSet(containersOf(spec).flatMap(portsOf).map(String));
+  const ports = sortedSet(allContainers(spec).flatMap(portsOf).map(String));
   const uses = names.length === 1 ? "uses" : "use";
   return {
     reason: "hostPort",
@@ -108,7 +108,7 @@ function probeHosts({ spec }: Subject): Violation | null {
       .flatMap((it) => [it?.httpGet?.host ?? "", it?.tcpSocket?.host ?? ""]).filter((host) => host !== "");
   const names = sortedSet(badContainers(spec, (container) => hostsOf(container).length > 0));
   if (names.length === 0) return null;
-  const hosts = sortedSet(containersOf(spec).flatMap(hostsOf));
+  const hosts = sortedSet(allContainers(spec).flatMap(hostsOf));
   const uses = names.length === 1 ? "uses" : "use";
   const reason = "probe or lifecycle host";
   return { reason, detail: `${containerText(names)} ${uses} ${plural(reason, hosts.length)} ${joinQuoted(hosts)}` };
@@ -124,7 +124,7 @@ export function procMount({ spec }: Subject): Violation | null {
   const typeOf = ({ securityContext }: Container) => securityContext?.procMount ?? "Default";
   const names = badContainers(spec, (container) => typeOf(container) !== "Default");
   if (names.length === 0) return null;
-  const types = joinQuoted(sortedSet(containersOf(spec).map(typeOf).filter((type) => type !== "Default")));
+  const types = joinQuoted(sortedSet(allContainers(spec).map(typeOf).filter((type) => type !== "Default")));
   return { reason: "procMount", detail: `${containerText(names)} must not set securityContext.procMount to ${types}` };
 }
 
@@ -168,7 +168,7 @@ export function seccomp({ spec }: Subject): Violation | null {
   const isBad = (container: Container) => typeOf(container) !== undefined && !isGoodSeccomp(typeOf(container));
   const names = badContainers(spec, isBad);
   if (!isPodBad && names.length === 0) return null;
-  const values = containersOf(spec).filter(isBad).map((container) => typeOf(container) ?? "");
+  const values = allContainers(spec).filter(isBad).map((container) => typeOf(container) ?? "");
   const list = joinQuoted(sortedSet(isPodBad ? [podType, ...values] : values));
   return {
     reason: "seccompProfile",

@@ -1,5 +1,6 @@
 import type { Container, ObjectMeta, PodSpec } from "../../../api/gen/types.ts";
 import { compareStrings } from "../../../api/go_text.ts";
+import { allContainers } from "../../../api/pods.ts";
 
 /** What a check looks at: a pod, or the template of one. */
 export interface Subject {
@@ -28,14 +29,9 @@ export interface Check {
   run(subject: Subject, minor: number): Violation | null;
 }
 
-/** All of a pod's containers: init containers, containers, ephemeral ones. */
-export function containersOf(spec: PodSpec): Container[] {
-  return [...spec.initContainers ?? [], ...spec.containers ?? [], ...spec.ephemeralContainers ?? []] as Container[];
-}
-
 /** Names of the containers that are bad. */
 export function badContainers(spec: PodSpec, isBad: (container: Container) => boolean): string[] {
-  return containersOf(spec).filter(isBad).map((container) => container.name);
+  return allContainers(spec).filter(isBad).map((container) => container.name);
 }
 
 export function joinQuoted(names: readonly string[]): string {

@@ -1,9 +1,9 @@
 import type { Container, Volume } from "../../../api/gen/types.ts";
+import { allContainers } from "../../../api/pods.ts";
 import { isGoodSeccomp, procMount, seccomp } from "./baseline.ts";
 import {
   badContainers,
   type Check,
-  containersOf,
   containerText,
   joinQuoted,
   plural,
@@ -40,7 +40,7 @@ function capabilities({ spec }: Subject): Violation | null {
   const keeping = badContainers(spec, keeps);
   const adding = badContainers(spec, (container) => added(container).length > 0);
   if (keeping.length === 0 && adding.length === 0) return null;
-  const list = joinQuoted(sortedSet(containersOf(spec).flatMap(added)));
+  const list = joinQuoted(sortedSet(allContainers(spec).flatMap(added)));
   const details = [
     ...(keeping.length > 0 ? [`${containerText(keeping)} must set securityContext.capabilities.drop=["ALL"]`] : []),
     ...(adding.length > 0

@@ -1,3 +1,4 @@
+import { tryParseJson } from "../../../base/json.ts";
 import { BuildError } from "../errors.ts";
 import { maxInstructions } from "../limits.ts";
 import { removeQuotes, splitWords } from "./words.ts";
@@ -147,10 +148,6 @@ export function withoutTabs(content: string): string {
 /** `["a", "b"]`; null: it is no such list, and means what it says. */
 export function readTexts(text: string): string[] | null {
   if (!text.startsWith("[")) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    return Array.isArray(value) && value.every((each) => typeof each === "string") ? value : null;
-  } catch {
-    return null;
-  }
+  const value = tryParseJson(text);
+  return Array.isArray(value) && value.every((each) => typeof each === "string") ? value : null;
 }

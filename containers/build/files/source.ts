@@ -1,3 +1,4 @@
+import { pathParts } from "../../../base/paths.ts";
 import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
 import { tarText } from "../../images/tar/writer.ts";
 import { maxLinks } from "../limits.ts";
@@ -15,14 +16,10 @@ export function join(directory: string, name: string): string {
   return directory === "" || name === "" ? directory + name : `${directory}/${name}`;
 }
 
-export function partsOf(path: string): string[] {
-  return path.split("/").filter((part) => part !== "" && part !== ".");
-}
-
 /** `./a//b/../c/` is `a`, `c`; nothing leads out. */
 export function cleaned(path: string): string[] {
   const parts: string[] = [];
-  for (const part of partsOf(path)) {
+  for (const part of pathParts(path)) {
     if (part === "..") parts.pop();
     else parts.push(part);
   }
@@ -34,7 +31,7 @@ export function cleaned(path: string): string[] {
  * Null: links that never end.
  */
 export function resolve(files: SourceFiles, path: string): Resolved | null {
-  const left = partsOf(path).reverse();
+  const left = pathParts(path).reverse();
   const found: string[] = [];
   let [entry, links] = [files.stat(""), 0];
   for (let name = left.pop(); name !== undefined; name = left.pop()) {
@@ -52,7 +49,7 @@ export function resolve(files: SourceFiles, path: string): Resolved | null {
     if (++links > maxLinks) return null;
     const target = files.readLink(at);
     if (target.startsWith("/")) found.length = 0;
-    left.push(...partsOf(target).reverse());
+    left.push(...pathParts(target).reverse());
     entry = files.stat(found.join("/"));
   }
   return { path: found.join("/"), entry };

@@ -1,10 +1,11 @@
+import { pathParts } from "../../../base/paths.ts";
 import type { Archives } from "../../../platform/archives.ts";
 import { decodeHeader } from "../../images/tar/header.ts";
 import { TarReader } from "../../images/tar/reader.ts";
 import { blockBytes, paddingOf, type TarEntry, TarError } from "../../images/tar/types.ts";
 import { encodeEntry, textOfTar } from "../../images/tar/writer.ts";
 import { compressionOf, decompressed } from "../../images/unpack.ts";
-import { join, partsOf, resolve, type SourceFiles } from "../files/source.ts";
+import { join, resolve, type SourceFiles } from "../files/source.ts";
 import { pieceBytes } from "../limits.ts";
 import { CopyError, type Owner } from "./copy.ts";
 import { notAfter, whiteoutPrefix } from "./item.ts";
@@ -80,7 +81,7 @@ export async function* unpackedInto(
     }
   };
   const placeOf = (name: string, isDirectory: boolean): string => {
-    const parts = partsOf(name);
+    const parts = pathParts(name);
     if (parts.includes("..")) throw new CopyError(`${textOfTar(path)}: ${textOfTar(name)} leads out of it`);
     const last = isDirectory ? "" : parts.pop() ?? "";
     const directory = [target, ...parts].filter((part) => part !== "").join("/");

@@ -1,7 +1,8 @@
+import { pathParts } from "../../../base/paths.ts";
 import type { FileTree } from "../../../platform/archives.ts";
 import { plainEntry, tarText, textOfTar } from "../../images/tar/writer.ts";
 import { compilePattern, hasWildcard } from "../files/patterns.ts";
-import { cleaned, join, partsOf, resolve, type SourceFiles } from "../files/source.ts";
+import { cleaned, join, resolve, type SourceFiles } from "../files/source.ts";
 import { directoryItem, itemOf, type LayerItem, whiteoutPrefix } from "./item.ts";
 import type { ModeChange } from "./mode.ts";
 
@@ -83,7 +84,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
   const newOwner = owner ?? { uid: 0, gid: 0 };
 
   /** Where a path leads in the image. */
-  const placeOf = (path: string): string => resolve(below, path)?.path ?? partsOf(path).join("/");
+  const placeOf = (path: string): string => resolve(below, path)?.path ?? pathParts(path).join("/");
   const isDirectory = (path: string) => below.stat(path)?.kind === "directory";
 
   function* parentsOf(path: string): Generator<LayerItem> {
@@ -156,7 +157,7 @@ export function* copyItems(sources: readonly CopySource[], plan: CopyPlan): Gene
     if (entry === null) throw new CopyError(`there is no ${textOfTar(named)}`);
     const ownName = named.slice(named.lastIndexOf("/") + 1);
     if (source.kept !== undefined && source.kept > 0) {
-      const relative = partsOf(named).slice(-source.kept).join("/");
+      const relative = pathParts(named).slice(-source.kept).join("/");
       const directory = placeOf(join(target, relative.slice(0, -ownName.length)));
       yield* parentsOf(join(directory, ownName));
       yield* fileAt(files, path, join(directory, ownName), relative);

@@ -1,4 +1,5 @@
 import { errorMessage } from "../../../base/errors.ts";
+import { isRecord } from "../../../base/json.ts";
 import {
   type Comparison,
   notPermitted,
@@ -47,12 +48,8 @@ function exactInteger(_key: string, value: unknown, context?: { source?: string 
   return typeof value === "number" && !Number.isSafeInteger(value) && /^\d+$/.test(source) ? BigInt(source) : value;
 }
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 function fieldsOf(value: unknown, where: string): Fields {
-  if (isFields(value)) return value;
+  if (isRecord(value)) return value;
   throw new SeccompError(`${where} must be an object`);
 }
 
@@ -118,8 +115,8 @@ function rulesOf(value: unknown, where: string): SeccompRule[] {
   const rule = {
     names,
     action: actionOf(fields.action, errnoOf(fields.errnoRet, `${where}.errnoRet`), `${where}.action`),
-    ...isFields(fields.includes) ? { includes: scopeOf(fields.includes, `${where}.includes`) } : {},
-    ...isFields(fields.excludes) ? { excludes: scopeOf(fields.excludes, `${where}.excludes`) } : {},
+    ...isRecord(fields.includes) ? { includes: scopeOf(fields.includes, `${where}.includes`) } : {},
+    ...isRecord(fields.excludes) ? { excludes: scopeOf(fields.excludes, `${where}.excludes`) } : {},
   };
   // Conditions are ANDed, but if two test the same argument, all are ORed. runc reads them so, and profiles rely on it.
   const isRepeated = new Set(conditions.map(({ index }) => index)).size < conditions.length;

@@ -44,9 +44,7 @@ export function rangesOf(profile: SeccompProfile, abi: Abi, context: SeccompCont
     for (const name of rule.names) {
       const number = systemCallNumber(name, abi);
       if (number === null) continue; // the call belongs to another architecture or a newer kernel
-      const rules = byNumber.get(number);
-      if (rules === undefined) byNumber.set(number, [rule]);
-      else rules.push(rule);
+      byNumber.getOrInsert(number, []).push(rule);
     }
   }
   const numbers = [...byNumber.keys()].sort((a, b) => a - b);

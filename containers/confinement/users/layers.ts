@@ -1,3 +1,5 @@
+import { pathParts } from "../../../base/paths.ts";
+
 /**
  * An image layer or a container's writable layer. It is the subset of the platform's `FileTree` that is needed here.
  */
@@ -23,7 +25,7 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
   /** The components of the current directory. For each level, `places` has the layers that contribute to it. */
   let names: string[] = [];
   let places = [layers];
-  const left = partsOf(path).reverse();
+  const left = pathParts(path).reverse();
   for (let links = 0;;) {
     const name = left.pop();
     if (name === undefined) return null; // the path names a directory
@@ -42,15 +44,11 @@ export function readInLayers(layers: readonly LayerFiles[], path: string, maxByt
       if (++links > maxLinks) return null;
       const target = top.readLink(at);
       if (target.startsWith("/")) [names, places] = [[], [layers]];
-      left.push(...partsOf(target).reverse());
+      left.push(...pathParts(target).reverse());
     } else {
       return kind === "file" && left.length === 0 ? top.read(at, 0, maxBytes) : null;
     }
   }
-}
-
-function partsOf(path: string): string[] {
-  return path.split("/").filter((part) => part !== "" && part !== ".");
 }
 
 /** Returns the layer whose entry is visible and, for a directory, the lower layers that are merged into it. */

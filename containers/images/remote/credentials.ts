@@ -1,8 +1,9 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { isRecord, text as textOf } from "../../../base/json.ts";
 import { raceTimeout } from "../../../platform/async/mod.ts";
-import { type Disk, DiskError, type Processes, type Timers } from "../../../platform/mod.ts";
-import { isRecord, parseJsonRecord, textOf, textOfUserFile } from "../documents.ts";
+import { DiskError, type Platform } from "../../../platform/mod.ts";
+import { parseJsonRecord, textOfUserFile } from "../documents.ts";
 import { credentialHelperTimeoutMs } from "../limits.ts";
 import { ImageError, type RegistryCredentials } from "../types.ts";
 
@@ -20,11 +21,7 @@ function isFor(key: string, registry: string): boolean {
   return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
 }
 
-interface Parts {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly timers: Timers;
-}
+type Parts = Pick<Platform, "disk" | "processes" | "timers">;
 
 /**
  * What a user of this machine has logged in with; null: nothing, or nothing that can be read.

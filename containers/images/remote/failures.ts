@@ -1,8 +1,8 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { isRecord, text as textOf } from "../../../base/json.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
 import { maxErrorBytes } from "../limits.ts";
-import { isRecord, textOf } from "../documents.ts";
 import { ImageError } from "../types.ts";
 
 /** A body that is meant to be short. @throws {ImageError} when it is not */

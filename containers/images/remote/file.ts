@@ -1,5 +1,6 @@
 import { backoffMs } from "../../../base/backoff.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { percentDecoded } from "../../../base/percent_encoding.ts";
 import type { Archives } from "../../../platform/archives.ts";
 import { DiskError, type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
 import { type Digest, digestOf } from "../digest.ts";
@@ -18,16 +19,8 @@ export interface FetchParts {
 /** The last part of a URL's path. */
 export function nameInUrl(url: string): string {
   const path = URL.parse(url)?.pathname ?? "";
-  const name = decoded(path).split("/").findLast((part) => part !== "") ?? "";
+  const name = percentDecoded(path).split("/").findLast((part) => part !== "") ?? "";
   return ["", ".", ".."].includes(name) ? "download" : name;
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path; // a percent sign that means itself
-  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import { parse as parseToml, TomlError } from "smol-toml";
+import { isRecord } from "../../../base/json.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
-import { isRecord, textOfUserFile } from "../documents.ts";
+import { textOfUserFile } from "../documents.ts";
 import { ImageError } from "../types.ts";
 
 /** A server that may have a registry's images: the registry itself, or a mirror of it. */

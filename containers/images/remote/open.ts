@@ -1,6 +1,6 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { type ImageName, repositoryLocation } from "../../../base/image_name.ts";
-import type { Disk, Network, Processes, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import type { RegistryCredentials } from "../types.ts";
 import { type DockerConfig, savedCredentials } from "./credentials.ts";
 import { endpointsOf } from "./hosts.ts";
@@ -16,12 +16,7 @@ export interface RegistrySettings {
   readonly roots: string | null;
 }
 
-interface OpenParts {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly network: Network;
-  readonly timers: Timers;
-}
+type OpenParts = Pick<Platform, "disk" | "processes" | "network" | "timers">;
 
 /** Wherever an image may be: mirrors, and the registry itself, the last one. Whoever opens them closes them. */
 export async function openRepositories(

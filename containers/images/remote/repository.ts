@@ -1,6 +1,7 @@
 import { backoffMs } from "../../../base/backoff.ts";
+import { isRecord, text } from "../../../base/json.ts";
 import { type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
-import { isRecord, parseJsonRecord, textOf } from "../documents.ts";
+import { parseJsonRecord } from "../documents.ts";
 import {
   attemptsPerRequest,
   maxRedirects,
@@ -234,7 +235,7 @@ export class Repository {
       return null;
     }
     const answer = parseJsonRecord(await readText(response, maxTokenBytes), `the token of ${realm.host}`);
-    const token = textOf(answer.token) || textOf(answer.access_token);
+    const token = text(answer.token) || text(answer.access_token);
     return isRecord(answer) && token !== "" ? `Bearer ${token}` : null;
   }
 }

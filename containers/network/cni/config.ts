@@ -1,5 +1,7 @@
 /** Network configurations as administrators write them for the Container Network Interface (CNI 1.1, section 1). */
 
+import { isRecord, tryParseJson } from "../../../base/json.ts";
+
 /** What one plug-in is told, beside what it gets for each pod. */
 export type PluginConfig = Readonly<Record<string, unknown>> & { readonly type: string };
 
@@ -60,12 +62,8 @@ export function parseNetworkConfig(text: string, file: string): NetworkConfig {
 }
 
 function parseObject(text: string): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = tryParseJson(text);
+  return isRecord(value) ? value : null;
 }
 
 /** The newest that both sides know; since 1.1 a configuration may name several. */
@@ -85,10 +83,6 @@ export function programsOf({ plugins }: NetworkConfig): string[] {
 
 function isProgramName(value: unknown): value is string {
   return typeof value === "string" && /^[^/]+$/.test(value) && value !== "." && value !== "..";
-}
-
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** What a plug-in reads of its standard input. @param previous the result so far; null: there is none */

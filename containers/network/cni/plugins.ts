@@ -1,7 +1,8 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { isRecord, tryParseJson } from "../../../base/json.ts";
 import type { Disk, Processes, Timers } from "../../../platform/mod.ts";
 import { pluginMs } from "../limits.ts";
-import { CniError, isRecord, type NetworkConfig, type PluginConfig, requestOf } from "./config.ts";
+import { CniError, type NetworkConfig, type PluginConfig, requestOf } from "./config.ts";
 
 export interface PluginDeps {
   readonly disk: Pick<Disk, "stat">;
@@ -74,7 +75,7 @@ export async function callPlugin(
       child.exited,
       told?.catch(() => {}), // one that has failed reads no more
     ]);
-    const answer = parsed(said);
+    const answer = tryParseJson(said);
     if (code === 0) return answer;
     const words = isRecord(answer) ? [answer.msg, answer.details].filter((each) => typeof each === "string") : [];
     const reason = words.filter((each) => each !== "").join("; ") || complaints.trim() || `it ended with ${code}`;
@@ -86,12 +87,4 @@ export async function callPlugin(
 
 async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
   return fromUtf8(new Uint8Array(await new Response(stream as ReadableStream<Uint8Array<ArrayBuffer>>).arrayBuffer()));
-}
-
-function parsed(text: string): unknown {
-  try {
-    return text.trim() === "" ? null : JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -3,8 +3,9 @@
  * in an otherwise empty root. The example images get the host's programs as well, so that `kubectl exec` finds a shell.
  */
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { parentOf } from "../../../base/paths.ts";
 import { makeSkeletonDirectory, type MountSpec, readOnlyMount, type RootSpec } from "../../../containers/mod.ts";
-import type { Disk, Log, Processes, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { BuiltInImage } from "../process/images.ts";
@@ -18,12 +19,7 @@ export interface BuiltInConfig {
   readonly denoEnv: Readonly<Record<string, string>>;
 }
 
-export interface BuiltInDeps {
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly timers: Timers;
-  readonly log: Log;
-}
+export type BuiltInDeps = Pick<Platform, "disk" | "processes" | "timers" | "log">;
 
 /** What a container of a built-in image consists of. */
 export interface BuiltInRoot {
@@ -156,10 +152,6 @@ export class BuiltInRoots {
       timer.cancel();
     }
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
 }
 
 async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {

@@ -14,7 +14,7 @@ import {
   type ProgramSpec,
 } from "../../../containers/mod.ts";
 import { utf8 } from "../../../base/bytes.ts";
-import type { Archives, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
+import type { Archives, Disk, Platform } from "../../../platform/mod.ts";
 import { identify, isAlive, type ProcessId } from "../../../platform/process_id.ts";
 import { replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
@@ -27,7 +27,7 @@ import type {
   Handle,
   SandboxRecord,
 } from "../local/driver.ts";
-import { LocalRuntime } from "../local/runtime.ts";
+import { LocalRuntime, type LocalRuntimeConfig } from "../local/runtime.ts";
 import type { ImageHost, Program } from "../process/images.ts";
 import {
   type ContainerConfig,
@@ -52,13 +52,8 @@ import { readInterfaces, usageOf } from "./usage.ts";
 import { checkProgram, type PlannedProgram, planProgram, type ProgramDeps } from "./program.ts";
 import { createUserFinder } from "./users.ts";
 
-export interface ContainerRuntimeConfig {
-  /** Absolute. Everything of this runtime but the images lies below. */
-  readonly dataDirectory: string;
-  /** Pod addresses come from here. */
-  readonly podCidr: string;
-  readonly nodeAddress: string;
-  /** Whose cgroups, below those of the cluster. */
+export interface ContainerRuntimeConfig extends LocalRuntimeConfig {
+  /** The names of the cluster and the node, under which the cgroups are created. */
   readonly cluster: string;
   readonly node: string;
   /** Marks every process that is nobody's child, so that a sweep finds all of a cluster's. */
@@ -76,13 +71,8 @@ export interface ContainerRuntimeConfig {
   readonly servedPorts?: readonly PortRange[] | undefined;
 }
 
-export interface ContainerRuntimeDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly disk: Disk;
-  readonly log: Log;
-  readonly processes: Processes;
+export interface ContainerRuntimeDeps
+  extends Pick<Platform, "clock" | "timers" | "random" | "disk" | "log" | "processes"> {
   readonly launcher: Launcher & HostMounter;
   readonly images: ImageStore;
   readonly archives: Pick<Archives, "openTree">;

@@ -1,16 +1,13 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { type Launcher, LaunchError, type NodeNetwork } from "../../../containers/mod.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
-import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
+import type { Platform, Timer } from "../../../platform/mod.ts";
 import { identify, isAlive, type ProcessId } from "../../../platform/process_id.ts";
 import { readIfPresent, replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { SandboxConfig } from "../types.ts";
 
-interface Deps {
-  readonly disk: Disk;
-  readonly timers: Timers;
-  readonly log: Log;
+interface Deps extends Pick<Platform, "disk" | "timers" | "log"> {
   readonly launcher: Launcher;
 }
 

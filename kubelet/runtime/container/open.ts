@@ -1,33 +1,15 @@
-import {
-  createLauncher,
-  type ImageStore,
-  openCgroups,
-  type PodNetwork,
-  type PortRange,
-} from "../../../containers/mod.ts";
+import { createLauncher, type ImageStore, openCgroups, type PodNetwork } from "../../../containers/mod.ts";
 import type { Archives, Platform } from "../../../platform/mod.ts";
 import type { LocalRuntime } from "../local/runtime.ts";
-import type { Program } from "../process/images.ts";
 import { type ContainerRuntimeConfig, createContainerRuntime } from "./driver.ts";
-import type { IdRange } from "./id_ranges.ts";
 
 /** What the workers of a machine have in common, and share with others. */
-export interface ContainerParts {
-  /** Whose cgroups they are. */
-  readonly cluster: string;
+export interface ContainerParts
+  extends Pick<ContainerRuntimeConfig, "cluster" | "processor" | "programs" | "denoEnv" | "ids" | "servedPorts"> {
   /** Where the node's pods live. It is there before the kubelet starts. */
   readonly network: PodNetwork;
   readonly images: ImageStore;
   readonly archives: Pick<Archives, "openTree">;
-  readonly processor: "x86_64" | "aarch64";
-  /** Images that are part of the program, beside those that every kubelet has. */
-  readonly programs?: readonly Program[];
-  /** What Deno needs to find its cache when it bundles a built-in image. */
-  readonly denoEnv?: Readonly<Record<string, string>>;
-  /** Absent: the machine's. */
-  readonly ids?: IdRange;
-  /** Of an isolated node: the ports of its address that the kubelet and the proxy serve. */
-  readonly servedPorts?: readonly PortRange[] | undefined;
 }
 
 type Deps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;

@@ -1,5 +1,5 @@
 import { grpcCode } from "../../../platform/grpc/mod.ts";
-import type { Log, Timer, Timers } from "../../../platform/mod.ts";
+import type { Platform, Timer } from "../../../platform/mod.ts";
 import type { RuntimeContainer } from "../types.ts";
 import { type CriClient, isNotFound } from "./client.ts";
 import {
@@ -33,7 +33,7 @@ const unknownEnd = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
 export class ContainerWatch {
   readonly #owner: PodOwner;
   readonly #client: CriClient;
-  readonly #deps: { readonly timers: Timers; readonly log: Log };
+  readonly #deps: Pick<Platform, "timers" | "log">;
   readonly #known = new Map<string, { readonly state: number; readonly container: KnownContainer }>();
   /** What was there at the last look, and whose it was. */
   #seen = new Map<string, string>();
@@ -44,7 +44,7 @@ export class ContainerWatch {
   #failing = false;
   #stopped = false;
 
-  constructor(owner: PodOwner, client: CriClient, deps: { timers: Timers; log: Log }) {
+  constructor(owner: PodOwner, client: CriClient, deps: Pick<Platform, "timers" | "log">) {
     this.#owner = owner;
     this.#client = client;
     this.#deps = deps;

@@ -1,5 +1,5 @@
 import { openCgroups, podCgroup } from "../../../containers/mod.ts";
-import type { Disk, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { createCriClient, refusal } from "./client.ts";
 import { selectorOf } from "./labels.ts";
 import type { CriParts } from "./runtime.ts";
@@ -10,7 +10,7 @@ import type { CriParts } from "./runtime.ts";
  */
 export async function removeCriPods(
   { address, cluster, dialHttp2 }: CriParts,
-  deps: { readonly disk: Disk; readonly timers: Timers },
+  deps: Pick<Platform, "disk" | "timers">,
 ): Promise<void> {
   const client = createCriClient(address, { ...deps, dialHttp2 });
   try {

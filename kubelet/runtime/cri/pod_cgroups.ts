@@ -1,5 +1,5 @@
 import { type Cgroups, openCgroups, podCgroup } from "../../../containers/mod.ts";
-import type { Disk, Log, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { QosLevels } from "../qos_levels.ts";
 import type { SandboxConfig } from "../types.ts";
 import { type CriClient, isUnimplemented } from "./client.ts";
@@ -34,7 +34,7 @@ export const systemdParent = "/sauropod.slice";
 export async function openPodCgroups(
   { cluster, node }: { readonly cluster: string; readonly node: string },
   client: CriClient,
-  deps: { readonly disk: Disk; readonly timers: Timers; readonly log: Log },
+  deps: Pick<Platform, "disk" | "timers" | "log">,
 ): Promise<PodCgroups> {
   if (await usesSystemd(client)) return { ...noPodCgroups, parentOf: () => systemdParent };
   // Whoever runs there is the runtime's to end.

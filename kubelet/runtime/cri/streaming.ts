@@ -1,4 +1,5 @@
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { record, tryParseJson } from "../../../base/json.ts";
 import { type ByteConnection, type HttpClient, NetworkError } from "../../../platform/mod.ts";
 import { bytesCarrier, SpdyConnection, type SpdyStream } from "../../../platform/spdy/mod.ts";
 import { streamReadBytes } from "../../limits.ts";
@@ -164,10 +165,5 @@ interface StatusText {
 }
 
 function parseStatus(text: string): StatusText {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? value : {};
-  } catch {
-    return {};
-  }
+  return record(tryParseJson(text));
 }

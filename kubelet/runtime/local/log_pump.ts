@@ -1,17 +1,12 @@
 import { concatBytes, emptyBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
-import type { Clock, Disk, DiskFile, Log, Timer, Timers } from "../../../platform/mod.ts";
+import type { DiskFile, Platform, Timer } from "../../../platform/mod.ts";
 import { formatLog, type LogStream } from "../../core/cri_log.ts";
 import * as limits from "../../limits.ts";
 import { readIfPresent, readLogChunk } from "../../files.ts";
 import type { LogChunk, LogCursor } from "../types.ts";
 
-export interface LogPumpDeps {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
-}
+export type LogPumpDeps = Pick<Platform, "disk" | "clock" | "timers" | "log">;
 
 /** Stops and continues the container, so that its output files hold still. */
 export interface Pausing {

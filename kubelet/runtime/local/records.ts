@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { isRecord, tryParseJson } from "../../../base/json.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { listIfPresent, readIfPresent, replaceFile } from "../../files.ts";
 import type { ContainerConfig, RuntimeContainer } from "../types.ts";
@@ -54,13 +55,8 @@ export async function saveProcess(disk: Disk, directory: string, process: Contai
 /** Null for what is missing or cut short: a crash while it was written; the pod then starts anew. */
 async function decode(disk: Disk, path: string): Promise<Record<string, unknown> | null> {
   const bytes = await readIfPresent(disk, path);
-  if (bytes === null) return null;
-  try {
-    const value: unknown = JSON.parse(fromUtf8(bytes));
-    return typeof value === "object" && value !== null ? value as Record<string, unknown> : null;
-  } catch {
-    return null;
-  }
+  const value = bytes === null ? null : tryParseJson(fromUtf8(bytes));
+  return isRecord(value) ? value : null;
 }
 
 function isSandbox(value: Record<string, unknown> | null): value is Record<string, unknown> & SandboxRecord {

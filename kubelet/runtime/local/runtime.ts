@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { KeyedMutex, Mutex, raceTimeout } from "../../../platform/async/mod.ts";
-import type { Clock, Disk, Log, Random, Timer, Timers } from "../../../platform/mod.ts";
+import type { Platform, Timer } from "../../../platform/mod.ts";
 import { isAlive } from "../../../platform/process_id.ts";
 import { type AddressPool, createAddressPool } from "../../core/address_pool.ts";
 import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
@@ -38,13 +38,7 @@ export interface LocalRuntimeConfig {
   readonly nodeAddress: string;
 }
 
-export interface LocalRuntimeDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly disk: Disk;
-  readonly log: Log;
-}
+export type LocalRuntimeDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "log">;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

@@ -1,14 +1,14 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import type { ChildProcess, Clock, Disk, Log, Processes, Random, Timers } from "../../../platform/mod.ts";
+import type { ChildProcess, Disk, Platform } from "../../../platform/mod.ts";
 import { ProcessError } from "../../../platform/mod.ts";
 import { identify, isAlive } from "../../../platform/process_id.ts";
 import { innerPath, readIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { ContainerInstance, ContainerProcess, Driver, Handle } from "../local/driver.ts";
 import { processesWith, signal } from "../local/proc.ts";
-import { LocalRuntime } from "../local/runtime.ts";
+import { LocalRuntime, type LocalRuntimeConfig } from "../local/runtime.ts";
 import {
   type ContainerConfig,
   type ExecOptions,
@@ -21,14 +21,9 @@ import { builtInImage, type ImageHost, type Program, unknownImageText } from "./
 import { findProgram, inTerminal, type Launch, planLaunch, prepareRoot, wrapped } from "./launch.ts";
 import { ProcessUsage } from "../local/process_usage.ts";
 
-export interface ProcessRuntimeConfig {
-  /** Absolute. Everything of this runtime lies below. */
-  readonly dataDirectory: string;
+export interface ProcessRuntimeConfig extends LocalRuntimeConfig {
   /** Absolute path of the Deno executable that runs the built-in images. */
   readonly denoPath: string;
-  /** Pod addresses come from here. */
-  readonly podCidr: string;
-  readonly nodeAddress: string;
   /** Put into every container's environment as SAUROPOD_CONTAINER_OF, so that a sweep finds all of a cluster's. */
   readonly owner: string;
   /** Why this machine cannot run containers, with the cure; absent: this runtime was asked for. */
@@ -37,14 +32,7 @@ export interface ProcessRuntimeConfig {
   readonly programs?: readonly Program[];
 }
 
-export interface ProcessRuntimeDeps {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly random: Random;
-  readonly disk: Disk;
-  readonly processes: Processes;
-  readonly log: Log;
-}
+export type ProcessRuntimeDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "processes" | "log">;
 
 /**
  * Containers as child processes of this machine: each a process group with an address of its own in 127/8, its own

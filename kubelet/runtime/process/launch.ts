@@ -1,4 +1,5 @@
-import type { Disk, Processes } from "../../../platform/mod.ts";
+import { parentOf } from "../../../base/paths.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { innerPath } from "../../files.ts";
 import { type ContainerConfig, RuntimeError } from "../types.ts";
 import type { BuiltInImage } from "./images.ts";
@@ -101,7 +102,7 @@ export async function findProgram(disk: Disk, program: string, path: string, cwd
 export async function prepareRoot(
   root: string,
   config: ContainerConfig,
-  deps: { disk: Disk; processes: Processes },
+  deps: Pick<Platform, "disk" | "processes">,
 ): Promise<void> {
   await deps.disk.mkdir(root);
   const terminationFile = innerPath(config.terminationMessagePath);
@@ -117,8 +118,4 @@ export async function prepareRoot(
   }
   const workingDirectory = innerPath(config.workingDir);
   if (workingDirectory) await deps.disk.mkdir(root + workingDirectory);
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
 }

@@ -1,10 +1,11 @@
 import { uniqueVolumeName } from "../../../api/csi.ts";
 import type { CSIDriver, Node, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import { csiDrivers, nodes, volumeAttachments } from "../../../api/resources.ts";
+import { parentOf } from "../../../base/paths.ts";
 import type { RestClient } from "../../../client/mod.ts";
 import { KeyedMutex } from "../../../platform/async/mod.ts";
 import { attachmentName, describeFailure } from "../../../platform/csi/mod.ts";
-import type { Clock, Disk, Log, Timers } from "../../../platform/mod.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import * as limits from "../../limits.ts";
 import { giveToPod } from "../ownership.ts";
 import { find } from "../sources.ts";
@@ -13,16 +14,12 @@ import type { Plugins } from "./plugins.ts";
 import { expand, isStaged, publish, stage, takesGroup, type Use, type WantedVolume } from "./publish.ts";
 import { idOf, pathsOf, type Publication, type Records } from "./records.ts";
 
-export interface CsiVolumesDeps {
+export interface CsiVolumesDeps extends Pick<Platform, "disk" | "clock" | "timers" | "log"> {
   readonly nodeName: string;
   /** The worker's directory for drivers. */
   readonly root: string;
   readonly hasOwners: boolean;
   readonly client: RestClient;
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly log: Log;
   readonly plugins: Pick<Plugins, "named">;
   readonly records: Records;
   readonly recordEvent: (pod: Readonly<Pod>, type: "Normal" | "Warning", reason: string, message: string) => void;
@@ -235,10 +232,6 @@ export class CsiVolumes {
       });
     });
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
 }
 
 function failing(volume: string, step: VolumeError["step"]): (error: unknown) => never {

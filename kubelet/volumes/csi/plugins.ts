@@ -6,7 +6,7 @@ import {
   hasCode,
   nodeAbility,
 } from "../../../platform/csi/mod.ts";
-import type { Disk, Log, Timer, Timers } from "../../../platform/mod.ts";
+import type { Platform, Timer } from "../../../platform/mod.ts";
 import { driverDirectories, hostPathOf, usualRoot } from "../../core/csi_paths.ts";
 import { listIfPresent } from "../../files.ts";
 import * as limits from "../../limits.ts";
@@ -25,10 +25,7 @@ export interface Plugin extends Csi {
   readonly can: (ability: keyof typeof nodeAbility) => boolean;
 }
 
-export interface PluginsDeps {
-  readonly disk: Disk;
-  readonly timers: Timers;
-  readonly log: Log;
+export interface PluginsDeps extends Pick<Platform, "disk" | "timers" | "log"> {
   readonly connect: ConnectCsi;
   /** Tells the API of all drivers that there are now. */
   readonly announce: (plugins: readonly Plugin[]) => Promise<void>;
@@ -108,8 +105,7 @@ export class Plugins {
       this.#isAnnounced = false;
     }
     for (const path of paths) {
-      const socket = this.#sockets.get(path) ?? { connections: [], isCurrent: false };
-      this.#sockets.set(path, socket);
+      const socket = this.#sockets.getOrInsertComputed(path, () => ({ connections: [], isCurrent: false }));
       if (!socket.isCurrent) await this.#register(path, socket).catch((error) => this.#complain(path, socket, error));
     }
     if (!this.#isAnnounced && !this.#stopped) await announce(this.#all());

@@ -102,9 +102,7 @@ export class Inventory {
     const shared = this.#slicesOfNode.of("").filter(({ spec }) => spec.perDeviceNodeSelection || reaches(spec, node));
     const ids = new Set([...this.#slicesOfNode.of(node.metadata?.name ?? ""), ...shared].map(poolIdOf));
     return [...ids].sort().map((id) => {
-      const pool = this.#pools.get(id) ?? poolOf(id, this.#slicesOfPool.of(id));
-      this.#pools.set(id, pool);
-      return pool;
+      return this.#pools.getOrInsertComputed(id, () => poolOf(id, this.#slicesOfPool.of(id)));
     });
   }
 

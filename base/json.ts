@@ -1,0 +1,37 @@
+/** Reads JSON values of unknown shape. What is missing, and what has another type, both read as empty. */
+
+/** Plain JSON values, handled without trusting their keys or their shape. */
+export type Json = Record<string, unknown>;
+
+export function isRecord(value: unknown): value is Json {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function record(value: unknown): Json {
+  return isRecord(value) ? value : {};
+}
+
+export function items(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+export function text(value: unknown): string {
+  return typeof value === "string" ? value : "";
+}
+
+export function texts(value: unknown): string[] {
+  return items(value).filter((item): item is string => typeof item === "string");
+}
+
+export function whole(value: unknown): number {
+  return typeof value === "number" ? value : 0;
+}
+
+/** Parses JSON text. Returns undefined if it is not valid. */
+export function tryParseJson(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}
