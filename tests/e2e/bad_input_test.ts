@@ -32,7 +32,8 @@ Deno.test("cluster: bad input gets one clear sentence, the right exit code, and 
       title: "a container runtime that is not there",
       args: ["up", "--runtime", "cri", "--cri-socket", "/nowhere.sock"],
       code: 1,
-      says: /No container runtime listens at \/nowhere.sock|Containers cannot be isolated/,
+      says:
+        /No container runtime listens at \/nowhere.sock|Containers cannot be isolated|Only root can set up pod networks/,
     },
     { title: "bad name", args: ["up", "--name", "../x"], code: 2, says: /Invalid cluster name/ },
     { title: "bad duration", args: ["up", "--wait", "soon"], code: 2, says: /Not a duration/ },

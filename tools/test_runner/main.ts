@@ -10,7 +10,9 @@ import { type Job, mayStart, planJobs } from "./plan.ts";
 import { type Counts, countsOf, failureOf } from "./report.ts";
 import { runJob } from "./run_job.ts";
 
-const fileTimeoutMs = 600_000;
+const timeoutMs = 600_000;
+/** At its low priority, a CPU-bound file may get only a tenth of a core. */
+const cpuBoundTimeoutMs = 1_800_000;
 /** Files of a job that take less are not listed. */
 const notableSeconds = 3;
 
@@ -31,13 +33,14 @@ function selectFiles(paths: readonly string[], except: readonly string[]): strin
 async function prefetch(jobs: readonly Job[]): Promise<void> {
   const files = jobs.filter((job) => job.hasOwnNetwork).flatMap((job) => job.files);
   if (files.length === 0) return;
-  await run(Deno.execPath(), ["cache", "--quiet", "cluster/main.ts", ...files], { timeoutMs: fileTimeoutMs });
+  await run(Deno.execPath(), ["cache", "--quiet", "cluster/main.ts", ...files], { timeoutMs });
   await Promise.all([fetchDependencies(ownProgram), findKubectl()]);
   if (files.some((file) => file.startsWith("tests/long/"))) await buildPage();
 }
 
 async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {
   const startedAt = performance.now();
+  const fileTimeoutMs = job.kind === "cpuBound" ? cpuBoundTimeoutMs : timeoutMs;
   const { succeeded, output, secondsByFile } = await runJob(job, { root: repositoryRoot(), fileTimeoutMs, signal });
   const counts = countsOf(output, succeeded);
   if (signal.aborted) return counts;
