@@ -9,7 +9,8 @@ import { adminClient } from "../cluster/api_access.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { type AddOn, addOns, type ClusterSpec } from "../cluster/model/spec.ts";
+import { type AddOn, addOns } from "../cluster/model/add_ons.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { changeSpec } from "../cluster/spec_file.ts";
 import { note, ok, print, progress, table } from "./output.ts";
 
@@ -52,9 +53,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
     throw new CliError(
       exitCode.failed,
       `Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`,
-      {
-        hint: "delete that object first, or keep using it instead of the add-on",
-      },
+      { hint: "delete that object first, or keep using it instead of the add-on" },
     );
   }
   await record(spec, name, true);

@@ -37,11 +37,8 @@ export function selectComponent(
 }
 
 /** SIGKILLs one component; the supervisor restarts it. */
-export async function chaosKill(
-  spec: ClusterSpec,
-  options: { target: string; leader: boolean },
-): Promise<void> {
-  const component = selectComponent(await componentStatuses(spec, toolPlatform()), options.target, options.leader);
+export async function chaosKill(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
+  const component = selectComponent(await componentStatuses(spec, toolPlatform()), target, leader);
   if (component.pid === null || !signalProcess(component.pid, "SIGKILL")) {
     throw new CliError(exitCode.notReady, `${component.name} is not running`);
   }
@@ -50,11 +47,8 @@ export async function chaosKill(
 }
 
 /** SIGSTOPs one component: its connections stay open and say nothing. The supervisor leaves it alone. */
-export async function chaosPause(
-  spec: ClusterSpec,
-  options: { target: string; leader: boolean },
-): Promise<void> {
-  const component = selectComponent(await componentStatuses(spec, toolPlatform()), options.target, options.leader);
+export async function chaosPause(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
+  const component = selectComponent(await componentStatuses(spec, toolPlatform()), target, leader);
   const { name, pid } = component;
   if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
     throw new CliError(exitCode.notReady, `${component.name} is not running`);

@@ -1,10 +1,9 @@
 import type { LinkCondition } from "../platform/faults/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { disarmNoSpace } from "../cluster/reshape/alarms.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { describeFaults, describeLinks, resolveNames, resolveSides, rulesBetween } from "../cluster/faults/names.ts";
 import type { FaultChange } from "../cluster/faults/table.ts";
-import { askFaults, askStatus, liveControl, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askFaults, liveControl, requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok } from "./output.ts";
@@ -52,7 +51,7 @@ export async function chaosHeal(spec: ClusterSpec): Promise<void> {
   if (before.disks.length > 0 && spec.store === undefined) await endNoSpace(spec, platform);
 }
 
-/** Whoever makes room ends the alarm. A store that cannot be asked keeps it: `etcdctl alarm disarm` does the same later. */
+/** Whoever frees disk space ends the alarm. A store that cannot be asked keeps it: `etcdctl alarm disarm` does the same later. */
 async function endNoSpace(spec: ClusterSpec, platform: Platform): Promise<void> {
   // Loaded here: no other command of these has need of the store's client.
   const [{ withStore }, { StoreError }] = await Promise.all([
@@ -76,7 +75,6 @@ async function change(spec: ClusterSpec, wanted: FaultChange, platform: Platform
 
 async function storeLeader(spec: ClusterSpec, groups: readonly string[], platform: Platform): Promise<string | null> {
   if (!groups.some((each) => /(^|[|,\s])leader($|[|,\s])/.test(each))) return null;
-  const status = await askStatus(spec.name, platform);
-  if (status === null) throw new CliError(exitCode.notReady, `Cluster "${spec.name}" does not run`);
+  const status = await requireRunning(spec.name, platform);
   return status.components.find((each) => definitionOf(each).isRaftMember && each.role === "leader")?.name ?? null;
 }

@@ -1,22 +1,14 @@
+import { absolute } from "../cluster/user_file.ts";
 import { nemesisText, progressLine } from "../experiments/nemesis/report_text.ts";
 import { runNemesis } from "../experiments/nemesis/run.ts";
 import { exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { StoreBug } from "../cluster/model/spec.ts";
-import type { TimerProfile } from "../cluster/model/timers.ts";
-import { absolute, borrowCluster, interruptible } from "./chaos_run.ts";
+import { borrowCluster, type ChaosRunOptions, interruptible } from "./chaos_run.ts";
 import { note, print } from "./output.ts";
 
-export interface ChaosNemesisOptions {
-  readonly name: string;
+export interface ChaosNemesisOptions
+  extends Pick<ChaosRunOptions, "name" | "rate" | "seed" | "timers" | "bug" | "output" | "json"> {
   readonly forMs: number;
-  readonly rate: number;
-  readonly seed: number | undefined;
-  readonly timers: TimerProfile;
-  readonly bug: StoreBug | undefined;
-  readonly output: "text" | "json";
-  /** Where the JSON report goes besides. */
-  readonly json: string | undefined;
 }
 
 /** Random faults over a live store for a while, judged as it goes. @return the exit code */

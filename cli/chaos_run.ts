@@ -1,3 +1,4 @@
+import { absolute } from "../cluster/user_file.ts";
 import { analyse, type Recording } from "../experiments/analysis.ts";
 import { apiSubject } from "../experiments/api_subject.ts";
 import { compare, comparisonText } from "../experiments/comparison.ts";
@@ -143,10 +144,6 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
   if (bug !== undefined && on !== "store") {
     throw new CliError(exitCode.usage, "--bug is judged on the store itself: use --on store");
   }
-}
-
-export function absolute<T extends string | undefined>(path: T): T | string {
-  return path === undefined || path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 }
 
 /**

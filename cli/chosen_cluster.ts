@@ -1,5 +1,5 @@
+import type { Sources } from "../cluster/flag_types.ts";
 import { clusterNames } from "../cluster/spec_file.ts";
-import type { Sources } from "./flag_types.ts";
 
 /**
  * The cluster that a verb which destroys nothing is about. Without `--name` it is `default` if that exists, else the only

@@ -1,20 +1,20 @@
 import { readConfiguration } from "../cluster/config/read.ts";
 import { alignNodes, resolve, type Resolved } from "../cluster/config/resolve.ts";
 import { schemaOf } from "../cluster/config/schema.ts";
-import { type ClusterExtras, type Configuration, type Fields, noExtras } from "../cluster/config/types.ts";
+import { type ClusterExtras, type Configuration, noExtras } from "../cluster/config/types.ts";
 import { type ConfigurationRecord, shownValues, viewOf } from "../cluster/config/view.ts";
+import type { Flags, Sources } from "../cluster/flag_types.ts";
 import { dataDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { requireSpec } from "../cluster/spec_file.ts";
 import { readBounded, readUserBytes } from "../cluster/user_file.ts";
 import { note, print } from "./output.ts";
-import type { Sources } from "./flag_types.ts";
 
 /** `cluster up -f` and `cluster config`: what a cluster is to be, and who says so. */
 
 /** What the flags, the environment and the file come to together. */
 export async function configured(
-  fields: Fields,
+  fields: Flags,
   given: Readonly<Record<string, unknown>>,
   sources: Sources,
   file: string | undefined,
@@ -34,7 +34,7 @@ function countsOf({ values }: Resolved): { workers: number; hollowNodes: number 
   return { workers: Number(values.workers ?? 0), hollowNodes: Number(values.hollowNodes ?? 0) };
 }
 
-async function readFile(file: string, fields: Fields): Promise<Configuration> {
+async function readFile(file: string, fields: Flags): Promise<Configuration> {
   const bytes = await (file === "-" ? readBounded(Deno.stdin.readable, shown(file)) : readUserBytes(file));
   return readConfiguration(bytes, shown(file), fields);
 }
@@ -45,13 +45,13 @@ export async function keepRecord(name: string, record: ConfigurationRecord): Pro
 }
 
 /** `cluster config schema` */
-export function printSchema(fields: Fields): void {
+export function printSchema(fields: Flags): void {
   print(JSON.stringify(schemaOf(fields), null, 2));
 }
 
 /** `cluster config view`: of a file, what `up` would take; else of a cluster, what is in force. */
 export async function view(
-  fields: Fields,
+  fields: Flags,
   source: { readonly record: ConfigurationRecord } | { readonly name: string },
   output: "text" | "json",
 ): Promise<void> {
@@ -76,15 +76,6 @@ async function readRecord(name: string): Promise<ConfigurationRecord> {
 /** What can differ from what was asked for: it was left open, or something has changed it since. */
 function factsOf(spec: ClusterSpec): Record<string, unknown> {
   const { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registryPort, addOns } = spec;
-  return {
-    name,
-    controlPlanes,
-    workers,
-    hollowNodes,
-    runtime,
-    timers,
-    port,
-    registry: registryPort,
-    addons: addOns ?? ["none"],
-  };
+  const addons = addOns ?? ["none"];
+  return { name, controlPlanes, workers, hollowNodes, runtime, timers, port, registry: registryPort, addons };
 }

@@ -14,7 +14,7 @@ export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): P
     read: (path) => Deno.readTextFile(path).catch(() => null),
     list: (directory) => Array.fromAsync(Deno.readDir(directory), ({ name }) => name).catch(() => []),
     has: async (program) => await findOnPath(program) !== null,
-    hasSystemd: await hasSystemd(),
+    hasSystemd: hasSystemd(),
   }, user);
   if (user === null) progress("Id ranges and lingering are set for one user: run this from that user's account.");
   if (fixes.length === 0) {

@@ -1,8 +1,8 @@
 import { dashed, numberBetween, unwrapped } from "../base/values/mod.ts";
 import { defaultWaitMs } from "../cluster/deadlines.ts";
 import type { StoreRequest } from "../cluster/components/store_options.ts";
-import { duration, path } from "../cluster/value_types.ts";
-import type { Flag, Flags } from "./flag_types.ts";
+import type { Flag, Flags } from "../cluster/flag_types.ts";
+import { duration, objectName, path } from "../cluster/value_types.ts";
 
 /** What several verbs take: values in the words that people write, and flags of one meaning. */
 
@@ -39,6 +39,13 @@ export const stretchFlag = {
   ...waitFlag,
   help: "on a slow machine, a value above 60s extends every timeout in proportion",
 } as const satisfies Flag;
+export const podNamespaceFlag = {
+  value: "<namespace>",
+  short: "-n",
+  help: "namespace of the pod",
+  parse: objectName,
+  default: "default",
+} as const satisfies Flag;
 export const forceFlag = {
   help: "also delete pods that have no controller, or that a PodDisruptionBudget protects",
 } as const satisfies Flag;
@@ -67,12 +74,8 @@ export const storeFlags = {
 /** Lets each flag be said by a variable too: `SAUROPOD_CONTROL_PLANES`. */
 export function withVariables<const F extends Flags>(flags: F): F {
   const variable = (name: string) => `SAUROPOD_${dashed(name).replaceAll("-", "_").toUpperCase()}`;
-  return mapped(flags, (flag, name) => ({ variable: variable(name), ...flag }));
-}
-
-/** The types of the flags stay: only what no type speaks of is added. */
-function mapped<F extends Flags>(flags: F, change: (flag: Flag, name: string) => Flag): F {
-  return Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, change(flag, name)])) as F;
+  const entries = Object.entries(flags).map(([name, flag]) => [name, { variable: variable(name), ...flag }]);
+  return Object.fromEntries(entries); // The types of the flags stay: none speaks of the variable.
 }
 
 /** What {@linkcode storeFlags} were given. */
@@ -85,10 +88,4 @@ export { duration, image, names, objectName, path, port, share, wholeNumber } fr
 
 export function atMost(limit: number): (text: string) => number {
   return (text) => numberBetween(text, 1, limit);
-}
-
-/** The fields that have a value: what a request leaves out is absent, not undefined. */
-export function said<T extends object>(fields: T): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
-  const kept = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(kept) as { [Name in keyof T]?: Exclude<T[Name], undefined> };
 }

@@ -1,13 +1,13 @@
 import { Argument as Positional, Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { omitUndefined } from "../base/objects.ts";
 import { dashed, parted, ValueError, withPlainDashes } from "../base/values/mod.ts";
+import type { Flag, Flags, Sources } from "../cluster/flag_types.ts";
 import { DiskError } from "../platform/mod.ts";
 import { stretchDeadlines } from "../cluster/deadlines.ts";
 import { CliError, exitCode, isSystemError, systemFailure } from "../cluster/errors.ts";
 import { readValue } from "../cluster/value_types.ts";
 import { bad, note, print, progress } from "./output.ts";
-import { said } from "./flags.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
-import type { Flag, Flags, Sources } from "./flag_types.ts";
 import { ownWord } from "./own_name.ts";
 
 const cluster = {
@@ -123,7 +123,7 @@ function positionalOf(name: string, { help, choices, parse, optional, many }: Ar
   const positional = new Positional(optional === true ? `[${words}]` : `<${words}>`, help);
   if (choices !== undefined) positional.choices(choices);
   if (choices === undefined && parse === undefined) return positional;
-  const read = (text: string) => readValue({ value: name, ...said({ choices, parse }) }, text);
+  const read = (text: string) => readValue({ value: name, ...omitUndefined({ choices, parse }) }, text);
   // Of several each is read by itself, after those before it.
   return positional.argParser((text: string, before: unknown) =>
     told(() => many === true ? [...Array.isArray(before) ? before : [], read(text)] : read(text))

@@ -1,6 +1,6 @@
 import { dashed } from "../base/values/mod.ts";
+import type { Flag } from "../cluster/flag_types.ts";
 import type { Argument, Verb, VerbGroup } from "./verb.ts";
-import type { Flag } from "./flag_types.ts";
 
 /** What the page says beside the verbs. */
 export interface ManualWords {

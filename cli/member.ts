@@ -1,5 +1,12 @@
 import { liveControl } from "../cluster/lifecycle/lifecycle.ts";
-import { addMember, listMembers, promoteMember, removeMember, replaceMember } from "../cluster/reshape/members.ts";
+import {
+  addMember,
+  type JoinOptions,
+  listMembers,
+  promoteMember,
+  removeMember,
+  replaceMember,
+} from "../cluster/reshape/members.ts";
 import { reshape } from "../cluster/reshape/reshaping.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { ok, print, table } from "./output.ts";
@@ -20,10 +27,7 @@ export async function memberList(spec: ClusterSpec, output: "text" | "json"): Pr
   ));
 }
 
-export async function memberAdd(
-  spec: ClusterSpec,
-  options: { readonly learner: boolean; readonly waitMs: number },
-): Promise<void> {
+export async function memberAdd(spec: ClusterSpec, options: JoinOptions): Promise<void> {
   const { name, endpoint } = await addMember(liveControl(spec.name), options);
   ok(`added ${name}${options.learner ? ", a learner" : ""}; its etcd endpoint is ${endpoint}`);
 }

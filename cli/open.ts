@@ -34,15 +34,15 @@ export async function openService(spec: ClusterSpec, request: OpenRequest): Prom
   const port = choosePort(service, request.port);
   await requirePod(request, client);
   const isTls = port.port === 443 || [port.name, port.appProtocol].some((word) => word?.startsWith("https"));
-  function show(place: string): void {
-    const { href } = new URL(`${isTls ? "https" : "http"}://${place}`);
+  function show(address: string): void {
+    const { href } = new URL(`${isTls ? "https" : "http"}://${address}`);
     print(href);
     if (request.url !== true) startBrowser(href);
   }
   // The addresses of a rootless cluster mean nothing on this machine, or something else.
-  const place = isRootless(spec) ? null : await reachableAddress(service, port);
-  if (place === null) return await forward(spec, ["-n", namespace, `service/${name}`, `:${port.port}`], show);
-  show(place);
+  const address = isRootless(spec) ? null : await reachableAddress(service, port);
+  if (address === null) return await forward(spec, ["-n", namespace, `service/${name}`, `:${port.port}`], show);
+  show(address);
   return 0;
 }
 
@@ -90,7 +90,7 @@ async function reachableAddress({ spec, status }: Service, { port }: ServicePort
 }
 
 /** @return kubectl's exit code, 0 when the user ended it */
-async function forward(spec: ClusterSpec, args: string[], show: (place: string) => void): Promise<number> {
+async function forward(spec: ClusterSpec, args: string[], show: (address: string) => void): Promise<number> {
   const child = new Deno.Command(await findOnPath("kubectl") ?? await fetchedTool(kubectlTool), {
     args: ["port-forward", "--address", "127.0.0.1", ...args],
     env: { KUBECONFIG: `${dataDirectory(spec.name)}/${layout.kubeconfig}` },
@@ -105,9 +105,9 @@ async function forward(spec: ClusterSpec, args: string[], show: (place: string) 
   const signals = ["SIGINT", "SIGTERM"] as const;
   for (const signal of signals) Deno.addSignalListener(signal, end);
   for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
-    const place = /Forwarding from (\S+) /.exec(text)?.[1];
-    if (place === undefined) continue;
-    show(place);
+    const address = /Forwarding from (\S+) /.exec(text)?.[1];
+    if (address === undefined) continue;
+    show(address);
     note("forwarded to one of its pods until Ctrl-C");
   }
   for (const signal of signals) Deno.removeSignalListener(signal, end);

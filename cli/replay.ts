@@ -53,8 +53,8 @@ export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise
 
 async function readNodes(path: string): Promise<Node[]> {
   return (await readManifests([{ path }])).map(({ object, file }) => {
-    const room = dig(object, "status", "allocatable") ?? dig(object, "status", "capacity");
-    const amounts = Object.entries(record(room)).map(([name, amount]) => [name, String(amount)] as const);
+    const allocatable = dig(object, "status", "allocatable") ?? dig(object, "status", "capacity");
+    const amounts = Object.entries(record(allocatable)).map(([name, amount]) => [name, String(amount)] as const);
     const isReadable = amounts.length > 0 && amounts.every(([, amount]) => tryParseQuantity(amount) !== undefined);
     if (object.kind !== "Node" || !object.metadata?.name || !isReadable) {
       throw new CliError(

@@ -1,4 +1,5 @@
 import { withStore } from "../cluster/reshape/members.ts";
+import { absolute } from "../cluster/user_file.ts";
 import {
   type BackupSummary,
   readBackup,
@@ -12,7 +13,7 @@ import { DiskError, type Platform } from "../platform/mod.ts";
 import { lockLifecycle } from "../cluster/directory.ts";
 import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
-import { askStatus, liveControl, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askStatus, liveControl, requireRunning, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import { serviceCidr, storeMembers, storeName } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -32,11 +33,7 @@ function addressNote(spec: ClusterSpec): string {
 export async function snapshotSave(spec: ClusterSpec, file: string, output: Output): Promise<void> {
   const platform = toolPlatform();
   requireOwnStore(spec);
-  if (await askStatus(spec.name, platform) === null) {
-    throw new CliError(exitCode.notReady, `Cluster "${spec.name}" does not run`, {
-      hint: `deno task cluster start --name ${spec.name}`,
-    });
-  }
+  await requireRunning(spec.name, platform);
   const path = absolute(file);
   const target = { path, clusterId: spec.clusterId, note: addressNote(spec) };
   const summary = await told(() =>
@@ -114,18 +111,12 @@ function requireOwnStore(spec: ClusterSpec): void {
   throw new CliError(
     exitCode.failed,
     `The store of cluster "${spec.name}" is an external etcd: use its own snapshots`,
-    {
-      hint: "etcdctl snapshot save FILE",
-    },
+    { hint: "etcdctl snapshot save FILE" },
   );
 }
 
 function announce({ summary, revision }: RestoredState): void {
   progress(`Restored ${summary.pairs} keys of revision ${summary.revision}; revisions continue from ${revision}`);
-}
-
-function absolute(file: string): string {
-  return file.startsWith("/") ? file : `${Deno.cwd()}/${file}`;
 }
 
 function json(file: string, summary: BackupSummary): string {

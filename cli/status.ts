@@ -15,15 +15,7 @@ import { residentBytes } from "../cluster/host/processes.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { megabytes, table } from "./output.ts";
 
-export interface ComponentRow {
-  readonly name: string;
-  readonly kind: string;
-  readonly node: string | null;
-  readonly pid: number | null;
-  readonly address: string;
-  readonly role: string;
-  readonly ready: boolean;
-}
+export type ComponentRow = Pick<ComponentStatus, "name" | "kind" | "node" | "pid" | "address" | "role" | "ready">;
 
 export interface EtcdTls {
   readonly caFile: string;
@@ -98,10 +90,7 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
       role,
       ready,
     })),
-    metrics: instancesOf(spec).flatMap((plan) => {
-      const url = plan.metricsUrl;
-      return url === null ? [] : [{ component: plan.name, url }];
-    }),
+    metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
   };
 }
 
@@ -134,7 +123,12 @@ export function etcdctlHint(spec: ClusterSpec): string {
 
 /** The table of what runs, and the memory of all of it. */
 export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
-  const components = await componentStatuses(spec, platform);
+  const supervisor = await askStatus(spec.name, platform);
+  const own = { name: "supervisor", role: "", restarts: 0, address: "", detail: "", ready: true };
+  const components = [
+    ...await componentStatuses(spec, platform),
+    { ...own, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },
+  ];
   const resident = components.map((each) => each.pid === null ? 0 : residentBytes(each.pid));
   const rows = components.map((each, i) => [
     each.name,
@@ -146,22 +140,10 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     each.address,
     each.detail,
   ]);
-  const supervisor = await askStatus(spec.name, platform);
-  const supervisorBytes = supervisor === null ? 0 : residentBytes(supervisor.supervisorPid);
-  rows.push([
-    "supervisor",
-    supervisor === null ? "stopped" : "Ready",
-    "",
-    supervisor === null ? "-" : String(supervisor.supervisorPid),
-    megabytes(supervisorBytes),
-    "0",
-    "",
-    "",
-  ]);
   const faults = supervisor === null ? [] : describeFaults((await askFaults(spec.name, null, platform)).table);
   const isDown = (name: string) => !components.some((each) => each.name === name && each.ready);
   const problems = (await memberProblems(spec)).filter(({ name }) => isDown(name));
-  const total = resident.reduce((sum, each) => sum + each, supervisorBytes);
+  const total = resident.reduce((sum, each) => sum + each, 0);
   return {
     text: [
       ...(spec.bug === undefined ? [] : [`TEST-ONLY CLUSTER: its store is wrong on purpose (${spec.bug})`, ""]),

@@ -80,14 +80,14 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
   }
 
   const [nodes, pods] = await Promise.all([busiestOf("nodes"), busiestOf("pods", namespace)]);
-  const withRoom = [];
+  const withAllocatable = [];
   for (const each of nodes.busiest) {
-    withRoom.push({
+    withAllocatable.push({
       ...each,
       allocatable: sumOf([dig(await read(`/api/v1/nodes/${each.name}`), "status", "allocatable")]),
     });
   }
-  return { nodes: { ...nodes, busiest: withRoom }, pods };
+  return { nodes: { ...nodes, busiest: withAllocatable }, pods };
 }
 
 function sumOf(quantities: readonly unknown[]): Amounts {

@@ -1,9 +1,9 @@
 import { CliError, exitCode } from "../cluster/errors.ts";
+import type { Flags, Parsed, Sources } from "../cluster/flag_types.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { requireSpec } from "../cluster/spec_file.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
-import type { Flags, Sources } from "./flag_types.ts";
 
 /**
  * What a verb of the CLI is: data, from which parsing, help and completion follow (`frame.ts`), and an action. The file of
@@ -34,6 +34,11 @@ export interface VerbGroup {
   readonly elsewhere?: (args: readonly string[]) => Promise<number | null>;
 }
 
+/** Files of images and containers may belong to users that only namespaces of this user have. */
+export async function inUserNamespace(args: readonly string[]): Promise<number | null> {
+  return (await import("../cluster/rootless/namespace_root.ts")).reexecInUserNamespace(args);
+}
+
 export interface Argument {
   readonly help: string;
   readonly choices?: readonly string[];
@@ -47,9 +52,6 @@ export type Arguments = Readonly<Record<string, Argument>>;
 /** An exit code of `errors.ts`, or another program's; nothing: all went well. */
 export type ExitStatus = number | void;
 
-type Parsed<D> = D extends { parse: (text: string) => infer T } ? T
-  : D extends { choices: readonly (infer Choice)[] } ? Choice
-  : string;
 type FlagValue<F> = F extends { value: string }
   ? Parsed<F> | (F extends { default: string | number } | { required: true } ? never : undefined)
   : boolean;

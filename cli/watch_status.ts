@@ -1,5 +1,6 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { nodes as nodeResource, pods as podResource } from "../api/resources.ts";
+import { isReady } from "../cluster/model/ready.ts";
 import { instancesOfKind } from "../cluster/model/topology.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
@@ -81,7 +82,5 @@ async function inTime<T>(platform: Platform, call: Promise<T>): Promise<T | null
 }
 
 function readyOf(objects: readonly Readonly<Node | Pod>[]): [number, number] {
-  const isReady = ({ status }: Readonly<Node | Pod>) =>
-    status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") ?? false;
   return [objects.filter(isReady).length, objects.length];
 }

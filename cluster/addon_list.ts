@@ -3,8 +3,9 @@ import type { StorageClass } from "../api/gen/types.ts";
 import { storageClasses } from "../api/resources.ts";
 import { localProvisioner } from "../api/volume_binding.ts";
 import type { KeyPair } from "../platform/mod.ts";
+import type { AddOn } from "./model/add_ons.ts";
 import { dnsServiceAddress } from "./model/addresses.ts";
-import { type AddOn, type ClusterSpec, isRootless } from "./model/spec.ts";
+import { type ClusterSpec, isRootless } from "./model/spec.ts";
 import { runtimesWhere, type WorkerRuntime } from "./model/runtimes.ts";
 
 /** All that the CLI and the kubelets know of an add-on. Its code is loaded only when its objects are asked for. */

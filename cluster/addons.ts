@@ -7,9 +7,10 @@ import type { Program } from "../kubelet/mod.ts";
 import { selfSigned } from "../platform/deno/mod.ts";
 import { addOnList } from "./addon_list.ts";
 import { CliError, exitCode } from "./errors.ts";
+import { type AddOn, addOns } from "./model/add_ons.ts";
 import { authorityDays } from "./model/limits.ts";
 import { ownProgram } from "./program.ts";
-import { type AddOn, addOns, type ClusterSpec } from "./model/spec.ts";
+import type { ClusterSpec } from "./model/spec.ts";
 import type { WorkerRuntime } from "./model/runtimes.ts";
 
 /** What `up` puts into a cluster beside its components: objects like any others, which are their users' from then on. */

@@ -7,6 +7,7 @@ import { crc32c } from "../base/crc32c.ts";
 import { utf8 } from "../base/bytes.ts";
 import { isCompiled } from "../platform/program/mod.ts";
 import { downloadMs, outputWithin } from "./deadlines.ts";
+import { exists } from "./host/files.ts";
 import type { Program } from "./program.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "./model/components.ts";
 
@@ -17,7 +18,7 @@ const groups: readonly (readonly string[])[] = [
 ];
 /** The bundler cannot read `import source`: these are laid beside what it makes. */
 const copied = ["score_module.js", "score.wasm"];
-const rooms =
+const packages =
   "addons api apiserver asm base client cluster containers controllers kubelet platform proxy scheduler store";
 const cache = ".cache";
 /** A bundle that no supervisor holds goes when another is made, but not before its own supervisor had time to start. */
@@ -102,7 +103,7 @@ function bundleOf(program: Program): string | null {
     }
   }
   try {
-    for (const path of ["deno.json", "deno.lock", ...rooms.split(" ")]) note(path);
+    for (const path of ["deno.json", "deno.lock", ...packages.split(" ")]) note(path);
   } catch {
     return null; // Files come and go just now.
   }
@@ -115,13 +116,5 @@ function removeUnused(parent: string): void {
     using directory = Deno.openSync(`${parent}/${name}`);
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
     if (ageMs > keptMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });
-  }
-}
-
-function exists(path: string): boolean {
-  try {
-    return Boolean(Deno.statSync(path));
-  } catch {
-    return false;
   }
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { EntryFiles, makeBundle } from "./bundle.ts";
 import { ownProgram, type Program } from "./program.ts";
 
-/** A checkout with this one's rooms and entry files, each of which prints a word of `base/word.ts`. */
+/** A checkout with this one's packages and entry files, each of which prints a word of `base/word.ts`. */
 function smallCheckout(): Program & Disposable & { say(source: string): void } {
   const root = Deno.makeTempDirSync({ prefix: "sauropod bundle-" });
   const file = (name: string) => `${root}/${name}`;

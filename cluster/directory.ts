@@ -1,7 +1,8 @@
 import { DiskError, type Platform } from "../platform/mod.ts";
-import type { PlacedObject } from "./config/apply_objects.ts";
+import type { ManifestObject } from "./config/apply_objects.ts";
 import type { NodeSettings } from "./config/types.ts";
 import { defaultWaitMs } from "./deadlines.ts";
+import { entriesOf } from "./host/files.ts";
 import { removeInUserNamespace } from "./rootless/namespace_root.ts";
 import { CliError, exitCode, systemFailure } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, lockFile, readTextIfPresent, writeTextAtomic } from "./home.ts";
@@ -15,7 +16,7 @@ import { isClusterName } from "./spec_file.ts";
 /** What `up` applies to a new cluster once it runs. */
 export interface Bootstrap {
   readonly nodes: readonly NodeSettings[];
-  readonly objects: readonly PlacedObject[];
+  readonly objects: readonly ManifestObject[];
 }
 
 /** How far the creation of a cluster has come; `layout.creation` holds it until the cluster is complete. */
@@ -63,16 +64,6 @@ export async function clusterDirectories(): Promise<string[]> {
     if (await directoryState(name) !== "foreign") names.push(name);
   }
   return names;
-}
-
-/** Null: there is no directory of that path. */
-async function entriesOf(directory: string): Promise<string[] | null> {
-  try {
-    return await Array.fromAsync(Deno.readDir(directory), ({ name }) => name);
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory) return null;
-    throw error;
-  }
 }
 
 /** Held while a command creates, starts, stops, restores or removes a cluster. It ends with the process. */

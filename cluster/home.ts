@@ -84,8 +84,8 @@ export const layout = {
   outlet: "run/outlet.sock",
 } as const;
 
-/** Less room than this is none: a start writes sockets, logs and the state of its processes. */
-const roomBytes = 1024 * 1024;
+/** Less free space than this counts as a full disk: a start writes sockets, logs and the state of its processes. */
+const minFreeBytes = 1024 * 1024;
 
 /** Creates the home directory, or says why it cannot be written. */
 export async function ensureHome(): Promise<string> {
@@ -99,7 +99,7 @@ export async function requireWritable(directory: string): Promise<void> {
   const probe = `${directory}/.probe-${crypto.randomUUID().slice(0, 8)}`;
   try {
     await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
-    await Deno.writeFile(probe, new Uint8Array(roomBytes), { createNew: true, mode: 0o600 });
+    await Deno.writeFile(probe, new Uint8Array(minFreeBytes), { createNew: true, mode: 0o600 });
   } catch (cause) {
     const { reason, way } = systemFailure(cause);
     throw new CliError(exitCode.failed, `Cannot write to the data directory ${directory}: ${reason}`, {

@@ -7,10 +7,11 @@ import {
 } from "../containers/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
 import type { Platform } from "../platform/mod.ts";
+import { exists } from "./host/files.ts";
 import { hasManyIds } from "./rootless/ids.ts";
 import { inUserNamespace } from "./rootless/namespaces.ts";
 import { homeDirectory, imageDirectory } from "./home.ts";
-import { ownProgram } from "./program.ts";
+import { denoRun, ownProgram } from "./program.ts";
 
 /** Where Linux distributions keep the authorities that a machine trusts. */
 const bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"];
@@ -24,7 +25,7 @@ export async function openImageStore(
     directory,
     machine: { os: "linux", architecture: Deno.build.arch === "aarch64" ? "arm64" : "amd64" },
     unpacker: unpackerProgram(),
-    registries: await registrySettings(homeDirectory()),
+    registries: registrySettings(homeDirectory()),
     ...(isInIdRange() ? { layers: "layers-by-range" } : {}),
   });
 }
@@ -37,10 +38,7 @@ function isInIdRange(): boolean {
 }
 
 export function unpackerProgram(): UnpackerProgram {
-  const { deno, file } = ownProgram;
-  const config = `--config=${file("deno.json")}`;
-  const args = ["run", "--allow-all", "--quiet", "--no-check", config, file("cluster/entry/unpack_layers.ts")];
-  const command = { program: deno, args };
+  const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/unpack_layers.ts"));
   // Images have directories that their owner may not write to.
   const isOrdinary = Deno.build.os === "linux" && Deno.uid() !== 0;
   return { ...isOrdinary ? inUserNamespace(command, null) : command, env: given("HOME", "DENO_DIR", "PATH") };
@@ -54,16 +52,13 @@ function given(...names: readonly string[]): Record<string, string> {
   }));
 }
 
-async function registrySettings(home: string): Promise<RegistrySettings> {
+function registrySettings(home: string): RegistrySettings {
   const { HOME = "", DOCKER_CONFIG = `${HOME}/.docker`, SSL_CERT_FILE } = given(
     "HOME",
     "DOCKER_CONFIG",
     "SSL_CERT_FILE",
   );
-  let roots: string | null = null;
-  for (const path of SSL_CERT_FILE === undefined ? bundles : [SSL_CERT_FILE]) {
-    if (roots === null && await Deno.stat(path).then(() => true, () => false)) roots = path;
-  }
+  const roots = (SSL_CERT_FILE === undefined ? bundles : [SSL_CERT_FILE]).find(exists) ?? null;
   return {
     hosts: [`${home}/certs.d`, "/etc/containerd/certs.d", "/etc/docker/certs.d"],
     dockerConfig: { path: `${DOCKER_CONFIG}/config.json`, env: Deno.env.toObject() },

@@ -1,11 +1,19 @@
 import { isCompiled, programFile } from "../platform/program/mod.ts";
 import { dataDirectory, layout, readTextIfPresent } from "./home.ts";
+import type { Command } from "./host/command.ts";
+import { exists } from "./host/files.ts";
 
 /** What a cluster's processes are made of: a Deno, and this program's files. */
 export interface Program {
   readonly deno: string;
   /** The path of a file named as in the repository. */
   file(name: string): string;
+}
+
+/** The command that runs an entry file. @param flags for Deno, beside those that every process of a cluster has */
+export function denoRun({ deno, file }: Program, flags: readonly string[], entry: string, ...args: string[]): Command {
+  const common = ["--allow-all", "--no-prompt", "--no-check", "--quiet", `--config=${file("deno.json")}`];
+  return { program: deno, args: ["run", ...common, ...flags, entry, ...args] };
 }
 
 /** This program where it lies: for what ends before its caller does. */
@@ -21,7 +29,7 @@ export async function keepProgram(name: string): Promise<Program> {
   const build = await readTextIfPresent(ownProgram.file(buildFile));
   const directory = `${dataDirectory(name)}/${layout.program}/${build?.trim() ?? "unknown"}`;
   const deno = `${directory}/${Deno.build.os === "windows" ? "deno.exe" : "deno"}`;
-  if (!await exists(directory)) {
+  if (!exists(directory)) {
     const unfinished = `${directory}.${crypto.randomUUID().slice(0, 8)}`;
     await copyDirectory(programFile(""), unfinished);
     await linkOrCopy(Deno.execPath(), `${unfinished}/${deno.slice(directory.length + 1)}`);
@@ -38,10 +46,6 @@ export async function removeProgram(name: string): Promise<void> {
   await Deno.remove(`${dataDirectory(name)}/${layout.program}`, { recursive: true }).catch((error) => {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   });
-}
-
-async function exists(path: string): Promise<boolean> {
-  return await Deno.stat(path).then(() => true, () => false);
 }
 
 /** Written anew and not by their modes: those of an installed package may be read-only. */

@@ -1,9 +1,11 @@
 import { labelLike } from "../base/values/mod.ts";
 import { CliError, exitCode } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/addresses.ts";
+import { entriesOf } from "./host/files.ts";
+import { maxControlPlanes, maxHollowNodes } from "./model/limits.ts";
 import { type ClusterSpec, storeBugs } from "./model/spec.ts";
 import { workerRuntimes } from "./model/runtimes.ts";
+import { maxWorkers } from "./sim/limits.ts";
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
 
@@ -39,14 +41,8 @@ export function readOwnSpec(): ClusterSpec {
 /** Names of the directories that hold a cluster with a readable spec, sorted. */
 export async function clusterNames(): Promise<string[]> {
   const names: string[] = [];
-  try {
-    for await (const entry of Deno.readDir(homeDirectory())) {
-      if (entry.isDirectory && !entry.name.startsWith(".") && await readSpec(entry.name).catch(() => null) !== null) {
-        names.push(entry.name);
-      }
-    }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  for (const name of await entriesOf(homeDirectory()) ?? []) {
+    if (!name.startsWith(".") && await readSpec(name).catch(() => null) !== null) names.push(name);
   }
   return names.sort();
 }

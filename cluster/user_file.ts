@@ -1,6 +1,7 @@
 import { TextFileError, textOfFile } from "../base/text_file.ts";
 import { readUpTo } from "../platform/async/mod.ts";
 import { CliError, exitCode, isSystemError, systemFailure } from "./errors.ts";
+import { mayExist } from "./host/files.ts";
 
 /** The largest configuration, manifest or certificate that is read. */
 export const maxUserFileBytes = 64 * 1024 * 1024;
@@ -39,9 +40,7 @@ export function userText(bytes: Uint8Array, path: string): string {
 
 /** The same, or null when there is no such file. */
 export async function readUserFileIfPresent(path: string): Promise<string | null> {
-  return await Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound))
-    ? await readUserFile(path)
-    : null;
+  return await mayExist(path) ? await readUserFile(path) : null;
 }
 
 /** Writes a file that a user has named. What was there is replaced only once all is written. */
@@ -70,4 +69,9 @@ export async function requireWritableFile(path: string): Promise<void> {
   } catch (cause) {
     throw new CliError(exitCode.usage, `Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
   }
+}
+
+/** For a command that changes its working directory before it uses the path. */
+export function absolute<T extends string | undefined>(path: T): T | string {
+  return path === undefined || path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 }

@@ -1,6 +1,7 @@
 import { type FeatureGate, featureGates } from "../api/feature_gates.ts";
 import * as values from "../base/values/mod.ts";
-import { type AddOn, addOns } from "./model/spec.ts";
+import type { Flag } from "./flag_types.ts";
+import { type AddOn, addOns } from "./model/add_ons.ts";
 
 /** What flags and configurations take, a reader for each type; {@linkcode valueTypes} says the rest of it. */
 
@@ -68,17 +69,8 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
 /** Of readers that are not listed: any text. */
 export const textType: ValueType = { schema: { type: "string" }, write: asItIs };
 
-/** What {@linkcode readValue} has to know of a flag, an argument or a field. */
-interface Readable {
-  /** Absent, with all the others: a switch. */
-  readonly value?: string;
-  readonly choices?: readonly string[];
-  readonly parse?: (text: string) => unknown;
-  readonly max?: number;
-}
-
 /** What a flag makes of a text, wherever it comes from. @param before what it was given already @throws {ValueError} */
-export function readValue({ value, choices, parse, max }: Readable, text: string, before?: unknown): unknown {
+export function readValue({ value, choices, parse, max }: Omit<Flag, "help">, text: string, before?: unknown): unknown {
   if (choices !== undefined) return choiceOf(choices, text);
   if (max !== undefined) return countUpTo(max, text);
   // A flag that may come again adds to what was said before.

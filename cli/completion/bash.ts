@@ -1,8 +1,8 @@
-import { clusterNames, findPlace, flagValues, quoted } from "./posix.ts";
+import { clusterNames, findCommand, flagValues, quoted } from "./posix.ts";
 import type { CommandNode, Values } from "./table.ts";
 
-export function bashCompletion(name: string, places: readonly CommandNode[]): string {
-  const cases = places.map(({ at, verbs, flags, argument }) => {
+export function bashCompletion(name: string, commands: readonly CommandNode[]): string {
+  const cases = commands.map(({ at, verbs, flags, argument }) => {
     const words = [...verbs, ...flags].map(({ word }) => word);
     const more = Array.isArray(argument) ? [...words, ...argument].join(" ") : words.join(" ");
     const files = argument === "files" ? '; [[ $current == -* ]] || COMPREPLY+=($(compgen -f -- "$current"))' : "";
@@ -14,8 +14,8 @@ export function bashCompletion(name: string, places: readonly CommandNode[]): st
   if [[ $current == "=" ]]; then current=""
   elif [[ $before == "=" ]]; then before=\${COMP_WORDS[COMP_CWORD-2]}; fi
   local words=("\${COMP_WORDS[@]:1:COMP_CWORD-1}")
-${findPlace(places)}
-${flagValues(places, offer)}
+${findCommand(commands)}
+${flagValues(commands, offer)}
   case "$at" in
 ${cases.join("\n")}
   esac

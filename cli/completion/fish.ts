@@ -1,12 +1,12 @@
 import type { CommandNode, Values } from "./table.ts";
 
-export function fishCompletion(name: string, places: readonly CommandNode[]): string {
+export function fishCompletion(name: string, commands: readonly CommandNode[]): string {
   const valued = new Set(
-    places.flatMap(({ flags }) =>
+    commands.flatMap(({ flags }) =>
       flags.flatMap(({ word, short, value }) => value === null ? [] : [word, short ?? word])
     ),
   );
-  const lines = places.flatMap(({ at, verbs, flags, argument }) => {
+  const lines = commands.flatMap(({ at, verbs, flags, argument }) => {
     const here = `complete -c ${name} -n ${quoted(`test (__${name}_at) = ${at === "" ? '""' : at}`)}`;
     const given = offer(argument);
     return [
@@ -36,7 +36,7 @@ export function fishCompletion(name: string, places: readonly CommandNode[]): st
       case '-*'
       case '*'
         contains -- "$at/$word" ${
-    places.filter(({ at }) => at !== "").map(({ at }) => at).join(" ")
+    commands.filter(({ at }) => at !== "").map(({ at }) => at).join(" ")
   }; and set at "$at/$word"
     end
   end

@@ -9,7 +9,7 @@ export type Shell = "bash" | "zsh" | "fish" | "powershell";
 
 interface ShellWords {
   /** What offers the words that may follow; `name` is the command's. */
-  readonly complete: (name: string, places: readonly CommandNode[]) => string;
+  readonly complete: (name: string, commands: readonly CommandNode[]) => string;
   readonly quoted: (word: string) => string;
   /** Makes `name` the command `call`, unless there is one of that name. */
   readonly define: (name: string, call: string) => string;

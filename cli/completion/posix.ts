@@ -8,8 +8,8 @@ export function quoted(text: string): string {
 }
 
 /** Sets `at` to the verbs among `words`, which flags and their values may stand between. */
-export function findPlace(places: readonly CommandNode[]): string {
-  const valued = [...new Set(places.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
+export function findCommand(commands: readonly CommandNode[]): string {
+  const valued = [...new Set(commands.flatMap(({ flags }) => flags.filter(({ value }) => value !== null)))]
     .flatMap(({ word, short }) => short === undefined ? [word] : [word, short]);
   return `  local at="" skip="" word
   for word in "\${words[@]}"; do
@@ -19,14 +19,14 @@ export function findPlace(places: readonly CommandNode[]): string {
       -*) continue ;;
     esac
     case "$at/$word" in
-      ${places.filter(({ at }) => at !== "").map(({ at }) => at).join("|")}) at="$at/$word" ;;
+      ${commands.filter(({ at }) => at !== "").map(({ at }) => at).join("|")}) at="$at/$word" ;;
     esac
   done`;
 }
 
-/** One `case` over the place and the word before the cursor; `offer` writes what is done with the values of a flag. */
-export function flagValues(places: readonly CommandNode[], offer: (values: Values) => string): string {
-  const lines = places.flatMap(({ at, flags }) =>
+/** One `case` over the command and the word before the cursor; `offer` writes what is done with the values of a flag. */
+export function flagValues(commands: readonly CommandNode[], offer: (values: Values) => string): string {
+  const lines = commands.flatMap(({ at, flags }) =>
     flags.flatMap(({ word, short, value }) => {
       if (value === null) return [];
       const names = short === undefined ? [word] : [word, short];

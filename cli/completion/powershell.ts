@@ -1,8 +1,8 @@
 import type { CommandNode, Values, Word } from "./table.ts";
 
 /** For PowerShell 5.1 and later, on any system. */
-export function powershellCompletion(name: string, places: readonly CommandNode[]): string {
-  const entries = places.map(({ at, verbs, flags, argument }) => {
+export function powershellCompletion(name: string, commands: readonly CommandNode[]): string {
+  const entries = commands.map(({ at, verbs, flags, argument }) => {
     const valued = flags.flatMap(({ word, short, value }) =>
       value === null ? [] : [word, short ?? word].map((each) => [each, value] as const)
     );
@@ -20,7 +20,7 @@ export function powershellCompletion(name: string, places: readonly CommandNode[
   }
   $files = { Get-ChildItem -Path "$word*" -Name -ErrorAction Ignore }
   $nothing = { }
-  $places = @{
+  $commands = @{
 ${entries.join("\n")}
   }
   $at = ''
@@ -28,14 +28,14 @@ ${entries.join("\n")}
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor -and $word -ne '') { break }
     $text = $element.Extent.Text
-    if (-not $places[$at].follow.ContainsKey($before) -and $places.ContainsKey("$at/$text")) { $at = "$at/$text" }
+    if (-not $commands[$at].follow.ContainsKey($before) -and $commands.ContainsKey("$at/$text")) { $at = "$at/$text" }
     $before = $text
   }
-  $place = $places[$at]
-  $offers = if ($place.follow.ContainsKey($before)) { & $place.follow[$before] }
-    else { @($place.words.Keys | Sort-Object) + @(& $place.argument) }
+  $command = $commands[$at]
+  $offers = if ($command.follow.ContainsKey($before)) { & $command.follow[$before] }
+    else { @($command.words.Keys | Sort-Object) + @(& $command.argument) }
   $offers | Where-Object { $_ -like "$word*" } | ForEach-Object {
-    $help = if ($place.words.ContainsKey($_)) { $place.words[$_] } else { $_ }
+    $help = if ($command.words.ContainsKey($_)) { $command.words[$_] } else { $_ }
     [System.Management.Automation.CompletionResult]::new($_, $_, 'ParameterValue', $help)
   }
 }`;

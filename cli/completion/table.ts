@@ -1,6 +1,6 @@
 import { dashed } from "../../base/values/mod.ts";
+import type { Flag } from "../../cluster/flag_types.ts";
 import type { Argument, Verb, VerbGroup } from "../verb.ts";
-import type { Flag } from "../flag_types.ts";
 
 /** What may follow the words `at` of a command line: the definitions of the verbs, as a shell needs them. */
 export interface CommandNode {
@@ -29,14 +29,14 @@ export type Values = readonly string[] | "files" | "clusters" | "anything";
 
 export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly CommandNode[] {
   const top: CommandNode = { at: "", verbs: verbs.map(wordOf), flags: [], argument: "anything" };
-  return [top, ...verbs.flatMap((each) => "verbs" in each ? placesOf(each) : [placeOf("", each)])];
+  return [top, ...verbs.flatMap((each) => "verbs" in each ? commandsOf(each) : [placeOf("", each)])];
 }
 
 function wordOf({ name, summary }: Verb | VerbGroup): Word {
   return { word: name, help: summary };
 }
 
-function placesOf({ name, verbs }: VerbGroup): CommandNode[] {
+function commandsOf({ name, verbs }: VerbGroup): CommandNode[] {
   const at = `/${name}`;
   return [{ at, verbs: verbs.map(wordOf), flags: [], argument: "anything" }, ...verbs.map((verb) => placeOf(at, verb))];
 }

@@ -1,8 +1,8 @@
-import { clusterNames, findPlace, flagValues, quoted } from "./posix.ts";
+import { clusterNames, findCommand, flagValues, quoted } from "./posix.ts";
 import type { CommandNode, Values, Word } from "./table.ts";
 
-export function zshCompletion(name: string, places: readonly CommandNode[]): string {
-  const cases = places.map(({ at, verbs, flags, argument }) => {
+export function zshCompletion(name: string, commands: readonly CommandNode[]): string {
+  const cases = commands.map(({ at, verbs, flags, argument }) => {
     const offers = [
       ...(verbs.length > 0 ? [`_describe verb "(${described(verbs)})"`] : []),
       ...(flags.length > 0 ? [`_describe -o flag "(${described(flags)})"`] : []),
@@ -14,8 +14,8 @@ export function zshCompletion(name: string, places: readonly CommandNode[]): str
   local before=\${words[CURRENT-1]} line=("\${words[@]}")
   if [[ $PREFIX == --*=* ]]; then before=\${PREFIX%%=*}; compset -P '*='; fi
   local words=("\${(@)line[2,CURRENT-1]}")
-${findPlace(places)}
-${flagValues(places, offer)}
+${findCommand(commands)}
+${flagValues(commands, offer)}
   case "$at" in
 ${cases.join("\n")}
   esac

@@ -1,4 +1,5 @@
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/addresses.ts";
+import { maxControlPlanes, maxHollowNodes } from "../../cluster/model/limits.ts";
+import { maxWorkers } from "../../cluster/sim/limits.ts";
 import { forceFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb } from "../verb.ts";

@@ -1,4 +1,4 @@
-import { objectName, outputFlag } from "../flags.ts";
+import { objectName, outputFlag, podNamespaceFlag } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
 export const why = clusterVerb({
@@ -6,13 +6,7 @@ export const why = clusterVerb({
   summary: "explain a pod's scheduling, with every filter result and score",
   takes: { pod: { help: "pod name", parse: (text: string) => objectName(text.replace(/^pods?\//, "")) } },
   flags: {
-    namespace: {
-      value: "<namespace>",
-      short: "-n",
-      help: "namespace of the pod",
-      parse: objectName,
-      default: "default",
-    },
+    namespace: podNamespaceFlag,
     output: outputFlag,
   },
   examples: ["deno task cluster why web-0 -o json    # all nodes"],

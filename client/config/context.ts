@@ -42,14 +42,17 @@ export function parseKubeconfig(content: string, file: string): Entry {
 /** Merges as kubectl does: the first file that has a name wins. @param wanted by default the current context */
 export function selectContext(files: readonly Entry[], wanted: string | undefined): Context {
   const name = wanted ?? files.map(({ fields }) => text(fields["current-context"])).find(Boolean) ?? "";
-  const context = find(files, "context", name).fields;
-  const [cluster, user] = [find(files, "cluster", text(context.cluster)), find(files, "user", text(context.user))];
+  const context = findEntry(files, "context", name).fields;
+  const [cluster, user] = [
+    findEntry(files, "cluster", text(context.cluster)),
+    findEntry(files, "user", text(context.user)),
+  ];
   const server = text(cluster.fields.server).replace(/\/$/, "");
   if (!/^https?:\/\/./.test(server)) throw new KubeconfigError(`Context "${name}" has no server URL`);
   return { name, namespace: text(context.namespace), server, cluster, user };
 }
 
-function find(files: readonly Entry[], kind: "context" | "cluster" | "user", name: string): Entry {
+export function findEntry(files: readonly Entry[], kind: "context" | "cluster" | "user", name: string): Entry {
   const all = files.flatMap(({ fields, file }) =>
     items(fields[`${kind}s`]).map((each) => ({ name: dig(each, "name"), fields: record(dig(each, kind)), file }))
   );

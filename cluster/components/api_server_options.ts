@@ -14,6 +14,8 @@ import {
   parseTokenWebhook,
   type ServerConfig,
 } from "../../apiserver/mod.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { unpastedYaml } from "../../base/values/mod.ts";
 import { textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode } from "../errors.ts";
@@ -87,15 +89,11 @@ export async function readApiServerRequest(request: ApiServerRequest): Promise<R
   if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
     throw new CliError(exitCode.usage, "--event-ttl must be between 1s and 8760h");
   }
+  const present = Object.entries(files).filter(([, file]) => kept.has(file)).map(([option]) => [option, true]);
   return {
     options: {
-      ...(eventTtlMs === undefined ? {} : { eventTtlMs }),
-      ...(plugins === null ? {} : { admissionPlugins: plugins }),
-      ...(kept.has(files.encryption) ? { encryption: true } : {}),
-      ...(kept.has(files.audit) ? { audit: true } : {}),
-      ...(kept.has(files.authentication) ? { authentication: true } : {}),
-      ...(kept.has(files.tokens) ? { tokens: true } : {}),
-      ...(kept.has(files.tokenWebhook) ? { tokenWebhook: true } : {}),
+      ...omitUndefined({ eventTtlMs, admissionPlugins: plugins ?? undefined }),
+      ...Object.fromEntries(present),
     },
     files: kept,
   };
@@ -166,8 +164,7 @@ function checked(what: string, check: () => unknown): void {
   try {
     check();
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CliError(exitCode.usage, `Cannot use ${what}: ${reason}`, { cause });
+    throw new CliError(exitCode.usage, `Cannot use ${what}: ${errorMessage(cause)}`, { cause });
   }
 }
 
@@ -218,6 +215,6 @@ function load<T>(file: string, parse: (value: unknown) => T): T {
   try {
     return parse(parseYaml(textOfFile(Deno.readFileSync(path))).value);
   } catch (cause) {
-    throw new Error(`Cannot use ${path}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new Error(`Cannot use ${path}: ${errorMessage(cause)}`, { cause });
   }
 }

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../base/objects.ts";
 import { byteCount, duration, plain, ValueError } from "../../base/values/mod.ts";
 import type { CompactionPolicy, MemberConfig } from "../../store/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
@@ -27,23 +28,22 @@ const retentionMsMin = 1_000;
 /** @throws CliError in the flag's name */
 export function readStoreRequest(request: StoreRequest): StoreOptions {
   const { quotaBackendBytes, corruptCheckTime } = request;
-  const compaction = compactionOf(request);
-  return {
-    ...(compaction === undefined ? {} : { compaction }),
+  return omitUndefined({
+    compaction: compactionOf(request),
     ...(quotaBackendBytes === undefined ? {} : quotaOf(quotaBackendBytes)),
-    ...(corruptCheckTime === undefined ? {} : { corruptCheckMs: corruptCheckOf(corruptCheckTime) }),
-  };
+    corruptCheckMs: corruptCheckTime === undefined ? undefined : corruptCheckOf(corruptCheckTime),
+  });
 }
 
 /** The part of a member's configuration that the options say. */
 export function memberOptions(
   { compaction, quotaBytes, corruptCheckMs }: StoreOptions,
 ): Pick<MemberConfig, "compaction" | "quotaBytes" | "hashCheckIntervalMs"> {
-  return {
-    ...(compaction === undefined ? {} : { compaction }),
-    ...(quotaBytes === undefined ? {} : { quotaBytes: quotaBytes ?? Infinity }),
-    ...(corruptCheckMs === undefined ? {} : { hashCheckIntervalMs: corruptCheckMs }),
-  };
+  return omitUndefined({
+    compaction,
+    quotaBytes: quotaBytes === null ? Infinity : quotaBytes,
+    hashCheckIntervalMs: corruptCheckMs,
+  });
 }
 
 /** etcd: a bare number is hours in mode `periodic` and revisions in mode `revision`; 0 is off. */

@@ -10,14 +10,14 @@ const pauseMs = 100;
 const userAgent = "sauropod-cluster";
 
 /** An object, and where it was written. */
-export interface PlacedObject {
+export interface ManifestObject {
   readonly object: KubeObject;
   readonly file: string;
 }
 
 /** Applies objects in their order, as `kubectl apply --server-side` does. @throws CliError for one that is refused */
 export async function applyObjects(
-  objects: readonly PlacedObject[],
+  objects: readonly ManifestObject[],
   transport: Transport,
   { timers }: { readonly timers: Timers },
 ): Promise<void> {

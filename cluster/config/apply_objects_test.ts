@@ -2,7 +2,7 @@ import { deepStrictEqual as equal, rejects } from "node:assert/strict";
 import type { Transport } from "../../client/types.ts";
 import { applyObjects } from "./apply_objects.ts";
 
-const placed = (object: { apiVersion: string; kind: string; metadata: { name: string; namespace?: string } }) => ({
+const inFile = (object: { apiVersion: string; kind: string; metadata: { name: string; namespace?: string } }) => ({
   object,
   file: "a.yaml",
 });
@@ -22,16 +22,16 @@ Deno.test("applyObjects() waits for a kind that is only just defined, and names 
       : Response.json({ resources: [{ name: "wheels", kind: "Wheel", namespaced: false }] });
   };
   const timers = { schedule: () => ({ cancel() {} }), sleep: async () => void slept++ };
-  const wheel = placed({ apiVersion: "example.com/v1", kind: "Wheel", metadata: { name: "left" } });
-  const pod = placed({ apiVersion: "v1", kind: "Pod", metadata: { name: "p", namespace: "shop" } });
+  const wheel = inFile({ apiVersion: "example.com/v1", kind: "Wheel", metadata: { name: "left" } });
+  const pod = inFile({ apiVersion: "v1", kind: "Pod", metadata: { name: "p", namespace: "shop" } });
   await applyObjects([wheel, pod], transport, { timers });
   equal(applied.map((path) => path.split("?")[0]), [
     "/apis/example.com/v1/wheels/left",
     "/api/v1/namespaces/shop/pods/p",
   ]);
   equal(slept, 2);
-  const bad = placed({ apiVersion: "v1", kind: "Pod", metadata: { name: "bad" } });
+  const bad = inFile({ apiVersion: "v1", kind: "Pod", metadata: { name: "bad" } });
   await rejects(applyObjects([bad], transport, { timers }), /Cannot apply Pod bad of a\.yaml: spec: Required value/);
-  const unknown = placed({ apiVersion: "v1", kind: "Pot", metadata: { name: "x" } });
+  const unknown = inFile({ apiVersion: "v1", kind: "Pot", metadata: { name: "x" } });
   await rejects(applyObjects([unknown], transport, { timers }), /there is no kind Pot in v1/);
 });

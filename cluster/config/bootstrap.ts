@@ -6,16 +6,17 @@ import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminClient, adminTransport } from "../api_access.ts";
 import { CliError, exitCode } from "../errors.ts";
+import { entriesOf, mayExist } from "../host/files.ts";
 import { objectsOfText } from "../manifest_text.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { readUserBytes } from "../user_file.ts";
-import { applyObjects, type PlacedObject } from "./apply_objects.ts";
+import { applyObjects, type ManifestObject } from "./apply_objects.ts";
 import { settingsByName } from "./resolve.ts";
 import type { ManifestSource, NodeSettings } from "./types.ts";
 
 /** Reads all that is to be applied, so that what is wrong with it is told before anything is made. @throws CliError */
-export async function readManifests(sources: readonly ManifestSource[]): Promise<PlacedObject[]> {
-  const objects: PlacedObject[] = [];
+export async function readManifests(sources: readonly ManifestSource[]): Promise<ManifestObject[]> {
+  const objects: ManifestObject[] = [];
   for (const source of sources) {
     if ("text" in source) objects.push(...objectsIn(source.name, () => source.text));
     else {
@@ -28,7 +29,7 @@ export async function readManifests(sources: readonly ManifestSource[]): Promise
   return objects;
 }
 
-function objectsIn(file: string, read: () => string): PlacedObject[] {
+function objectsIn(file: string, read: () => string): ManifestObject[] {
   try {
     return objectsOfText(read()).map((object) => ({ object, file }));
   } catch (cause) {
@@ -40,26 +41,15 @@ function objectsIn(file: string, read: () => string): PlacedObject[] {
 
 /** The file, or a directory's, as kubectl chooses them. */
 async function filesAt(path: string): Promise<string[]> {
-  const { isDirectory } = await read(path, () => Deno.stat(path));
-  if (!isDirectory) return [path];
-  const names: string[] = [];
-  for await (const entry of Deno.readDir(path)) if (/\.(ya?ml|json)$/.test(entry.name)) names.push(entry.name);
-  return names.sort().map((name) => `${path}/${name}`);
-}
-
-async function read<T>(path: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (cause) {
-    if (!(cause instanceof Deno.errors.NotFound)) throw cause;
-    throw new CliError(exitCode.usage, `There is no file ${path}`, { cause });
-  }
+  if (!await mayExist(path)) throw new CliError(exitCode.usage, `There is no file ${path}`);
+  const names = await entriesOf(path);
+  return names?.filter((name) => /\.(ya?ml|json)$/.test(name)).sort().map((name) => `${path}/${name}`) ?? [path];
 }
 
 /** Labels and taints the existing nodes, then applies the manifests. */
 export async function applyBootstrap(
   spec: ClusterSpec,
-  { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly PlacedObject[] },
+  { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },
   platform: Platform,
 ): Promise<void> {
   const settings = settingsByName(nodes);

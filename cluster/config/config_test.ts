@@ -3,15 +3,15 @@ import { prng } from "../../base/prng.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { CliError } from "../errors.ts";
 import { nameList, portNumber, wholeNumber } from "../../base/values/mod.ts";
+import type { Flags } from "../flag_types.ts";
 import { duration, path } from "../value_types.ts";
 import { readConfiguration } from "./read.ts";
 import { alignNodes, resolve, settingsByName } from "./resolve.ts";
 import { schemaOf } from "./schema.ts";
-import type { Fields } from "./types.ts";
 import { shownValues, viewOf } from "./view.ts";
 
 /** A flag of every type. */
-const fields: Fields = {
+const fields: Flags = {
   name: { value: "<name>", help: "which", default: "default", variable: "SAUROPOD_NAME" },
   controlPlanes: { value: "<n>", help: "how many", parse: wholeNumber },
   workers: { value: "<n>", help: "how many", parse: wholeNumber, default: 3 },

@@ -4,22 +4,22 @@ import { unpastedYaml } from "../../base/values/mod.ts";
 /** YAML whose every value knows its line and its path, for errors that lead there. JSON is YAML too. */
 export type Tree = Scalar | Mapping | Listing;
 
-interface Placed {
+interface SourcePosition {
   readonly line: number;
   /** `nodes[0].labels`; "" is the whole document. */
   readonly path: string;
 }
 
 /** As it is written: who asks for it knows its type, and `080` is a port. */
-export interface Scalar extends Placed {
+export interface Scalar extends SourcePosition {
   readonly kind: "scalar";
   readonly text: string;
 }
-export interface Mapping extends Placed {
+export interface Mapping extends SourcePosition {
   readonly kind: "mapping";
   readonly entries: ReadonlyMap<string, Tree>;
 }
-export interface Listing extends Placed {
+export interface Listing extends SourcePosition {
   readonly kind: "listing";
   readonly items: readonly Tree[];
 }

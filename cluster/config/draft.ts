@@ -1,8 +1,9 @@
 import { isIpv4 } from "../../api/names.ts";
+import type { Flags } from "../flag_types.ts";
 import { path, readValue, valueTypes } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import { Reading } from "./reading.ts";
-import type { Configuration, Fields, ImageSource, ManifestSource, NodeSettings, PortMapping } from "./types.ts";
+import type { Configuration, ImageSource, ManifestSource, NodeSettings, PortMapping } from "./types.ts";
 
 /** A configuration in the making: what every format's reader fills. */
 export class Draft extends Reading {
@@ -12,10 +13,10 @@ export class Draft extends Reading {
   readonly manifests: ManifestSource[] = [];
   /** What relative paths are meant from; "" is where the program was started. */
   directory = "";
-  readonly #fields: Fields;
+  readonly #fields: Flags;
   readonly #values = new Map<string, { value: unknown; line: number }>();
 
-  constructor(fields: Fields) {
+  constructor(fields: Flags) {
     super();
     this.#fields = fields;
   }

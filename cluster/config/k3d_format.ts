@@ -1,5 +1,6 @@
 import { plain, portNumber } from "../../base/values/mod.ts";
-import { maxControlPlanes, maxWorkers } from "../model/addresses.ts";
+import { maxControlPlanes } from "../model/limits.ts";
+import { maxWorkers } from "../sim/limits.ts";
 import { countUpTo, path } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";

@@ -69,13 +69,13 @@ interface NodePosition {
   readonly patches: Tree | null;
 }
 
-function readNode(draft: Draft, { tree, isControlPlane }: KindNode, place: NodePosition): void {
+function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: NodePosition): void {
   let labels: Record<string, string> = {};
-  let taints: readonly Taint[] = isControlPlane && place.isTainted
+  let taints: readonly Taint[] = isControlPlane && position.isTainted
     ? [{ key: controlPlaneRole, effect: "NoSchedule" }]
     : [];
   const mounts: NodeMount[] = [];
-  const patches = place.patches === null ? [] : [...draft.items(place.patches)];
+  const patches = position.patches === null ? [] : [...draft.items(position.patches)];
   draft.fields(tree, {
     role: () => {},
     image: noteOnce(draft, "image", "the Kubernetes version is fixed by this program"),
@@ -83,13 +83,13 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, place: NodeP
     containerLabels: draft.noted("nodes are not containers"),
     extraMounts: (each) => draft.items(each).forEach((mount) => mounts.push(readMount(draft, mount))),
     extraPortMappings: (each) =>
-      draft.items(each).forEach((item) => portMappingOf(draft, item, "containerPort", `worker-${place.number}`)),
+      draft.items(each).forEach((item) => portMappingOf(draft, item, "containerPort", `worker-${position.number}`)),
     gpus: draft.refused("pods get no GPUs here"),
     kubeadmConfigPatches: (each) => patches.push(...draft.items(each)),
     kubeadmConfigPatchesJSON6902: draft.refused("there is no kubeadm whose configuration could be patched"),
   });
   for (const patch of patches) {
-    const said = readKubeadmPatches(draft, patch, { isFirst: place.isFirst, mounts });
+    const said = readKubeadmPatches(draft, patch, { isFirst: position.isFirst, mounts });
     labels = { ...labels, ...said.labels };
     taints = said.taints ?? taints;
   }

@@ -43,17 +43,17 @@ export const noCounterpart = "has no counterpart here: remove it to create the c
 
 /**
  * The parts of kubeadm's configuration that people patch in kind's: labels and taints of nodes, flags of the apiserver.
- * @param place isFirst: kubeadm's InitConfiguration is this node's, JoinConfiguration the others'
+ * @param position isFirst: kubeadm's InitConfiguration is this node's, JoinConfiguration the others'
  */
 export function readKubeadmPatches(
   draft: Draft,
   patch: Tree,
-  place: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[] },
+  position: { readonly isFirst: boolean; readonly mounts: readonly NodeMount[] },
 ): PatchedNode {
   let node: PatchedNode = { labels: {}, taints: null };
   for (const document of documentsOf(draft, patch)) {
     const kind = kindOf(draft, document);
-    const isOwn = kind === (place.isFirst ? "InitConfiguration" : "JoinConfiguration");
+    const isOwn = kind === (position.isFirst ? "InitConfiguration" : "JoinConfiguration");
     const known = () => {};
     if (kind === "InitConfiguration" || kind === "JoinConfiguration") {
       if (!isOwn) continue;
@@ -63,15 +63,15 @@ export function readKubeadmPatches(
         nodeRegistration: (each) => node = readRegistration(draft, each),
       }, draft.refused(noCounterpart));
     } else if (kind === "ClusterConfiguration") {
-      if (!place.isFirst) continue;
+      if (!position.isFirst) continue;
       draft.fields(document, {
         apiVersion: known,
         kind: known,
         metadata: known,
-        apiServer: (each) => readApiServer(draft, each, place.mounts),
+        apiServer: (each) => readApiServer(draft, each, position.mounts),
       }, draft.refused(noCounterpart));
     } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
-      if (place.isFirst) draft.note(document, `a ${kind} is not read`);
+      if (position.isFirst) draft.note(document, `a ${kind} is not read`);
     } else draft.refuse(document, `"${kind}" is not a kubeadm configuration kind`);
   }
   return node;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { wholeNumber } from "../../base/values/mod.ts";
-import type { Flag } from "../../cli/flag_types.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
 import { configurable } from "../../cli/verbs/up.ts";
+import type { Flag } from "../flag_types.ts";
 import { readConfiguration } from "./read.ts";
 
 Deno.test("readConfiguration() refuses every count above its limit, in every format", () => {

@@ -1,15 +1,17 @@
 import { numberBetween } from "../../base/values/mod.ts";
-import { maxHollowNodes, maxWorkers } from "../model/addresses.ts";
+import type { Flags } from "../flag_types.ts";
+import { maxHollowNodes } from "../model/limits.ts";
+import { maxWorkers } from "../sim/limits.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
 import type { Handler } from "./reading.ts";
-import type { Fields, Taint } from "./types.ts";
+import type { Taint } from "./types.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
 
 /** Our own format: every flag of `up` by its name, and what is furnished beside. */
-export function readOwn(draft: Draft, tree: Tree, fields: Fields): void {
+export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
   const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
   draft.fields(tree, {
     ...Object.fromEntries(flags),

@@ -1,7 +1,9 @@
 import { nearest } from "../../base/values/mod.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
+import type { Flags } from "../flag_types.ts";
+import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
+import { maxWorkers } from "../sim/limits.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import { Draft } from "./draft.ts";
 import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
@@ -9,12 +11,12 @@ import { kindFormat, readKind } from "./kind_format.ts";
 import { kwokFormat, readKwok } from "./kwok_format.ts";
 import { ownFormat, readOwn } from "./own_format.ts";
 import type { Reading } from "./reading.ts";
-import type { Configuration, Fields } from "./types.ts";
+import type { Configuration } from "./types.ts";
 
 interface Format {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly read: (draft: Draft, documents: readonly [Tree, ...Tree[]], fields: Fields, directory: string) => void;
+  readonly read: (draft: Draft, documents: readonly [Tree, ...Tree[]], fields: Flags, directory: string) => void;
   /** Documents of which a file may have several. */
   readonly isMany?: true;
 }
@@ -40,7 +42,7 @@ const toldMax = 20;
  * Reads a cluster's configuration, ours, kind's, k3d's or kwok's.
  * @param fields the flags of `up` @param file its path, which paths of our own format are relative to @throws CliError with every problem and its line
  */
-export function readConfiguration(bytes: Uint8Array, file: string, fields: Fields): Configuration {
+export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags): Configuration {
   const draft = new Draft(fields);
   try {
     const [first, ...others] = readDocuments(textOfFile(bytes));

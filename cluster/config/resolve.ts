@@ -1,5 +1,6 @@
 import { dashed } from "../../base/values/mod.ts";
-import type { Configuration, Fields, NodeSettings } from "./types.ts";
+import type { Flags } from "../flag_types.ts";
+import type { Configuration, NodeSettings } from "./types.ts";
 
 /** What each flag of `up` comes to, and who said so: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7`, `default`. */
 export interface Resolved {
@@ -11,7 +12,7 @@ export const byDefault = "default";
 
 /** Flags win over the environment, that over the file, and that over defaults. @param given with defaults in it */
 export function resolve(
-  fields: Fields,
+  fields: Flags,
   given: Readonly<Record<string, unknown>>,
   sources: ReadonlyMap<string, "flag" | "environment">,
   read: { readonly file: string; readonly configuration: Configuration } | null,

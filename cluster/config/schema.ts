@@ -1,7 +1,7 @@
-import { maxHollowNodes } from "../model/addresses.ts";
+import type { Flag, Flags } from "../flag_types.ts";
+import { maxHollowNodes } from "../model/limits.ts";
 import { textType, valueTypes } from "../value_types.ts";
 import { ownFormat } from "./own_format.ts";
-import type { Field, Fields } from "./types.ts";
 
 type Schema = Readonly<Record<string, unknown>>;
 
@@ -60,7 +60,7 @@ function object(properties: Readonly<Record<string, Schema>>, required: readonly
 }
 
 /** JSON Schema (draft 7) of our own format, for editors. */
-export function schemaOf(fields: Fields): Schema {
+export function schemaOf(fields: Flags): Schema {
   const flags = Object.entries(fields).map(([name, field]) => [name, schemaOfField(field)]);
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
@@ -74,7 +74,7 @@ export function schemaOf(fields: Fields): Schema {
   };
 }
 
-function schemaOfField({ help, value, choices, parse, max, default: preset }: Field): Schema {
+function schemaOfField({ help, value, choices, parse, max, default: preset }: Flag): Schema {
   const description = { description: help };
   if (choices !== undefined) {
     return { ...description, enum: choices, ...(preset === undefined ? {} : { default: preset }) };

@@ -2,21 +2,6 @@ import type { PortMapping } from "../model/spec.ts";
 
 export type { PortMapping } from "../model/spec.ts";
 
-/** A flag of `up`, as far as a configuration has to know it; its key is the field's name. */
-export interface Field {
-  readonly help: string;
-  /** Absent: a switch. */
-  readonly value?: string;
-  readonly choices?: readonly string[];
-  readonly parse?: (text: string) => unknown;
-  readonly max?: number;
-  readonly default?: string | number;
-  readonly defaultText?: string;
-  /** Of the environment. */
-  readonly variable?: string;
-}
-export type Fields = Readonly<Record<string, Field>>;
-
 export interface Taint {
   readonly key: string;
   readonly value?: string;

@@ -1,8 +1,9 @@
 import { stringify } from "yaml";
+import type { Flags } from "../flag_types.ts";
 import { textType, valueTypes } from "../value_types.ts";
 import { ownFormat } from "./own_format.ts";
 import { byDefault, type Resolved } from "./resolve.ts";
-import { type ClusterExtras, type Fields, type NodeSettings, noExtras } from "./types.ts";
+import { type ClusterExtras, type NodeSettings, noExtras } from "./types.ts";
 
 /** What a cluster was made of, kept in its directory for `config view`. */
 export interface ConfigurationRecord extends Resolved {
@@ -20,7 +21,7 @@ export interface ShownValue {
  * @param facts what a cluster that exists is now, where that may differ from what was asked for
  */
 export function shownValues(
-  fields: Fields,
+  fields: Flags,
   { values, origins }: Resolved,
   facts: Readonly<Record<string, unknown>> = {},
 ): Record<string, ShownValue> {

@@ -1,6 +1,7 @@
 import { buildLabels } from "../../api/version.ts";
 import { collectProcess, createDisturbablePlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
+import { exists, tryRead } from "../host/files.ts";
 import { callControl } from "../supervisor/control.ts";
 import { decodeTable } from "../faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
@@ -34,7 +35,7 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   const { platform } = disturbable;
   showProcess(platform.metrics);
   // Before anything is dialled: a component that starts again inside a partition stays inside it.
-  applyTable(name, decodeTable(readFaults()), disturbable);
+  applyTable(name, decodeTable(tryRead(layout.faults)), disturbable);
   listenForFaults(name, disturbable, platform);
   if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
   const report = { ready: false, role: "", detail: "" };
@@ -99,25 +100,12 @@ function following(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSp
   };
 }
 
-function readFaults(): string | null {
-  try {
-    return Deno.readTextFileSync(layout.faults);
-  } catch {
-    return null; // Nobody supervises.
-  }
-}
-
 export function readPkiFile(file: string): string {
   return Deno.readTextFileSync(`${layout.pki}/${file}`);
 }
 
 export function hasPkiFile(file: string): boolean {
-  try {
-    return Deno.statSync(`${layout.pki}/${file}`).isFile;
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return false;
-    throw error;
-  }
+  return exists(`${layout.pki}/${file}`);
 }
 
 /** The certificate, key and authority files of `name` under `pki/`. */

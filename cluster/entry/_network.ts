@@ -48,8 +48,8 @@ export async function maintainWorkerNetwork(entry: Entry): Promise<MaintainedNet
 async function lookForFirewall({ spec, instance, platform, dataDirectory, reportRole }: Entry): Promise<void> {
   const { log } = platform;
   try {
-    const places = { directory: `${dataDirectory}/data/${instance.name}/firewall`, owner: dataDirectory };
-    const found = await findFirewallFor(spec, places, platform);
+    const paths = { directory: `${dataDirectory}/data/${instance.name}/firewall`, owner: dataDirectory };
+    const found = await findFirewallFor(spec, paths, platform);
     if (found === null) return;
     log.warn(found);
     reportRole("", `a firewall is in the way of pods: deno task cluster logs ${instance.name}`);

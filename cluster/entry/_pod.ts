@@ -1,7 +1,10 @@
 import type { ExtensionOptions } from "../../addons/common/mod.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { joinHostPort } from "../../base/ip.ts";
 import { portNumber } from "../../base/values/mod.ts";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import type { RestClient, Transport } from "../../client/types.ts";
+import { tcpAddress } from "../../platform/address.ts";
 import { collectProcess, createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { refuse, type Settings } from "./_settings.ts";
@@ -73,7 +76,7 @@ export function inContainer(path: string): string {
 }
 
 export function listenAddress({ host }: InPod, port: number): Address {
-  return `tcp:${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return tcpAddress(host, port);
 }
 
 export function extensionOptions(
@@ -113,7 +116,7 @@ async function ofKubeconfig(path: string) {
     const { token = "", ...rest } = await loadKubeconfig(read(path));
     return { ...rest, token: () => token, host: "127.0.0.1" };
   } catch (error) {
-    refuse(`Cannot use --kubeconfig ${path}: ${error instanceof Error ? error.message : error}`);
+    refuse(`Cannot use --kubeconfig ${path}: ${errorMessage(error)}`);
   }
 }
 
@@ -121,5 +124,5 @@ function apiUrls(sharesMachine: boolean): string[] {
   const host = Deno.env.get("KUBERNETES_SERVICE_HOST") ?? "";
   const port = Number(Deno.env.get("KUBERNETES_SERVICE_PORT") ?? 443);
   const ports = sharesMachine && port < 1024 ? [port, port + lowPortOffset] : [port];
-  return ports.map((each) => `https://${host.includes(":") ? `[${host}]` : host}:${each}`);
+  return ports.map((each) => `https://${joinHostPort(host, each)}`);
 }

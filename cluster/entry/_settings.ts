@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { errorMessage } from "../../base/errors.ts";
 import { ValueError } from "../../base/values/mod.ts";
 
 type Readers = Readonly<Record<string, (text: string) => unknown>>;
@@ -26,7 +27,7 @@ export function readSettings<Known extends Readers>(
     flags = parseArgs({ args: [...args], options: Object.fromEntries(names.map((name) => [name, { type: "string" }])) })
       .values;
   } catch (error) {
-    refuse(`${error instanceof Error ? error.message : error}\nThe flags are --${names.join(", --")}`);
+    refuse(`${errorMessage(error)}\nThe flags are --${names.join(", --")}`);
   }
   const settings = Object.entries(known).flatMap(([name, read]) => {
     const variable = `${prefix}_${name.toUpperCase().replaceAll("-", "_")}`;

@@ -1,7 +1,7 @@
 import type { Component } from "../../platform/mod.ts";
 import { type BalancerConfig, startBalancer } from "../components/balancer.ts";
 import { layout } from "../home.ts";
-import { maxControlPlanes } from "../model/addresses.ts";
+import { maxControlPlanes } from "../model/limits.ts";
 import { hasControlPlane, tcpEndpoint, topologyOf } from "../model/topology.ts";
 import { withMappings } from "../network/port_mappings.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";

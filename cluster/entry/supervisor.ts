@@ -7,7 +7,7 @@ import { layout, writeTextAtomic } from "../home.ts";
 import { processesOf } from "../model/topology.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify } from "../host/processes.ts";
-import { ownProgram } from "../program.ts";
+import { denoRun, ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { changeSpec, readOwnSpec } from "../spec_file.ts";
@@ -51,22 +51,15 @@ const supervisor = startSupervisor({
     ]);
     await releaseLeaseOf(instance, () => adminClient(spec, platform), platform);
   },
-  command: (instance) => ({
-    program: ownProgram.deno,
-    args: [
-      "run",
-      "--allow-all",
-      "--no-prompt",
-      "--no-check",
-      "--quiet",
-      "--unstable-net", // SO_REUSEPORT for the service proxies
-      `--config=${ownProgram.file("deno.json")}`,
-      components[instance.kind].needsLargeHeap ? largeHeapEngineFlags : engineFlags,
-      entries.of(entryOf(instance.kind)),
-      instance.name,
-    ],
-    env: components[instance.kind].isRaftMember ? storeEnvironment() : {},
-  }),
+  command({ kind, name }) {
+    const { needsLargeHeap, isRaftMember } = components[kind];
+    // The first is for SO_REUSEPORT, which the service proxies need.
+    const flags = ["--unstable-net", needsLargeHeap ? largeHeapEngineFlags : engineFlags];
+    return {
+      ...denoRun(ownProgram, flags, entries.of(entryOf(kind)), name),
+      env: isRaftMember ? storeEnvironment() : {},
+    };
+  },
 }, platform);
 
 await supervisor.ready;
@@ -92,7 +85,7 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
     import("../api_access.ts"),
   ]);
   return (directory, now) =>
-    renewByRequest(joined, { directory, now }, { client: adminClient(spec, platform), timers: platform.timers });
+    renewByRequest(joined, { directory, now }, { ...platform, client: adminClient(spec, platform) });
 }
 
 forgetStart(platform.timers);

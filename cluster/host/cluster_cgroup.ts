@@ -13,6 +13,7 @@ import type { Command } from "./command.ts";
 import { dataDirectory, readTextIfPresent, writeTextAtomic } from "../home.ts";
 import { cgroupNameOf } from "../model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
+import { exists } from "./files.ts";
 import { cgroupMount, findDelegatedService, isLingering, tryScopes } from "./systemd.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 
@@ -35,7 +36,7 @@ function recordPath(name: string): string {
 /** The cluster's delegated cgroup; null: it has none, or that has gone. */
 export async function readClusterCgroup(name: string): Promise<string | null> {
   const path = (await readTextIfPresent(recordPath(name)))?.trim() ?? "";
-  return path.startsWith(`${cgroupMount}/`) && await Deno.stat(path).then(() => true, () => false) ? path : null;
+  return path.startsWith(`${cgroupMount}/`) && exists(path) ? path : null;
 }
 
 /**

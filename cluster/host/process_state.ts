@@ -1,5 +1,6 @@
 import { procStatField } from "../../base/proc_stat.ts";
 import { layout } from "../home.ts";
+import { tryRead } from "./files.ts";
 import { type ProcessId, signalProcess } from "./processes.ts";
 import type { ThreadSample } from "../supervisor/watchdog.ts";
 
@@ -15,14 +16,6 @@ export interface ComponentProcess {
   readonly pid: number;
 }
 
-function read(path: string): string | null {
-  try {
-    return Deno.readTextFileSync(path).trim();
-  } catch {
-    return null;
-  }
-}
-
 function pauseMarker({ directory, name }: ComponentProcess): string {
   return `${directory}/${layout.run}/${name}.paused`;
 }
@@ -36,31 +29,31 @@ export function pauseProcess(process: ComponentProcess): boolean {
 /** Harmless to a process that runs. */
 export function resumeProcess(process: ComponentProcess): void {
   signalProcess(process.pid, "SIGCONT");
-  if (read(pauseMarker(process)) !== null) Deno.removeSync(pauseMarker(process));
+  if (tryRead(pauseMarker(process)) !== null) Deno.removeSync(pauseMarker(process));
 }
 
 /** Whether the process is stopped by a signal. Where there is no /proc: assume so. */
 export function isStopped(pid: number): boolean {
-  const stat = read(`/proc/${pid}/stat`);
+  const stat = tryRead(`/proc/${pid}/stat`);
   return stat === null || procStatField(stat, 3) === "T";
 }
 
 /** Null: the process has ended, or there is no /proc. */
 export function sampleMainThread(process: ComponentProcess): ThreadSample | null {
-  const stat = read(`/proc/${process.pid}/task/${process.pid}/stat`);
+  const stat = tryRead(`/proc/${process.pid}/task/${process.pid}/stat`);
   if (stat === null) return null;
   const state = procStatField(stat, 3);
   const cpuMs = (Number(procStatField(stat, 14)) + Number(procStatField(stat, 15))) * msPerTick;
-  return { state, cpuMs, isPaused: state === "T" && read(pauseMarker(process)) === String(process.pid) };
+  return { state, cpuMs, isPaused: state === "T" && tryRead(pauseMarker(process)) === String(process.pid) };
 }
 
 /** Where the kernel says that the main thread is. The JavaScript stack of another process cannot be read. */
 export function kernelPosition(pid: number): { waitChannel: string; systemCall: string } {
-  return { waitChannel: read(`/proc/${pid}/wchan`) ?? "", systemCall: read(`/proc/${pid}/syscall`) ?? "" };
+  return { waitChannel: tryRead(`/proc/${pid}/wchan`) ?? "", systemCall: tryRead(`/proc/${pid}/syscall`) ?? "" };
 }
 
 /** For how long the process has existed; 0 where that is unknown. */
 export function ageMs({ startTime }: ProcessId): number {
-  const uptime = read("/proc/uptime");
+  const uptime = tryRead("/proc/uptime");
   return uptime === null || startTime === "" ? 0 : parseFloat(uptime) * 1000 - Number(startTime) * msPerTick;
 }

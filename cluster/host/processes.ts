@@ -1,5 +1,7 @@
 import { procStatField } from "../../base/proc_stat.ts";
 import { readTextIfPresent } from "../home.ts";
+import type { Command } from "./command.ts";
+import { exists, tryRead } from "./files.ts";
 
 /** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
 
@@ -12,7 +14,7 @@ export interface ProcessId {
 
 /** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
 export function spawnDetached(
-  { program, args }: { readonly program: string; readonly args: readonly string[] },
+  { program, args }: Command,
   log: string,
   options: Pick<Deno.CommandOptions, "cwd" | "env"> = {},
 ): Deno.ChildProcess {
@@ -34,18 +36,9 @@ export function identify(pid: number): ProcessId | null {
     if (["Z", "X"].includes(procStatField(stat, 3))) return null;
     return { pid, startTime: procStatField(stat, 22) };
   } catch (error) {
-    if (error instanceof Deno.errors.NotFound && hasProc()) return null;
+    if (error instanceof Deno.errors.NotFound && exists("/proc/self/stat")) return null;
   }
   return signalProcess(pid, 0) ? { pid, startTime: "" } : null;
-}
-
-function hasProc(): boolean {
-  try {
-    Deno.statSync("/proc/self/stat");
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** What {@linkcode identify} gave, as JSON. */
@@ -103,7 +96,7 @@ export async function endProcesses(processes: readonly ProcessId[], graceMs: num
   await allGone(processes, graceMs);
 }
 
-async function allGone(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
+export async function allGone(processes: readonly ProcessId[], withinMs: number): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     if (!processes.some(isAlive)) return true;
@@ -114,11 +107,5 @@ async function allGone(processes: readonly ProcessId[], withinMs: number): Promi
 
 /** Memory that belongs to this process: its proportional share of what it maps (PSS), in bytes; 0 where unknown. */
 export function residentBytes(pid: number): number {
-  try {
-    const rollup = Deno.readTextFileSync(`/proc/${pid}/smaps_rollup`);
-    const match = /^Pss:\s+(\d+) kB/m.exec(rollup);
-    return match === null ? 0 : Number(match[1]) * 1024;
-  } catch {
-    return 0;
-  }
+  return Number(/^Pss:\s+(\d+) kB/m.exec(tryRead(`/proc/${pid}/smaps_rollup`) ?? "")?.[1] ?? 0) * 1024;
 }

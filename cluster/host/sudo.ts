@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { mayExist } from "./files.ts";
 
 export interface Account {
   readonly name: string;
@@ -35,7 +36,7 @@ export async function giveToCaller(path: string): Promise<void> {
 
 /** `mkdir -p`, with {@linkcode giveToCaller} for each directory that it creates. */
 export async function makeCallersDirectory(path: string): Promise<void> {
-  if (await Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound))) return;
+  if (await mayExist(path)) return;
   await makeCallersDirectory(dirname(path));
   await Deno.mkdir(path, { recursive: true });
   await giveToCaller(path);

@@ -1,6 +1,7 @@
 /** What systemd offers this process: transient scopes, delegated cgroups, and a user manager that outlives logins. */
 import { stretched } from "../deadlines.ts";
 import type { Command } from "./command.ts";
+import { exists } from "./files.ts";
 
 export const cgroupMount = "/sys/fs/cgroup";
 const responseMs = 15_000;
@@ -14,15 +15,15 @@ export interface Scopes {
   readonly controllers: readonly string[];
 }
 
-export function hasSystemd(): Promise<boolean> {
+export function hasSystemd(): boolean {
   return exists("/run/systemd/system");
 }
 
 /** Tries a scope of this user's manager, or for root of the system's. Null: there is none, or cgroups are version 1. */
 export async function tryScopes(): Promise<Scopes | null> {
   const isRoot = Deno.uid() === 0;
-  if (!await hasSystemd() || !await exists(`${cgroupMount}/cgroup.controllers`)) return null;
-  if (!isRoot && !await exists(`${runtimeDirectory()}/systemd`)) return null;
+  if (!hasSystemd() || !exists(`${cgroupMount}/cgroup.controllers`)) return null;
+  if (!isRoot && !exists(`${runtimeDirectory()}/systemd`)) return null;
   // Newer versions would replace `$NAME` in the command's arguments.
   const expands = (await outputOf({ program: "systemd-run", args: ["--help"] }))?.includes("--expand-environment");
   const flags = ["--scope", "--quiet", "--collect", ...expands === true ? ["--expand-environment=no"] : []];
@@ -36,7 +37,7 @@ export async function tryScopes(): Promise<Scopes | null> {
 /** The cgroup of the service that this process belongs to, if that has `Delegate=yes`. */
 export async function findDelegatedService(): Promise<string | null> {
   const service = serviceOf(await ownCgroup());
-  if (service === null || !await hasSystemd() || !await exists(`${cgroupMount}/cgroup.controllers`)) return null;
+  if (service === null || !hasSystemd() || !exists(`${cgroupMount}/cgroup.controllers`)) return null;
   const show = managerCommand("systemctl", ["show", "--property=Delegate", "--value", service.unit], service.isUsers);
   return await outputOf(show) === "yes" ? cgroupMount + service.cgroup : null;
 }
@@ -61,7 +62,7 @@ export async function isLingering(): Promise<boolean> {
  * its port forwarder keeps a login session open, which logind allows unless `KillUserProcesses` is set.
  */
 export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean }): Promise<boolean> {
-  if (!await hasSystemd() || (hasScope && await isLingering())) return false;
+  if (!hasSystemd() || (hasScope && await isLingering())) return false;
   const own = await ownCgroup();
   if (!/\/session-[^/]+\.scope$/.test(own)) return hasScope || (own.includes("/user@") && !await isLingering());
   const logind = ["org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager"];
@@ -92,8 +93,4 @@ async function outputOf({ program, args }: Command): Promise<string | null> {
     if (error instanceof Deno.errors.NotFound) return null;
     throw error;
   }
-}
-
-function exists(path: string): Promise<boolean> {
-  return Deno.stat(path).then(() => true, () => false);
 }

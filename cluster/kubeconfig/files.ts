@@ -1,6 +1,7 @@
 import { delimiter, dirname, resolve } from "node:path";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, exitCode, systemFailure } from "../errors.ts";
+import { mayExist } from "../host/files.ts";
 import { accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "../host/sudo.ts";
 
 /** The user's kubeconfigs in the order in which kubectl reads them: all of `$KUBECONFIG`, else `~/.kube/config`. */
@@ -20,12 +21,8 @@ export function callersKubeconfig(): string | undefined {
 
 /** Where a new context goes, by kubectl's and kind's rule: the first file that exists, else the last of the list. */
 export async function pathForNew(paths: readonly string[]): Promise<string | undefined> {
-  for (const path of paths) if (await exists(path)) return path;
+  for (const path of paths) if (await mayExist(path)) return path;
   return paths.at(-1);
-}
-
-function exists(path: string): Promise<boolean> {
-  return Deno.stat(path).then(() => true, (error) => !(error instanceof Deno.errors.NotFound));
 }
 
 /**
@@ -74,7 +71,7 @@ export function cannotChange(path: string, reason: string, cause: unknown, way =
 export async function requireWritable(path: string): Promise<void> {
   const target = await realPath(path);
   try {
-    if (await exists(target)) {
+    if (await mayExist(target)) {
       (await Deno.open(target, { write: true })).close();
       return;
     }

@@ -1,4 +1,5 @@
 import { type Document, isMap, isScalar, isSeq, type Pair, parseAllDocuments, type YAMLMap, type YAMLSeq } from "yaml";
+import { errorMessage } from "../../base/errors.ts";
 
 /** One replacement in a text; edits of one text do not overlap. */
 export interface Edit {
@@ -51,7 +52,7 @@ function valueOf(document: Document): unknown {
   try {
     return document.toJS();
   } catch (cause) {
-    throw new YamlTextError(cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new YamlTextError(errorMessage(cause), { cause });
   }
 }
 

@@ -1,18 +1,11 @@
 import { CliError, exitCode } from "../errors.ts";
-import { maxWorkers as mostWorkers } from "../model/addresses.ts";
+import { maxWorkers as mostWorkers } from "../model/limits.ts";
 import type { CloudSpec } from "../model/spec.ts";
-
-/** What `up` was told of a cloud. */
-export interface CloudRequest {
-  readonly cloud?: string | undefined;
-  readonly minWorkers?: number | undefined;
-  /** Asks for an autoscaler, and so for a cloud. */
-  readonly maxWorkers?: number | undefined;
-}
+import type { OptionValues } from "../options.ts";
 
 /** Undefined: the cluster is in no cloud. @throws CliError */
 export function readCloudRequest(
-  request: CloudRequest & { readonly workers: number; readonly allInOne?: boolean },
+  request: OptionValues & { readonly workers: number },
 ): CloudSpec | undefined {
   const { cloud: name = "sauropod", minWorkers: min = 1, maxWorkers: max, workers } = request;
   if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {

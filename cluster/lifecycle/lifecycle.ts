@@ -1,8 +1,10 @@
+import { poll } from "../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { ClusterNetwork } from "../../containers/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { atSocket, inDirectory } from "../components/component_socket.ts";
+import { entriesOf } from "../host/files.ts";
 import { completeIdentities } from "../pki/identities.ts";
 import type { ClusterControl } from "../reshape/control.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
@@ -23,15 +25,15 @@ import { clusterNetworkOf, disconnectPods } from "../network/pod_network.ts";
 import { releaseSlice } from "../network/slices.ts";
 import { processesOf } from "../model/topology.ts";
 import {
+  allGone,
   endProcesses,
   identify,
-  isAlive,
   parseProcess,
   type ProcessId,
   runningProcess,
   spawnDetached,
 } from "../host/processes.ts";
-import { keepProgram, removeProgram } from "../program.ts";
+import { denoRun, keepProgram, removeProgram } from "../program.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { changeSpec, readSpec, requireSpec } from "../spec_file.ts";
 import { runtimeOf } from "../model/runtimes.ts";
@@ -139,11 +141,11 @@ export async function launchSupervisor(
   const ids = isRootless(spec) ? (await findIdMappings()).ids : null;
   const inNamespaces = (command: Command) =>
     beside === undefined ? inOwnNetwork(command, ids) : inNamespacesOf(command, beside.pid);
-  const place = await supervisorPlacement(spec, beside !== undefined);
+  const inCgroup = await supervisorPlacement(spec, beside !== undefined);
   await launch({
     name,
     what: "supervisor",
-    wrap: (command) => place(isRootless(spec) ? inNamespaces(command) : command),
+    wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await askStatus(name, platform) !== null,
   }, platform);
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
@@ -188,29 +190,16 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
   const own = await keepProgram(name);
   const log = `${directory}/${layout.logs}/${what}.log`;
   using entries = new EntryFiles(own);
-  const command = await wrap({
-    program: own.deno,
-    args: [
-      "run",
-      "--allow-all",
-      "--no-prompt",
-      "--no-check",
-      "--quiet",
-      engineFlags,
-      `--config=${own.file("deno.json")}`,
-      entries.of(what),
-      directory,
-    ],
-  });
+  const command = await wrap(denoRun(own, [engineFlags], entries.of(what), directory));
   const child = spawnDetached(command, log);
   child.unref();
-  const deadline = performance.now() + stretched(supervisorStartMs);
-  while (!await isThere()) {
-    if (performance.now() > deadline || identify(child.pid) === null) {
-      throw new CliError(exitCode.failed, `The ${what} did not start`, { hint: `see ${log}` });
-    }
-    await platform.timers.sleep(10);
-  }
+  const options = { timeoutMs: stretched(supervisorStartMs), intervalMs: 10 };
+  const outcome = await poll(
+    platform,
+    options,
+    async () => await isThere() ? "started" : identify(child.pid) === null && "ended",
+  );
+  if (outcome !== "started") throw new CliError(exitCode.failed, `The ${what} did not start`, { hint: `see ${log}` });
   return identify(child.pid);
 }
 
@@ -228,7 +217,7 @@ export async function stopProcesses(name: string, platform: Platform, containerG
   const supervisor = parseProcess(await readTextIfPresent(`${directory}/${layout.supervisorPid}`));
   if (supervisor !== null) {
     // After an answer it ends by itself; SIGKILL only for one that hangs or that never heard the request.
-    if (answered !== null) await waitGone(supervisor, platform);
+    if (answered !== null) await allGone([supervisor], stretched(stopGraceMs));
     await endProcesses([supervisor], stretched(stopGraceMs));
   }
   await endProcesses(await recordedProcesses(directory), stretched(stopGraceMs));
@@ -259,11 +248,6 @@ async function cleanUp(what: string, step: Promise<void> | undefined, { log }: P
   });
 }
 
-async function waitGone(process: ProcessId, platform: Platform): Promise<void> {
-  const deadline = performance.now() + stretched(stopGraceMs);
-  while (isAlive(process) && performance.now() < deadline) await platform.timers.sleep(10);
-}
-
 /** What a supervisor has started, whether it lives or not. */
 export async function recordedProcesses(directory: string): Promise<ProcessId[]> {
   const text = await readTextIfPresent(`${directory}/${layout.state}`);
@@ -278,12 +262,8 @@ export async function recordedProcesses(directory: string): Promise<ProcessId[]>
 }
 
 async function removeSockets(directory: string): Promise<void> {
-  try {
-    for await (const entry of Deno.readDir(directory)) {
-      if (entry.name.endsWith(".sock")) await Deno.remove(`${directory}/${entry.name}`).catch(() => {});
-    }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  for (const name of await entriesOf(directory) ?? []) {
+    if (name.endsWith(".sock")) await Deno.remove(`${directory}/${name}`).catch(() => {});
   }
 }
 

@@ -1,52 +1,42 @@
+import { omitUndefined } from "../../base/objects.ts";
 import { chooseAddOns } from "../addons.ts";
 import type { ApiServerRequest, ReadOptions } from "../components/api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
+import type { AddOn } from "../model/add_ons.ts";
+import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
 import { numberedInstance, tcpEndpoint } from "../model/topology.ts";
-import { type CloudRequest, readCloudRequest } from "./cloud_request.ts";
+import { type OptionValues, storedOptions } from "../options.ts";
+import { maxWorkers } from "../sim/limits.ts";
+import { readCloudRequest } from "./cloud_request.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "../components/external_store.ts";
 import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { writeIdentities } from "../pki/identities.ts";
-import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/addresses.ts";
 import { hasOwnPodNetwork, hasPodNetwork, runtimeOf, type WorkerRuntime } from "../model/runtimes.ts";
 import { requireMappable } from "../network/port_mappings.ts";
-import { checkRanges, planRanges, type RangeRequest } from "../network/ranges.ts";
+import { checkRanges, planRanges } from "../network/ranges.ts";
 import { allSlices, claimSlice, pickPort } from "../network/slices.ts";
-import type { AddOn, ClusterSpec, PortMapping, ProxyMode, StoreBug } from "../model/spec.ts";
+import type { ClusterSpec, PortMapping, ProxyMode, StoreBug } from "../model/spec.ts";
 import { checkName, writeSpec } from "../spec_file.ts";
 import { readStoreRequest, type StoreRequest } from "../components/store_options.ts";
 import { isFree, requireLoopback } from "../network/taken_addresses.ts";
 import type { TimerProfile } from "../model/timers.ts";
 
-/** What `up` was asked for, checked for range by {@linkcode provision}. */
-export interface UpRequest extends CloudRequest, RangeRequest {
+/** What `up` was asked for: `options.ts`, and what has another shape than its flags. It is checked for range by {@linkcode provision}. */
+export interface UpRequest extends OptionValues {
   readonly name: string;
   readonly controlPlanes: number;
   readonly workers: number;
   readonly runtime: "auto" | WorkerRuntime;
-  /** Of the cri runtime: its socket, when it is not where they usually are. */
-  readonly criSocket?: string | undefined;
-  /** Pods' networks are made by CNI plug-ins, as the first file here says. */
-  readonly cniConfDir?: string | undefined;
-  /** Where those are, when it is not where they usually are. */
-  readonly cniBinDir?: string | undefined;
   readonly hollowNodes: number;
   readonly timers: TimerProfile;
   readonly port: number | undefined;
-  /** An address of this machine at which the API answers other machines, too. */
-  readonly listen?: string | undefined;
-  /** The port of a registry for images; absent: none. */
-  readonly registry?: number | undefined;
   /** A real etcd in the place of our own members. */
   readonly store?: ExternalStoreRequest;
   /** For benchmarks: the caller posts Node objects that no kubelet stands behind, and nobody judges them. */
   readonly bareNodes?: boolean;
-  readonly allocateNodeCidrs?: boolean;
-  /** All components in one process. */
-  readonly allInOne?: boolean;
-  readonly isolateNodes?: boolean;
   /** Absent: those that clusters of its runtime usually have. */
   readonly addOns?: readonly AddOn[] | undefined;
   /** Beside those. */
@@ -54,17 +44,12 @@ export interface UpRequest extends CloudRequest, RangeRequest {
   /** Absent: the best that works here. */
   readonly proxyMode?: ProxyMode | undefined;
   readonly apiServer?: ApiServerRequest;
-  readonly featureGates?: ClusterSpec["featureGates"];
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
-  /** Of a million requests so many begin a trace. */
-  readonly traceSampling?: number | undefined;
-  readonly evictionHard?: string | undefined;
   /** Test-only: what is wrong with the store. */
   readonly bug?: StoreBug | undefined;
   readonly losesPageCache?: boolean;
   /** Only the store's members: for experiments on the store alone. */
   readonly storeOnly?: boolean;
-  readonly leaseCheckpoints?: boolean;
   readonly storeOptions?: StoreRequest;
   readonly ports?: readonly PortMapping[];
 }
@@ -118,9 +103,7 @@ function checkListen(address: string, port: number | undefined): void {
   throw new CliError(
     exitCode.usage,
     `Invalid --listen ${address}: other machines cannot reach this machine at that address`,
-    {
-      hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
-    },
+    { hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}` },
   );
 }
 
@@ -225,9 +208,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     throw new CliError(
       exitCode.failed,
       "A cluster's processes need unix sockets and signals, which Deno lacks on Windows",
-      {
-        hint: "run it in WSL 2; Cluster.sim() needs neither",
-      },
+      { hint: "run it in WSL 2; Cluster.sim() needs neither" },
     );
   }
   const choice = await checkRuntime(request.runtime);
@@ -265,44 +246,38 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   const directory = await claims.directory();
   const claim = await claimSlice(request.name, ranges?.otherUse);
   claims.hold(claim);
-  const spec: ClusterSpec = {
+  const spec: ClusterSpec = omitUndefined({
     version: 1,
     name: request.name,
     clusterId: crypto.randomUUID(),
     controlPlanes: request.controlPlanes,
     workers: request.workers,
     runtime,
-    ...(choice.isFallback ? { containerObstacle: choice.obstacles.join(". ") } : {}),
-    ...(isRootless ? { enclosed: true } : {}),
-    ...(criAddress === undefined ? {} : { criAddress }),
-    ...(cni === undefined ? {} : { cni }),
+    containerObstacle: choice.isFallback ? choice.obstacles.join(". ") : undefined,
+    enclosed: isRootless || undefined,
+    criAddress,
+    cni,
     hollowNodes: request.hollowNodes,
-    ...(addOns.length === 0 ? {} : { addOns }),
-    ...(request.proxyMode === undefined ? {} : { proxyMode: request.proxyMode }),
-    ...(request.schedulerProfiles === undefined ? {} : { schedulerProfiles: request.schedulerProfiles }),
-    ...(request.featureGates === undefined ? {} : { featureGates: request.featureGates }),
+    addOns: unlessEmpty(addOns),
+    proxyMode: request.proxyMode,
+    schedulerProfiles: request.schedulerProfiles,
     timers: request.timers,
-    ...(cloud === undefined ? {} : { cloud }),
-    ...(request.allocateNodeCidrs === true ? { allocateNodeCidrs: true } : {}),
-    ...(request.bareNodes === true ? { nodeLifecycle: false } : {}),
-    ...(request.isolateNodes === true ? { isolateNodes: true } : {}),
-    ...(request.allInOne === true ? { allInOne: true } : {}),
-    ...(Object.keys(apiServer.options).length === 0 ? {} : { apiServer: apiServer.options }),
-    ...(external === null ? {} : { store: external.store }),
-    ...(request.bug === undefined ? {} : { bug: request.bug }),
-    ...(request.losesPageCache === true || request.bug === "skip-fsync" ? { losesPageCache: true } : {}),
-    ...(request.storeOnly === true ? { storeOnly: true } : {}),
-    ...(Object.keys(storeOptions).length === 0 ? {} : { storeOptions }),
-    ...(request.leaseCheckpoints === true ? { leaseCheckpoints: true } : {}),
-    ...(request.traceSampling === undefined ? {} : { traceSamplingPerMillion: request.traceSampling }),
-    ...(request.evictionHard === undefined ? {} : { evictionHard: request.evictionHard }),
-    ...(registryPort === undefined ? {} : { registryPort }),
-    ...(request.listen === undefined ? {} : { listen: request.listen }),
-    ...(request.ports === undefined || request.ports.length === 0 ? {} : { ports: request.ports }),
+    cloud,
+    ...storedOptions(request),
+    nodeLifecycle: request.bareNodes === true ? false : undefined,
+    apiServer: unlessEmpty(apiServer.options),
+    store: external?.store,
+    bug: request.bug,
+    losesPageCache: request.losesPageCache || request.bug === "skip-fsync" || undefined,
+    storeOnly: request.storeOnly || undefined,
+    storeOptions: unlessEmpty(storeOptions),
+    traceSamplingPerMillion: request.traceSampling,
+    registryPort,
+    ports: unlessEmpty(request.ports ?? []),
     slice: claim.slice,
     ...ranges?.rangesFor(claim.slice),
     port,
-  };
+  });
   requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
   await writeIdentities(spec);
   for (const [file, text] of external?.files ?? []) {
@@ -314,4 +289,8 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   }
   await writeSpec(directory, spec);
   return await withBestProxyMode(spec, choice.hasNftables);
+}
+
+function unlessEmpty<T extends object>(value: T): T | undefined {
+  return Object.keys(value).length === 0 ? undefined : value;
 }

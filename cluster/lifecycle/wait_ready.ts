@@ -2,6 +2,7 @@ import type { Node } from "../../api/gen/types.ts";
 import { nodes as nodeResource, serviceAccounts } from "../../api/resources.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminClient } from "../api_access.ts";
+import { isReady } from "../model/ready.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { askStatus, failureDetails } from "./lifecycle.ts";
@@ -106,10 +107,6 @@ async function requireUsableMembers(spec: ClusterSpec, components: readonly Comp
   if (problems[0] === undefined) return;
   const message = problems.map(({ name, message }) => `${name}: ${message}`).join("\n   ");
   throw new CliError(exitCode.failed, message, { hint: problems[0].hint });
-}
-
-export function isReady(node: Readonly<Node>): boolean {
-  return node.status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") ?? false;
 }
 
 async function notReady(

@@ -6,11 +6,11 @@ import type { KubeObject } from "../../api/meta.ts";
 import { certificateSigningRequests } from "../../api/resources.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { RestClient } from "../../client/types.ts";
-import type { Timers } from "../../platform/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
-import type { KeyPair } from "../pki/authority.ts";
+import { algorithm, importKey, type KeyPair, newKey } from "../pki/authority.ts";
 
-const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const lookMs = 100;
 const issuedWithinMs = 30_000;
 
@@ -33,11 +33,9 @@ export interface NodeCertificateRequest {
 export async function requestCertificate(
   client: RestClient,
   { node, purpose, addresses = [], key }: NodeCertificateRequest,
-  timers: Timers,
+  time: Pick<Platform, "clock" | "timers">,
 ): Promise<KeyPair> {
-  const keys = key === undefined
-    ? await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair
-    : await readKeys(key);
+  const { pair: keys, pem } = key === undefined ? await newKey() : { pair: await readKeys(key), pem: key };
   const names: x509.JsonGeneralNames = purpose === "client"
     ? []
     : [{ type: "dns", value: node }, ...addresses.map((value) => ({ type: "ip" as const, value }))];
@@ -56,33 +54,28 @@ export async function requestCertificate(
       usages: ["digital signature", usage],
     },
   });
-  const cert = await issued(client, metadata?.name ?? "", timers);
-  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", keys.privateKey));
-  const body = encodeBase64(der).replace(/(.{64})/g, "$1\n").trimEnd();
-  return { cert, key: `-----BEGIN PRIVATE KEY-----\n${body}\n-----END PRIVATE KEY-----\n` };
+  return { cert: await issued(client, metadata?.name ?? "", time), key: pem };
 }
 
 async function readKeys(pem: string): Promise<CryptoKeyPair> {
-  const der = Uint8Array.fromBase64(pem.replace(/-----[^-]+-----|\s/g, ""));
-  const privateKey = await crypto.subtle.importKey("pkcs8", der, algorithm, true, ["sign"]);
+  const privateKey = await importKey(pem);
   const { kty, crv, x, y } = await crypto.subtle.exportKey("jwk", privateKey);
   const point = { kty, crv, x, y } as JsonWebKey; // an elliptic key has all four
   return { privateKey, publicKey: await crypto.subtle.importKey("jwk", point, algorithm, true, ["verify"]) };
 }
 
-async function issued(client: RestClient, name: string, timers: Timers): Promise<string> {
-  for (let waitedMs = 0; waitedMs < issuedWithinMs; waitedMs += lookMs) {
+async function issued(client: RestClient, name: string, time: Pick<Platform, "clock" | "timers">): Promise<string> {
+  const cert = await poll(time, { timeoutMs: issuedWithinMs, intervalMs: lookMs }, async () => {
     const { status } = await client.get<CertificateSigningRequest & KubeObject>(certificateSigningRequests, name);
     if (status?.certificate !== undefined) return fromUtf8(decodeBase64(status.certificate) ?? new Uint8Array(0));
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
-    if (refusal !== undefined) {
-      throw new CliError(
-        exitCode.failed,
-        `The cluster denied the certificate request: ${refusal.message ?? refusal.reason}`,
-      );
-    }
-    await timers.sleep(lookMs);
-  }
+    if (refusal === undefined) return null;
+    throw new CliError(
+      exitCode.failed,
+      `The cluster denied the certificate request: ${refusal.message ?? refusal.reason}`,
+    );
+  });
+  if (cert !== undefined) return cert;
   throw new CliError(exitCode.notReady, `The CertificateSigningRequest ${name} was not signed`, {
     hint: `on the cluster's machine: deno task cluster kubectl -- describe csr ${name}`,
   });

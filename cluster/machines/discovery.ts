@@ -1,6 +1,8 @@
-import { parseYaml } from "../../api/codec/mod.ts";
-import { dig, items, text } from "../../api/json_value.ts";
-import type { CallHttps, Timers } from "../../platform/mod.ts";
+import { dig, text } from "../../api/json_value.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { findEntry, inlinePem, parseKubeconfig } from "../../client/config/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { CallHttps, Platform } from "../../platform/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { type BootstrapToken, tokenText } from "./token.ts";
@@ -29,19 +31,16 @@ const signaturePrefix = "jws-kubeconfig-";
 /** The authority by which the cluster's servers are known, PEM. @throws {CliError} */
 export async function discoverAuthority(
   { server, token, hashes }: JoinTarget,
-  { callHttps, timers }: { readonly callHttps: CallHttps; readonly timers: Timers },
+  deps: Pick<Platform, "clock" | "timers"> & { readonly callHttps: CallHttps },
 ): Promise<string> {
-  for (let waitedMs = 0;; waitedMs += lookMs) {
-    const info = await readClusterInfo(server, callHttps);
-    const kubeconfig = text(dig(info, "data", "kubeconfig"));
-    const signature = text(dig(info, "data", signaturePrefix + token.id));
-    if (signature !== "") {
-      await requireSigned(kubeconfig, signature, token);
-      return await requireHash(authorityIn(kubeconfig, server), hashes);
-    }
-    if (waitedMs >= signedWithinMs) throw unknownToken(token);
-    await timers.sleep(lookMs);
-  }
+  const signed = await poll(deps, { timeoutMs: signedWithinMs, intervalMs: lookMs }, async () => {
+    const data = dig(await readClusterInfo(server, deps.callHttps), "data");
+    const signature = text(dig(data, signaturePrefix + token.id));
+    return signature !== "" && { signature, kubeconfig: text(dig(data, "kubeconfig")) };
+  });
+  if (signed === undefined) throw unknownToken(token);
+  await requireSigned(signed.kubeconfig, signed.signature, token);
+  return await requireHash(authorityIn(signed.kubeconfig, server), hashes);
 }
 
 async function readClusterInfo(server: string, callHttps: CallHttps): Promise<unknown> {
@@ -53,8 +52,7 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<un
     insecure: true,
     signal: AbortSignal.timeout(answerMs),
   }).catch((cause) => {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CliError(exitCode.notReady, `No cluster answers at ${server}: ${reason}`, {
+    throw new CliError(exitCode.notReady, `No cluster answers at ${server}: ${errorMessage(cause)}`, {
       hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall",
       cause,
     });
@@ -81,9 +79,9 @@ async function requireSigned(content: string, signature: string, token: Bootstra
 }
 
 function authorityIn(kubeconfig: string, server: string): string {
-  const cluster = items(dig(parseYaml(kubeconfig).value, "clusters"))[0];
   try {
-    return atob(text(dig(cluster, "cluster", "certificate-authority-data")));
+    // As kubeadm writes it, this kubeconfig has one cluster, without a name, and no context.
+    return inlinePem(findEntry([parseKubeconfig(kubeconfig, "cluster-info")], "cluster", ""), "certificate-authority");
   } catch {
     throw new CliError(exitCode.failed, `The cluster at ${server} does not publish its CA certificate`);
   }
@@ -95,8 +93,6 @@ async function requireHash(authority: string, hashes: readonly string[]): Promis
   throw new CliError(
     exitCode.failed,
     `The cluster's CA certificate has the hash ${hash}, and not ${hashes.join(" or ")}`,
-    {
-      hint: "this is not the cluster that printed the join command, or the connection is being intercepted",
-    },
+    { hint: "this is not the cluster that printed the join command, or the connection is being intercepted" },
   );
 }

@@ -5,9 +5,10 @@ import { ApiError, createRestClient, createTransport } from "../../client/mod.ts
 import type { RestClient } from "../../client/types.ts";
 import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
+import { adminTls } from "../api_access.ts";
 import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { dataDirectory, layout } from "../home.ts";
+import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { clusterCidr } from "../model/addresses.ts";
@@ -37,7 +38,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
   const { name, nodeName, server, token } = request;
   checkNodeName(nodeName);
   const { hasNftables } = await requireIsolation();
-  const ca = await discoverAuthority(request, { callHttps, timers: platform.timers });
+  const ca = await discoverAuthority(request, { ...platform, callHttps });
   const dial = (tls: Partial<TlsIdentity>, bearer?: string): RestClient => {
     const proof = bearer === undefined ? {} : { token: bearer };
     const transport = createTransport({ endpoints: [`https://${server}`], tls, ...proof }, platform);
@@ -56,7 +57,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
   const write = (file: string, text: string) => Deno.writeTextFile(`${pki}/${file}`, text, { mode: 0o600 });
   // Loaded here: no other verb needs to ask for certificates.
   const { requestCertificate } = await import("./certificates.ts");
-  const own = await requestCertificate(guest, { node: nodeName, purpose: "client" }, platform.timers);
+  const own = await requestCertificate(guest, { node: nodeName, purpose: "client" }, platform);
   // Its proxy has no other identity.
   for (const file of [nodeName, "proxy"]) {
     await write(`${file}.crt`, own.cert);
@@ -70,7 +71,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
     const podCidr = await awaitRange(client, nodeName, platform.timers);
     number = workerNumberOf(podCidr);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
-    const serving = await requestCertificate(client, { node: nodeName, purpose: "server", addresses }, platform.timers);
+    const serving = await requestCertificate(client, { node: nodeName, purpose: "server", addresses }, platform);
     await write(`${nodeName}-serving.crt`, serving.cert);
     await write(`${nodeName}-serving.key`, serving.key);
   } catch (error) {
@@ -126,12 +127,8 @@ async function ownAddress(server: string): Promise<string> {
 export async function deregisterNode(spec: ClusterSpec, platform: Platform): Promise<string | null> {
   if (spec.joined === undefined) return null;
   const { node, server } = spec.joined;
-  const pki = `${dataDirectory(spec.name)}/${layout.pki}`;
   try {
-    const [ca, cert, key] = await Promise.all(
-      ["ca.crt", `${node}.crt`, `${node}.key`].map((file) => Deno.readTextFile(`${pki}/${file}`)),
-    );
-    const tls = { ca: ca ?? "", cert: cert ?? "", key: key ?? "" };
+    const tls = adminTls(spec);
     const transport = createTransport(
       { endpoints: [`https://${server}`], tls, requestTimeoutMs: farewellMs },
       platform,

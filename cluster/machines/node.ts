@@ -5,6 +5,7 @@ import { isAlreadyExists, isNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
 import { CliError, exitCode } from "../errors.ts";
+import { isReady } from "../model/ready.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
 type NodeObject = Node & KubeObject;
@@ -21,10 +22,9 @@ export async function requireFreeName(client: RestClient, name: string): Promise
     if (isNotFound(error)) return null;
     throw error;
   });
-  const isReady = node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
   // Workers of the cluster's first machine keep their names, whatever becomes of them.
   const hasJoined = node?.metadata?.annotations?.[machineAnnotation] !== undefined;
-  if (node === null || (hasJoined && isReady !== true)) return;
+  if (node === null || (hasJoined && !isReady(node))) return;
   throw new CliError(exitCode.failed, `The cluster has a node named "${name}" already`, {
     hint: "choose another with --node-name",
   });

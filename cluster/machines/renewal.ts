@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import type { RestClient } from "../../client/types.ts";
-import type { Timers } from "../../platform/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { writeTextAtomic } from "../home.ts";
 import * as limits from "../model/limits.ts";
 import type { Renewed } from "../pki/renewal.ts";
@@ -13,7 +13,7 @@ import type { JoinedMachine } from "./spec.ts";
 export async function renewByRequest(
   { node }: Pick<JoinedMachine, "node">,
   { directory, now }: { readonly directory: string; readonly now: number },
-  { client, timers }: { readonly client: RestClient; readonly timers: Timers },
+  { client, ...time }: Pick<Platform, "clock" | "timers"> & { readonly client: RestClient },
 ): Promise<Renewed> {
   const certificates = new Map<string, string>();
   for (const [file, purpose] of [[node, "client"], [`${node}-serving`, "server"]] as const) {
@@ -25,7 +25,7 @@ export async function renewByRequest(
     const { requestCertificate } = await import("./certificates.ts");
     const addresses = [...(new X509Certificate(cert).subjectAltName ?? "").matchAll(/IP Address:([\d.]+)/g)]
       .map(([, address = ""]) => address);
-    const renewed = (await requestCertificate(client, { node, purpose, addresses, key }, timers)).cert;
+    const renewed = (await requestCertificate(client, { node, purpose, addresses, key }, time)).cert;
     certificates.set(cert, renewed);
     await writeTextAtomic(`${directory}/${file}.crt`, renewed);
     if (purpose === "client") await writeTextAtomic(`${directory}/proxy.crt`, renewed);

@@ -19,9 +19,6 @@ export const maxStoreNumber = 254 - firstEtcdHost;
  */
 const firstPodBlock = 16;
 const serviceBlock = 240;
-export const maxControlPlanes = 7;
-export const maxHollowNodes = 5_000;
-export const maxWorkers = serviceBlock - firstPodBlock;
 
 /** Whether pods may run on other machines, too: they need networks that packets of another machine can reach. */
 export function hasOtherMachines(spec: ClusterSpec): boolean {

@@ -1,3 +1,8 @@
+export const maxControlPlanes = 7;
+export const maxHollowNodes = 5_000;
+/** Each has a /24 between 127.S.16.0 and the Services' 127.S.240.0 (`addresses.ts`). */
+export const maxWorkers = 224;
+
 /** How long the cluster's authorities are valid, in days. */
 export const authorityDays = 3650;
 /** How long a certificate of a component, or of a user, is. */

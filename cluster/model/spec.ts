@@ -1,8 +1,9 @@
-import type { FeatureGate } from "../../api/feature_gates.ts";
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import type { ApiServerOptions } from "../components/api_server_options.ts";
 import type { StoreOptions } from "../components/store_options.ts";
 import type { JoinedMachine } from "../machines/spec.ts";
+import type { StoredOptions } from "../options.ts";
+import type { AddOn } from "./add_ons.ts";
 import type { WorkerRuntime } from "./runtimes.ts";
 import type { TimerProfile } from "./timers.ts";
 
@@ -10,14 +11,10 @@ import type { TimerProfile } from "./timers.ts";
 export const storeBugs = ["skip-fsync", "lease-read-no-check", "ack-before-quorum"] as const;
 export type StoreBug = typeof storeBugs[number];
 
-/** What `up` puts into a cluster that is no component of it. */
-export const addOns = ["dns", "storage", "snapshots", "ingress", "metrics", "logging", "vpa", "dashboard"] as const;
-export type AddOn = typeof addOns[number];
-
 export type ProxyMode = "nft" | "userspace";
 
 /** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`topology.ts`). */
-export interface ClusterSpec {
+export interface ClusterSpec extends StoredOptions {
   /** Of this file's shape. */
   readonly version: 1;
   readonly name: string;
@@ -43,10 +40,6 @@ export interface ClusterSpec {
   readonly enclosed?: boolean;
   /** What carries connections to Services; absent: `userspace`. */
   readonly proxyMode?: ProxyMode;
-  /** Each worker has a network namespace for its hostNetwork pods, and a root for its hostPath volumes. */
-  readonly isolateNodes?: boolean;
-  /** All components in one process. */
-  readonly allInOne?: boolean;
   /** Simulated nodes, all in one process. */
   readonly hollowNodes: number;
   /** Absent: none. */
@@ -60,8 +53,6 @@ export interface ClusterSpec {
   readonly serviceCidr?: string;
   /** False: nobody judges nodes by their heartbeats, so Node objects without a kubelet stay as they were posted. */
   readonly nodeLifecycle?: boolean;
-  /** Nodes that come without a range of pod addresses get one. */
-  readonly allocateNodeCidrs?: boolean;
   /** Absent: its nodes have no provider ids and no zones. */
   readonly cloud?: CloudSpec;
   /** A real etcd in the place of our own members; absent: ours. */
@@ -73,8 +64,6 @@ export interface ClusterSpec {
   readonly storeMembers?: { readonly numbers: readonly number[]; readonly next: number };
   /** What the store's members were told beyond the default. */
   readonly storeOptions?: StoreOptions;
-  /** What is left of long leases survives a change of the store's leader. */
-  readonly leaseCheckpoints?: boolean;
   /** Test-only: the store is wrong in this way. Set when the cluster is made, never afterwards. */
   readonly bug?: StoreBug;
   /** Test-only: SIGKILL is a power failure to the store, which loses what it had not synced. */
@@ -83,22 +72,16 @@ export interface ClusterSpec {
   readonly storeOnly?: boolean;
   /** What the apiservers were told beyond the default. */
   readonly apiServer?: ApiServerOptions;
-  /** Those that are on. */
-  readonly featureGates?: readonly FeatureGate[];
   /** What the schedulers were told; absent: the default profile alone. */
   readonly schedulerProfiles?: readonly ProfileSettings[];
   /** Of a million requests so many begin a trace; absent: none does by itself. */
   readonly traceSamplingPerMillion?: number;
-  /** Below what its workers evict pods; absent: when the machine itself is nearly full. */
-  readonly evictionHard?: string;
   /** Of the cluster's own registry on 127.0.0.1; absent: it has none. */
   readonly registryPort?: number;
   /** Of this machine, to the nodes'. */
   readonly ports?: readonly PortMapping[];
   /** The balancer's port on 127.0.0.1: the one address in the kubeconfig. */
   readonly port: number;
-  /** Another address of this machine at which the API answers at that port, for other machines. */
-  readonly listen?: string;
   /** The cluster lives on another machine, and this one has joined it. */
   readonly joined?: JoinedMachine;
 }

@@ -3,8 +3,9 @@
  * definitions. Other code looks addresses up here, and does not compute them.
  */
 import { must } from "../../base/assert.ts";
-import { maxControlPlanes, nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
+import { nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
 import { type ComponentKind, componentKinds, components } from "./components.ts";
+import { maxControlPlanes } from "./limits.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 /** A Kubernetes Node with a kubelet of its own on this machine. */

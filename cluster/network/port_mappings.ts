@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import type { Component, Log, Network, StreamListener } from "../../platform/mod.ts";
 import { forwardPort, type PortForward } from "../rootless/port_forward.ts";
 import { CliError, exitCode } from "../errors.ts";
@@ -44,7 +45,7 @@ function whyNot(hostname: string, port: number): string | null {
   } catch (error) {
     if (error instanceof Deno.errors.AddrInUse) return "it is in use";
     if (error instanceof Deno.errors.PermissionDenied) return "ports below 1024 need root";
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }
 

@@ -22,6 +22,6 @@ export async function withBestProxyMode(spec: ClusterSpec, hasNftables: boolean)
 async function forwardsPackets(spec: ClusterSpec): Promise<boolean> {
   const platform = createDenoPlatform({ component: "cluster", logLevel: "error" });
   const owner = dataDirectory(spec.name);
-  const places = { directory: `${await Deno.realPath(owner)}/${layout.run}/firewall`, owner };
-  return await findFirewallFor(spec, places, platform).then((found) => found === null, () => false);
+  const paths = { directory: `${await Deno.realPath(owner)}/${layout.run}/firewall`, owner };
+  return await findFirewallFor(spec, paths, platform).then((found) => found === null, () => false);
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../base/errors.ts";
 import { CliError, exitCode } from "../errors.ts";
 import { apiServerPort, reservationPort } from "../model/addresses.ts";
 import { balancerMetricsPort, storeMetricsPort } from "../model/components.ts";
@@ -79,9 +80,7 @@ export function claimSlice(name: string, otherUse: (slice: number) => string | n
       throw new CliError(
         exitCode.failed,
         `No range from 10.64 to 10.250 is free for pods: this machine uses ${ranges}`,
-        {
-          hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach",
-        },
+        { hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach" },
       );
     }
     if (taken.size <= lastSlice - firstSlice) {
@@ -111,9 +110,7 @@ export function claimGivenSlice(
       throw new CliError(
         exitCode.failed,
         `The cluster's pods have ${podCidr}, which this machine uses already`,
-        {
-          hint: use === null ? "ip route shows for what" : `for ${use}`,
-        },
+        { hint: use === null ? "ip route shows for what" : `for ${use}` },
       );
     }
     return await record(register, name, claim);
@@ -173,11 +170,7 @@ export function pickPort(wanted: number | undefined): number {
     listener.close();
     return port;
   } catch (cause) {
-    const reason = cause instanceof Deno.errors.AddrInUse
-      ? "it is in use"
-      : cause instanceof Error
-      ? cause.message
-      : "unknown";
+    const reason = cause instanceof Deno.errors.AddrInUse ? "it is in use" : errorMessage(cause);
     throw new CliError(exitCode.failed, `Cannot listen on 127.0.0.1:${wanted}: ${reason}`, {
       hint: "choose another with --port, or leave it out to take a free one",
       cause,

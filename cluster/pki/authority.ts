@@ -1,5 +1,7 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
+import { readPem, writePem } from "../../base/pem.ts";
+import type { CertificateDefinition } from "../model/components.ts";
 import { authorityDays, leafDays } from "../model/limits.ts";
 
 /** A PEM certificate and its PKCS#8 key. */
@@ -13,35 +15,30 @@ export interface CertificateAuthority extends KeyPair {
   issue(request: LeafRequest): Promise<KeyPair>;
 }
 
-export interface LeafRequest {
-  readonly commonName: string;
-  readonly organizations?: readonly string[];
-  /** Subject alternative names; a name made of digits and dots is an IP address. */
-  readonly names?: readonly string[];
-  readonly usage: "client" | "server" | "both";
+export interface LeafRequest extends Omit<CertificateDefinition, "file" | "authority"> {
   /** What it takes the place of: its key stays. */
   readonly replaces?: KeyPair;
 }
 
-const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
+export const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const dayMs = 86_400_000;
-/** Machines in one room disagree by seconds; a certificate must not be "not yet valid" on the slower one. */
+/** Machines on one network disagree by seconds; a certificate must not be "not yet valid" on the slower one. */
 const backdateMs = 300_000;
 
-function pem(label: string, der: ArrayBuffer): string {
-  const base64 = btoa(String.fromCharCode(...new Uint8Array(der)));
-  return `-----BEGIN ${label}-----\n${base64.replace(/(.{64})/g, "$1\n").trimEnd()}\n-----END ${label}-----\n`;
+export async function newKey(): Promise<{ pair: CryptoKeyPair; pem: string }> {
+  const pair = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair;
+  return { pair, pem: await exportKey(pair.privateKey) };
 }
 
-async function newKey(): Promise<{ pair: CryptoKeyPair; pem: string }> {
-  const pair = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]) as CryptoKeyPair;
-  return { pair, pem: pem("PRIVATE KEY", await crypto.subtle.exportKey("pkcs8", pair.privateKey)) };
+async function exportKey(key: CryptoKey): Promise<string> {
+  const [type, format] = key.type === "private" ? ["PRIVATE KEY", "pkcs8"] as const : ["PUBLIC KEY", "spki"] as const;
+  return writePem({ type, bytes: new Uint8Array(await crypto.subtle.exportKey(format, key)) });
 }
 
 function serialNumber(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   bytes[0] = (bytes[0] as number) & 0x7f; // RFC 5280 4.1.2.2: positive
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return bytes.toHex();
 }
 
 function subjectOf(commonName: string, organizations: readonly string[] = []): x509.JsonName {
@@ -114,9 +111,9 @@ export async function renewCertificate(cert: string, by: KeyPair, now: number): 
   return renewed.toString("pem") + "\n";
 }
 
-function importKey(pem: string): Promise<CryptoKey> {
-  const der = Uint8Array.fromBase64(pem.replace(/-----[^-]+-----|\s/g, ""));
-  return crypto.subtle.importKey("pkcs8", der, algorithm, false, ["sign"]);
+export function importKey(pem: string): Promise<CryptoKey> {
+  const der = new Uint8Array(readPem(pem)[0]?.bytes ?? []);
+  return crypto.subtle.importKey("pkcs8", der, algorithm, true, ["sign"]);
 }
 
 /** A new self-signed certificate authority (ECDSA P-256). */
@@ -144,5 +141,5 @@ export async function createAuthority(commonName: string): Promise<CertificateAu
 /** The key pair that signs ServiceAccount tokens (ES256): PKCS#8 and SPKI, PEM. */
 export async function createSigningKey(): Promise<{ privateKey: string; publicKey: string }> {
   const { pair, pem: privateKey } = await newKey();
-  return { privateKey, publicKey: pem("PUBLIC KEY", await crypto.subtle.exportKey("spki", pair.publicKey)) };
+  return { privateKey, publicKey: await exportKey(pair.publicKey) };
 }

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Component, Platform } from "../../platform/mod.ts";
 import { readTextIfPresent, writeTextAtomic } from "../home.ts";
+import { exists } from "../host/files.ts";
 import * as limits from "../model/limits.ts";
 
 /** How often a running cluster's certificates are thought of: the clock may jump, as a machine's does that slept. */
@@ -121,15 +122,9 @@ async function certificatesIn(directory: string): Promise<{ authorities: Found[]
     const cert = name.endsWith(".crt") ? await readTextIfPresent(`${directory}/${name}`) : null;
     if (cert !== null) all.push({ file: name, cert, parsed: new X509Certificate(cert) });
   }
-  const own = all.filter(({ file }) => file.endsWith("ca.crt") && hasKey(`${directory}/${file}`));
+  const own = all.filter(({ file }) =>
+    file.endsWith("ca.crt") && exists(`${directory}/${file.replace(/crt$/, "key")}`)
+  );
   const leaves = all.filter((each) => !own.includes(each) && own.some((authority) => isIssuedBy(each, authority)));
   return { authorities: own, leaves };
-}
-
-function hasKey(certificatePath: string): boolean {
-  try {
-    return Deno.statSync(certificatePath.replace(/crt$/, "key")).isFile;
-  } catch {
-    return false;
-  }
 }

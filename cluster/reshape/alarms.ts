@@ -1,7 +1,7 @@
 import type { Store } from "../../store/mod.ts";
 
 /**
- * Ends the NoSpace alarms that are on, as `etcdctl alarm disarm` does: etcd leaves that to whoever made room.
+ * Ends the NoSpace alarms that are on, as `etcdctl alarm disarm` does: etcd leaves that to whoever freed the space.
  * @return the members whose alarm it was
  */
 export async function disarmNoSpace(store: Store): Promise<string[]> {

@@ -19,7 +19,7 @@ const intervalMs = 50;
 /** The number of the member that is being added. */
 const addingRecord = "members/adding";
 
-interface JoinOptions {
+export interface JoinOptions {
   readonly learner: boolean;
   /** For each step. */
   readonly waitMs: number;
@@ -203,9 +203,7 @@ function requireOwnMembers(spec: ClusterSpec): void {
     throw new CliError(
       exitCode.failed,
       `The store of cluster "${spec.name}" is an external etcd, which manages its own members`,
-      {
-        hint: "etcdctl member list",
-      },
+      { hint: "etcdctl member list" },
     );
   }
   if (spec.allInOne === true) {

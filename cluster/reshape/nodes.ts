@@ -1,11 +1,12 @@
 import type { Node } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { CliError, exitCode } from "../errors.ts";
-import { maxWorkers, workerName, workerNumbers } from "../model/addresses.ts";
+import { workerName, workerNumbers } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
+import { isReady } from "../model/ready.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { isReady } from "../lifecycle/wait_ready.ts";
 import { workerOf } from "../model/topology.ts";
+import { maxWorkers } from "../sim/limits.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { applySpecChange, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 
@@ -55,9 +56,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
     throw new CliError(
       exitCode.usage,
       `This machine has no worker "${stranger}": it has ${present.map(workerName).join(", ") || "none"}`,
-      {
-        hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it",
-      },
+      { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
     );
   }
   await requireReshapable(reshaping);

@@ -46,9 +46,7 @@ export async function requireReshapable({ spec, status }: Reshaping): Promise<vo
   throw new CliError(
     exitCode.failed,
     `Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`,
-    {
-      hint: `deno task cluster upgrade --name ${spec.name}`,
-    },
+    { hint: `deno task cluster upgrade --name ${spec.name}` },
   );
 }
 

@@ -87,18 +87,14 @@ async function prepare({ spec, platform }: Reshaping): Promise<void> {
     throw new CliError(
       exitCode.failed,
       `Parts of cluster "${name}" have injected faults, so restarting components is unsafe`,
-      {
-        hint: `deno task cluster chaos heal --name ${name}`,
-      },
+      { hint: `deno task cluster chaos heal --name ${name}` },
     );
   }
   if (isRootless(spec) && await findOnPath("nsenter") === null) {
     throw new CliError(
       exitCode.failed,
       "nsenter is not installed, and is needed to enter the rootless cluster's namespaces",
-      {
-        hint: "install util-linux, or stop and start the cluster",
-      },
+      { hint: "install util-linux, or stop and start the cluster" },
     );
   }
   await requireWritable(dataDirectory(name));

@@ -4,6 +4,7 @@
  * asked through unix sockets in the cluster's directory, so pods gain nothing by it.
  */
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import {
   type Frames,
   type Http,
@@ -56,7 +57,7 @@ export function serveEgress(address: string, { postHttps, http }: Clients, frame
         connection.send(utf8(JSON.stringify(head)));
         connection.send(body);
       } catch (error) {
-        const head: Head = { error: error instanceof Error ? error.message : String(error) };
+        const head: Head = { error: errorMessage(error) };
         connection.send(utf8(JSON.stringify(head)));
       }
     };

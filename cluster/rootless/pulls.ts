@@ -1,4 +1,5 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
 import {
   ImageError,
   type ImageErrorKind,
@@ -40,7 +41,7 @@ export function servePulls(address: string, store: Pick<ImageStore, "pull">, fra
           send({
             kind: "error",
             error: error instanceof ImageError ? error.kind : "failed",
-            message: error instanceof Error ? error.message : String(error),
+            message: errorMessage(error),
           }),
       ).finally(() => connection.close());
     };

@@ -1,16 +1,13 @@
 import type { DaemonSet, Deployment, Node, Pod, ReplicaSet, StatefulSet } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { type ResourceInfo, resources } from "../../api/resources.ts";
+import { isReady } from "../model/ready.ts";
 
 export interface ReadyTarget {
   readonly info: ResourceInfo;
   readonly name: string;
   readonly namespace: string | undefined;
   readonly isReady: (object: KubeObject) => boolean;
-}
-
-function conditionHolds(object: Pod | Node): boolean {
-  return object.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? false;
 }
 
 function replicasReady(object: Deployment | ReplicaSet): boolean {
@@ -42,8 +39,8 @@ const checks: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   deployments: (object) => rolledOut(object as Deployment),
   statefulsets: (object) => membersAvailable(object as StatefulSet),
   replicasets: (object) => replicasReady(object as ReplicaSet),
-  pods: (object) => conditionHolds(object as Pod),
-  nodes: (object) => conditionHolds(object as Node),
+  pods: (object) => isReady(object as Pod),
+  nodes: (object) => isReady(object as Node),
 };
 
 /** Reads `deploy/web`, `pod/other-namespace/db`, `node/worker-1`. @throws RangeError */
@@ -54,13 +51,13 @@ export function parseTarget(target: string): ReadyTarget {
     info.resource === word || info.singular === word || info.shortNames.includes(word) ||
     (word === "deploy" && info.resource === "deployments");
   const info = resources.find((each) => isMeant(each) && checks[each.resource] !== undefined);
-  const isReady = checks[info?.resource ?? ""];
+  const check = checks[info?.resource ?? ""];
   const name = path.at(-1) ?? "";
-  if (info === undefined || isReady === undefined || name === "" || path.length > (info.namespaced ? 2 : 1)) {
+  if (info === undefined || check === undefined || name === "" || path.length > (info.namespaced ? 2 : 1)) {
     throw new RangeError(
       `Cannot wait for "${target}": say deploy/NAME, ds/NAME, sts/NAME, rs/NAME, pod/NAMESPACE/NAME or node/NAME`,
     );
   }
   const namespace = info.namespaced ? (path.length === 2 ? path[0] : "default") : undefined;
-  return { info, name, namespace, isReady };
+  return { info, name, namespace, isReady: check };
 }

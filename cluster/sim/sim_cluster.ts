@@ -3,7 +3,7 @@ import { omitUndefined } from "../../base/objects.ts";
 import { ApiError, isAlreadyExists, isNotFound, type RestClient, TransportError } from "../../client/mod.ts";
 import { createWorld, type SimHost, type World, type WorldOptions } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { maxControlPlanes } from "../model/addresses.ts";
+import { maxControlPlanes } from "../model/limits.ts";
 import type { TimerProfile } from "../model/timers.ts";
 import { instancesOfKind } from "../model/topology.ts";
 import { scaleControlPlanes } from "../reshape/control_planes.ts";

@@ -1,5 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
+import type { Command } from "../host/command.ts";
 import { kernelPosition, sampleMainThread } from "../host/process_state.ts";
 import { endProcesses, identify, isAlive, type ProcessId, signalProcess, spawnDetached } from "../host/processes.ts";
 import { stopGraceMs } from "../model/supervision.ts";
@@ -17,11 +18,7 @@ const logBytesMax = 16 * 1024 * 1024;
 export interface ProcessHostConfig extends Required<Pick<Host, "onMemberRemoved" | "onEnded">> {
   readonly dataDirectory: string;
   /** How to start an instance's process. */
-  readonly command: (instance: Instance) => {
-    readonly program: string;
-    readonly args: readonly string[];
-    readonly env: Record<string, string>;
-  };
+  readonly command: (instance: Instance) => Command & { readonly env: Record<string, string> };
 }
 
 /** An instance's latest process, and the watchdog of all its processes. */

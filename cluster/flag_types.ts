@@ -21,3 +21,8 @@ export type Flags = Readonly<Record<string, Flag>>;
 
 /** Where each flag that does not have its default got its value. */
 export type Sources = ReadonlyMap<string, "flag" | "environment">;
+
+/** The value that a flag or an argument makes of its text. */
+export type Parsed<D> = D extends { parse: (text: string) => infer T } ? T
+  : D extends { choices: readonly (infer Choice)[] } ? Choice
+  : string;

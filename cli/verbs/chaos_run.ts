@@ -1,9 +1,10 @@
-import { rateMax, repeatMax } from "../../../experiments/limits.ts";
-import { scenarios } from "../../../experiments/scenarios.ts";
-import { storeBugs } from "../../../cluster/model/spec.ts";
-import { requireWritableFile } from "../../../cluster/user_file.ts";
-import { atMost, duration, outputFlag, path, wholeNumber } from "../../flags.ts";
-import { verb } from "../../verb.ts";
+import { clusterOptions } from "../../cluster/options.ts";
+import { rateMax, repeatMax } from "../../experiments/limits.ts";
+import { scenarios } from "../../experiments/scenarios.ts";
+import { storeBugs } from "../../cluster/model/spec.ts";
+import { requireWritableFile } from "../../cluster/user_file.ts";
+import { atMost, duration, outputFlag, path, wholeNumber } from "../flags.ts";
+import { verb } from "../verb.ts";
 
 /** `200`, `200rps` -> operations a second. */
 function rate(text: string): number {
@@ -38,12 +39,7 @@ export const chaosRun = verb({
       help: "random seed for keys, actions and pauses (default: random, and printed)",
       parse: wholeNumber,
     },
-    timers: {
-      value: "<profile>",
-      help: "timer profile of the temporary cluster",
-      choices: ["fast", "upstream"],
-      default: "fast",
-    },
+    timers: { ...clusterOptions.timers, help: "timer profile of the temporary cluster" },
     on: {
       value: "<what>",
       help: "send the load to the API, or directly to a store of three members",
@@ -72,10 +68,10 @@ export const chaosRun = verb({
   async run({ scenario, load, for: forMs, ...given }) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
     if (scenario === "nemesis") {
-      return (await import("../../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
+      return (await import("../chaos_nemesis.ts")).chaosNemesis({ ...given, forMs, rate: load });
     }
     const alone = given.bug !== undefined || given.against !== undefined || scenario === "power-loss";
     const on = given.on ?? (alone ? "store" : "api");
-    return (await import("../../chaos_run.ts")).chaosRun({ ...given, on, scenario, rate: load });
+    return (await import("../chaos_run.ts")).chaosRun({ ...given, on, scenario, rate: load });
   },
 });

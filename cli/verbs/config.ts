@@ -1,0 +1,48 @@
+import { chosenCluster } from "../chosen_cluster.ts";
+import { fileFlag, nameFlag, outputFlag, path, waitFlag } from "../flags.ts";
+import { ok } from "../output.ts";
+import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
+import { configurable } from "./up.ts";
+
+const configView = verb({
+  name: "view",
+  summary: "print the effective configuration of a cluster or file, and where each value comes from",
+  flags: { name: nameFlag, file: fileFlag, output: outputFlag },
+  examples: [
+    "deno task cluster config view -f kind.yaml > cluster.yaml    # kind's, k3d's or kwok's in our own format",
+  ],
+  async run({ name, file, output }, named) {
+    const [{ configured, view }, { defaultsOf }] = await Promise.all([
+      import("../config.ts"),
+      import("../frame.ts"),
+    ]);
+    if (file === undefined) return await view(configurable, { name: await chosenCluster(name, named) }, output);
+    const { given, sources } = defaultsOf(configurable);
+    await view(configurable, { record: await configured(configurable, given, sources, file) }, output);
+  },
+});
+
+const configSchema = verb({
+  name: "schema",
+  summary: "print the JSON schema of a cluster's configuration, for editors",
+  run: async () => (await import("../config.ts")).printSchema(configurable),
+});
+
+const configScheduler = clusterVerb({
+  name: "scheduler",
+  summary: "apply a new scheduler configuration to the running cluster",
+  takes: { file: { help: "a KubeSchedulerConfiguration (docs/scheduling.md)", parse: path } },
+  flags: { wait: waitFlag },
+  examples: ["deno task cluster config scheduler examples/scheduler.yaml"],
+  async run({ name }, { file, wait }) {
+    const profiles = await (await import("../scheduler_config.ts")).readProfiles(file);
+    const { configureSchedulers, reshape } = await import("../../cluster/reshape/mod.ts");
+    await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => configureSchedulers(reshaping, profiles));
+  },
+});
+
+export const configVerbs: VerbGroup = {
+  name: "config",
+  summary: "view and change a cluster's configuration",
+  verbs: [configView, configSchema, configScheduler],
+};

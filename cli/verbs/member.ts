@@ -1,0 +1,48 @@
+import { outputFlag, waitFlag } from "../flags.ts";
+import { clusterVerb, type VerbGroup } from "../verb.ts";
+
+const memberList = clusterVerb({
+  name: "list",
+  summary: "list the store's members",
+  flags: { output: outputFlag },
+  run: async (cluster, { output }) => (await import("../member.ts")).memberList(cluster, output),
+});
+
+const memberAdd = clusterVerb({
+  name: "add",
+  summary: "add a store member, with its own process and etcd gateway",
+  flags: { learner: { help: "add it as a learner, which replicates the log but does not vote" }, wait: waitFlag },
+  run: async (cluster, { learner, wait }) =>
+    (await import("../member.ts")).memberAdd(cluster, { learner, waitMs: wait }),
+});
+
+const memberPromote = clusterVerb({
+  name: "promote",
+  summary: "promote a learner to a voting member",
+  takes: { member: { help: "member name, e.g. store-3" } },
+  run: async (cluster, { member }) => (await import("../member.ts")).memberPromote(cluster, member),
+});
+
+const memberRemove = clusterVerb({
+  name: "remove",
+  summary: "remove a member from the store; its data directory is kept",
+  destroys: true,
+  takes: { member: { help: "member name, e.g. store-3" } },
+  run: async (cluster, { member }) => (await import("../member.ts")).memberRemove(cluster, member),
+});
+
+const memberReplace = clusterVerb({
+  name: "replace",
+  summary: "replace a member whose data is lost or damaged",
+  destroys: true,
+  takes: { member: { help: "member name, e.g. store-1" } },
+  flags: { wait: waitFlag },
+  notes: "The other members must have a quorum; otherwise see `recover`. If the command is interrupted, run it again.",
+  run: async (cluster, { member, wait }) => (await import("../member.ts")).memberReplace(cluster, member, wait),
+});
+
+export const memberVerbs: VerbGroup = {
+  name: "member",
+  summary: "manage the store's members",
+  verbs: [memberList, memberAdd, memberPromote, memberRemove, memberReplace],
+};
