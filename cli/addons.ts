@@ -6,7 +6,7 @@ import type { RestClient } from "../client/types.ts";
 import { addOnList } from "../cluster/addon_list.ts";
 import { applyAddOns, canRun, objectsOf, requireRunnable } from "../cluster/addons.ts";
 import { adminClient } from "../cluster/api_access.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { failedError, notReadyError, usageError } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { type AddOn, addOns } from "../cluster/model/add_ons.ts";
@@ -18,17 +18,15 @@ const pollMs = 250;
 
 /** The administrator's client. @throws {CliError} where there is no API to ask as such */
 export async function runningApi(spec: ClusterSpec): Promise<RestClient> {
-  if (spec.storeOnly === true) throw new CliError(exitCode.usage, `Cluster "${spec.name}" is a store without an API`);
+  if (spec.storeOnly === true) throw usageError(`Cluster "${spec.name}" is a store without an API`);
   if (spec.joined !== undefined) {
-    throw new CliError(exitCode.usage, `This machine has only joined cluster "${spec.name}"`, {
+    throw usageError(`This machine has only joined cluster "${spec.name}"`, {
       hint: "run this on the machine that made it",
     });
   }
   const platform = toolPlatform();
   if (await askStatus(spec.name, platform) !== null) return adminClient(spec, platform);
-  throw new CliError(exitCode.notReady, `Cluster "${spec.name}" is not running`, {
-    hint: `deno task cluster start --name ${spec.name}`,
-  });
+  throw notReadyError(`Cluster "${spec.name}" is not running`, { hint: `deno task cluster start --name ${spec.name}` });
 }
 
 export async function listAddOns(spec: ClusterSpec, output: "text" | "json"): Promise<void> {
@@ -50,11 +48,9 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
   for (const wanted of objects.filter(([{ kind }]) => kind === "Deployment" || kind === "Service")) {
     const found = await find(wanted, client);
     if (found === null || isOurs(found, wanted)) continue;
-    throw new CliError(
-      exitCode.failed,
-      `Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`,
-      { hint: "delete that object first, or keep using it instead of the add-on" },
-    );
+    throw failedError(`Cannot enable ${name}: kube-system has a ${nameOf(wanted)} that the add-on did not create`, {
+      hint: "delete that object first, or keep using it instead of the add-on",
+    });
   }
   await record(spec, name, true);
   await applyAddOns({ ...spec, addOns: [name] }, client);
@@ -66,7 +62,7 @@ export async function enableAddOn(spec: ClusterSpec, name: AddOn, waitMs: number
       // What a `disable` just deleted may have taken until now to go, as a claim does.
       if (await find(object, client) === null) await applyAddOns({ ...spec, addOns: [name] }, client);
       if (clock.monotonic() < deadline) continue;
-      throw new CliError(exitCode.notReady, `${name} is enabled but not ready: ${lack}`, {
+      throw notReadyError(`${name} is enabled but not ready: ${lack}`, {
         hint: "its pods: deno task cluster kubectl -- -n kube-system get pods",
       });
     }

@@ -1,5 +1,5 @@
+import { notReadyError } from "../cluster/errors.ts";
 import type { ComponentStatus } from "../cluster/supervisor/control.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { isStopped, pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
@@ -20,19 +20,15 @@ export function selectComponent(
   const named = components.filter((each) => each.name === target || each.kind === target);
   if (named.length === 0) {
     const kinds = [...new Set(components.map((each) => each.kind))].join(", ");
-    throw new CliError(exitCode.notReady, `No component "${target}"`, {
-      hint: `kinds: ${kinds}; names: cluster status`,
-    });
+    throw notReadyError(`No component "${target}"`, { hint: `kinds: ${kinds}; names: cluster status` });
   }
   const candidates = leader ? named.filter((each) => each.role === "leader") : named;
   if (candidates.length === 0) {
-    throw new CliError(exitCode.notReady, `No ${target} is the leader at the moment`, {
-      hint: "try again in a moment",
-    });
+    throw notReadyError(`No ${target} is the leader at the moment`, { hint: "try again in a moment" });
   }
   const running = candidates.filter((each) => each.pid !== null);
   const first = running[0];
-  if (first === undefined) throw new CliError(exitCode.notReady, `${target} is not running`);
+  if (first === undefined) throw notReadyError(`${target} is not running`);
   return first;
 }
 
@@ -40,7 +36,7 @@ export function selectComponent(
 export async function chaosKill(spec: ClusterSpec, target: string, leader: boolean): Promise<void> {
   const component = selectComponent(await componentStatuses(spec, toolPlatform()), target, leader);
   if (component.pid === null || !signalProcess(component.pid, "SIGKILL")) {
-    throw new CliError(exitCode.notReady, `${component.name} is not running`);
+    throw notReadyError(`${component.name} is not running`);
   }
   const role = component.role === "" ? "" : ` (${component.role})`;
   ok(`killed ${component.name}${role}, pid ${component.pid}`);
@@ -51,7 +47,7 @@ export async function chaosPause(spec: ClusterSpec, target: string, leader: bool
   const component = selectComponent(await componentStatuses(spec, toolPlatform()), target, leader);
   const { name, pid } = component;
   if (pid === null || !pauseProcess({ directory: dataDirectory(spec.name), name, pid })) {
-    throw new CliError(exitCode.notReady, `${component.name} is not running`);
+    throw notReadyError(`${component.name} is not running`);
   }
   ok(`paused ${component.name}, pid ${component.pid}; cluster chaos resume ${component.name} resumes it`);
 }

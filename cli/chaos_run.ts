@@ -1,3 +1,4 @@
+import { onSignals } from "../cluster/host/processes.ts";
 import { absolute } from "../cluster/user_file.ts";
 import { analyse, type Recording } from "../experiments/analysis.ts";
 import { apiSubject } from "../experiments/api_subject.ts";
@@ -11,7 +12,7 @@ import { storeSubject } from "../experiments/store_subject.ts";
 import type { Subject } from "../experiments/subject.ts";
 import type { Platform } from "../platform/mod.ts";
 import { createCluster, removeCluster } from "../cluster/lifecycle/bring_up.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { CliError, exitCode, usageError } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { checkName, readSpec } from "../cluster/spec_file.ts";
 import type { ClusterSpec, StoreBug } from "../cluster/model/spec.ts";
@@ -117,32 +118,22 @@ async function experimentOn(
 /** Runs `body` with a signal that Ctrl-C and SIGTERM abort; waits for it, so that it can heal what it broke. */
 export async function interruptible(body: (signal: AbortSignal) => Promise<number>): Promise<number> {
   const stop = new AbortController();
-  const onSignal = () => {
+  using _signals = onSignals(() => {
     if (!stop.signal.aborted) progress("Interrupted: healing what was broken");
     stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
-  };
-  Deno.addSignalListener("SIGINT", onSignal);
-  Deno.addSignalListener("SIGTERM", onSignal);
-  try {
-    return await body(stop.signal);
-  } catch (error) {
-    if (stop.signal.aborted) return exitCode.interrupted;
-    throw error;
-  } finally {
-    Deno.removeSignalListener("SIGINT", onSignal);
-    Deno.removeSignalListener("SIGTERM", onSignal);
-  }
+  });
+  return await body(stop.signal).catch((error) => stop.signal.aborted ? exitCode.interrupted : Promise.reject(error));
 }
 
 function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
   if (against !== undefined && (on !== "store" || (scenario !== "leader-kill" && scenario !== "pause-leader"))) {
-    throw new CliError(exitCode.usage, "--against etcd compares leader-kill and pause-leader, on the store itself");
+    throw usageError("--against etcd compares leader-kill and pause-leader, on the store itself");
   }
   if (on === "store" && !isStoreScenario(scenario)) {
-    throw new CliError(exitCode.usage, `${scenario} hits no member of the store: use --on api`);
+    throw usageError(`${scenario} hits no member of the store: use --on api`);
   }
   if (bug !== undefined && on !== "store") {
-    throw new CliError(exitCode.usage, "--bug is judged on the store itself: use --on store");
+    throw usageError("--bug is judged on the store itself: use --on store");
   }
 }
 
@@ -187,7 +178,7 @@ export function checkMadeFor(
   { on, bug, scenario }: Pick<ChaosRunOptions, "on" | "bug"> & { readonly scenario: string },
 ): void {
   const refuse = (what: string) => {
-    throw new CliError(exitCode.usage, `Cluster "${spec.name}" ${what}`, {
+    throw usageError(`Cluster "${spec.name}" ${what}`, {
       hint: "name no existing cluster, and one is made for the run and removed again",
     });
   };

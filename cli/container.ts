@@ -3,11 +3,11 @@ import type { KubeObject } from "../api/meta.ts";
 import { pods } from "../api/resources.ts";
 import { fullName, parseImage } from "../base/image_name.ts";
 import { isNotFound } from "../client/mod.ts";
+import { notReadyError, usageError } from "../cluster/errors.ts";
 import { commitWritten, type Written, writtenChanges } from "../containers/mod.ts";
 import { findWritten } from "../kubelet/runtime/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -36,7 +36,7 @@ export async function commit(
   { image, ...asked }: Asked & { readonly image: string },
 ): Promise<void> {
   const name = parseImage(image);
-  if (name === null || name.digest !== "") throw new CliError(exitCode.usage, `Invalid image name "${image}"`);
+  if (name === null || name.digest !== "") throw usageError(`Invalid image name "${image}"`);
   const written = await find(spec, asked);
   const archives = await loadArchives();
   const made = { name: fullName(name), createdBy: `container commit ${asked.pod}`, now: Date.now() };
@@ -47,20 +47,20 @@ export async function commit(
 
 async function find(spec: ClusterSpec, { pod: name, namespace, container }: Asked): Promise<Written> {
   if (!runtimeOf(spec).managesContainers) {
-    throw new CliError(exitCode.usage, `Containers of the ${spec.runtime} runtime have no layer of their own`);
+    throw usageError(`Containers of the ${spec.runtime} runtime have no layer of their own`);
   }
   const platform = toolPlatform();
   const pod = await adminClient(spec, platform).get<Pod & KubeObject>(pods, name, namespace).catch((error) => {
-    if (isNotFound(error)) throw new CliError(exitCode.notReady, `There is no pod ${namespace}/${name}`);
+    if (isNotFound(error)) throw notReadyError(`There is no pod ${namespace}/${name}`);
     throw error;
   });
   const names = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []].map((each) => each.name);
   const wanted = container ?? names[0] ?? "";
   if (!names.includes(wanted)) {
-    throw new CliError(exitCode.usage, `Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
+    throw usageError(`Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
   }
   const kubelet = `${dataDirectory(spec.name)}/data/kubelet-${pod.spec?.nodeName}`;
   const written = await findWritten(platform.disk, kubelet, { podUid: pod.metadata?.uid ?? "", container: wanted });
   if (written !== null) return written;
-  throw new CliError(exitCode.notReady, `Container ${wanted} of pod ${name} has not been started`);
+  throw notReadyError(`Container ${wanted} of pod ${name} has not been started`);
 }

@@ -1,7 +1,7 @@
 import { lookUp, type LookupResult } from "../addons/dns/mod.ts";
+import { notReadyError, usageError } from "../cluster/errors.ts";
 import { NetworkError } from "../platform/mod.ts";
 import { hasDns } from "../cluster/addons.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { dnsServiceAddress } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -14,7 +14,7 @@ export async function askDns(
   { domain, namespace, type }: { domain: string; namespace: string; type: string | undefined },
 ): Promise<void> {
   if (!hasDns(spec)) {
-    throw new CliError(exitCode.usage, `Cluster "${spec.name}" has no DNS`, {
+    throw usageError(`Cluster "${spec.name}" has no DNS`, {
       hint:
         "clusters made by up --runtime container have one; with other runtimes, pods find Services through environment variables",
     });
@@ -22,16 +22,16 @@ export async function askDns(
   const server = { host: dnsServiceAddress(spec), port: 53 };
   const searches = [`${namespace}.svc.cluster.local`, "svc.cluster.local", "cluster.local"];
   const result = await lookUp({ name: domain, type, searches, server }, toolPlatform()).catch((error) => {
-    if (error instanceof TypeError) throw new CliError(exitCode.usage, error.message);
+    if (error instanceof TypeError) throw usageError(error.message);
     if (!(error instanceof NetworkError)) throw error;
-    throw new CliError(exitCode.notReady, `The cluster's DNS does not respond at ${server.host}`, {
+    throw notReadyError(`The cluster's DNS does not respond at ${server.host}`, {
       hint: "its pods: deno task cluster kubectl -- -n kube-system get pods -l k8s-app=kube-dns",
       cause: error,
     });
   });
   if (result.outcome === "found") return result.answers.forEach((line) => print(printable(line)));
   for (const name of result.tried) note(`asked for ${name}`);
-  throw new CliError(exitCode.notReady, sentence(domain, result));
+  throw notReadyError(sentence(domain, result));
 }
 
 function sentence(domain: string, { outcome }: LookupResult): string {

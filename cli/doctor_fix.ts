@@ -1,5 +1,5 @@
 import { type Fix, planFixes } from "../cluster/doctor/fixes.ts";
-import { CliError, type ExitCode, exitCode } from "../cluster/errors.ts";
+import { type ExitCode, exitCode, failedError } from "../cluster/errors.ts";
 import { accountOf, sudoCaller } from "../cluster/host/sudo.ts";
 import { hasSystemd } from "../cluster/host/systemd.ts";
 import { findOnPath } from "../cluster/host/find_program.ts";
@@ -7,7 +7,7 @@ import { bad, ok, print, progress } from "./output.ts";
 
 /** `cluster doctor --fix`: shows what it would change as root, asks, and changes it. */
 export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): Promise<ExitCode> {
-  if (Deno.build.os !== "linux") throw new CliError(exitCode.failed, "doctor --fix is for Linux");
+  if (Deno.build.os !== "linux") throw failedError("doctor --fix is for Linux");
   const uid = Deno.uid() ?? 0;
   const user = uid === 0 ? sudoCaller() : accountOf(uid);
   const fixes = await planFixes({
@@ -23,10 +23,10 @@ export async function fix({ isConfirmed }: { readonly isConfirmed: boolean }): P
   }
   print(fixes.map(({ purpose, commands }) => [`${purpose}:`, ...commands].join("\n    ")).join("\n"));
   if (uid !== 0 && await findOnPath("sudo") === null) {
-    throw new CliError(exitCode.failed, "Nothing was changed: there is no sudo", { hint: "run the above as root" });
+    throw failedError("Nothing was changed: there is no sudo", { hint: "run the above as root" });
   }
   if (!isConfirmed && !await confirmed("Run these commands as root? [y/N]")) {
-    throw new CliError(exitCode.failed, "Nothing was changed", { hint: "--yes runs them without asking" });
+    throw failedError("Nothing was changed", { hint: "--yes runs them without asking" });
   }
   let code: ExitCode = exitCode.ok;
   for (const each of fixes) {

@@ -6,11 +6,9 @@ import { adminClient } from "../cluster/api_access.ts";
 import { readLogLine, type TimelineEvent } from "./events/happening.ts";
 import { readEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { linesAfter } from "./logs.ts";
+import { followLogs } from "./logs.ts";
 import { note, print, table } from "./output.ts";
 import { printable } from "./printable.ts";
 
@@ -36,7 +34,8 @@ export async function events(spec: ClusterSpec, options: EventsOptions): Promise
     note("The API does not respond, so Kubernetes Events are not included");
   }
   const after = platform.clock.now() - options.sinceMs;
-  const next = async () => [...await logs.next(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
+  const logged = async () => (await logs()).flatMap(([, lines]) => lines.flatMap((line) => readLogLine(line) ?? []));
+  const next = async () => [...await logged(), ...api.next()].filter(({ at }) => at >= after).sort(byTime);
   show(await next(), options);
   while (options.watch) {
     await platform.timers.sleep(lookMs);
@@ -72,26 +71,9 @@ function columnsOfTerminal(happened: readonly TimelineEvent[]): number {
   return Math.max(20, columns - names);
 }
 
-/** What was written since the last call of `next`. */
-function followLogs(spec: ClusterSpec): { next(): Promise<TimelineEvent[]> } {
-  const offsets = new Map<string, number>();
-  return {
-    async next() {
-      const found: TimelineEvent[] = [];
-      for (const name of ["supervisor", ...processesOf(spec).map((plan) => plan.name)]) {
-        const path = `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
-        const { lines, offset } = await linesAfter(path, offsets.get(name) ?? 0);
-        offsets.set(name, offset);
-        found.push(...lines.flatMap((line) => readLogLine(line) ?? []));
-      }
-      return found;
-    },
-  };
-}
-
-/** The same of the API's Events. */
+/** `next` gives the API's Events since its last call. */
 function followApi(spec: ClusterSpec, platform: Platform) {
-  let found: TimelineEvent[] = [];
+  const found: TimelineEvent[] = [];
   const informer = createInformer<CoreV1Event>(adminClient(spec, platform), eventResource, {}, platform);
   const add = (event: Readonly<CoreV1Event>) => {
     const happening = readEvent(event);
@@ -103,11 +85,7 @@ function followApi(spec: ClusterSpec, platform: Platform) {
   return {
     synced: spec.joined === undefined ? informer.synced : Promise.resolve(),
     stop: () => informer.stop(),
-    next(): TimelineEvent[] {
-      const taken = found;
-      found = [];
-      return taken;
-    },
+    next: () => found.splice(0),
   };
 }
 

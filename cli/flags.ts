@@ -39,7 +39,7 @@ export const stretchFlag = {
   ...waitFlag,
   help: "on a slow machine, a value above 60s extends every timeout in proportion",
 } as const satisfies Flag;
-export const podNamespaceFlag = {
+export const namespaceFlag = {
   value: "<namespace>",
   short: "-n",
   help: "namespace of the pod",

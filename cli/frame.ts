@@ -4,7 +4,7 @@ import { dashed, parted, ValueError, withPlainDashes } from "../base/values/mod.
 import type { Flag, Flags, Sources } from "../cluster/flag_types.ts";
 import { DiskError } from "../platform/mod.ts";
 import { stretchDeadlines } from "../cluster/deadlines.ts";
-import { CliError, exitCode, isSystemError, systemFailure } from "../cluster/errors.ts";
+import { CliError, exitCode, isSystemError, systemFailure, usageError } from "../cluster/errors.ts";
 import { readValue } from "../cluster/value_types.ts";
 import { bad, note, print, progress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
@@ -82,7 +82,7 @@ function readVariables(
       given[name] = readValue(flag, text);
     } catch (cause) {
       if (!(cause instanceof ValueError)) throw cause;
-      throw new CliError(exitCode.usage, `Invalid ${flag.variable} "${text}": ${cause.message}`, { cause });
+      throw usageError(`Invalid ${flag.variable} "${text}": ${cause.message}`, { cause });
     }
     read.set(name, "environment");
   }

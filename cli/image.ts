@@ -1,5 +1,5 @@
 import { ImageError, type ImageMaker, type ImageStore, type StoredImage } from "../containers/mod.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { CliError, exitCode, failedError, usageError } from "../cluster/errors.ts";
 import { ensureHome } from "../cluster/home.ts";
 import { openImageStore } from "../cluster/images.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
@@ -26,7 +26,7 @@ export async function load(file: string, tag: string | undefined): Promise<void>
   await withImages(async (store) => {
     const images = await store.load(await sourceOf(file));
     if (tag !== undefined && images.length !== 1) {
-      throw new CliError(exitCode.usage, `${file} holds ${images.length} images: --tag is for one`);
+      throw usageError(`${file} holds ${images.length} images: --tag is for one`);
     }
     for (const image of images) {
       const loaded = tag === undefined ? image : await store.tag(image.id, tag);
@@ -43,7 +43,7 @@ export async function sourceOf(file: string): Promise<ReadableStream<Uint8Array>
     return (await Deno.open(file)).readable;
   } catch (cause) {
     if (!(cause instanceof Deno.errors.NotFound)) throw cause;
-    throw new CliError(exitCode.failed, `There is no file ${file}`, { cause });
+    throw failedError(`There is no file ${file}`, { cause });
   }
 }
 

@@ -1,7 +1,7 @@
 import { utf8 } from "../base/bytes.ts";
 import { BuildError, buildImage, type BuildReport, createLauncher } from "../containers/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { CliError, exitCode, failedError, usageError } from "../cluster/errors.ts";
 import { imageDirectory } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { readBounded, readUserBytes, readUserFileIfPresent, userText } from "../cluster/user_file.ts";
@@ -21,7 +21,7 @@ export interface BuildFlags {
 /** `cluster image build`. */
 export async function build(directory: string, flags: BuildFlags): Promise<void> {
   const root = await Deno.realPath(directory).catch((cause) => {
-    throw new CliError(exitCode.usage, `There is no directory ${directory}`, { cause });
+    throw usageError(`There is no directory ${directory}`, { cause });
   });
   const secrets = new Map(await Promise.all((flags.secret ?? []).map(secretOf)));
   const file = flags.file === "-" ? "standard input" : flags.file ?? `${root}/Dockerfile`;
@@ -29,7 +29,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
     ? userText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFileIfPresent(file);
   if (dockerfile === null) {
-    throw new CliError(exitCode.usage, `There is no ${file}`, { hint: "give its path with --file PATH" });
+    throw usageError(`There is no ${file}`, { hint: "give its path with --file PATH" });
   }
   const ignore = await readUserFileIfPresent(`${file}.dockerignore`) ??
     await readUserFileIfPresent(`${root}/.dockerignore`);
@@ -70,7 +70,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
     });
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
-    throw new CliError(exitCode.failed, error.line === 0 ? error.message : `${file}, ${error.message}`, {
+    throw failedError(error.line === 0 ? error.message : `${file}, ${error.message}`, {
       cause: error,
     });
   } finally {
@@ -91,15 +91,13 @@ async function secretOf(text: string): Promise<[string, Uint8Array]> {
     text.split(",").map((option) => [option.split("=", 1)[0] ?? "", option.slice(option.indexOf("=") + 1)]),
   );
   if (id === "" || Object.keys(unknown).length > 0 || ![undefined, "file", "env"].includes(type)) {
-    throw new CliError(exitCode.usage, `Invalid --secret ${text}`, {
-      hint: "write id=NAME,src=FILE or id=NAME,env=VARIABLE",
-    });
+    throw usageError(`Invalid --secret ${text}`, { hint: "write id=NAME,src=FILE or id=NAME,env=VARIABLE" });
   }
   const variable = env ??
     (type === "env" ? src ?? id : type === undefined && src === undefined && isSet(id) ? id : null);
   if (variable === null) return [id, await readUserBytes(src ?? id)];
   if (isSet(variable)) return [id, utf8(Deno.env.get(variable) ?? "")];
-  throw new CliError(exitCode.usage, `Invalid --secret ${text}: the variable ${variable} is not set`);
+  throw usageError(`Invalid --secret ${text}: the variable ${variable} is not set`);
 }
 
 function isSet(variable: string): boolean {

@@ -1,5 +1,5 @@
+import { usageError } from "../cluster/errors.ts";
 import { joinCluster } from "../cluster/lifecycle/bring_up.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { parseToken } from "../cluster/machines/token.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -35,7 +35,7 @@ export async function join(options: JoinOptions): Promise<void> {
 
 function readTarget({ server, token: text, discoveryTokenCaCertHash: hashes }: JoinOptions) {
   const hint = "deno task cluster token create, on the cluster's machine, prints the whole command";
-  const refuse = (what: string) => new CliError(exitCode.usage, what, { hint });
+  const refuse = (what: string) => usageError(what, { hint });
   if (!/^\d+\.\d+\.\d+\.\d+:\d+$/.test(server)) throw refuse(`Invalid server "${server}": expected ADDRESS:PORT`);
   const token = parseToken(text);
   if (token === null) throw refuse(`Invalid token "${text}": it is like abcdef.0123456789abcdef`);
@@ -49,7 +49,7 @@ function readTarget({ server, token: text, discoveryTokenCaCertHash: hashes }: J
 /** `cluster leave`: what `down` does, for those who look for the opposite of joining. */
 export async function leave(spec: ClusterSpec): Promise<void> {
   if (spec.joined === undefined) {
-    throw new CliError(exitCode.usage, `Cluster "${spec.name}" lives on this machine`, {
+    throw usageError(`Cluster "${spec.name}" lives on this machine`, {
       hint: `deno task cluster down --name ${spec.name} removes it`,
     });
   }

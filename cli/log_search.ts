@@ -3,7 +3,7 @@ import { dig, items, type Json, record, text, whole } from "../api/json_value.ts
 import { utf8 } from "../base/bytes.ts";
 import type { Transport } from "../client/mod.ts";
 import { adminTransport } from "../cluster/api_access.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { CliError, exitCode, notReadyError, usageError } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
@@ -83,14 +83,12 @@ async function search(transport: Transport, request: Json): Promise<{ hits: read
     .then(async (response) => [response.status, await response.text()] as const)
     .catch((error) => [503, String(error)] as const);
   if (status === 404) {
-    throw new CliError(exitCode.notReady, "This cluster does not store pod logs", {
-      hint: "deno task cluster addons enable logging",
-    });
+    throw notReadyError("This cluster does not store pod logs", { hint: "deno task cluster addons enable logging" });
   }
   if (status !== 200 && status !== 400) throw new StoreAway(said.trim().slice(0, 200));
   const answer: unknown = JSON.parse(said);
   if (status === 400) {
-    throw new CliError(exitCode.usage, text(dig(answer, "error", "reason")), {
+    throw usageError(text(dig(answer, "error", "reason")), {
       hint: `for example: --query 'ns:web AND level:error AND "timed out"'`,
     });
   }

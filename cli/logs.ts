@@ -1,5 +1,5 @@
-import { CliError, exitCode } from "../cluster/errors.ts";
-import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
+import { notReadyError } from "../cluster/errors.ts";
+import { dataDirectory, layout } from "../cluster/home.ts";
 import { processesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { print } from "./output.ts";
@@ -11,39 +11,41 @@ export async function logs(
   spec: ClusterSpec,
   options: { component: string | undefined; tail: number; follow: boolean },
 ): Promise<void> {
-  const names = ["supervisor", ...processesOf(spec).map((plan) => plan.name)];
+  const names = logNames(spec);
   if (options.component !== undefined && !names.includes(options.component)) {
-    throw new CliError(exitCode.notReady, `No component "${options.component}"`, {
-      hint: `there are: ${names.join(", ")}`,
-    });
+    throw notReadyError(`No component "${options.component}"`, { hint: `there are: ${names.join(", ")}` });
   }
   const chosen = options.component === undefined ? names : [options.component];
-  const path = (name: string) => `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
-  const prefix = (name: string) => chosen.length > 1 ? `${name}: ` : "";
-  const offsets = new Map<string, number>();
-  for (const name of chosen) {
-    const text = await readTextIfPresent(path(name)) ?? "";
-    offsets.set(name, new TextEncoder().encode(text).length);
-    for (const line of text.split("\n").slice(0, -1).slice(-options.tail)) print(prefix(name) + line);
-  }
-  while (options.follow) {
-    await new Promise((resolve) => setTimeout(resolve, followPollMs));
-    for (const name of chosen) {
-      const { lines, offset } = await linesAfter(path(name), offsets.get(name) ?? 0);
-      offsets.set(name, offset);
-      for (const line of lines) print(prefix(name) + line);
+  const next = followLogs(spec, chosen);
+  for (let tail = options.tail;; tail = Infinity) {
+    for (const [name, lines] of await next()) {
+      for (const line of lines.slice(-tail)) print(chosen.length > 1 ? `${name}: ${line}` : line);
     }
+    if (!options.follow) return;
+    await new Promise((resolve) => setTimeout(resolve, followPollMs));
   }
 }
 
+function logNames(spec: ClusterSpec): string[] {
+  return ["supervisor", ...processesOf(spec).map(({ name }) => name)];
+}
+
+/** Each call of the result gives the lines that each component has logged since the call before. */
+export function followLogs(spec: ClusterSpec, names = logNames(spec)): () => Promise<[string, string[]][]> {
+  const offsets = new Map<string, number>();
+  return () =>
+    Promise.all(names.map(async (name) => {
+      const path = `${dataDirectory(spec.name)}/${layout.logs}/${name}.log`;
+      const { lines, offset } = await linesAfter(path, offsets.get(name) ?? 0);
+      offsets.set(name, offset);
+      return [name, lines];
+    }));
+}
+
 /** Whole lines written after `offset`; begins again when the file was cut. */
-export async function linesAfter(path: string, offset: number): Promise<{ lines: string[]; offset: number }> {
-  let bytes: Uint8Array;
-  try {
-    bytes = await Deno.readFile(path);
-  } catch {
-    return { lines: [], offset };
-  }
+async function linesAfter(path: string, offset: number): Promise<{ lines: string[]; offset: number }> {
+  const bytes = await Deno.readFile(path).catch(() => null);
+  if (bytes === null) return { lines: [], offset };
   const from = bytes.length < offset ? 0 : offset;
   const end = bytes.lastIndexOf(10) + 1;
   if (end <= from) return { lines: [], offset: from };

@@ -1,13 +1,12 @@
 import type { EndpointSlice, Node, Service, ServicePort } from "../api/gen/types.ts";
 import { endpointSlices, nodes, services } from "../api/resources.ts";
 import type { RestClient } from "../client/types.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
-import { dataDirectory, layout } from "../cluster/home.ts";
+import { notReadyError, usageError } from "../cluster/errors.ts";
+import { onSignals, signalProcess } from "../cluster/host/processes.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import { findOnPath } from "../cluster/host/find_program.ts";
 import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
 import { runningApi } from "./addons.ts";
-import { fetchedTool, kubectlTool } from "./npm_tools.ts";
+import { spawnKubectl } from "./kubectl.ts";
 import { note, print } from "./output.ts";
 
 export interface OpenRequest {
@@ -27,7 +26,7 @@ export async function openService(spec: ClusterSpec, request: OpenRequest): Prom
   const service = items.find(({ metadata }) => metadata?.name === name);
   if (service === undefined) {
     const others = items.slice(0, 10).map(({ metadata }) => metadata?.name).join(", ") || "none";
-    throw new CliError(exitCode.notReady, `No Service "${name}" in namespace ${namespace}`, {
+    throw notReadyError(`No Service "${name}" in namespace ${namespace}`, {
       hint: `it has: ${others}; -n names another namespace`,
     });
   }
@@ -52,7 +51,7 @@ function choosePort({ metadata, spec }: Service, wanted: string | undefined): Se
     ? ports.find(({ name }) => name?.startsWith("http")) ?? ports[0]
     : ports.find(({ name, port }) => name === wanted || String(port) === wanted);
   if (found !== undefined) return found;
-  throw new CliError(exitCode.usage, `Service "${metadata?.name}" has no TCP port ${wanted ?? "at all"}`, {
+  throw usageError(`Service "${metadata?.name}" has no TCP port ${wanted ?? "at all"}`, {
     hint: `it has: ${ports.map(({ name, port }) => name ? `${port} (${name})` : port).join(", ") || "none"}`,
   });
 }
@@ -65,14 +64,12 @@ async function requirePod({ service, namespace }: OpenRequest, client: RestClien
   );
   const hint = `deno task cluster kubectl -- -n ${namespace} get pods -o wide`;
   if (ready.length === 0) {
-    throw new CliError(exitCode.notReady, `Service "${service}" has no pod that is ready`, { hint });
+    throw notReadyError(`Service "${service}" has no pod that is ready`, { hint });
   }
   for (const name of new Set(ready.flatMap(({ nodeName }) => nodeName ?? []))) {
     const { status } = await client.get<Node>(nodes, name);
     if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("hollow:")) continue;
-    throw new CliError(exitCode.notReady, `Service "${service}" has only simulated pods, which serve no traffic`, {
-      hint,
-    });
+    throw notReadyError(`Service "${service}" has only simulated pods, which serve no traffic`, { hint });
   }
 }
 
@@ -91,26 +88,19 @@ async function reachableAddress({ spec, status }: Service, { port }: ServicePort
 
 /** @return kubectl's exit code, 0 when the user ended it */
 async function forward(spec: ClusterSpec, args: string[], show: (address: string) => void): Promise<number> {
-  const child = new Deno.Command(await findOnPath("kubectl") ?? await fetchedTool(kubectlTool), {
-    args: ["port-forward", "--address", "127.0.0.1", ...args],
-    env: { KUBECONFIG: `${dataDirectory(spec.name)}/${layout.kubeconfig}` },
-    stdin: "null",
-    stdout: "piped",
-  }).spawn();
+  const command = ["port-forward", "--address", "127.0.0.1", ...args];
+  const child = await spawnKubectl(spec, command, { stdin: "null", stdout: "piped" });
   let isEnded = false;
-  function end(): void {
-    if (!isEnded) child.kill();
+  using _signals = onSignals(() => {
+    if (!isEnded) signalProcess(child.pid, "SIGTERM");
     isEnded = true;
-  }
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  for (const signal of signals) Deno.addSignalListener(signal, end);
+  });
   for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
     const address = /Forwarding from (\S+) /.exec(text)?.[1];
     if (address === undefined) continue;
     show(address);
     note("forwarded to one of its pods until Ctrl-C");
   }
-  for (const signal of signals) Deno.removeSignalListener(signal, end);
   const { code } = await child.status;
   return isEnded ? 0 : code;
 }

@@ -2,11 +2,11 @@ import type { Node } from "../api/gen/types.ts";
 import { dig, record } from "../api/json_value.ts";
 import { tryParseQuantity } from "../api/quantity.ts";
 import { isExpired } from "../client/mod.ts";
+import { usageError } from "../cluster/errors.ts";
 import { loadUserModules } from "../platform/deno/mod.ts";
 import { replay, type Replayed } from "../scheduler/replay/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
 import { readManifests } from "../cluster/config/bootstrap.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { schedulingOf } from "../cluster/components/scheduling.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -42,9 +42,9 @@ export async function replayPods(spec: ClusterSpec, given: ReplayFlags): Promise
     onFailure: (message: string) => note(message),
   };
   const replayed = await replay(request, adminClient(spec, platform), deps).catch((cause) => {
-    if (cause instanceof RangeError) throw new CliError(exitCode.usage, `Cannot replay: ${cause.message}`, { cause });
+    if (cause instanceof RangeError) throw usageError(`Cannot replay: ${cause.message}`, { cause });
     if (!isExpired(cause)) throw cause;
-    throw new CliError(exitCode.usage, `The store no longer has revision ${request.from}`, {
+    throw usageError(`The store no longer has revision ${request.from}`, {
       hint: "--from takes the resourceVersion of any object that was written shortly before the pods",
     });
   });
@@ -57,10 +57,7 @@ async function readNodes(path: string): Promise<Node[]> {
     const amounts = Object.entries(record(allocatable)).map(([name, amount]) => [name, String(amount)] as const);
     const isReadable = amounts.length > 0 && amounts.every(([, amount]) => tryParseQuantity(amount) !== undefined);
     if (object.kind !== "Node" || !object.metadata?.name || !isReadable) {
-      throw new CliError(
-        exitCode.usage,
-        `Cannot use ${file}: each object is a Node with a name and quantities in status.allocatable`,
-      );
+      throw usageError(`Cannot use ${file}: each object is a Node with a name and quantities in status.allocatable`);
     }
     return { ...object, status: { allocatable: { pods: "110", ...Object.fromEntries(amounts) } } };
   });

@@ -1,3 +1,4 @@
+import { failedError } from "../cluster/errors.ts";
 import { withStore } from "../cluster/reshape/members.ts";
 import { absolute } from "../cluster/user_file.ts";
 import {
@@ -11,7 +12,6 @@ import {
 } from "../store/mod.ts";
 import { DiskError, type Platform } from "../platform/mod.ts";
 import { lockLifecycle } from "../cluster/directory.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, liveControl, requireRunning, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
@@ -74,7 +74,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const path = absolute(file);
   using _lock = await lockLifecycle(spec.name);
   if (await askStatus(spec.name, platform) !== null) {
-    throw new CliError(exitCode.failed, `Cannot replace the data of cluster "${spec.name}": it runs`, {
+    throw failedError(`Cannot replace the data of cluster "${spec.name}": it runs`, {
       hint: `deno task cluster stop --name ${spec.name}`,
     });
   }
@@ -108,11 +108,9 @@ function noteForeignAddresses(spec: ClusterSpec, restored: RestoredState): void 
 
 function requireOwnStore(spec: ClusterSpec): void {
   if (spec.store === undefined) return;
-  throw new CliError(
-    exitCode.failed,
-    `The store of cluster "${spec.name}" is an external etcd: use its own snapshots`,
-    { hint: "etcdctl snapshot save FILE" },
-  );
+  throw failedError(`The store of cluster "${spec.name}" is an external etcd: use its own snapshots`, {
+    hint: "etcdctl snapshot save FILE",
+  });
 }
 
 function announce({ summary, revision }: RestoredState): void {
@@ -131,6 +129,6 @@ async function told<T>(work: () => Promise<T>): Promise<T> {
     return await work();
   } catch (error) {
     if (!(error instanceof StoreError || error instanceof DiskError)) throw error;
-    throw new CliError(exitCode.failed, error.message, { cause: error });
+    throw failedError(error.message, { cause: error });
   }
 }

@@ -5,7 +5,7 @@ import { decodeBase64 } from "../base/base64.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { isAlreadyExists, isNotFound } from "../client/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { notReadyError, usageError } from "../cluster/errors.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { authorityHash } from "../cluster/machines/authority_hash.ts";
@@ -47,7 +47,7 @@ export async function tokenCreate(
 function requireReachable(spec: ClusterSpec): string {
   if (spec.listen !== undefined && hasOtherMachines(spec)) return spec.listen;
   const problem = spec.listen === undefined ? "does not listen for other machines" : "has no network for their pods";
-  throw new CliError(exitCode.usage, `Cluster "${spec.name}" ${problem}`, {
+  throw usageError(`Cluster "${spec.name}" ${problem}`, {
     hint: "make one that does, as root: deno task cluster up --runtime container --listen ADDRESS",
   });
 }
@@ -80,11 +80,11 @@ export async function tokenList(spec: ClusterSpec, output: "text" | "json"): Pro
 export async function tokenDelete(spec: ClusterSpec, text: string): Promise<void> {
   const id = parseToken(text)?.id ?? text;
   if (!/^[a-z0-9]{6}$/.test(id)) {
-    throw new CliError(exitCode.usage, `Invalid token "${text}": it is like abcdef.0123456789abcdef, or abcdef alone`);
+    throw usageError(`Invalid token "${text}": it is like abcdef.0123456789abcdef, or abcdef alone`);
   }
   await adminClient(spec, toolPlatform()).delete(secrets, secretName(id), tokenNamespace).catch((cause) => {
     if (!isNotFound(cause)) throw cause;
-    throw new CliError(exitCode.notReady, `No token ${id}`, { hint: "deno task cluster token list shows them" });
+    throw notReadyError(`No token ${id}`, { hint: "deno task cluster token list shows them" });
   });
   ok(`deleted token ${id}; machines that joined with it stay in the cluster`);
 }

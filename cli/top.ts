@@ -1,7 +1,7 @@
 import { dig, items, text } from "../api/json_value.ts";
 import { parseInteger, parseMilli } from "../api/quantity.ts";
 import type { RestClient } from "../client/types.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { notReadyError } from "../cluster/errors.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { bar, sparkline } from "./charts.ts";
@@ -54,7 +54,7 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
     const body = await response.text();
     if (response.ok) return JSON.parse(body);
     if (response.status === 404) return undefined;
-    throw new CliError(exitCode.notReady, `Metrics are not available: status ${response.status}`, {
+    throw notReadyError(`Metrics are not available: status ${response.status}`, {
       hint: "deno task cluster addons list",
     });
   }
@@ -62,7 +62,7 @@ async function readBusiest(client: RestClient, { namespace, sort, limit }: TopOp
   async function busiestOf(resource: string, within?: string) {
     const list = await read(pathOf(resource, within));
     if (list === undefined) {
-      throw new CliError(exitCode.notReady, "This cluster does not collect usage metrics", {
+      throw notReadyError("This cluster does not collect usage metrics", {
         hint: "deno task cluster addons enable metrics",
       });
     }

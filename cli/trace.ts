@@ -1,5 +1,5 @@
+import { notReadyError } from "../cluster/errors.ts";
 import type { OtlpSpan } from "../platform/tracing/mod.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../cluster/home.ts";
 import { instancesOf } from "../cluster/model/topology.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -18,7 +18,7 @@ export async function trace(spec: ClusterSpec, traceId: string | undefined): Pro
   const spans = await readSpans(spec);
   if (traceId === undefined) return print(traceTable(spans));
   const own = spans.filter((span) => span.traceId === traceId);
-  if (own.length === 0) throw new CliError(exitCode.notReady, `No span of trace ${traceId} in ${layout.logs}/`);
+  if (own.length === 0) throw notReadyError(`No span of trace ${traceId} in ${layout.logs}/`);
   print(waterfall(own));
 }
 

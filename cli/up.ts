@@ -1,15 +1,11 @@
-import {
-  type BringUpOptions,
-  createCluster,
-  type CreateOptions,
-  type Progress,
-  resumeCluster,
-} from "../cluster/lifecycle/bring_up.ts";
+import { onSignals } from "../cluster/host/processes.ts";
+import { createCluster, type CreateOptions, resumeCluster } from "../cluster/lifecycle/bring_up.ts";
 import { readManifests } from "../cluster/config/bootstrap.ts";
 import { type ClusterExtras, type ImageSource, noExtras } from "../cluster/config/types.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { exitCode, failedError } from "../cluster/errors.ts";
 import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import type { BringUpOptions, Progress } from "../cluster/lifecycle/wait_ready.ts";
 import { balancerUrl, hasOtherMachines } from "../cluster/model/addresses.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import type { UpRequest } from "../cluster/lifecycle/provision.ts";
@@ -60,7 +56,7 @@ async function fetchImages(images: readonly ImageSource[]): Promise<void> {
   for (const image of images) {
     const [verb, name] = "path" in image ? ["load", image.path] : ["pull", image.name];
     const code = await reexecInUserNamespace(["image", verb, name]);
-    if (code !== null && code !== exitCode.ok) throw new CliError(exitCode.failed, `There is no image ${name}`);
+    if (code !== null && code !== exitCode.ok) throw failedError(`There is no image ${name}`);
     if (code !== null) continue;
     await withImages(async (store) => {
       if ("path" in image) await store.load(await sourceOf(name));
@@ -126,16 +122,8 @@ export function undoOnInterrupt(
 
 /** Runs `body` on Ctrl-C, then exits with 130. Call the result to disarm. */
 export function onInterrupt(body: () => Promise<void>): () => void {
-  let running = false;
-  const handler = () => {
-    if (running) return;
-    running = true;
-    body().catch((error) => progress(String(error))).finally(() => Deno.exit(exitCode.interrupted));
-  };
-  Deno.addSignalListener("SIGINT", handler);
-  Deno.addSignalListener("SIGTERM", handler);
-  return () => {
-    Deno.removeSignalListener("SIGINT", handler);
-    Deno.removeSignalListener("SIGTERM", handler);
-  };
+  let running: Promise<void> | undefined;
+  return onSignals(() => {
+    running ??= body().catch((error) => progress(String(error))).finally(() => Deno.exit(exitCode.interrupted));
+  })[Symbol.dispose];
 }

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../cluster/errors.ts";
+import { usageError } from "../cluster/errors.ts";
 import type { Flags, Parsed, Sources } from "../cluster/flag_types.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { requireSpec } from "../cluster/spec_file.ts";
@@ -111,7 +111,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
       const cluster = await requireSpec(destroys === true ? name : await chosenCluster(name, sources));
       if (cluster.joined !== undefined && onWorkers !== true) {
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
-        throw new CliError(exitCode.usage, what, { hint: `there, ${definition.name} works` });
+        throw usageError(what, { hint: `there, ${definition.name} works` });
       }
       return await run(cluster, given as Given<F, A>);
     },

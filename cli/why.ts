@@ -2,9 +2,9 @@ import type { Pod } from "../api/gen/types.ts";
 import { isPodTerminal } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { isNotFound } from "../client/mod.ts";
+import { failedError, usageError } from "../cluster/errors.ts";
 import type { Why } from "../scheduler/mod.ts";
 import { adminClient } from "../cluster/api_access.ts";
-import { CliError, exitCode } from "../cluster/errors.ts";
 import { requireRunning, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { askWhy } from "../cluster/components/scheduling.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
@@ -26,14 +26,14 @@ export async function why(
   const platform = toolPlatform();
   await requireRunning(spec.name, platform);
   const pod = await adminClient(spec, platform).get<Pod>(pods, name, namespace).catch((error) => {
-    throw isNotFound(error) ? new CliError(exitCode.usage, `There is no pod ${name} in namespace ${namespace}`) : error;
+    throw isNotFound(error) ? usageError(`There is no pod ${name} in namespace ${namespace}`) : error;
   });
   const answer = await askWhy(spec, `${namespace}/${name}`);
   if (answer === null) {
     const reason = isPodTerminal(pod)
       ? "it has ended"
       : `it asks for the scheduler ${printable(pod.spec?.schedulerName ?? "")}`;
-    throw new CliError(exitCode.failed, `No scheduler of this cluster knows of ${name}: ${reason}`);
+    throw failedError(`No scheduler of this cluster knows of ${name}: ${reason}`);
   }
   print(
     output === "json"

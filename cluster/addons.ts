@@ -6,7 +6,7 @@ import type { RestClient } from "../client/types.ts";
 import type { Program } from "../kubelet/mod.ts";
 import { selfSigned } from "../platform/deno/mod.ts";
 import { addOnList } from "./addon_list.ts";
-import { CliError, exitCode } from "./errors.ts";
+import { usageError } from "./errors.ts";
 import { type AddOn, addOns } from "./model/add_ons.ts";
 import { authorityDays } from "./model/limits.ts";
 import { ownProgram } from "./program.ts";
@@ -46,7 +46,7 @@ export function canRun(name: AddOn, { runtime, workers, storeOnly = false }: Wor
 export function requireRunnable(name: AddOn, cluster: Workers, asked: string): void {
   const { program } = addOnList[name];
   if (program === undefined || canRun(name, cluster)) return;
-  throw new CliError(exitCode.usage, `${asked} ${name} needs workers of --runtime ${program.runtimes.join(" or ")}`, {
+  throw usageError(`${asked} ${name} needs workers of --runtime ${program.runtimes.join(" or ")}`, {
     hint: program.hint ?? "it runs in a pod, and simulated pods run nothing",
   });
 }

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "./errors.ts";
+import { usageError } from "./errors.ts";
 import { homeDirectory, readTextIfPresent } from "./home.ts";
 import { type HostTrial, tryHost } from "./host/trial.ts";
 import { type WorkerRuntime, workerRuntimes } from "./model/runtimes.ts";
@@ -40,10 +40,7 @@ export function wantedRuntime(asked: WorkerRuntime | "auto"): WorkerRuntime | nu
   if (text === "" || text === "auto") return null;
   const known = workerRuntimes.find((each) => each === text);
   if (known !== undefined) return known;
-  throw new CliError(
-    exitCode.usage,
-    `Invalid ${preferenceVariable} "${text}": use ${workerRuntimes.join(", ")} or auto`,
-  );
+  throw usageError(`Invalid ${preferenceVariable} "${text}": use ${workerRuntimes.join(", ")} or auto`);
 }
 
 export interface Machine {

@@ -1,7 +1,7 @@
 import type { PageFiles } from "../addons/dashboard/mod.ts";
 import { isCompiled } from "../platform/program/mod.ts";
 import { downloadMs, outputWithin } from "./deadlines.ts";
-import { CliError, exitCode } from "./errors.ts";
+import { failedError } from "./errors.ts";
 import { ownProgram } from "./program.ts";
 
 /** A Deno project of its own: Deno downloads all that a lock file names, and `up` has no use for an editor. */
@@ -26,7 +26,7 @@ export async function buildPage(): Promise<PageFiles> {
       stdin: "null",
     });
     if (!success) {
-      throw new CliError(exitCode.failed, `Cannot build the dashboard:\n${new TextDecoder().decode(stderr).trim()}`, {
+      throw failedError(`Cannot build the dashboard:\n${new TextDecoder().decode(stderr).trim()}`, {
         hint: "the npm registry must be reachable the first time",
       });
     }

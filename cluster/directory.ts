@@ -4,7 +4,7 @@ import type { NodeSettings } from "./config/types.ts";
 import { defaultWaitMs } from "./deadlines.ts";
 import { entriesOf } from "./host/files.ts";
 import { removeInUserNamespace } from "./rootless/namespace_root.ts";
-import { CliError, exitCode, systemFailure } from "./errors.ts";
+import { CliError, failedError, systemFailure } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, lockFile, readTextIfPresent, writeTextAtomic } from "./home.ts";
 import { isClusterName } from "./spec_file.ts";
 
@@ -89,7 +89,7 @@ export async function requireUnusedName(name: string): Promise<void> {
   if (state === "foreign") throw foreignDirectory(name);
   if (state !== "cluster") return;
   const isUnfinished = await readCreation(name) !== null;
-  throw new CliError(exitCode.failed, `A cluster named "${name}" already exists`, {
+  throw failedError(`A cluster named "${name}" already exists`, {
     hint: isUnfinished
       ? `its creation has not finished: deno task cluster start --name ${name} finishes it, down removes it`
       : `deno task cluster status --name ${name} shows it, start resumes it when stopped, down removes it`,
@@ -97,7 +97,7 @@ export async function requireUnusedName(name: string): Promise<void> {
 }
 
 export function foreignDirectory(name: string): CliError {
-  return new CliError(exitCode.failed, `${dataDirectory(name)} is not the directory of a cluster, and is left alone`, {
+  return failedError(`${dataDirectory(name)} is not the directory of a cluster, and is left alone`, {
     hint: "choose another --name, or another SAUROPOD_HOME",
   });
 }
@@ -116,7 +116,7 @@ export async function claimDirectory(
   const directory = dataDirectory(name);
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause) => {
     const { reason } = systemFailure(cause);
-    throw new CliError(exitCode.failed, `Cannot make the data directory ${directory}: ${reason}`, { cause });
+    throw failedError(`Cannot make the data directory ${directory}: ${reason}`, { cause });
   });
   const lock = await lockLifecycle(name);
   // The command that held the lock may have made a cluster meanwhile, or removed the directory.

@@ -14,17 +14,31 @@ export const exitCode = {
 
 export type ExitCode = typeof exitCode[keyof typeof exitCode];
 
+interface CliErrorOptions {
+  readonly hint?: string | undefined;
+  readonly cause?: unknown;
+}
+
 /** An expected failure: printed as one sentence (and a hint), never with a stack. */
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: ExitCode;
   /** What to do about it. */
   readonly hint: string | undefined;
-  constructor(code: ExitCode, message: string, options: { hint?: string; cause?: unknown } = {}) {
+  constructor(code: ExitCode, message: string, options: CliErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.hint = options.hint;
   }
+}
+
+/** The command was used wrongly, or its input is invalid. */
+export const usageError = errorWith(exitCode.usage);
+export const failedError = errorWith(exitCode.failed);
+export const notReadyError = errorWith(exitCode.notReady);
+
+function errorWith(code: ExitCode): (message: string, options?: CliErrorOptions) => CliError {
+  return (message, options) => new CliError(code, message, options);
 }
 
 /** What the operating system refused. */

@@ -1,5 +1,5 @@
 import { DeadlineError, defaultWaitMs, stretched } from "./deadlines.ts";
-import { CliError, exitCode, systemFailure } from "./errors.ts";
+import { failedError, systemFailure } from "./errors.ts";
 
 /** Where clusters live: `$SAUROPOD_HOME`, else `~/.sauropod`; one directory a cluster, plus the register of slices. */
 export function homeDirectory(): string {
@@ -7,7 +7,7 @@ export function homeDirectory(): string {
   if (explicit !== undefined && explicit !== "") return explicit;
   const home = Deno.env.get("HOME") ?? Deno.env.get("USERPROFILE");
   if (home === undefined || home === "") {
-    throw new CliError(exitCode.failed, "Cannot find a home directory: neither SAUROPOD_HOME nor HOME is set", {
+    throw failedError("Cannot find a home directory: neither SAUROPOD_HOME nor HOME is set", {
       hint: "export SAUROPOD_HOME=/a/writable/directory",
     });
   }
@@ -102,7 +102,7 @@ export async function requireWritable(directory: string): Promise<void> {
     await Deno.writeFile(probe, new Uint8Array(minFreeBytes), { createNew: true, mode: 0o600 });
   } catch (cause) {
     const { reason, way } = systemFailure(cause);
-    throw new CliError(exitCode.failed, `Cannot write to the data directory ${directory}: ${reason}`, {
+    throw failedError(`Cannot write to the data directory ${directory}: ${reason}`, {
       hint: `${way}, or set SAUROPOD_HOME to another directory`,
       cause,
     });

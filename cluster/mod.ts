@@ -1,11 +1,6 @@
 /** Clusters of live processes, for programs: what `mod.ts` builds on. */
-export {
-  type BringUpOptions,
-  createCluster,
-  type Progress,
-  removeCluster,
-  resumeCluster,
-} from "./lifecycle/bring_up.ts";
+export { createCluster, removeCluster, resumeCluster } from "./lifecycle/bring_up.ts";
+export type { BringUpOptions, Progress } from "./lifecycle/wait_ready.ts";
 export { adminClient } from "./api_access.ts";
 export { CliError, exitCode } from "./errors.ts";
 export { askStatus, stopProcesses, toolPlatform } from "./lifecycle/lifecycle.ts";

@@ -1,5 +1,6 @@
+import { record } from "../api/json_value.ts";
 import { labelLike } from "../base/values/mod.ts";
-import { CliError, exitCode } from "./errors.ts";
+import { failedError, notReadyError, usageError } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
 import { entriesOf } from "./host/files.ts";
 import { maxControlPlanes, maxHollowNodes } from "./model/limits.ts";
@@ -16,8 +17,7 @@ export function isClusterName(name: string): boolean {
 export function checkName(name: string): string {
   if (!isClusterName(name)) {
     const likeIt = labelLike(name, 40);
-    throw new CliError(
-      exitCode.usage,
+    throw usageError(
       `Invalid cluster name "${name}": use up to 40 lower-case letters, digits and dashes, beginning and ending with a letter or digit`,
       likeIt === "" ? {} : { hint: `such as ${likeIt}` },
     );
@@ -51,7 +51,7 @@ export async function requireSpec(name: string): Promise<ClusterSpec> {
   const spec = await readSpec(checkName(name));
   if (spec === null) {
     const others = await clusterNames();
-    throw new CliError(exitCode.notReady, `No cluster named "${name}"`, {
+    throw notReadyError(`No cluster named "${name}"`, {
       hint: others.length > 0
         ? `choose one with --name: ${others.join(", ")}`
         : `deno task cluster up --name ${name} makes it`,
@@ -80,32 +80,30 @@ export function parseSpec(text: string, path: string): ClusterSpec {
   try {
     value = JSON.parse(text.replace(/^\ufeff/, ""));
   } catch (cause) {
-    throw new CliError(exitCode.failed, `Cannot read ${path}: it is not JSON in UTF-8`, { cause });
+    throw failedError(`Cannot read ${path}: it is not JSON in UTF-8`, { cause });
   }
-  if (!isSpec(value)) throw new CliError(exitCode.failed, `Cannot read ${path}: it is not a cluster of this version`);
+  if (!isSpec(value)) throw failedError(`Cannot read ${path}: it is not a cluster of this version`);
   const limits = { controlPlanes: maxControlPlanes, workers: maxWorkers, hollowNodes: maxHollowNodes } as const;
   for (const field of ["controlPlanes", "workers", "hollowNodes"] as const) {
     if (value[field] <= limits[field]) continue;
-    throw new CliError(exitCode.failed, `Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
+    throw failedError(`Cannot read ${path}: too many ${field}: the limit is ${limits[field]}`);
   }
   return value;
 }
 
 function isSpec(value: unknown): value is ClusterSpec {
-  if (typeof value !== "object" || value === null) return false;
-  const record = value as Record<string, unknown>;
-  const isCount = (field: string) => Number.isSafeInteger(record[field]) && Number(record[field]) >= 0;
-  return record.version === 1 && typeof record.name === "string" && typeof record.clusterId === "string" &&
+  const fields = record(value);
+  const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
+  return fields.version === 1 && typeof fields.name === "string" && typeof fields.clusterId === "string" &&
     ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
-    (record.storeMembers === undefined || isStoreMembers(record.storeMembers)) &&
-    (record.bug === undefined || storeBugs.some((bug) => bug === record.bug)) &&
-    workerRuntimes.some((runtime) => runtime === record.runtime) &&
-    (record.timers === "fast" || record.timers === "upstream");
+    (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&
+    (fields.bug === undefined || storeBugs.some((bug) => bug === fields.bug)) &&
+    workerRuntimes.some((runtime) => runtime === fields.runtime) &&
+    (fields.timers === "fast" || fields.timers === "upstream");
 }
 
 function isStoreMembers(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  const { numbers, next } = value as { numbers?: unknown; next?: unknown };
+  const { numbers, next } = record(value);
   return Array.isArray(numbers) && numbers.length > 0 && Number.isSafeInteger(next) &&
     numbers.every((each) => Number.isSafeInteger(each) && each >= 0 && each < Number(next));
 }

@@ -1,6 +1,6 @@
 import { TextFileError, textOfFile } from "../base/text_file.ts";
 import { readUpTo } from "../platform/async/mod.ts";
-import { CliError, exitCode, isSystemError, systemFailure } from "./errors.ts";
+import { isSystemError, systemFailure, usageError } from "./errors.ts";
 import { mayExist } from "./host/files.ts";
 
 /** The largest configuration, manifest or certificate that is read. */
@@ -12,7 +12,7 @@ export async function readUserBytes(path: string): Promise<Uint8Array> {
     return await readBounded((await Deno.open(path)).readable, path);
   } catch (cause) {
     if (!isSystemError(cause)) throw cause;
-    throw new CliError(exitCode.usage, `Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
+    throw usageError(`Cannot read ${path}: ${systemFailure(cause).reason}`, { cause });
   }
 }
 
@@ -20,7 +20,7 @@ export async function readUserBytes(path: string): Promise<Uint8Array> {
 export async function readBounded(source: ReadableStream<Uint8Array>, name: string): Promise<Uint8Array> {
   const bytes = await readUpTo(source, maxUserFileBytes);
   if (bytes !== null) return bytes;
-  throw new CliError(exitCode.usage, `Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
+  throw usageError(`Cannot read ${name}: it is larger than ${maxUserFileBytes / 2 ** 20} MiB`);
 }
 
 /** The text of a file that somebody wrote and named to us. @throws CliError with the file, the line and the reason */
@@ -34,7 +34,7 @@ export function userText(bytes: Uint8Array, path: string): string {
     return textOfFile(bytes);
   } catch (cause) {
     if (!(cause instanceof TextFileError)) throw cause;
-    throw new CliError(exitCode.usage, `Cannot use ${path}, ${cause.message}`, { cause });
+    throw usageError(`Cannot use ${path}, ${cause.message}`, { cause });
   }
 }
 
@@ -67,7 +67,7 @@ export async function requireWritableFile(path: string): Promise<void> {
       await Deno.writeFile(path, new Uint8Array(), { createNew: true }).then(() => Deno.remove(path));
     } else if (present.isFile || present.isDirectory) (await Deno.open(path, { append: true })).close();
   } catch (cause) {
-    throw new CliError(exitCode.usage, `Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
+    throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
   }
 }
 

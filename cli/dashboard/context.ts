@@ -1,6 +1,6 @@
 import type { Credentials, DashboardOptions } from "../../addons/dashboard/mod.ts";
 import { CredentialPluginError, KubeconfigError, openContext as open } from "../../client/config/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { failedError, usageError } from "../../cluster/errors.ts";
 import { readUserFileIfPresent } from "../../cluster/user_file.ts";
 import type { HttpClient, Platform } from "../../platform/mod.ts";
 import { kubeconfigHost } from "../../platform/node/mod.ts";
@@ -17,7 +17,7 @@ export async function openContext(
   // Logs and terminals use WebSockets, which would ignore these settings and so act as another user.
   if (overrides !== undefined) {
     const fields = "as, username, proxy-url, tls-server-name or insecure-skip-tls-verify";
-    throw new CliError(exitCode.usage, `The dashboard does not support context "${name}", which uses ${fields}`);
+    throw usageError(`The dashboard does not support context "${name}", which uses ${fields}`);
   }
   let last: { cert: string; client: HttpClient } | undefined;
   async function credentials(): Promise<Credentials> {
@@ -32,7 +32,7 @@ export async function openContext(
 }
 
 function throwCliError(error: unknown): never {
-  if (error instanceof CredentialPluginError) throw new CliError(exitCode.failed, error.message);
+  if (error instanceof CredentialPluginError) throw failedError(error.message);
   if (!(error instanceof KubeconfigError)) throw error;
-  throw new CliError(exitCode.usage, error.message, error.hint === undefined ? {} : { hint: error.hint });
+  throw usageError(error.message, { hint: error.hint });
 }

@@ -1,8 +1,8 @@
 import { type DashboardOptions, startDashboard, Upstream } from "../../addons/dashboard/mod.ts";
+import { notReadyError, usageError } from "../../cluster/errors.ts";
 import { forgetStart } from "../../platform/deno/mod.ts";
 import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { buildPage } from "../../cluster/dashboard_page.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
 import { dataDirectory, layout } from "../../cluster/home.ts";
 import { kubeconfigPaths } from "../../cluster/kubeconfig/files.ts";
 import { requireRunning, toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
@@ -31,7 +31,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   const path = spec === null ? kubeconfig : `${dataDirectory(spec.name)}/${layout.kubeconfig}`;
   const { cluster, owner } = await openContext(path === undefined ? kubeconfigPaths() : [path], context, platform);
   const user = await new Upstream(cluster.server, owner.credentials, platform.timers).user().catch((error: Error) => {
-    throw new CliError(exitCode.notReady, `Cannot sign in to ${cluster.name}: ${error.message}`);
+    throw notReadyError(`Cannot sign in to ${cluster.name}: ${error.message}`);
   });
   await using plane = spec === null ? null : new LocalPlane(spec, platform);
   const options = { cluster, owner, plane, files: await buildPage() };
@@ -51,7 +51,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
 async function runningCluster(name: string, platform: Platform): Promise<ClusterSpec> {
   const spec = await requireSpec(name);
   if (spec.joined !== undefined) {
-    throw new CliError(exitCode.usage, `Cluster "${name}" lives on ${spec.joined.server}`, {
+    throw usageError(`Cluster "${name}" lives on ${spec.joined.server}`, {
       hint: "run this there, or give its kubeconfig with --kubeconfig",
     });
   }
@@ -73,5 +73,5 @@ async function listen(options: Omit<DashboardOptions, "address">, ports: readonl
       reason = error.message;
     }
   }
-  throw new CliError(exitCode.usage, reason, { hint: "give another --port, or none" });
+  throw usageError(reason, { hint: "give another --port, or none" });
 }

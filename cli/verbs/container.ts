@@ -1,8 +1,8 @@
-import { image, objectName, podNamespaceFlag } from "../flags.ts";
+import { image, namespaceFlag, objectName } from "../flags.ts";
 import { clusterVerb, inUserNamespace, type VerbGroup } from "../verb.ts";
 
 const flags = {
-  namespace: podNamespaceFlag,
+  namespace: namespaceFlag,
   container: { value: "<container>", short: "-c", help: "container name", defaultText: "the first" },
 } as const;
 

@@ -1,4 +1,4 @@
-import { objectName } from "../flags.ts";
+import { namespaceFlag } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
 export const dns = clusterVerb({
@@ -6,13 +6,7 @@ export const dns = clusterVerb({
   summary: "resolve a name through the cluster's DNS, with a pod's search path",
   takes: { domain: { help: "the name or IP address to resolve, e.g. web, web.shop, example.org" } },
   flags: {
-    namespace: {
-      value: "<namespace>",
-      short: "-n",
-      help: "namespace whose search path is used",
-      parse: objectName,
-      default: "default",
-    },
+    namespace: { ...namespaceFlag, help: "namespace whose search path is used" },
     type: { value: "<type>", help: "record type: A (the default), AAAA, SRV, PTR, CNAME or TXT" },
   },
   examples: ["deno task cluster dns _http._tcp.web --type SRV -n shop"],

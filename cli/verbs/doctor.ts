@@ -1,18 +1,13 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
+import { clusterOptions } from "../../cluster/options.ts";
 import { outputFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
-import { workerRuntimes } from "../../cluster/model/runtimes.ts";
 
 export const doctor = verb({
   name: "doctor",
   summary: "check this machine and its clusters, and suggest fixes",
   flags: {
-    runtime: {
-      value: "<runtime>",
-      help: "container runtime to check for",
-      choices: ["auto", ...workerRuntimes],
-      default: "auto",
-    },
+    runtime: { ...clusterOptions.runtime, help: "container runtime to check for" },
     output: outputFlag,
     fix: {
       help:
@@ -22,8 +17,8 @@ export const doctor = verb({
   },
   notes: "\nExit code 3: a requirement for running a cluster is not met.",
   async run({ runtime, output, fix, yes }) {
-    if (yes && !fix) throw new CliError(exitCode.usage, "--yes goes with --fix");
-    if (fix && output === "json") throw new CliError(exitCode.usage, "--fix has no JSON output");
+    if (yes && !fix) throw usageError("--yes goes with --fix");
+    if (fix && output === "json") throw usageError("--fix has no JSON output");
     if (fix) return await (await import("../doctor_fix.ts")).fix({ isConfirmed: yes });
     return await (await import("../doctor.ts")).doctor(runtime, output);
   },

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
 import { nameFlag, stretchFlag } from "../flags.ts";
 import { verb } from "../verb.ts";
 
@@ -8,7 +8,7 @@ export const down = verb({
   flags: { name: nameFlag, all: { help: "delete every cluster" }, wait: stretchFlag },
   async run({ name, all }, sources) {
     if (all && sources.get("name") === "flag") {
-      throw new CliError(exitCode.usage, "--all and --name contradict each other: nothing was removed");
+      throw usageError("--all and --name contradict each other: nothing was removed");
     }
     await (await import("../down.ts")).down(all ? null : name);
   },

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
 import { dataDirectory, layout } from "../../cluster/home.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
 import { print } from "../output.ts";
@@ -22,7 +22,7 @@ export const kubeconfig = clusterVerb({
 
 function outsideUrl({ name, listen, port }: ClusterSpec): string {
   if (listen !== undefined) return `https://${listen}:${port}`;
-  throw new CliError(exitCode.usage, `Cluster "${name}" does not listen for other machines`, {
+  throw usageError(`Cluster "${name}" does not listen for other machines`, {
     hint: "make one that does: deno task cluster up --listen ADDRESS",
   });
 }

@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
 import { duration, outputFlag, wholeNumber } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
@@ -27,15 +27,13 @@ export const logs = clusterVerb({
   examples: ["deno task cluster logs --query 'ns:web AND level:error' --since 1h -f"],
   async run(cluster, { query, ...given }) {
     if (query !== undefined && given.component !== undefined) {
-      throw new CliError(exitCode.usage, "--query searches the logs of pods, and takes no component", {
+      throw usageError("--query searches the logs of pods, and takes no component", {
         hint: "put a query of several words in quotes",
       });
     }
     if (query !== undefined) return await (await import("../log_search.ts")).searchLogs(cluster, { ...given, query });
     if (given.since !== undefined || given.output !== "text") {
-      throw new CliError(exitCode.usage, "--since and --output go with --query", {
-        hint: "--query '*' matches every line",
-      });
+      throw usageError("--since and --output go with --query", { hint: "--query '*' matches every line" });
     }
     await (await import("../logs.ts")).logs(cluster, given);
   },

@@ -1,4 +1,4 @@
-import { objectName } from "../flags.ts";
+import { namespaceFlag, objectName } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
 export const open = clusterVerb({
@@ -6,13 +6,7 @@ export const open = clusterVerb({
   summary: "open a Service in the browser",
   takes: { service: { help: "Service name", parse: objectName } },
   flags: {
-    namespace: {
-      value: "<namespace>",
-      short: "-n",
-      help: "namespace of the Service",
-      parse: objectName,
-      default: "default",
-    },
+    namespace: { ...namespaceFlag, help: "namespace of the Service" },
     port: {
       value: "<port>",
       help: "name or number of the Service port",

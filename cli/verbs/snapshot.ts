@@ -1,5 +1,5 @@
 import { dashed } from "../../base/values/mod.ts";
-import { CliError, exitCode } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
 import { runtimes, workerRuntimes } from "../../cluster/model/runtimes.ts";
 import { clusterOptions } from "../../cluster/options.ts";
 import { requireSpec } from "../../cluster/spec_file.ts";
@@ -55,7 +55,7 @@ const snapshotRestore = verb({
       const message = `--${
         dashed(unused)
       } describes a new cluster, and does not go with --replace: nothing was changed`;
-      throw new CliError(exitCode.usage, message);
+      throw usageError(message);
     }
     const cli = await import("../snapshot.ts");
     if (replace) return await cli.snapshotReplace(await requireSpec(shape.name), file);

@@ -1,4 +1,4 @@
-import { objectName, outputFlag, podNamespaceFlag } from "../flags.ts";
+import { namespaceFlag, objectName, outputFlag } from "../flags.ts";
 import { clusterVerb } from "../verb.ts";
 
 export const why = clusterVerb({
@@ -6,7 +6,7 @@ export const why = clusterVerb({
   summary: "explain a pod's scheduling, with every filter result and score",
   takes: { pod: { help: "pod name", parse: (text: string) => objectName(text.replace(/^pods?\//, "")) } },
   flags: {
-    namespace: podNamespaceFlag,
+    namespace: namespaceFlag,
     output: outputFlag,
   },
   examples: ["deno task cluster why web-0 -o json    # all nodes"],

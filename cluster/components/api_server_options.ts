@@ -18,7 +18,7 @@ import { errorMessage } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { unpastedYaml } from "../../base/values/mod.ts";
 import { textOfFile } from "../../base/text_file.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { usageError } from "../errors.ts";
 import { layout } from "../home.ts";
 import { readUserFile } from "../user_file.ts";
 
@@ -74,7 +74,7 @@ const files = {
 export async function readApiServerRequest(request: ApiServerRequest): Promise<ReadOptions> {
   const kept = new Map<string, string>();
   if (request.encryptSecrets === true && request.encryptionConfigFile !== undefined) {
-    throw new CliError(exitCode.usage, "--encrypt-secrets and --encryption-provider-config cannot be used together");
+    throw usageError("--encrypt-secrets and --encryption-provider-config cannot be used together");
   }
   if (request.encryptSecrets === true) kept.set(files.encryption, freshEncryption());
   if (request.encryptionConfigFile !== undefined) {
@@ -87,7 +87,7 @@ export async function readApiServerRequest(request: ApiServerRequest): Promise<R
   const plugins = admissionPlugins(request);
   const { eventTtlMs } = request;
   if (eventTtlMs !== undefined && !(eventTtlMs >= 1_000 && eventTtlMs <= yearMs)) {
-    throw new CliError(exitCode.usage, "--event-ttl must be between 1s and 8760h");
+    throw usageError("--event-ttl must be between 1s and 8760h");
   }
   const present = Object.entries(files).filter(([, file]) => kept.has(file)).map(([option]) => [option, true]);
   return {
@@ -102,7 +102,7 @@ export async function readApiServerRequest(request: ApiServerRequest): Promise<R
 async function keepAuthentication(request: ApiServerRequest, kept: Map<string, string>): Promise<void> {
   const { authenticationConfigFile, oidc, tokenAuthFile, tokenWebhookFile } = request;
   if (authenticationConfigFile !== undefined && oidc !== undefined) {
-    throw new CliError(exitCode.usage, "--authentication-config cannot be used with the --oidc flags");
+    throw usageError("--authentication-config cannot be used with the --oidc flags");
   }
   if (authenticationConfigFile !== undefined) {
     kept.set(files.authentication, await readChecked(authenticationConfigFile, parseAuthenticationConfiguration));
@@ -132,7 +132,7 @@ function admissionPlugins(
     enabledPlugins({ enable, disable });
   } catch (cause) {
     if (!(cause instanceof AdmissionPluginError)) throw cause;
-    throw new CliError(exitCode.usage, cause.message, { cause });
+    throw usageError(cause.message, { cause });
   }
   return { enable, disable };
 }
@@ -164,7 +164,7 @@ function checked(what: string, check: () => unknown): void {
   try {
     check();
   } catch (cause) {
-    throw new CliError(exitCode.usage, `Cannot use ${what}: ${errorMessage(cause)}`, { cause });
+    throw usageError(`Cannot use ${what}: ${errorMessage(cause)}`, { cause });
   }
 }
 

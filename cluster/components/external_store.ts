@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../errors.ts";
+import { usageError } from "../errors.ts";
 import type { ExternalStore } from "../model/spec.ts";
 import { readUserFile } from "../user_file.ts";
 
@@ -26,16 +26,13 @@ export async function readExternalStore(
   const hosts = /^etcd:\/\/(.+)$/.exec(url)?.[1]?.split(",") ?? [];
   const sound = hosts.length > 0 && hosts.every((host) => /^[A-Za-z0-9.-]+:[0-9]{1,5}$/.test(host));
   if (!sound) {
-    throw new CliError(
-      exitCode.usage,
-      `Invalid --store "${url}": must be etcd://host:port, with further endpoints separated by commas`,
-    );
+    throw usageError(`Invalid --store "${url}": must be etcd://host:port, with further endpoints separated by commas`);
   }
   if ((certFile === undefined) !== (keyFile === undefined)) {
-    throw new CliError(exitCode.usage, "--store-cert and --store-key go together");
+    throw usageError("--store-cert and --store-key go together");
   }
   if (certFile !== undefined && caFile === undefined) {
-    throw new CliError(exitCode.usage, "--store-cert needs --store-cacert, the CA certificate of the external etcd");
+    throw usageError("--store-cert needs --store-cacert, the CA certificate of the external etcd");
   }
   const wanted = [[externalStorePki.ca, caFile], [externalStorePki.cert, certFile], [
     externalStorePki.key,

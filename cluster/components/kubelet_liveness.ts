@@ -1,8 +1,9 @@
+import type { ProcessId } from "../../platform/mod.ts";
 import { decodeTable } from "../faults/publisher.ts";
 import { isEmpty } from "../faults/table.ts";
 import { layout } from "../home.ts";
 import { ageMs, isStopped } from "../host/process_state.ts";
-import { isAlive, type ProcessId } from "../host/processes.ts";
+import { isAlive } from "../host/processes.ts";
 
 /** Thousands of simulated nodes may fall silent at once, and share one process. */
 const cacheMs = 100;

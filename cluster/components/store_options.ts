@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../base/objects.ts";
 import { byteCount, duration, plain, ValueError } from "../../base/values/mod.ts";
 import type { CompactionPolicy, MemberConfig } from "../../store/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, usageError } from "../errors.ts";
 
 /** What `up` was told for the store, in etcd's flags and words. */
 export interface StoreRequest {
@@ -55,7 +55,7 @@ function compactionOf({ autoCompactionMode, autoCompactionRetention }: StoreRequ
   if (autoCompactionRetention === undefined) {
     if (autoCompactionMode === undefined) return undefined;
     // etcd compacts nothing then: hardly what whoever names a mode has in mind.
-    throw new CliError(exitCode.usage, "--auto-compaction-mode needs --auto-compaction-retention", {
+    throw usageError("--auto-compaction-mode needs --auto-compaction-retention", {
       hint: `say how much history is kept, such as ${mode === "periodic" ? "1h" : "100000"}; 0 turns it off`,
     });
   }
@@ -110,5 +110,5 @@ function told<T>(flag: string, text: string, read: () => T): T {
 }
 
 function invalid(flag: string, value: string, why: string): CliError {
-  return new CliError(exitCode.usage, `Invalid ${flag} "${value}": ${why}`);
+  return usageError(`Invalid ${flag} "${value}": ${why}`);
 }

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 
 /** What was only just made may not be there for all: a definition's kind, a namespace's account. */
 const patienceMs = 10_000;
@@ -29,7 +29,7 @@ export async function applyObjects(
     }
     if (answer === null) continue;
     const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
-    throw new CliError(exitCode.failed, `Cannot apply ${name} of ${file}: ${answer.message}`, {
+    throw failedError(`Cannot apply ${name} of ${file}: ${answer.message}`, {
       hint: `the cluster is running; fix the file, then run: kubectl apply -f ${file}`,
     });
   }
@@ -47,7 +47,7 @@ async function applyOne(object: KubeObject, transport: Transport): Promise<Refus
   const headers = { accept: "application/json", "user-agent": userAgent };
   const list = await transport(base, { method: "GET", headers });
   // A group that is not served yet has no more to say than 404.
-  const { resources = [] }: { resources?: readonly ServedResource[] } = list.ok ? await list.json() : await ended(list);
+  const { resources = [] }: { resources?: readonly ServedResource[] } = await list.json().catch(() => ({}));
   const served = resources.find((each) => each.kind === kind && !each.name.includes("/"));
   if (served === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
   const { name = "", namespace = "default" } = metadata;
@@ -58,18 +58,9 @@ async function applyOne(object: KubeObject, transport: Transport): Promise<Refus
     headers: { ...headers, "content-type": "application/apply-patch+yaml" },
     body: utf8(JSON.stringify(object)),
   });
-  if (response.ok) {
-    await ended(response);
-    return null;
-  }
   const { message = `status ${response.status}` }: { message?: string } = await response.json().catch(() => ({}));
+  if (response.ok) return null;
   return { message, isEarly: response.status === 404 || /service ?account/i.test(message) };
-}
-
-/** Reads what nobody needs, for the connection's sake. */
-async function ended(response: Response): Promise<Record<never, never>> {
-  await response.arrayBuffer();
-  return {};
 }
 
 /** Of an APIResourceList. */

@@ -5,7 +5,7 @@ import { YamlSyntaxError } from "../../api/codec/yaml.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminClient, adminTransport } from "../api_access.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { usageError } from "../errors.ts";
 import { entriesOf, mayExist } from "../host/files.ts";
 import { objectsOfText } from "../manifest_text.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -35,13 +35,13 @@ function objectsIn(file: string, read: () => string): ManifestObject[] {
   } catch (cause) {
     const isTheirs = cause instanceof TextFileError || cause instanceof YamlSyntaxError || cause instanceof TypeError;
     if (!isTheirs) throw cause;
-    throw new CliError(exitCode.usage, `Cannot use ${file}, ${cause.message}`, { cause });
+    throw usageError(`Cannot use ${file}, ${cause.message}`, { cause });
   }
 }
 
 /** The file, or a directory's, as kubectl chooses them. */
 async function filesAt(path: string): Promise<string[]> {
-  if (!await mayExist(path)) throw new CliError(exitCode.usage, `There is no file ${path}`);
+  if (!await mayExist(path)) throw usageError(`There is no file ${path}`);
   const names = await entriesOf(path);
   return names?.filter((name) => /\.(ya?ml|json)$/.test(name)).sort().map((name) => `${path}/${name}`) ?? [path];
 }

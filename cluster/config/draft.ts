@@ -1,9 +1,10 @@
 import { isIpv4 } from "../../api/names.ts";
 import type { Flags } from "../flag_types.ts";
+import type { PortMapping } from "../model/spec.ts";
 import { path, readValue, valueTypes } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import { Reading } from "./reading.ts";
-import type { Configuration, ImageSource, ManifestSource, NodeSettings, PortMapping } from "./types.ts";
+import type { Configuration, ImageSource, ManifestSource, NodeSettings } from "./types.ts";
 
 /** A configuration in the making: what every format's reader fills. */
 export class Draft extends Reading {

@@ -1,8 +1,9 @@
 import { labelValue, qualifiedName } from "../../api/names.ts";
 import { plain, portNumber, ValueError } from "../../base/values/mod.ts";
+import type { PortMapping } from "../model/spec.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
-import type { PortMapping, Taint } from "./types.ts";
+import type { Taint } from "./types.ts";
 
 /** What the formats say alike about nodes and their ports. */
 

@@ -1,6 +1,6 @@
 import { nearest } from "../../base/values/mod.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, usageError } from "../errors.ts";
 import type { Flags } from "../flag_types.ts";
 import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
 import { maxWorkers } from "../sim/limits.ts";
@@ -80,11 +80,9 @@ export function refusalOf(file: string, reading: Reading, page: string): CliErro
   const problems = [...new Set(reading.problems)];
   const more = problems.length > toldMax ? [`and ${problems.length - toldMax} more`] : [];
   const lines = [...problems.slice(0, toldMax), ...more];
-  return new CliError(
-    exitCode.usage,
-    `Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`,
-    { hint: `${page} has the fields` },
-  );
+  return usageError(`Cannot use ${file}${lines.length === 1 ? ", " : ":\n   "}${lines.join("\n   ")}`, {
+    hint: `${page} has the fields`,
+  });
 }
 
 function formatOf(draft: Draft, documents: readonly [Tree, ...Tree[]]): Format | undefined {

@@ -1,7 +1,5 @@
 import type { PortMapping } from "../model/spec.ts";
 
-export type { PortMapping } from "../model/spec.ts";
-
 export interface Taint {
   readonly key: string;
   readonly value?: string;

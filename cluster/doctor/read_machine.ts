@@ -1,8 +1,9 @@
 import { chooseRuntime } from "../choose_runtime.ts";
 import { stretched } from "../deadlines.ts";
+import { tryRead } from "../host/files.ts";
 import { findIdMappings } from "../rootless/ids.ts";
 import { CliError } from "../errors.ts";
-import { homeDirectory, readTextIfPresent } from "../home.ts";
+import { homeDirectory } from "../home.ts";
 import { judgeDelegated, tryCgroup } from "../host/limits.ts";
 import { endsAtLogout, findDelegatedService, tryScopes } from "../host/systemd.ts";
 import { nearestDirectory } from "../host/trial.ts";
@@ -28,8 +29,8 @@ export async function readMachine(asked: UpRequest["runtime"], platform: Platfor
   const home = await nearestDirectory(homeDirectory());
   const found = await Promise.all(programsAskedFor.map(async (each) => await findOnPath(each) === null ? [] : [each]));
   const isRoot = isLinux && Deno.uid() === 0;
-  const limits = await textOf("/proc/self/limits");
-  const instances = await textOf("/proc/sys/fs/inotify/max_user_instances");
+  const limits = tryRead("/proc/self/limits") ?? "";
+  const instances = tryRead("/proc/sys/fs/inotify/max_user_instances") ?? "";
   const choice = await chooseRuntime(asked);
   return {
     os: Deno.build.os,
@@ -101,9 +102,4 @@ async function kubectlVersion(): Promise<string | null> {
   } catch {
     return null; // No kubectl that would be of use.
   }
-}
-
-/** "" when it cannot be read. */
-async function textOf(path: string): Promise<string> {
-  return (await readTextIfPresent(path).catch(() => null) ?? "").trim();
 }

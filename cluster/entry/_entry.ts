@@ -2,6 +2,7 @@ import { buildLabels } from "../../api/version.ts";
 import { collectProcess, createDisturbablePlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Component, Metrics, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { exists, tryRead } from "../host/files.ts";
+import { onSignals } from "../host/processes.ts";
 import { callControl } from "../supervisor/control.ts";
 import { decodeTable } from "../faults/publisher.ts";
 import type { InstanceContext } from "../wiring/context.ts";
@@ -58,18 +59,9 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
     },
   });
 
-  let stopping = false;
-  const stop = async () => {
-    if (stopping) return;
-    stopping = true;
-    try {
-      await component.stop();
-    } finally {
-      Deno.exit(0);
-    }
-  };
-  Deno.addSignalListener("SIGTERM", stop);
-  Deno.addSignalListener("SIGINT", stop);
+  let stopping: Promise<void> | undefined;
+  const stop = async () => await component.stop();
+  onSignals(() => stopping ??= stop().finally(() => Deno.exit(0)));
   await component.ready;
   report.ready = true;
   send();

@@ -1,6 +1,7 @@
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { utf8 } from "../../base/bytes.ts";
 import type { DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Network, Timer, Timers } from "../../platform/mod.ts";
+import { fieldsOf } from "../json.ts";
 import { encodeControl } from "../supervisor/control.ts";
 import { layout } from "../home.ts";
 import { heartbeatMs } from "../supervisor/watchdog.ts";
@@ -35,7 +36,7 @@ export function listenForFaults(
       return again();
     }
     connection.onFrame = (frame) => {
-      const table = decode(frame);
+      const table = asFaultTable(fieldsOf(frame).table);
       if (table === null) return connection.close();
       applyTable(name, table, targets);
       connection.send(utf8(JSON.stringify({ op: "applied", version: table.version })));
@@ -53,13 +54,4 @@ export function listenForFaults(
     beat();
   }
   void dial();
-}
-
-function decode(frame: Uint8Array): FaultTable | null {
-  try {
-    const value: unknown = JSON.parse(fromUtf8(frame));
-    return asFaultTable((value as { table?: unknown }).table);
-  } catch {
-    return null;
-  }
 }

@@ -3,11 +3,11 @@ import { forwardPort, portForwardsOf } from "../rootless/port_forward.ts";
 import { serveEgress } from "../rootless/egress.ts";
 import { isEgressDenied, serveTcpEgress } from "../rootless/tcp_egress.ts";
 import { servePulls } from "../rootless/pulls.ts";
-import { layout, writeTextAtomic } from "../home.ts";
+import { layout } from "../home.ts";
 import { openImageStore } from "../images.ts";
 import { clusterCidr } from "../model/addresses.ts";
 import { mappedPortForwards } from "../network/port_mappings.ts";
-import { identify } from "../host/processes.ts";
+import { identify, recordProcess } from "../host/processes.ts";
 import { readOwnSpec } from "../spec_file.ts";
 
 // The port forwarder of a rootless cluster, and its only Deno process on the host's network. It forwards the API's
@@ -33,4 +33,4 @@ for (const { outside, inside } of [...portForwardsOf(spec), ...mappedPortForward
   await forwardPort({ from: outside, to: inside }, network);
 }
 // Written last, so that a reader of this file finds every port forward listening.
-await writeTextAtomic(layout.forwarderPid, JSON.stringify(identify(Deno.pid)) + "\n");
+await recordProcess(layout.forwarderPid, identify(Deno.pid));

@@ -3,10 +3,10 @@ import { EntryFiles } from "../bundle.ts";
 import { superviseRelay } from "../rootless/relay.ts";
 import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
 import { takeHandover } from "../supervisor/handover.ts";
-import { layout, writeTextAtomic } from "../home.ts";
+import { layout } from "../home.ts";
 import { processesOf } from "../model/topology.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
-import { identify } from "../host/processes.ts";
+import { identify, onSignals, recordProcess } from "../host/processes.ts";
 import { denoRun, ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -20,7 +20,7 @@ const dataDirectory = Deno.args[0] ?? "";
 Deno.chdir(dataDirectory);
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "supervisor" });
-await writeTextAtomic(layout.supervisorPid, JSON.stringify(identify(Deno.pid)) + "\n");
+await recordProcess(layout.supervisorPid, identify(Deno.pid));
 // Before anything could dial an address of the cluster.
 await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.addUnreachableRoutes();
 
@@ -90,14 +90,12 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
 
 forgetStart(platform.timers);
 let ending = false;
-const end = () => {
+onSignals(() => {
   if (ending) return;
   ending = true;
   platform.log.warn("stopping on a signal: a logout, a shutdown or a stopped systemd unit sends one");
   void certificates.stop();
   supervisor.stop();
-};
-Deno.addSignalListener("SIGTERM", end);
-Deno.addSignalListener("SIGINT", end);
+});
 await supervisor.stopped;
 Deno.exit(0);

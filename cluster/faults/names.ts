@@ -1,5 +1,5 @@
 import type { LinkCondition } from "../../platform/faults/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { notReadyError, usageError } from "../errors.ts";
 import { components } from "../model/components.ts";
 import type { Instance } from "../model/topology.ts";
 import type { FaultTable, LinkFault } from "./table.ts";
@@ -20,13 +20,13 @@ function resolveSide(text: string, instances: readonly Instance[], leader: strin
   const named: Instance[] = [];
   const ofKind: Instance[] = [];
   for (const word of text.split(",").map((each) => each.trim())) {
-    if (word === "leader" && leader === null) throw new CliError(exitCode.notReady, "No store member leads now");
+    if (word === "leader" && leader === null) throw notReadyError("No store member leads now");
     const name = word === "leader" ? leader : word;
     const one = instances.find((each) => each.name === name);
     const all = one === undefined ? instances.filter((each) => each.kind === name) : [];
     if (one === undefined && all.length === 0) {
       const kinds = [...new Set(instances.map((each) => each.kind))].join(", ");
-      throw new CliError(exitCode.usage, `No component or kind "${word}"`, {
+      throw usageError(`No component or kind "${word}"`, {
         hint: `names: ${instances.map((each) => each.name).join(", ")}; kinds: ${kinds}; leader: the store's`,
       });
     }
@@ -63,7 +63,7 @@ export function resolveSides(
   if (sides.length === 1 && only !== undefined) sides.push(instances.filter((each) => !only.includes(each)));
   const all = sides.flat().map((each) => each.name);
   const twice = all.find((name, i) => all.indexOf(name) !== i);
-  if (twice !== undefined) throw new CliError(exitCode.usage, `${twice} is on two sides`);
+  if (twice !== undefined) throw usageError(`${twice} is on two sides`);
   return sides;
 }
 
@@ -92,7 +92,7 @@ export function rulesBetween(
   });
   if (rules.length === 0) {
     const words = sides.map((side) => side.map((each) => each.name).join(",") || "nobody").join(" and ");
-    throw new CliError(exitCode.usage, `${words} do not talk to each other`, {
+    throw usageError(`${words} do not talk to each other`, {
       hint:
         "links: store-store, apiserver-store, apiserver-kubelet; scheduler, controller-manager, kubelet, proxy, balancer-apiserver",
     });

@@ -1,4 +1,6 @@
+import { Mutex } from "../../platform/async/mod.ts";
 import type { FrameConnection, Timers } from "../../platform/mod.ts";
+import { fieldsOf } from "../json.ts";
 import { asFaultTable, changed, type FaultChange, type FaultTable, isEmpty, noFaults } from "./table.ts";
 
 /** How long a component may take to say that it has the newest table; one that is paused takes longer. */
@@ -29,14 +31,15 @@ export function createFaultPublisher(
   const listeners = new Map<string, { readonly connection: FrameConnection; version: number }>();
   const waiting = new Set<() => void>();
   let table = noFaults;
-  let changes: Promise<unknown> = Promise.resolve();
+  const changes = new Mutex();
 
   function subscribe(name: string, connection: FrameConnection): void {
     const listener = { connection, version: -1 };
     const closeBefore = connection.onClose;
     listeners.set(name, listener);
     connection.onFrame = (frame) => {
-      listener.version = appliedVersion(frame) ?? listener.version;
+      const { op, version } = fieldsOf(frame);
+      if (op === "applied" && typeof version === "number") listener.version = version;
       for (const wake of [...waiting]) wake();
     };
     connection.onClose = (error) => {
@@ -74,26 +77,13 @@ export function createFaultPublisher(
       return table;
     },
     subscribe,
-    change(change) {
-      const result = changes.then(async () => {
+    change: (change) =>
+      changes.run(async () => {
         table = changed(table, change);
         await config.save(table);
         return await tell();
-      });
-      changes = result.catch(() => {});
-      return result;
-    },
+      }),
   };
-}
-
-function appliedVersion(frame: Uint8Array): number | null {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(frame));
-    const { op, version } = value as Record<string, unknown>;
-    return op === "applied" && typeof version === "number" ? version : null;
-  } catch {
-    return null;
-  }
 }
 
 /** The file's text: "" when nothing is wrong. */
@@ -103,9 +93,5 @@ export function encodeTable(table: FaultTable): string {
 
 /** What a starting component finds: no file, an empty one or one that cannot be read mean that nothing is wrong. */
 export function decodeTable(text: string | null): FaultTable {
-  try {
-    return text === null || text === "" ? noFaults : asFaultTable(JSON.parse(text)) ?? noFaults;
-  } catch {
-    return noFaults;
-  }
+  return asFaultTable(fieldsOf(text)) ?? noFaults;
 }

@@ -1,3 +1,4 @@
+import { record } from "../../api/json_value.ts";
 import { type DiskCondition, type LinkRule, rulesMax } from "../../platform/faults/mod.ts";
 
 /** What is wrong on purpose in a cluster. The supervisor keeps it, every component holds the newest it was told. */
@@ -41,16 +42,14 @@ export function isEmpty(table: FaultTable): boolean {
 
 /** The table in `value`, or null when it is none. */
 export function asFaultTable(value: unknown): FaultTable | null {
-  if (typeof value !== "object" || value === null) return null;
-  const { version, links, disks } = value as Record<string, unknown>;
+  const { version, links, disks } = record(value);
   if (typeof version !== "number" || !isListOf(links, isLinkFault) || !isListOf(disks, isDiskFault)) return null;
   return { version, links, disks };
 }
 
 /** The change in `value`, or null when it is none. */
 export function asFaultChange(value: unknown): FaultChange | null {
-  if (typeof value !== "object" || value === null) return null;
-  const { kind, owner, links, disks } = value as Record<string, unknown>;
+  const { kind, owner, links, disks } = record(value);
   if (kind === "heal" && (owner === null || typeof owner === "string")) return { kind, owner };
   if (kind === "add" && isListOf(links, isLinkFault) && isListOf(disks, isDiskFault)) return { kind, links, disks };
   return null;
@@ -61,14 +60,12 @@ function isListOf<T>(value: unknown, is: (each: unknown) => each is T): value is
 }
 
 function isLinkFault(value: unknown): value is LinkFault {
-  if (typeof value !== "object" || value === null) return false;
-  const { from, to, owner, cut, delayMs, jitterMs, lossRate } = value as Record<string, unknown>;
+  const { from, to, owner, cut, delayMs, jitterMs, lossRate } = record(value);
   return [from, to, owner].every((each) => typeof each === "string") && typeof cut === "boolean" &&
     [delayMs, jitterMs, lossRate].every((each) => typeof each === "number" && Number.isFinite(each) && each >= 0);
 }
 
 function isDiskFault(value: unknown): value is DiskFault {
-  if (typeof value !== "object" || value === null) return false;
-  const { component, owner, full } = value as Record<string, unknown>;
+  const { component, owner, full } = record(value);
   return typeof component === "string" && typeof owner === "string" && typeof full === "boolean";
 }

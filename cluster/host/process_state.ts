@@ -1,7 +1,8 @@
 import { procStatField } from "../../base/proc_stat.ts";
+import type { ProcessId } from "../../platform/mod.ts";
 import { layout } from "../home.ts";
 import { tryRead } from "./files.ts";
-import { type ProcessId, signalProcess } from "./processes.ts";
+import { signalProcess } from "./processes.ts";
 import type { ThreadSample } from "../supervisor/watchdog.ts";
 
 /** What a component's process is doing, according to /proc, and pausing it in a way that the supervisor respects. */

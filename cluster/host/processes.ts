@@ -1,16 +1,11 @@
-import { procStatField } from "../../base/proc_stat.ts";
-import { readTextIfPresent } from "../home.ts";
+import { record } from "../../api/json_value.ts";
+import { type ProcessId, runningProcessOf } from "../../platform/mod.ts";
+import { readTextIfPresent, writeTextAtomic } from "../home.ts";
+import { fieldsOf } from "../json.ts";
 import type { Command } from "./command.ts";
 import { exists, tryRead } from "./files.ts";
 
 /** Finding and ending processes by pid, guarded against a pid that the kernel has given to someone else. */
-
-/** A process, named so that a later holder of the same pid is not mistaken for it. */
-export interface ProcessId {
-  readonly pid: number;
-  /** Clock ticks since boot (field 22 of /proc/PID/stat); "" where there is no /proc. */
-  readonly startTime: string;
-}
 
 /** Starts a process that outlives this one, in a group of its own, with all that it says appended to `log`. */
 export function spawnDetached(
@@ -32,9 +27,7 @@ export function spawnDetached(
 /** The process with this pid, or null when there is none (or only a zombie). */
 export function identify(pid: number): ProcessId | null {
   try {
-    const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
-    if (["Z", "X"].includes(procStatField(stat, 3))) return null;
-    return { pid, startTime: procStatField(stat, 22) };
+    return runningProcessOf(pid, Deno.readTextFileSync(`/proc/${pid}/stat`));
   } catch (error) {
     if (error instanceof Deno.errors.NotFound && exists("/proc/self/stat")) return null;
   }
@@ -43,15 +36,17 @@ export function identify(pid: number): ProcessId | null {
 
 /** What {@linkcode identify} gave, as JSON. */
 export function parseProcess(text: string | null): ProcessId | null {
-  if (text === null) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== "object" || value === null) return null;
-    const { pid, startTime } = value as Record<string, unknown>;
-    return typeof pid === "number" && typeof startTime === "string" ? { pid, startTime } : null;
-  } catch {
-    return null;
-  }
+  return asProcess(fieldsOf(text));
+}
+
+export function asProcess(value: unknown): ProcessId | null {
+  const { pid, startTime } = record(value);
+  return typeof pid === "number" && typeof startTime === "string" ? { pid, startTime } : null;
+}
+
+/** Writes the file that {@linkcode runningProcess} reads. */
+export async function recordProcess(path: string, process: ProcessId | null): Promise<void> {
+  await writeTextAtomic(path, JSON.stringify(process) + "\n");
 }
 
 /** The process that a file names, if it still runs. */
@@ -108,4 +103,10 @@ export async function allGone(processes: readonly ProcessId[], withinMs: number)
 /** Memory that belongs to this process: its proportional share of what it maps (PSS), in bytes; 0 where unknown. */
 export function residentBytes(pid: number): number {
   return Number(/^Pss:\s+(\d+) kB/m.exec(tryRead(`/proc/${pid}/smaps_rollup`) ?? "")?.[1] ?? 0) * 1024;
+}
+
+/** Handles signals until the result is disposed of. By default those that ask a process to end. */
+export function onSignals(handler: () => void, signals: readonly Deno.Signal[] = ["SIGINT", "SIGTERM"]): Disposable {
+  for (const signal of signals) Deno.addSignalListener(signal, handler);
+  return { [Symbol.dispose]: () => signals.forEach((signal) => Deno.removeSignalListener(signal, handler)) };
 }

@@ -1,6 +1,6 @@
 import { delimiter, dirname, resolve } from "node:path";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
-import { CliError, exitCode, systemFailure } from "../errors.ts";
+import { CliError, failedError, systemFailure } from "../errors.ts";
 import { mayExist } from "../host/files.ts";
 import { accountOf, giveToCaller, makeCallersDirectory, sudoCaller } from "../host/sudo.ts";
 
@@ -61,7 +61,7 @@ function whyNoText(bytes: Uint8Array): string {
 
 /** @param way what to do about it, besides using another file */
 export function cannotChange(path: string, reason: string, cause: unknown, way = "mend it"): CliError {
-  return new CliError(exitCode.failed, `Cannot change the kubeconfig ${path}: ${reason}`, {
+  return failedError(`Cannot change the kubeconfig ${path}: ${reason}`, {
     hint: `${way}, or set KUBECONFIG to another file`,
     cause,
   });

@@ -16,7 +16,7 @@ import {
   requireUnusedName,
   writeCreation,
 } from "../directory.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, notReadyError } from "../errors.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
 import {
   askStatus,
@@ -43,8 +43,6 @@ import { withFreePort } from "../network/taken_addresses.ts";
 import { withNodeLeasesRenewed } from "./node_leases.ts";
 import { type BringUpOptions, waitReady } from "./wait_ready.ts";
 import { components } from "../model/components.ts";
-
-export type { BringUpOptions, Progress } from "./wait_ready.ts";
 
 export interface CreateOptions extends BringUpOptions {
   readonly retain: boolean;
@@ -173,7 +171,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
   let spec = await requireSpec(name);
   const creation = await readCreation(name);
   if (creation?.step === "prepare") {
-    throw new CliError(exitCode.notReady, `The creation of cluster "${name}" was interrupted before it could run`, {
+    throw notReadyError(`The creation of cluster "${name}" was interrupted before it could run`, {
       hint: "repeat the command that was to create it",
     });
   }

@@ -1,5 +1,5 @@
 import { procStatField } from "../../base/proc_stat.ts";
-import type { Platform } from "../../platform/mod.ts";
+import type { Platform, ProcessId } from "../../platform/mod.ts";
 import { criOf } from "../components/cri.ts";
 import { workerOf } from "../model/topology.ts";
 import { relayOf } from "../rootless/relay.ts";
@@ -7,7 +7,7 @@ import { dataDirectory, layout } from "../home.ts";
 import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
 import { workerNetworkOf } from "../network/pod_network.ts";
 import { cgroupNameOf, workerName, workerNumbers } from "../model/addresses.ts";
-import { endProcesses, identify, type ProcessId, signalProcess } from "../host/processes.ts";
+import { endProcesses, identify, signalProcess } from "../host/processes.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { runtimeOf } from "../model/runtimes.ts";
 

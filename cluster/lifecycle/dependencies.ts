@@ -1,7 +1,7 @@
 import { isCompiled } from "../../platform/program/mod.ts";
 import { makeBundle } from "../bundle.ts";
 import { downloadMs, outputWithin } from "../deadlines.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { componentKinds, entryOf } from "../model/components.ts";
 import type { Program } from "../program.ts";
 
@@ -27,7 +27,7 @@ export async function fetchDependencies(program: Program): Promise<void> {
     stderr: "piped",
   });
   if (code !== 0) {
-    throw new CliError(exitCode.failed, `Cannot fetch the dependencies:\n${new TextDecoder().decode(stderr).trim()}`, {
+    throw failedError(`Cannot fetch the dependencies:\n${new TextDecoder().decode(stderr).trim()}`, {
       hint: "the npm registry must be reachable the first time",
     });
   }

@@ -1,9 +1,9 @@
 /** What `up` and `start` tell about the machine. */
 import type { Platform } from "../../platform/mod.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
+import { failedError } from "../errors.ts";
 import { findIdsProblem } from "../rootless/ids.ts";
 import { findEgressProblem } from "../rootless/user_networking.ts";
-import { CliError, exitCode } from "../errors.ts";
 import { readRoutedCidrs } from "../network/pod_network.ts";
 import { hiddenRanges } from "../network/ranges.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
@@ -40,7 +40,7 @@ export async function requireContainers({ name, runtime }: ClusterSpec): Promise
   if (!runtimeOf({ runtime }).managesContainers) return;
   const { obstacles } = await chooseRuntime(runtime);
   if (obstacles.length === 0) return;
-  throw new CliError(exitCode.failed, `Cluster "${name}" cannot start, because containers cannot run here now`, {
+  throw failedError(`Cluster "${name}" cannot start, because containers cannot run here now`, {
     hint: obstacles.join(". "),
   });
 }

@@ -1,23 +1,25 @@
 import { poll } from "../../platform/async/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { ClusterNetwork } from "../../containers/mod.ts";
-import type { Platform } from "../../platform/mod.ts";
+import type { Platform, ProcessId } from "../../platform/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { atSocket, inDirectory } from "../components/component_socket.ts";
+import type { Command } from "../host/command.ts";
 import { entriesOf } from "../host/files.ts";
+import { fieldsOf } from "../json.ts";
 import { completeIdentities } from "../pki/identities.ts";
 import type { ClusterControl } from "../reshape/control.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
 import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
 import { markRemoved, removeDirectory } from "../directory.ts";
 import { engineFlags } from "../model/engine_flags.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, failedError, notReadyError } from "../errors.ts";
 import type { PublishResult } from "../faults/publisher.ts";
 import type { FaultChange } from "../faults/table.ts";
-import { dataDirectory, layout, readTextIfPresent, requireWritable, writeTextAtomic } from "../home.ts";
+import { dataDirectory, layout, readTextIfPresent, requireWritable } from "../home.ts";
 import { findIdMappings } from "../rootless/ids.ts";
 import { respawning } from "../rootless/respawn.ts";
-import { type Command, inNamespacesOf, inOwnNetwork, inUserNamespace } from "../rootless/namespaces.ts";
+import { inNamespacesOf, inOwnNetwork, inUserNamespace } from "../rootless/namespaces.ts";
 import { startUserNetworking } from "../rootless/user_networking.ts";
 import { inHelperScope, supervisorPlacement } from "../host/cluster_cgroup.ts";
 import { removeRuntimeState, sweepContainers } from "./cleanup.ts";
@@ -26,10 +28,11 @@ import { releaseSlice } from "../network/slices.ts";
 import { processesOf } from "../model/topology.ts";
 import {
   allGone,
+  asProcess,
   endProcesses,
   identify,
   parseProcess,
-  type ProcessId,
+  recordProcess,
   runningProcess,
   spawnDetached,
 } from "../host/processes.ts";
@@ -117,10 +120,8 @@ export function liveControl(name: string, platform = toolPlatform()): ClusterCon
 }
 
 function refusal(name: string, answer: ControlResponse | null): CliError {
-  if (answer?.op === "refused") return new CliError(exitCode.notReady, answer.reason);
-  return new CliError(exitCode.notReady, `Cluster "${name}" does not run`, {
-    hint: `deno task cluster start --name ${name}`,
-  });
+  if (answer?.op === "refused") return notReadyError(answer.reason);
+  return notReadyError(`Cluster "${name}" does not run`, { hint: `deno task cluster start --name ${name}` });
 }
 
 /**
@@ -173,7 +174,7 @@ export async function launchPortForwarder(name: string, platform: Platform): Pro
     wrap: (command) => inHelperScope(name, "gate", respawning(inUserNamespace(command, ids))),
     isThere: () => isRunning(layout.forwarderPid),
   }, platform);
-  await writeTextAtomic(`${directory}/${layout.forwarderRespawnPid}`, JSON.stringify(keeper) + "\n");
+  await recordProcess(`${directory}/${layout.forwarderRespawnPid}`, keeper);
 }
 
 interface Launch {
@@ -199,7 +200,7 @@ async function launch({ name, what, wrap, isThere }: Launch, platform: Platform)
     options,
     async () => await isThere() ? "started" : identify(child.pid) === null && "ended",
   );
-  if (outcome !== "started") throw new CliError(exitCode.failed, `The ${what} did not start`, { hint: `see ${log}` });
+  if (outcome !== "started") throw failedError(`The ${what} did not start`, { hint: `see ${log}` });
   return identify(child.pid);
 }
 
@@ -250,15 +251,8 @@ async function cleanUp(what: string, step: Promise<void> | undefined, { log }: P
 
 /** What a supervisor has started, whether it lives or not. */
 export async function recordedProcesses(directory: string): Promise<ProcessId[]> {
-  const text = await readTextIfPresent(`${directory}/${layout.state}`);
-  if (text === null) return [];
-  try {
-    const value: unknown = JSON.parse(text);
-    const list = (value as { components?: unknown }).components;
-    return Array.isArray(list) ? list.flatMap((each) => parseProcess(JSON.stringify(each)) ?? []) : [];
-  } catch {
-    return [];
-  }
+  const { components } = fieldsOf(await readTextIfPresent(`${directory}/${layout.state}`));
+  return Array.isArray(components) ? components.flatMap((each) => asProcess(each) ?? []) : [];
 }
 
 async function removeSockets(directory: string): Promise<void> {

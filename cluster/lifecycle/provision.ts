@@ -2,13 +2,13 @@ import { omitUndefined } from "../../base/objects.ts";
 import { chooseAddOns } from "../addons.ts";
 import type { ApiServerRequest, ReadOptions } from "../components/api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
+import { failedError, usageError } from "../errors.ts";
 import type { AddOn } from "../model/add_ons.ts";
 import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
 import { numberedInstance, tcpEndpoint } from "../model/topology.ts";
 import { type OptionValues, storedOptions } from "../options.ts";
 import { maxWorkers } from "../sim/limits.ts";
 import { readCloudRequest } from "./cloud_request.ts";
-import { CliError, exitCode } from "../errors.ts";
 import { type ExternalStoreRequest, readExternalStore } from "../components/external_store.ts";
 import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
@@ -56,7 +56,7 @@ export interface UpRequest extends OptionValues {
 
 function between(what: string, value: number, low: number, high: number): void {
   if (!Number.isSafeInteger(value) || value < low || value > high) {
-    throw new CliError(exitCode.usage, `Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
+    throw usageError(`Invalid ${what} ${value}: must be a whole number from ${low} to ${high}`);
   }
 }
 
@@ -67,8 +67,7 @@ export function checkCounts(
 ): void {
   between(`${prefix}control-planes`, controlPlanes, 1, maxControlPlanes);
   if (controlPlanes % 2 === 0) {
-    throw new CliError(
-      exitCode.usage,
+    throw usageError(
       `Invalid ${prefix}control-planes ${controlPlanes}: an even number of members survives no more failures than one less`,
       { hint: `use ${controlPlanes - 1} or ${controlPlanes + 1}` },
     );
@@ -81,7 +80,7 @@ function checkRequest(request: UpRequest): void {
   checkName(request.name);
   checkCounts(request, "--");
   if (request.workers + request.hollowNodes === 0 && request.bareNodes !== true && request.storeOnly !== true) {
-    throw new CliError(exitCode.usage, "A cluster needs a node: --workers and --hollow-nodes are both 0");
+    throw usageError("A cluster needs a node: --workers and --hollow-nodes are both 0");
   }
   if (request.port !== undefined) between("--port", request.port, 1, 65_535);
   if (request.listen !== undefined) checkListen(request.listen, request.port);
@@ -98,13 +97,11 @@ function checkListen(address: string, port: number | undefined): void {
     .map((each) => each.address);
   if (others.includes(address)) {
     if (port === undefined || isFree(address, port)) return;
-    throw new CliError(exitCode.failed, `Cannot listen on ${address}:${port}: it is in use`);
+    throw failedError(`Cannot listen on ${address}:${port}: it is in use`);
   }
-  throw new CliError(
-    exitCode.usage,
-    `Invalid --listen ${address}: other machines cannot reach this machine at that address`,
-    { hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}` },
-  );
+  throw usageError(`Invalid --listen ${address}: other machines cannot reach this machine at that address`, {
+    hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
+  });
 }
 
 async function checkThresholds(text: string | undefined): Promise<void> {
@@ -114,7 +111,7 @@ async function checkThresholds(text: string | undefined): Promise<void> {
     parseThresholds(text);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new CliError(exitCode.usage, `--eviction-hard: ${error.message}`);
+    throw usageError(`--eviction-hard: ${error.message}`);
   }
 }
 
@@ -134,12 +131,12 @@ async function checkRuntime(asked: UpRequest["runtime"]): Promise<RuntimeChoice>
   const choice = await chooseRuntime(asked);
   const { runtime, obstacles, isRootless } = choice;
   if (runtimeOf(choice).usesCriSocket && isRootless) {
-    throw new CliError(exitCode.failed, "Only root can set up pod networks for a CRI runtime", {
+    throw failedError("Only root can set up pod networks for a CRI runtime", {
       hint: "use sudo, or --runtime container, which any user may",
     });
   }
   if (hasPodNetwork({ runtime }) && obstacles.length > 0) {
-    throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`, {
+    throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`, {
       hint: "--runtime process runs the built-in images as plain processes, with any user",
     });
   }
@@ -154,7 +151,7 @@ export async function findCriAddress(wanted: string | undefined): Promise<string
   const isSocket = (path: string) => Deno.stat(path).then((info) => info.isSocket === true, () => false);
   const candidates = wanted === undefined ? criSockets : [wanted.replace(/^unix:(\/\/)?/, "")];
   for (const path of candidates) if (await isSocket(path)) return `unix:${path}`;
-  throw new CliError(exitCode.failed, `No container runtime listens at ${candidates.join(" or ")}`, {
+  throw failedError(`No container runtime listens at ${candidates.join(" or ")}`, {
     hint: "start containerd or CRI-O, say where with --cri-socket, or use --runtime container, which needs neither",
   });
 }
@@ -169,15 +166,12 @@ async function findCni(
 ): Promise<ClusterSpec["cni"]> {
   if (cniConfDir === undefined) {
     if (cniBinDir === undefined) return undefined;
-    throw new CliError(exitCode.usage, "--cni-bin-dir goes with --cni-conf-dir");
+    throw usageError("--cni-bin-dir goes with --cni-conf-dir");
   }
   if (runtimeOf({ runtime }).podNetwork !== "own") {
-    throw new CliError(
-      exitCode.usage,
-      `--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`,
-    );
+    throw usageError(`--cni-conf-dir is for --runtime container: pods of ${runtime} have other networks`);
   }
-  if (isRootless) throw new CliError(exitCode.usage, "CNI plug-ins change the host's network, which needs root");
+  if (isRootless) throw usageError("CNI plug-ins change the host's network, which needs root");
   const { CniError, readNetworkConfig } = await import("../../containers/mod.ts");
   const { createDisk } = await import("../../platform/deno/mod.ts");
   const absolute = (path: string) => Deno.realPath(path).catch(() => path);
@@ -187,7 +181,7 @@ async function findCni(
   };
   await readNetworkConfig(cni, createDisk()).catch((error) => {
     if (!(error instanceof CniError)) throw error;
-    throw new CliError(exitCode.usage, error.message, { hint: "plug-ins: apt install containernetworking-plugins" });
+    throw usageError(error.message, { hint: "plug-ins: apt install containernetworking-plugins" });
   });
   return cni;
 }
@@ -205,11 +199,9 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   checkRequest(request);
   const cloud = readCloudRequest(request);
   if (Deno.build.os === "windows") {
-    throw new CliError(
-      exitCode.failed,
-      "A cluster's processes need unix sockets and signals, which Deno lacks on Windows",
-      { hint: "run it in WSL 2; Cluster.sim() needs neither" },
-    );
+    throw failedError("A cluster's processes need unix sockets and signals, which Deno lacks on Windows", {
+      hint: "run it in WSL 2; Cluster.sim() needs neither",
+    });
   }
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
@@ -218,19 +210,16 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   const wanted = new Set([...chooseAddOns(request, runtime), ...request.moreAddOns ?? []]);
   const addOns = chooseAddOns({ ...request, addOns: [...wanted] }, runtime);
   if (request.proxyMode === "nft" && !hasOwnPodNetwork({ runtime, cni })) {
-    throw new CliError(
-      exitCode.usage,
-      "--proxy-mode nft needs the cluster's own pod network: --runtime container, without CNI",
-    );
+    throw usageError("--proxy-mode nft needs the cluster's own pod network: --runtime container, without CNI");
   }
   if (request.isolateNodes === true && !hasOwnPodNetwork({ runtime, cni })) {
     const message = "--isolate-nodes needs the cluster's own pod network: --runtime container, without CNI";
-    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
   }
   const external = request.store === undefined ? null : await readExternalStore(request.store);
   const storeOptions = readStoreRequest(request.storeOptions ?? {});
   if (external !== null && Object.values(request.storeOptions ?? {}).some((each) => each !== undefined)) {
-    throw new CliError(exitCode.usage, "Store flags cannot be used with --store: configure the external etcd itself");
+    throw usageError("Store flags cannot be used with --store: configure the external etcd itself");
   }
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
   await checkThresholds(request.evictionHard);
@@ -238,7 +227,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
   if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
     const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;
-    throw new CliError(exitCode.usage, message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
+    throw usageError(message, choice.isFallback ? { hint: choice.obstacles.join(". ") } : {});
   }
   const ranges = hasPodNetwork({ runtime })
     ? planRanges(request, { used: await readUsedCidrs(), slices: allSlices, isRootless })

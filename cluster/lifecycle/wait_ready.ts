@@ -1,10 +1,11 @@
 import type { Node } from "../../api/gen/types.ts";
 import { nodes as nodeResource, serviceAccounts } from "../../api/resources.ts";
+import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminClient } from "../api_access.ts";
 import { isReady } from "../model/ready.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, failedError, notReadyError } from "../errors.ts";
 import { askStatus, failureDetails } from "./lifecycle.ts";
 import { memberProblems } from "../components/member_problems.ts";
 import { processesOf } from "../model/topology.ts";
@@ -44,26 +45,23 @@ export async function waitReady(
   const { joined } = spec;
   const wanted = spec.workers + spec.hollowNodes;
   const seconds = Math.round(options.waitMs / 1000);
-  for (;;) {
+  const isAwaited = ({ metadata }: Readonly<Node>) => joined === undefined || metadata?.name === joined.node;
+  let ready = 0;
+  const isUsable = await poll(platform, { timeoutMs: deadline - performance.now(), intervalMs: pollMs }, async () => {
     const list = await client.list<Node>(nodeResource).catch(() => null);
-    const isAwaited = ({ metadata }: Readonly<Node>) => joined === undefined || metadata?.name === joined.node;
-    const ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
+    ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
     // Without it no pod can be created: the first command after `up` may be `kubectl run`.
-    const account = joined !== undefined ||
-      await client.get(serviceAccounts, "default", "default").then(() => true, () => false);
-    if (ready >= wanted && account) break;
-    if (performance.now() > deadline) {
-      const missing = ready < wanted
-        ? `Only ${ready} of ${wanted} nodes were Ready after ${seconds} s`
-        : `The ServiceAccount default/default did not exist after ${seconds} s`;
-      const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease)
-        ?.name;
-      const component = ready < wanted ? kubelet : "controller-manager-0";
-      throw new CliError(exitCode.notReady, missing, {
-        hint: `see deno task cluster logs ${component}; ${moreTime(options)}`,
-      });
-    }
-    await platform.timers.sleep(pollMs);
+    return ready >= wanted &&
+      (joined !== undefined || await client.get(serviceAccounts, "default", "default").catch(() => null));
+  });
+  if (isUsable === undefined) {
+    const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease);
+    const [missing, component] = ready < wanted
+      ? [`Only ${ready} of ${wanted} nodes were Ready`, kubelet?.name]
+      : ["The ServiceAccount default/default did not exist", "controller-manager-0"];
+    throw notReadyError(`${missing} after ${seconds} s`, {
+      hint: `see deno task cluster logs ${component}; ${moreTime(options)}`,
+    });
   }
   const elapsedMs = performance.now() - startedAt;
   options.onProgress({ kind: "ready", name: "nodes", detail: `${wanted} of ${wanted} Ready`, elapsedMs });
@@ -106,7 +104,7 @@ async function requireUsableMembers(spec: ClusterSpec, components: readonly Comp
   const problems = await memberProblems(spec);
   if (problems[0] === undefined) return;
   const message = problems.map(({ name, message }) => `${name}: ${message}`).join("\n   ");
-  throw new CliError(exitCode.failed, message, { hint: problems[0].hint });
+  throw failedError(message, { hint: problems[0].hint });
 }
 
 async function notReady(
@@ -121,10 +119,10 @@ async function notReady(
   for (const line of await failureDetails(spec, components)) options.onProgress({ kind: "log", line });
   const toKeep = options.retain === false ? "; --retain keeps the cluster for inspection" : "";
   return broken === null
-    ? new CliError(exitCode.notReady, `Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
+    ? notReadyError(`Not all components were ready after ${Math.round(options.waitMs / 1000)} s`, {
       hint: moreTime(options) + toKeep,
     })
-    : new CliError(exitCode.failed, `${broken} keeps crashing`, { hint: "its last log lines are above" + toKeep });
+    : failedError(`${broken} keeps crashing`, { hint: "its last log lines are above" + toKeep });
 }
 
 function moreTime({ waitMs }: BringUpOptions): string {

@@ -8,7 +8,7 @@ import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { RestClient } from "../../client/types.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, notReadyError } from "../errors.ts";
 import { algorithm, importKey, type KeyPair, newKey } from "../pki/authority.ts";
 
 const lookMs = 100;
@@ -70,13 +70,10 @@ async function issued(client: RestClient, name: string, time: Pick<Platform, "cl
     if (status?.certificate !== undefined) return fromUtf8(decodeBase64(status.certificate) ?? new Uint8Array(0));
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
     if (refusal === undefined) return null;
-    throw new CliError(
-      exitCode.failed,
-      `The cluster denied the certificate request: ${refusal.message ?? refusal.reason}`,
-    );
+    throw failedError(`The cluster denied the certificate request: ${refusal.message ?? refusal.reason}`);
   });
   if (cert !== undefined) return cert;
-  throw new CliError(exitCode.notReady, `The CertificateSigningRequest ${name} was not signed`, {
+  throw notReadyError(`The CertificateSigningRequest ${name} was not signed`, {
     hint: `on the cluster's machine: deno task cluster kubectl -- describe csr ${name}`,
   });
 }

@@ -3,7 +3,7 @@ import { errorMessage } from "../../base/errors.ts";
 import { findEntry, inlinePem, parseKubeconfig } from "../../client/config/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { CallHttps, Platform } from "../../platform/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { CliError, failedError, notReadyError } from "../errors.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { type BootstrapToken, tokenText } from "./token.ts";
 import { clusterInfoPath } from "./join_objects.ts";
@@ -52,20 +52,20 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<un
     insecure: true,
     signal: AbortSignal.timeout(answerMs),
   }).catch((cause) => {
-    throw new CliError(exitCode.notReady, `No cluster answers at ${server}: ${errorMessage(cause)}`, {
+    throw notReadyError(`No cluster answers at ${server}: ${errorMessage(cause)}`, {
       hint: "the cluster must be created with up --listen ADDRESS; also check for a firewall",
       cause,
     });
   });
   const body = await answer.text();
   if (answer.ok) return JSON.parse(body);
-  throw new CliError(exitCode.notReady, `The cluster at ${server} takes no other machines yet`, {
+  throw notReadyError(`The cluster at ${server} takes no other machines yet`, {
     hint: "on the cluster's machine, deno task cluster token create prints the join command",
   });
 }
 
 export function unknownToken({ id }: BootstrapToken): CliError {
-  return new CliError(exitCode.failed, `The cluster knows no token ${id}, or it has expired`, {
+  return failedError(`The cluster knows no token ${id}, or it has expired`, {
     hint: "there, deno task cluster token create makes a new one",
   });
 }
@@ -73,7 +73,7 @@ export function unknownToken({ id }: BootstrapToken): CliError {
 async function requireSigned(content: string, signature: string, token: BootstrapToken): Promise<void> {
   const { detachedJws } = await import("../../controllers/mod.ts");
   if (signature === await detachedJws(content, token.id, token.secret)) return;
-  throw new CliError(exitCode.failed, `The token ${tokenText(token)} is not the cluster's: its second half differs`, {
+  throw failedError(`The token ${tokenText(token)} is not the cluster's: its second half differs`, {
     hint: "copy the whole command that deno task cluster token create has printed",
   });
 }
@@ -83,16 +83,14 @@ function authorityIn(kubeconfig: string, server: string): string {
     // As kubeadm writes it, this kubeconfig has one cluster, without a name, and no context.
     return inlinePem(findEntry([parseKubeconfig(kubeconfig, "cluster-info")], "cluster", ""), "certificate-authority");
   } catch {
-    throw new CliError(exitCode.failed, `The cluster at ${server} does not publish its CA certificate`);
+    throw failedError(`The cluster at ${server} does not publish its CA certificate`);
   }
 }
 
 async function requireHash(authority: string, hashes: readonly string[]): Promise<string> {
   const hash = await authorityHash(authority);
   if (hashes.includes(hash)) return authority;
-  throw new CliError(
-    exitCode.failed,
-    `The cluster's CA certificate has the hash ${hash}, and not ${hashes.join(" or ")}`,
-    { hint: "this is not the cluster that printed the join command, or the connection is being intercepted" },
-  );
+  throw failedError(`The cluster's CA certificate has the hash ${hash}, and not ${hashes.join(" or ")}`, {
+    hint: "this is not the cluster that printed the join command, or the connection is being intercepted",
+  });
 }

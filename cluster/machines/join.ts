@@ -7,7 +7,7 @@ import { callHttps } from "../../platform/deno/mod.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { adminTls } from "../api_access.ts";
 import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, usageError } from "../errors.ts";
 import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
@@ -86,7 +86,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
 
 function checkNodeName(name: string): void {
   if (/^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/.test(name)) return;
-  throw new CliError(exitCode.usage, `Invalid node name "${name}": use lower-case letters, digits, dashes and dots`, {
+  throw usageError(`Invalid node name "${name}": use lower-case letters, digits, dashes and dots`, {
     hint: "choose one with --node-name",
   });
 }
@@ -95,12 +95,10 @@ async function requireIsolation(): Promise<RuntimeChoice> {
   const choice = await chooseRuntime("container");
   const { obstacles, isRootless } = choice;
   if (obstacles.length > 0) {
-    throw new CliError(exitCode.failed, `Containers cannot be isolated here. ${obstacles.join(". ")}`);
+    throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`);
   }
   if (isRootless) {
-    throw new CliError(exitCode.failed, "Only root can set up a pod network that other machines can reach", {
-      hint: "use sudo",
-    });
+    throw failedError("Only root can set up a pod network that other machines can reach", { hint: "use sudo" });
   }
   return choice;
 }
@@ -112,7 +110,7 @@ async function readSharedSpec(guest: RestClient, { server, token }: JoinRequest)
   } catch (cause) {
     if (cause instanceof ApiError && cause.code === 401) throw unknownToken(token);
     const hint = "there, deno task cluster token create prepares it";
-    throw new CliError(exitCode.failed, `The cluster at ${server} does not say how to join it`, { hint, cause });
+    throw failedError(`The cluster at ${server} does not say how to join it`, { hint, cause });
   }
 }
 

@@ -4,7 +4,7 @@ import { nodes } from "../../api/resources.ts";
 import { isAlreadyExists, isNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Timers } from "../../platform/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, notReadyError } from "../errors.ts";
 import { isReady } from "../model/ready.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 
@@ -25,9 +25,7 @@ export async function requireFreeName(client: RestClient, name: string): Promise
   // Workers of the cluster's first machine keep their names, whatever becomes of them.
   const hasJoined = node?.metadata?.annotations?.[machineAnnotation] !== undefined;
   if (node === null || (hasJoined && !isReady(node))) return;
-  throw new CliError(exitCode.failed, `The cluster has a node named "${name}" already`, {
-    hint: "choose another with --node-name",
-  });
+  throw failedError(`The cluster has a node named "${name}" already`, { hint: "choose another with --node-name" });
 }
 
 /** @param address of this machine, for the others */
@@ -66,7 +64,7 @@ export async function awaitRange(client: RestClient, name: string, timers: Timer
     if (spec?.podCIDR !== undefined) return spec.podCIDR;
     await timers.sleep(lookMs);
   }
-  throw new CliError(exitCode.notReady, "The cluster has given this machine no addresses for its pods", {
+  throw notReadyError("The cluster has given this machine no addresses for its pods", {
     hint: "on the cluster's machine: deno task cluster logs machines",
   });
 }

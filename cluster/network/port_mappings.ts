@@ -1,7 +1,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import type { Component, Log, Network, StreamListener } from "../../platform/mod.ts";
+import { failedError, usageError } from "../errors.ts";
 import { forwardPort, type PortForward } from "../rootless/port_forward.ts";
-import { CliError, exitCode } from "../errors.ts";
 import { type ClusterSpec, isRootless, type PortMapping } from "../model/spec.ts";
 import { isFree } from "./taken_addresses.ts";
 import { workersOf } from "../model/topology.ts";
@@ -20,18 +20,15 @@ export function requireMappable(
   for (const { listenAddress, hostPort, node } of ports) {
     if (hostPort === port || hostPort === registry) {
       const whose = hostPort === port ? "API" : "registry";
-      throw new CliError(exitCode.usage, `Port ${hostPort} cannot be forwarded to a node: it is the ${whose}'s`);
+      throw usageError(`Port ${hostPort} cannot be forwarded to a node: it is the ${whose}'s`);
     }
     const number = Number(/^worker-(\d+)$/.exec(node ?? "worker-1")?.[1] ?? 0);
     if (number < 1 || number > workers) {
-      throw new CliError(
-        exitCode.usage,
-        `Port ${hostPort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`,
-      );
+      throw usageError(`Port ${hostPort} cannot be forwarded to ${node ?? "a node"}: there are ${workers} workers`);
     }
     const reason = whyNot(listenAddress, hostPort);
     if (reason !== null) {
-      throw new CliError(exitCode.failed, `Cannot listen on ${listenAddress}:${hostPort}: ${reason}`, {
+      throw failedError(`Cannot listen on ${listenAddress}:${hostPort}: ${reason}`, {
         hint: "map another port of this machine in its place",
       });
     }

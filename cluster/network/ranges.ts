@@ -1,6 +1,6 @@
 /** The address ranges of pods and Services: `--pod-cidr` and `--service-cidr`, or ranges that the host does not route. */
 import { cidrText, containsIp, masked, parseCidr } from "../../base/ip.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, usageError } from "../errors.ts";
 import { clusterCidr, serviceCidr } from "../model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 
@@ -43,14 +43,13 @@ export function checkRanges({ podCidr, serviceCidr }: RangeRequest): void {
   if (podCidr !== undefined) checkRange("--pod-cidr", podCidr, [16, 16], "10.244.0.0/16");
   if (serviceCidr !== undefined) checkRange("--service-cidr", serviceCidr, [12, 27], "10.96.0.0/16");
   if (podCidr === undefined || serviceCidr === undefined || !overlap(podCidr, serviceCidr)) return;
-  throw new CliError(exitCode.usage, `--service-cidr ${serviceCidr} overlaps --pod-cidr ${podCidr}`, {
+  throw usageError(`--service-cidr ${serviceCidr} overlaps --pod-cidr ${podCidr}`, {
     hint: "without --service-cidr, Services take the last /20 of the pods' range",
   });
 }
 
 function checkRange(flag: string, text: string, [least, most]: readonly [number, number], example: string): void {
-  const invalid = (reason: string) =>
-    new CliError(exitCode.usage, `Invalid ${flag} ${text}: ${reason}`, { hint: `such as ${example}` });
+  const invalid = (reason: string) => usageError(`Invalid ${flag} ${text}: ${reason}`, { hint: `such as ${example}` });
   const range = text.includes(":") ? undefined : parseCidr(text);
   if (range === undefined) throw invalid("it is not one IPv4 range");
   if (range.prefix < least || range.prefix > most) {
@@ -84,7 +83,7 @@ export function planRanges(request: RangeRequest, { used, slices, isRootless }: 
     // A broader route, such as a VPN's, yields to the cluster's, and its user has chosen so.
     const clash = used.find((each) => overlap(each, wanted) && bitsOf(each) >= bitsOf(wanted));
     if (clash === undefined) continue;
-    throw new CliError(exitCode.failed, `${flag} ${wanted} overlaps ${clash}, which this machine uses`, {
+    throw failedError(`${flag} ${wanted} overlaps ${clash}, which this machine uses`, {
       hint: "ip route show table all says for what",
     });
   }

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../base/errors.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { apiServerPort, reservationPort } from "../model/addresses.ts";
 import { balancerMetricsPort, storeMetricsPort } from "../model/components.ts";
 import { readSpec } from "../spec_file.ts";
@@ -77,18 +77,16 @@ export function claimSlice(name: string, otherUse: (slice: number) => string | n
     }
     if (inTheWay.size > 0) {
       const ranges = [...inTheWay].slice(0, 3).join(", ");
-      throw new CliError(
-        exitCode.failed,
-        `No range from 10.64 to 10.250 is free for pods: this machine uses ${ranges}`,
-        { hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach" },
-      );
+      throw failedError(`No range from 10.64 to 10.250 is free for pods: this machine uses ${ranges}`, {
+        hint: "ip route shows for what (a VPN?); --pod-cidr takes a /16 that you need not reach",
+      });
     }
     if (taken.size <= lastSlice - firstSlice) {
-      throw new CliError(exitCode.failed, `Another program listens at port ${apiServerPort} of all addresses`, {
+      throw failedError(`Another program listens at port ${apiServerPort} of all addresses`, {
         hint: `ss -ltnp 'sport = :${apiServerPort}' shows which: another Kubernetes, perhaps; end it first`,
       });
     }
-    throw new CliError(exitCode.failed, "Every address range from 127.64 to 127.250 is claimed", {
+    throw failedError("Every address range from 127.64 to 127.250 is claimed", {
       hint: "deno task cluster list shows the clusters; deno task cluster down --name NAME frees one",
     });
   });
@@ -107,11 +105,9 @@ export function claimGivenSlice(
     const use = owner === undefined ? otherUse(slice) : `its own cluster "${owner}"`;
     const claim = use === null ? reserveSlice(slice) : null;
     if (claim === null) {
-      throw new CliError(
-        exitCode.failed,
-        `The cluster's pods have ${podCidr}, which this machine uses already`,
-        { hint: use === null ? "ip route shows for what" : `for ${use}` },
-      );
+      throw failedError(`The cluster's pods have ${podCidr}, which this machine uses already`, {
+        hint: use === null ? "ip route shows for what" : `for ${use}`,
+      });
     }
     return await record(register, name, claim);
   });
@@ -171,7 +167,7 @@ export function pickPort(wanted: number | undefined): number {
     return port;
   } catch (cause) {
     const reason = cause instanceof Deno.errors.AddrInUse ? "it is in use" : errorMessage(cause);
-    throw new CliError(exitCode.failed, `Cannot listen on 127.0.0.1:${wanted}: ${reason}`, {
+    throw failedError(`Cannot listen on 127.0.0.1:${wanted}: ${reason}`, {
       hint: "choose another with --port, or leave it out to take a free one",
       cause,
     });

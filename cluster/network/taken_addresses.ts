@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
 import { processesOf } from "../model/topology.ts";
 import { changeSpec } from "../spec_file.ts";
@@ -17,20 +17,20 @@ export async function withFreePort(spec: ClusterSpec): Promise<ClusterSpec> {
     if (hostname === undefined || port === undefined || Number(port) === spec.port || isFree(hostname, Number(port))) {
       continue;
     }
-    throw new CliError(exitCode.failed, `Cannot start ${name}: another program listens at ${hostname}:${port}`, {
+    throw failedError(`Cannot start ${name}: another program listens at ${hostname}:${port}`, {
       hint: `ss -ltnp 'sport = :${port}' shows which; Kubernetes's own programs do on all addresses`,
     });
   }
   if (spec.listen !== undefined && !isFree(spec.listen, spec.port)) {
     // Machines that have joined know no other.
-    throw new CliError(exitCode.failed, `Another program listens at ${spec.listen}:${spec.port}, the API's address`, {
+    throw failedError(`Another program listens at ${spec.listen}:${spec.port}, the API's address`, {
       hint: `ss -ltnp 'sport = :${spec.port}' shows which; end it first`,
     });
   }
   if (isFree("127.0.0.1", spec.port)) return spec;
   let port = spec.port + 1;
   while (port <= portMax && !isFree("127.0.0.1", port)) port++;
-  if (port > portMax) throw new CliError(exitCode.failed, `Every port of 127.0.0.1 from ${spec.port} on is in use`);
+  if (port > portMax) throw failedError(`Every port of 127.0.0.1 from ${spec.port} on is in use`);
   return await changeSpec(dataDirectory(spec.name), (current) => ({ ...current, port }));
 }
 
@@ -39,16 +39,12 @@ export function requireLoopback(hostname: string): void {
   try {
     Deno.listen({ hostname, port: 0 }).close();
   } catch (cause) {
-    throw new CliError(
-      exitCode.failed,
-      `This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`,
-      {
-        hint: Deno.build.os === "linux"
-          ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
-          : "use a virtual machine with Linux; Cluster.sim() needs no address",
-        cause,
-      },
-    );
+    throw failedError(`This machine does not answer at ${hostname}, and a cluster needs all of 127.0.0.0/8`, {
+      hint: Deno.build.os === "linux"
+        ? "ip link set lo up; ip address add 127.0.0.1/8 dev lo"
+        : "use a virtual machine with Linux; Cluster.sim() needs no address",
+      cause,
+    });
   }
 }
 

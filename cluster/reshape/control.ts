@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { notReadyError } from "../errors.ts";
 import { layout } from "../home.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import type { Instance } from "../model/topology.ts";
@@ -44,7 +44,7 @@ export async function componentsReady(
     return missing.length === 0;
   });
   if (isReady) return;
-  throw new CliError(exitCode.notReady, `Not ready in time: ${missing.join(", ")}`, {
+  throw notReadyError(`Not ready in time: ${missing.join(", ")}`, {
     hint: `see deno task cluster logs ${missing[0]} --name ${(await control.readSpec()).name}; more time: --wait 120s`,
   });
 }

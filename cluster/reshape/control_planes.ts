@@ -1,4 +1,4 @@
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { replaceComponent } from "./control.ts";
 import { addMember, listMembers, removeMember } from "./members.ts";
 import { firstStoreMembers, numberInName, storeMembers, storeName } from "../model/addresses.ts";
@@ -10,8 +10,7 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
   const { spec, waitMs, tell } = reshaping;
   checkCounts({ ...spec, controlPlanes });
   if (spec.allInOne === true) {
-    throw new CliError(
-      exitCode.failed,
+    throw failedError(
       `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`,
       {
         hint:

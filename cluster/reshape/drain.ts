@@ -1,7 +1,7 @@
 import type { Pod } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { ApiError, isNotFound } from "../../client/mod.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { type Reshaping, waitFor } from "./reshaping.ts";
 
 /** Pods that a sentence names; of more it says how many. */
@@ -20,7 +20,7 @@ export async function drain(
   const movable = async () => (await podsOn(reshaping, names)).filter((pod) => !staysWithNode(pod));
   const unowned = (await movable()).filter((pod) => controllerOf(pod) === undefined && !hasEnded(pod));
   if (unowned.length > 0 && !force) {
-    throw new CliError(exitCode.failed, `No controller would recreate these pods: ${named(unowned)}`, {
+    throw failedError(`No controller would recreate these pods: ${named(unowned)}`, {
       hint: "nothing was changed; --force deletes them",
     });
   }

@@ -1,7 +1,7 @@
 import { poll } from "../../platform/async/mod.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../store/mod.ts";
 import { defaultWaitMs } from "../deadlines.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, notReadyError } from "../errors.ts";
 import { firstStoreMembers, maxStoreNumber, storeMembers, storeName } from "../model/addresses.ts";
 import { components } from "../model/components.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -49,10 +49,7 @@ export async function addMember(
     const recorded = await readRecord<number>(control, addingRecord);
     const isInterrupted = recorded !== null && present.some(({ id }) => id === storeName(recorded));
     if (!isInterrupted && present.length >= membersMax) {
-      throw new CliError(
-        exitCode.failed,
-        `Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`,
-      );
+      throw failedError(`Cannot add a member: the store has ${present.length}, and the limit is ${membersMax}`);
     }
     const number = isInterrupted ? recorded : await claimNumber(control);
     await writeRecord(control, addingRecord, number);
@@ -67,7 +64,7 @@ async function claimNumber(control: ClusterControl): Promise<number> {
   const claimed = await control.changeSpec((spec) =>
     withMembers(spec, ({ numbers, next }) => {
       if (next > maxStoreNumber) {
-        throw new CliError(exitCode.failed, "Cannot add a member: all its addresses were used");
+        throw failedError("Cannot add a member: all its addresses were used");
       }
       return { numbers, next: next + 1 };
     })
@@ -101,7 +98,7 @@ async function joinMember(
   if (learner || await poll(platform, { timeoutMs: waitMs, intervalMs }, () => promoted(store, member.id))) {
     return member.id;
   }
-  throw new CliError(exitCode.notReady, `${member.id} has not caught up with the others: it is a learner`, {
+  throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
     hint: "deno task cluster status shows it; member remove undoes it",
   });
 }
@@ -123,7 +120,7 @@ export async function replaceMember(control: ClusterControl, name: string, waitM
     const learner = old?.isLearner ?? recorded?.learner;
     if (learner === undefined) {
       const hint = `its members are ${members.map(({ id }) => id).join(", ")}`;
-      throw new CliError(exitCode.failed, `The store has no member "${name}"`, { hint });
+      throw failedError(`The store has no member "${name}"`, { hint });
     }
     // A recorded successor that is no member has never joined, or was removed since and cannot come back.
     const hasJoined = recorded !== null && members.some(({ id }) => id === storeName(recorded.number));
@@ -151,7 +148,7 @@ async function membersByQuorum(spec: ClusterSpec, store: Store): Promise<readonl
     return await store.membership.list();
   } catch (cause) {
     if (!(cause instanceof StoreError)) throw cause;
-    throw new CliError(exitCode.notReady, `The store of cluster "${spec.name}" has no quorum: ${cause.message}`, {
+    throw notReadyError(`The store of cluster "${spec.name}" has no quorum: ${cause.message}`, {
       hint: `if most members have lost their data: deno task cluster recover --name ${spec.name}`,
       cause,
     });
@@ -200,18 +197,14 @@ export async function listMembers(control: ClusterControl): Promise<MemberRow[]>
 
 function requireOwnMembers(spec: ClusterSpec): void {
   if (spec.store !== undefined) {
-    throw new CliError(
-      exitCode.failed,
-      `The store of cluster "${spec.name}" is an external etcd, which manages its own members`,
-      { hint: "etcdctl member list" },
-    );
+    throw failedError(`The store of cluster "${spec.name}" is an external etcd, which manages its own members`, {
+      hint: "etcdctl member list",
+    });
   }
   if (spec.allInOne === true) {
-    throw new CliError(
-      exitCode.failed,
-      `Cluster "${spec.name}" is all-in-one: its store members have no processes of their own`,
-      { hint: `if a member's data are lost: deno task cluster recover --name ${spec.name}` },
-    );
+    throw failedError(`Cluster "${spec.name}" is all-in-one: its store members have no processes of their own`, {
+      hint: `if a member's data are lost: deno task cluster recover --name ${spec.name}`,
+    });
   }
 }
 
@@ -226,7 +219,7 @@ export async function caughtUp(
     const member = connectStore({ endpoints: [address], only: true }, control.platform);
     const isCurrent = async () => (await member.status()).revision >= revision;
     if (await poll(control.platform, { timeoutMs, intervalMs }, isCurrent).finally(() => member.close())) return;
-    throw new CliError(exitCode.notReady, `${name} has not caught up with the others`);
+    throw notReadyError(`${name} has not caught up with the others`);
   });
 }
 
@@ -243,7 +236,7 @@ export async function withStore<T>(control: ClusterControl, work: (store: Store)
 async function withRunningStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
   await control.status();
   return await withStore(control, work).catch((error) => {
-    throw error instanceof StoreError ? new CliError(exitCode.failed, error.message, { cause: error }) : error;
+    throw error instanceof StoreError ? failedError(error.message, { cause: error }) : error;
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Node } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, usageError } from "../errors.ts";
 import { workerName, workerNumbers } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
 import { isReady } from "../model/ready.ts";
@@ -23,10 +23,7 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, leavin
   await requireReshapable(reshaping);
   const added = freeWorkerNumbers(spec, (await client.list<Node>(nodes)).items).slice(0, workers - present.length);
   if (present.length + added.length < workers) {
-    throw new CliError(
-      exitCode.failed,
-      `There are addresses for ${added.length} more workers: other nodes have the rest`,
-    );
+    throw failedError(`There are addresses for ${added.length} more workers: other nodes have the rest`);
   }
   await addWorkers(reshaping, added);
 }
@@ -53,8 +50,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
   const present = workerNumbers(spec);
   const stranger = names.find((name) => !present.map(workerName).includes(name));
   if (stranger !== undefined) {
-    throw new CliError(
-      exitCode.usage,
+    throw usageError(
       `This machine has no worker "${stranger}": it has ${present.map(workerName).join(", ") || "none"}`,
       { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
     );
@@ -100,7 +96,7 @@ export async function drainNodes(reshaping: Reshaping, names: readonly string[],
   for (const name of names) {
     await reshaping.client.get(nodes, name).catch((error) => {
       unlessGone(error);
-      throw new CliError(exitCode.usage, `There is no node "${name}"`, { hint: "kubectl get nodes" });
+      throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
     });
   }
   await drain(reshaping, names, leaving);

@@ -1,7 +1,7 @@
 import { DiskError, type Platform } from "../../platform/mod.ts";
 import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../../store/mod.ts";
 import { lockLifecycle } from "../directory.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
 import { askStatus, liveControl, stopProcesses } from "../lifecycle/lifecycle.ts";
 import { problemPath } from "../components/member_problems.ts";
@@ -54,7 +54,7 @@ export async function recoverStore(
     return { survivor, keys: state.keys, revision: state.revision, setAside };
   } catch (cause) {
     if (!(cause instanceof StoreError || cause instanceof DiskError)) throw cause;
-    throw new CliError(exitCode.failed, cause.message, { hint: "no data were deleted: repeat the command", cause });
+    throw failedError(cause.message, { hint: "no data were deleted: repeat the command", cause });
   }
 }
 
@@ -62,12 +62,10 @@ function requireMembers(spec: ClusterSpec, from: string | undefined): string[] {
   const names = spec.store === undefined ? storeMembers(spec).map(storeName) : [];
   if (names.length === 0) {
     const where = spec.store === undefined ? "on the machine that it has joined" : "an etcd, which has its own tools";
-    throw new CliError(exitCode.failed, `Cannot recover cluster "${spec.name}": its store is ${where}`);
+    throw failedError(`Cannot recover cluster "${spec.name}": its store is ${where}`);
   }
   if (from === undefined || names.includes(from)) return names;
-  throw new CliError(exitCode.failed, `The store has no member "${from}"`, {
-    hint: `its members are ${names.join(", ")}`,
-  });
+  throw failedError(`The store has no member "${from}"`, { hint: `its members are ${names.join(", ")}` });
 }
 
 function logOf(spec: ClusterSpec, member: string, { disk }: Platform): Parameters<typeof readSurvivor>[0] {
@@ -91,7 +89,7 @@ function isNeeded(spec: ClusterSpec, members: readonly Member[], from: string | 
   const [first] = damaged;
   if (first === undefined) return false;
   if (spec.allInOne === true || (!serves && damaged.length * 2 >= members.length)) return true;
-  throw new CliError(exitCode.failed, `The store of cluster "${spec.name}" still has a majority of its members`, {
+  throw failedError(`The store of cluster "${spec.name}" still has a majority of its members`, {
     hint: `while the cluster runs: deno task cluster member replace ${first.name} --name ${spec.name}`,
   });
 }
@@ -103,7 +101,7 @@ function chooseSurvivor(spec: ClusterSpec, members: readonly Member[], from: str
     .sort((a, b) => b.term - a.term || b.index - a.index);
   if (best !== undefined) return best.name;
   const reasons = asked.map(({ name, problem }) => problem ?? `The log of ${name} is empty`);
-  throw new CliError(exitCode.failed, `There are no data to recover from. ${reasons.join(". ")}`, {
+  throw failedError(`There are no data to recover from. ${reasons.join(". ")}`, {
     hint: `from a snapshot: deno task cluster snapshot restore --replace FILE --name ${spec.name}`,
   });
 }

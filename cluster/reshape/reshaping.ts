@@ -1,7 +1,7 @@
 import type { RestClient } from "../../client/types.ts";
 import { poll } from "../../platform/async/mod.ts";
 import { adminClient } from "../api_access.ts";
-import { CliError, exitCode } from "../errors.ts";
+import { failedError, notReadyError } from "../errors.ts";
 import { layout, withLock } from "../home.ts";
 import { liveControl } from "../lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../model/spec.ts";
@@ -43,11 +43,9 @@ export async function reshape<T>(
 /** @throws CliError when the cluster's processes are of a version that knows one shape only */
 export async function requireReshapable({ spec, status }: Reshaping): Promise<void> {
   if ((await status()).versions !== undefined) return;
-  throw new CliError(
-    exitCode.failed,
-    `Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`,
-    { hint: `deno task cluster upgrade --name ${spec.name}` },
-  );
+  throw failedError(`Cluster "${spec.name}" runs an older version, which cannot be reconfigured while it runs`, {
+    hint: `deno task cluster upgrade --name ${spec.name}`,
+  });
 }
 
 /** Writes fields into the spec and brings the processes to it; resolves when the new ones are ready. */
@@ -77,5 +75,5 @@ export async function waitFor(
 ): Promise<void> {
   let what: string | null = null;
   await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, async () => (what = await missing()) === null);
-  if (what !== null) throw new CliError(exitCode.notReady, what, { hint });
+  if (what !== null) throw notReadyError(what, { hint });
 }

@@ -1,8 +1,8 @@
 import type { DaemonSet, Deployment } from "../../api/gen/types.ts";
 import { daemonSets, deployments } from "../../api/resources.ts";
+import { failedError } from "../errors.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
 import { fetchDependencies } from "../lifecycle/dependencies.ts";
-import { CliError, exitCode } from "../errors.ts";
 import { writeHandover } from "../supervisor/handover.ts";
 import { dataDirectory, layout, requireWritable } from "../home.ts";
 import {
@@ -84,18 +84,14 @@ async function prepare({ spec, platform }: Reshaping): Promise<void> {
   const { name } = spec;
   const { table } = await askFaults(name, null, platform);
   if (table.links.length + table.disks.length > 0) {
-    throw new CliError(
-      exitCode.failed,
-      `Parts of cluster "${name}" have injected faults, so restarting components is unsafe`,
-      { hint: `deno task cluster chaos heal --name ${name}` },
-    );
+    throw failedError(`Parts of cluster "${name}" have injected faults, so restarting components is unsafe`, {
+      hint: `deno task cluster chaos heal --name ${name}`,
+    });
   }
   if (isRootless(spec) && await findOnPath("nsenter") === null) {
-    throw new CliError(
-      exitCode.failed,
-      "nsenter is not installed, and is needed to enter the rootless cluster's namespaces",
-      { hint: "install util-linux, or stop and start the cluster" },
-    );
+    throw failedError("nsenter is not installed, and is needed to enter the rootless cluster's namespaces", {
+      hint: "install util-linux, or stop and start the cluster",
+    });
   }
   await requireWritable(dataDirectory(name));
   await fetchDependencies(await keepProgram(name));

@@ -1,8 +1,10 @@
-import { CliError, exitCode } from "../errors.ts";
+import { failedError } from "../errors.ts";
+import type { Command } from "../host/command.ts";
+import { onSignals } from "../host/processes.ts";
 import { findNamespaceObstacle } from "../host/user_namespaces.ts";
-import { ownProgram } from "../program.ts";
+import { denoRun, ownProgram } from "../program.ts";
 import { findIdMappings } from "./ids.ts";
-import { type Command, inUserNamespace } from "./namespaces.ts";
+import { inUserNamespace } from "./namespaces.ts";
 
 /**
  * Files of rootless containers may be owned by subordinate IDs, so they can be read or removed only inside a user
@@ -19,14 +21,8 @@ export async function runInUserNamespace(command: Command): Promise<number | nul
   if (ids === null) return null;
   const { program, args } = inUserNamespace(command, ids, { mounts: true });
   // The terminal signals both processes, and the child decides how to handle it.
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  const ignore = () => {};
-  for (const signal of signals) Deno.addSignalListener(signal, ignore);
-  try {
-    return (await new Deno.Command(program, { args: [...args], stdin: "inherit" }).spawn().status).code;
-  } finally {
-    for (const signal of signals) Deno.removeSignalListener(signal, ignore);
-  }
+  using _signals = onSignals(() => {});
+  return (await new Deno.Command(program, { args: [...args], stdin: "inherit" }).spawn().status).code;
 }
 
 /** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
@@ -40,11 +36,9 @@ export async function reexecInUserNamespace(args: readonly string[]): Promise<nu
   const obstacle = Deno.build.os !== "linux" || Deno.uid() === 0 ? null : await findNamespaceObstacle();
   if (obstacle !== null) {
     if (!verbsInNamespaces.includes(args[1] ?? "")) return null;
-    throw new CliError(exitCode.failed, `${args[0]} ${args[1]} needs a user namespace`, { hint: obstacle });
+    throw failedError(`${args[0]} ${args[1]} needs a user namespace`, { hint: obstacle });
   }
-  const { deno, file } = ownProgram;
-  const flags = ["run", "--allow-all", "--quiet", "--no-check", "--unstable-net", `--config=${file("deno.json")}`];
-  return await runInUserNamespace({ program: deno, args: [...flags, file("cluster/main.ts"), ...args] });
+  return await runInUserNamespace(denoRun(ownProgram, ["--unstable-net"], ownProgram.file("cluster/main.ts"), ...args));
 }
 
 /** Removes a path recursively from inside a user namespace. Returns false if that is not possible. */

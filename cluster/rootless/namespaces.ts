@@ -6,8 +6,6 @@ import type { IdMappings } from "./ids.ts";
  * of util-linux and of busybox, so every Linux has it.
  */
 
-export type { Command };
-
 /**
  * Runs a command in a new user namespace, on the host's network. It has full access to the user's files and to no
  * others.

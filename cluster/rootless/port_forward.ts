@@ -13,13 +13,14 @@ export interface PortForward {
 export function portForwardsOf(
   { port, registryPort, listen }: Pick<ClusterSpec, "port" | "registryPort" | "listen">,
 ): PortForward[] {
-  const door = (port: number, socket: string, host = "127.0.0.1") => {
-    return { outside: `tcp:${host}:${port}`, inside: `unix:${socket}` };
-  };
+  const forward = (port: number, socket: string, host = "127.0.0.1") => ({
+    outside: `tcp:${host}:${port}`,
+    inside: `unix:${socket}`,
+  });
   return [
-    door(port, layout.apiSocket),
-    ...(listen === undefined ? [] : [door(port, layout.apiSocket, listen)]),
-    ...(registryPort === undefined ? [] : [door(registryPort, layout.registrySocket)]),
+    forward(port, layout.apiSocket),
+    ...(listen === undefined ? [] : [forward(port, layout.apiSocket, listen)]),
+    ...(registryPort === undefined ? [] : [forward(registryPort, layout.registrySocket)]),
   ];
 }
 

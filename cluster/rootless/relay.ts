@@ -1,6 +1,6 @@
 import type { Platform } from "../../platform/mod.ts";
-import { layout, writeTextAtomic } from "../home.ts";
-import { identify, killAlone, runningProcess } from "../host/processes.ts";
+import { layout } from "../home.ts";
+import { identify, killAlone, recordProcess, runningProcess } from "../host/processes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { workerOf } from "../model/topology.ts";
 
@@ -36,7 +36,7 @@ export async function superviseRelay(spec: ClusterSpec, dataDirectory: string, p
         outlet,
         marks: { SAUROPOD_CONTAINER_OF: dataDirectory },
       });
-      await writeTextAtomic(pidFile, JSON.stringify(identify(pid)) + "\n");
+      await recordProcess(pidFile, identify(pid));
       await ended;
     } catch (error) {
       platform.log.error("cannot start the egress relay, so pods cannot reach other networks", {

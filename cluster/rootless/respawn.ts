@@ -1,4 +1,4 @@
-import type { Command } from "./namespaces.ts";
+import type { Command } from "../host/command.ts";
 
 /**
  * Wraps a command in a shell loop that restarts it when it exits. The helpers outside a rootless cluster's namespaces

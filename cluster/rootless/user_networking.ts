@@ -1,7 +1,7 @@
-import { dataDirectory, layout, writeTextAtomic } from "../home.ts";
+import { dataDirectory, layout } from "../home.ts";
 import { inHelperScope } from "../host/cluster_cgroup.ts";
 import { findOnPath } from "../host/find_program.ts";
-import { identify, spawnDetached } from "../host/processes.ts";
+import { identify, recordProcess, spawnDetached } from "../host/processes.ts";
 import { respawning } from "./respawn.ts";
 
 /**
@@ -32,10 +32,7 @@ export async function startUserNetworking(name: string, pid: number): Promise<vo
   if (first === undefined) return;
   const child = spawnDetached(await inHelperScope(name, "network", respawning(first, ...others)), logOf(name));
   child.unref();
-  await writeTextAtomic(
-    `${dataDirectory(name)}/${layout.userNetworkingPid}`,
-    JSON.stringify(identify(child.pid)) + "\n",
-  );
+  await recordProcess(`${dataDirectory(name)}/${layout.userNetworkingPid}`, identify(child.pid));
 }
 
 /**

@@ -1,6 +1,7 @@
-import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import { utf8 } from "../../base/bytes.ts";
 import type { FrameConnection, Network } from "../../platform/mod.ts";
 import { asFaultChange, type FaultChange, type FaultTable } from "../faults/table.ts";
+import { fieldsOf } from "../json.ts";
 import type { Versions } from "./versions.ts";
 
 /** How a component stands, as the supervisor knows it. */
@@ -71,8 +72,7 @@ export function encodeControl(message: ControlRequest | ControlResponse): Uint8A
 
 /** The frame as a request, or null when it is none. */
 export function decodeRequest(frame: Uint8Array): ControlRequest | null {
-  const value = parseRecord(frame);
-  if (value === null) return null;
+  const value = fieldsOf(frame);
   if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
     return { op: value.op };
   }
@@ -95,22 +95,12 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
 }
 
 function decodeResponse(frame: Uint8Array): ControlResponse | null {
-  const value = parseRecord(frame);
-  if (value === null) return null;
+  const value = fieldsOf(frame);
   // The two ends are one program of one version; the shape is checked as far as a wrong peer would show.
   if (value.op === "status" && Array.isArray(value.components)) return value as unknown as ControlResponse;
   if (value.op === "faults" && typeof value.table === "object") return value as unknown as ControlResponse;
   if (value.op === "done" || value.op === "refused") return value as unknown as ControlResponse;
   return null;
-}
-
-function parseRecord(frame: Uint8Array): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(fromUtf8(frame));
-    return typeof value === "object" && value !== null ? value as Record<string, unknown> : null;
-  } catch {
-    return null;
-  }
 }
 
 /**

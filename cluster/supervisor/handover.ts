@@ -1,6 +1,7 @@
+import type { ProcessId } from "../../platform/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 import { layout, readTextIfPresent, writeTextAtomic } from "../home.ts";
-import { identify, isAlive, type ProcessId } from "../host/processes.ts";
+import { identify, isAlive } from "../host/processes.ts";
 
 /**
  * Hands running components over from one supervisor to the next. It needs only the first one's status, which every

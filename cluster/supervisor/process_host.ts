@@ -1,8 +1,8 @@
-import type { Platform } from "../../platform/mod.ts";
+import type { Platform, ProcessId } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import type { Command } from "../host/command.ts";
 import { kernelPosition, sampleMainThread } from "../host/process_state.ts";
-import { endProcesses, identify, isAlive, type ProcessId, signalProcess, spawnDetached } from "../host/processes.ts";
+import { endProcesses, identify, isAlive, signalProcess, spawnDetached } from "../host/processes.ts";
 import { stopGraceMs } from "../model/supervision.ts";
 import type { Instance } from "../model/topology.ts";
 import type { ComponentStatus } from "./control.ts";
