@@ -132,9 +132,7 @@ function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
   if (on === "store" && !isStoreScenario(scenario)) {
     throw usageError(`${scenario} hits no member of the store: use --on api`);
   }
-  if (bug !== undefined && on !== "store") {
-    throw usageError("--bug is judged on the store itself: use --on store");
-  }
+  if (bug !== undefined && on !== "store") throw usageError("--bug is judged on the store itself: use --on store");
 }
 
 /**

@@ -56,9 +56,7 @@ async function find(spec: ClusterSpec, { pod: name, namespace, container }: Aske
   });
   const names = [...pod.spec?.containers ?? [], ...pod.spec?.initContainers ?? []].map((each) => each.name);
   const wanted = container ?? names[0] ?? "";
-  if (!names.includes(wanted)) {
-    throw usageError(`Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
-  }
+  if (!names.includes(wanted)) throw usageError(`Pod ${name} has no container "${wanted}": it has ${names.join(", ")}`);
   const kubelet = `${dataDirectory(spec.name)}/data/kubelet-${pod.spec?.nodeName}`;
   const written = await findWritten(platform.disk, kubelet, { podUid: pod.metadata?.uid ?? "", container: wanted });
   if (written !== null) return written;

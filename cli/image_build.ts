@@ -1,4 +1,5 @@
 import { utf8 } from "../base/bytes.ts";
+import { onSignals } from "../cluster/host/processes.ts";
 import { BuildError, buildImage, type BuildReport, createLauncher } from "../containers/mod.ts";
 import { loadArchives } from "../platform/deno/mod.ts";
 import { CliError, exitCode, failedError, usageError } from "../cluster/errors.ts";
@@ -28,15 +29,11 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
   const dockerfile = flags.file === "-"
     ? userText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFileIfPresent(file);
-  if (dockerfile === null) {
-    throw usageError(`There is no ${file}`, { hint: "give its path with --file PATH" });
-  }
+  if (dockerfile === null) throw usageError(`There is no ${file}`, { hint: "give its path with --file PATH" });
   const ignore = await readUserFileIfPresent(`${file}.dockerignore`) ??
     await readUserFileIfPresent(`${root}/.dockerignore`);
   const interrupt = new AbortController();
-  const stop = () => interrupt.abort(new CliError(exitCode.interrupted, "Interrupted"));
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  for (const signal of signals) Deno.addSignalListener(signal, stop);
+  using _signals = onSignals(() => interrupt.abort(new CliError(exitCode.interrupted, "Interrupted")));
   const platform = toolPlatform();
   const processor = Deno.build.arch;
   const own = `${imageDirectory()}/build`;
@@ -70,11 +67,7 @@ export async function build(directory: string, flags: BuildFlags): Promise<void>
     });
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
-    throw failedError(error.line === 0 ? error.message : `${file}, ${error.message}`, {
-      cause: error,
-    });
-  } finally {
-    for (const signal of signals) Deno.removeSignalListener(signal, stop);
+    throw failedError(error.line === 0 ? error.message : `${file}, ${error.message}`, { cause: error });
   }
 }
 

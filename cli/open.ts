@@ -63,9 +63,7 @@ async function requirePod({ service, namespace }: OpenRequest, client: RestClien
     conditions?.ready !== false
   );
   const hint = `deno task cluster kubectl -- -n ${namespace} get pods -o wide`;
-  if (ready.length === 0) {
-    throw notReadyError(`Service "${service}" has no pod that is ready`, { hint });
-  }
+  if (ready.length === 0) throw notReadyError(`Service "${service}" has no pod that is ready`, { hint });
   for (const name of new Set(ready.flatMap(({ nodeName }) => nodeName ?? []))) {
     const { status } = await client.get<Node>(nodes, name);
     if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("hollow:")) continue;

@@ -35,7 +35,7 @@ export interface VerbGroup {
 }
 
 /** Files of images and containers may belong to users that only namespaces of this user have. */
-export async function inUserNamespace(args: readonly string[]): Promise<number | null> {
+export async function rerunInUserNamespace(args: readonly string[]): Promise<number | null> {
   return (await import("../cluster/rootless/namespace_root.ts")).reexecInUserNamespace(args);
 }
 

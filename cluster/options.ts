@@ -1,9 +1,8 @@
 import { featureGates } from "../api/feature_gates.ts";
 import { portNumber, unwrapped, wholeNumber } from "../base/values/mod.ts";
 import type { Flag, Parsed } from "./flag_types.ts";
-import { maxControlPlanes, maxHollowNodes } from "./model/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/limits.ts";
 import { workerRuntimes } from "./model/runtimes.ts";
-import { maxWorkers } from "./sim/limits.ts";
 import { gateNames, path } from "./value_types.ts";
 
 /**

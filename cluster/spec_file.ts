@@ -3,10 +3,9 @@ import { labelLike } from "../base/values/mod.ts";
 import { failedError, notReadyError, usageError } from "./errors.ts";
 import { dataDirectory, homeDirectory, layout, readTextIfPresent, withLock, writeTextAtomic } from "./home.ts";
 import { entriesOf } from "./host/files.ts";
-import { maxControlPlanes, maxHollowNodes } from "./model/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/limits.ts";
 import { type ClusterSpec, storeBugs } from "./model/spec.ts";
 import { workerRuntimes } from "./model/runtimes.ts";
-import { maxWorkers } from "./sim/limits.ts";
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/;
 

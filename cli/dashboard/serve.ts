@@ -1,5 +1,6 @@
 import { type DashboardOptions, startDashboard, Upstream } from "../../addons/dashboard/mod.ts";
 import { notReadyError, usageError } from "../../cluster/errors.ts";
+import { onSignals } from "../../cluster/host/processes.ts";
 import { forgetStart } from "../../platform/deno/mod.ts";
 import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { buildPage } from "../../cluster/dashboard_page.ts";
@@ -36,9 +37,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
   await using plane = spec === null ? null : new LocalPlane(spec, platform);
   const options = { cluster, owner, plane, files: await buildPage() };
   const dashboard = await listen(options, port === undefined ? [usualPort, 0] : [port], platform);
-  const ended = new Promise<void>((resolve) => {
-    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) Deno.addSignalListener(signal, resolve);
-  });
+  const ended = new Promise<void>((resolve) => onSignals(resolve, ["SIGINT", "SIGTERM", "SIGHUP"]));
   print(await dashboard.link("always"));
   note(`${cluster.name} as ${user}, until Ctrl-C`);
   // Other users of this machine can read a browser's command line.

@@ -1,5 +1,5 @@
 import { image, namespaceFlag, objectName } from "../flags.ts";
-import { clusterVerb, inUserNamespace, type VerbGroup } from "../verb.ts";
+import { clusterVerb, rerunInUserNamespace, type VerbGroup } from "../verb.ts";
 
 const flags = {
   namespace: namespaceFlag,
@@ -29,5 +29,5 @@ export const containerVerbs: VerbGroup = {
   name: "container",
   summary: "inspect a container's writable layer, or commit it to an image",
   verbs: [containerDiff, containerCommit],
-  elsewhere: inUserNamespace,
+  elsewhere: rerunInUserNamespace,
 };

@@ -1,5 +1,5 @@
 import { image, outputFlag, path } from "../flags.ts";
-import { inUserNamespace, verb, type VerbGroup } from "../verb.ts";
+import { rerunInUserNamespace, verb, type VerbGroup } from "../verb.ts";
 
 const each = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 
@@ -115,5 +115,5 @@ export const imageVerbs: VerbGroup = {
   name: "image",
   summary: "manage the container images that this machine's clusters share",
   verbs: [imageBuild, imageLoad, imagePull, imagePush, imageLs, imageHistory, imageTag, imageSave, imageRm],
-  elsewhere: inUserNamespace,
+  elsewhere: rerunInUserNamespace,
 };

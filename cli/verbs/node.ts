@@ -1,4 +1,4 @@
-import { maxWorkers } from "../../cluster/sim/limits.ts";
+import { maxWorkers } from "../../cluster/model/limits.ts";
 import { forceFlag, objectName, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb, type VerbGroup } from "../verb.ts";

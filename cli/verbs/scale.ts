@@ -1,5 +1,4 @@
-import { maxControlPlanes, maxHollowNodes } from "../../cluster/model/limits.ts";
-import { maxWorkers } from "../../cluster/sim/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../../cluster/model/limits.ts";
 import { forceFlag, waitFlag, wholeNumber } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb } from "../verb.ts";

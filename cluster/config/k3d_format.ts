@@ -1,13 +1,12 @@
 import { plain, portNumber } from "../../base/values/mod.ts";
-import { maxControlPlanes } from "../model/limits.ts";
-import { maxWorkers } from "../sim/limits.ts";
+import { maxControlPlanes, maxWorkers } from "../model/limits.ts";
 import { countUpTo, path } from "../value_types.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
-import { requireSamePlace } from "./kind_format.ts";
+import { requireSamePath } from "./kind_format.ts";
 import { noCounterpart, readApiServerFlag, readKubeletFlag } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOfText, loopback, readListen, taintOf } from "./node_fields.ts";
-import type { Handler } from "./reading.ts";
+import { type Handler, ignored } from "./reading.ts";
 import type { Taint } from "./types.ts";
 
 /** k3d's configuration: https://k3d.io/stable/usage/configfile, pkg/config/v1alpha5. */
@@ -47,12 +46,11 @@ export function readK3d(draft: Draft, tree: Tree): void {
     draft.refuse(tree, `servers: ${servers}: an odd number is needed; an even one tolerates no more failures`);
   }
   draft.set("controlPlanes", servers, tree);
-  const passedOver = () => {};
   draft.fields(tree, {
-    apiVersion: passedOver,
-    kind: passedOver,
-    servers: passedOver,
-    agents: passedOver,
+    apiVersion: ignored,
+    kind: ignored,
+    servers: ignored,
+    agents: ignored,
     metadata: (each) => draft.fields(each, { name: (name) => draft.say("name", name) }),
     kubeAPI: (each) => readApi(draft, each),
     image: draft.noted("the Kubernetes version is fixed by this program"),
@@ -83,10 +81,10 @@ function readApi(draft: Draft, tree: Tree): void {
 
 function readVolume(draft: Draft, tree: Tree): void {
   draft.fields(tree, {
-    nodeFilters: () => {},
+    nodeFilters: ignored,
     volume(each) {
       const [hostPath = "", containerPath = hostPath] = draft.value(each, path)?.split("@")[0]?.split(":") ?? [];
-      requireSamePlace(draft, { tree: each, hostPath, containerPath });
+      requireSamePath(draft, { tree: each, hostPath, containerPath });
     },
   });
 }
@@ -140,7 +138,6 @@ function chosen(filters: readonly string[], { servers, agents }: K3dNodes): read
 }
 
 function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
-  const passedOver = () => {};
   const kubeconfig = draft.refused(
     "the context is always written and used: set KUBECONFIG to a file of its own for it",
   );
@@ -151,10 +148,10 @@ function readOptions(draft: Draft, tree: Tree, nodes: K3dNodes): void {
   draft.fields(tree, {
     k3d: (each) =>
       draft.fields(each, {
-        wait: passedOver,
+        wait: ignored,
         timeout: (value) => draft.say("wait", value),
-        disableLoadbalancer: passedOver,
-        disableImageVolume: passedOver,
+        disableLoadbalancer: ignored,
+        disableImageVolume: ignored,
         disableRollback: (value) => draft.say("retain", value),
         loadbalancer: draft.noted("the balancer has no settings"),
         nodeHookActions: draft.refused("nothing is run on nodes"),

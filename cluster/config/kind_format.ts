@@ -3,7 +3,7 @@ import type { Draft } from "./draft.ts";
 import { path } from "../value_types.ts";
 import { fewGates, type NodeMount, readKubeadmPatches } from "./kubeadm_patches.ts";
 import { controlPlaneRole, labelsOf, portMappingOf, readListen } from "./node_fields.ts";
-import type { Handler } from "./reading.ts";
+import { type Handler, ignored } from "./reading.ts";
 import type { Taint } from "./types.ts";
 
 /** kind's configuration: https://kind.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha4. */
@@ -20,8 +20,8 @@ export function readKind(draft: Draft, tree: Tree): void {
   let nodes: KindNode[] = [];
   let patches: Tree | null = null;
   draft.fields(tree, {
-    apiVersion: () => {},
-    kind: () => {},
+    apiVersion: ignored,
+    kind: ignored,
     name: (each) => draft.say("name", each),
     nodes: (each) =>
       nodes = draft.items(each).map((node) => ({ tree: node, isControlPlane: isControlPlane(draft, node) })),
@@ -77,7 +77,7 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: No
   const mounts: NodeMount[] = [];
   const patches = position.patches === null ? [] : [...draft.items(position.patches)];
   draft.fields(tree, {
-    role: () => {},
+    role: ignored,
     image: noteOnce(draft, "image", "the Kubernetes version is fixed by this program"),
     labels: (each) => labels = labelsOf(draft, each),
     containerLabels: draft.noted("nodes are not containers"),
@@ -93,7 +93,7 @@ function readNode(draft: Draft, { tree, isControlPlane }: KindNode, position: No
     labels = { ...labels, ...said.labels };
     taints = said.taints ?? taints;
   }
-  for (const mount of mounts) requireSamePlace(draft, mount);
+  for (const mount of mounts) requireSamePath(draft, mount);
   if (isControlPlane) labels = { [controlPlaneRole]: "", ...labels };
   draft.nodes.push({ isHollow: false, labels, taints });
 }
@@ -107,19 +107,18 @@ function noteOnce(draft: Draft, field: string, why: string): Handler {
 
 function readMount(draft: Draft, tree: Tree): NodeMount {
   let [hostPath, containerPath] = ["", ""];
-  const passedOver = () => {};
   draft.fields(tree, {
     hostPath: (each) => hostPath = draft.value(each, path) ?? "",
     containerPath: (each) => containerPath = draft.text(each),
-    readOnly: passedOver,
-    selinuxRelabel: passedOver,
-    propagation: passedOver,
+    readOnly: ignored,
+    selinuxRelabel: ignored,
+    propagation: ignored,
   });
   return { tree, hostPath, containerPath };
 }
 
 /** Nodes are this machine: what would be mounted where it is already, is there, and nothing is anywhere else. */
-export function requireSamePlace(draft: Draft, { tree, hostPath, containerPath, isRead }: NodeMount): void {
+export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, isRead }: NodeMount): void {
   if (isRead === true || hostPath === containerPath) return;
   const way = `pods see this machine's own files: name ${hostPath} in their hostPath volumes, and leave this out`;
   draft.refuse(tree, way);

@@ -1,6 +1,7 @@
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOfText, taintOf } from "./node_fields.ts";
+import { ignored } from "./reading.ts";
 import type { Taint } from "./types.ts";
 
 /** A directory of this machine that kind shows to a node, perhaps under another name. */
@@ -52,22 +53,21 @@ export function readKubeadmPatches(
 ): PatchedNode {
   let node: PatchedNode = { labels: {}, taints: null };
   for (const document of documentsOf(draft, patch)) {
-    const kind = kindOf(draft, document);
+    const kind = draft.textOf(document, "kind");
     const isOwn = kind === (position.isFirst ? "InitConfiguration" : "JoinConfiguration");
-    const known = () => {};
     if (kind === "InitConfiguration" || kind === "JoinConfiguration") {
       if (!isOwn) continue;
       draft.fields(document, {
-        apiVersion: known,
-        kind: known,
+        apiVersion: ignored,
+        kind: ignored,
         nodeRegistration: (each) => node = readRegistration(draft, each),
       }, draft.refused(noCounterpart));
     } else if (kind === "ClusterConfiguration") {
       if (!position.isFirst) continue;
       draft.fields(document, {
-        apiVersion: known,
-        kind: known,
-        metadata: known,
+        apiVersion: ignored,
+        kind: ignored,
+        metadata: ignored,
         apiServer: (each) => readApiServer(draft, each, position.mounts),
       }, draft.refused(noCounterpart));
     } else if (["KubeletConfiguration", "KubeProxyConfiguration"].includes(kind)) {
@@ -86,11 +86,6 @@ function documentsOf(draft: Draft, patch: Tree): readonly Tree[] {
     draft.problems.push(`${error.message} (in ${patch.path})`);
     return [];
   }
-}
-
-export function kindOf(draft: Draft, document: Tree): string {
-  const kind = document.kind === "mapping" ? document.entries.get("kind") : undefined;
-  return kind === undefined ? "" : draft.text(kind);
 }
 
 function readRegistration(draft: Draft, tree: Tree): PatchedNode {

@@ -1,6 +1,6 @@
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
-import { kindOf } from "./kubeadm_patches.ts";
+import { ignored } from "./reading.ts";
 
 /** kwokctl's configuration: https://kwok.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha1. */
 export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "KwokctlConfiguration" } as const;
@@ -8,7 +8,7 @@ export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "
 /** A control plane whose nodes are simulated; kwok itself passes over fields that it does not know. */
 export function readKwok(draft: Draft, documents: readonly Tree[]): void {
   for (const document of documents) {
-    const kind = kindOf(draft, document);
+    const kind = draft.textOf(document, "kind");
     if (kind === kwokFormat.kind) readKwokctl(draft, document);
     else if (kind === "KwokConfiguration") readController(draft, document);
     else draft.refuse(document, `a ${kind} changes how nodes and pods are simulated, which is always alike here`);
@@ -20,19 +20,17 @@ export function readKwok(draft: Draft, documents: readonly Tree[]): void {
   );
 }
 
-const passedOver = () => {};
-const head = { apiVersion: passedOver, kind: passedOver, metadata: passedOver, status: passedOver };
+const head = { apiVersion: ignored, kind: ignored, metadata: ignored, status: ignored };
 
 function readKwokctl(draft: Draft, tree: Tree): void {
   const unpatched = draft.refused("component patches are not supported: remove them to create the cluster");
   const patches = (tree: Tree) => {
     for (const patch of draft.items(tree)) {
       draft.fields(patch, {
-        name: passedOver,
+        name: ignored,
         extraArgs(list) {
           for (const arg of draft.items(list)) {
-            const key = arg.kind === "mapping" ? arg.entries.get("key") : undefined;
-            const isLogging = key !== undefined && /^(v|log[.-]level)$/.test(draft.text(key));
+            const isLogging = /^(v|log[.-]level)$/.test(draft.textOf(arg, "key"));
             (isLogging ? draft.noted("the log level cannot be set") : unpatched)(arg);
           }
         },

@@ -1,11 +1,10 @@
 import { numberBetween } from "../../base/values/mod.ts";
 import type { Flags } from "../flag_types.ts";
-import { maxHollowNodes } from "../model/limits.ts";
-import { maxWorkers } from "../sim/limits.ts";
+import { maxHollowNodes, maxWorkers } from "../model/limits.ts";
 import type { Tree } from "./document.ts";
 import type { Draft } from "./draft.ts";
 import { labelsOf, portMappingOf, taintOf } from "./node_fields.ts";
-import type { Handler } from "./reading.ts";
+import { type Handler, ignored } from "./reading.ts";
 import type { Taint } from "./types.ts";
 
 export const ownFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Cluster" } as const;
@@ -15,8 +14,8 @@ export function readOwn(draft: Draft, tree: Tree, fields: Flags): void {
   const flags = Object.keys(fields).map((name): [string, Handler] => [name, (each) => draft.say(name, each)]);
   draft.fields(tree, {
     ...Object.fromEntries(flags),
-    apiVersion: () => {},
-    kind: () => {},
+    apiVersion: ignored,
+    kind: ignored,
     nodes: (each) => readNodes(draft, each),
     ports: (each) => draft.items(each).forEach((item) => portMappingOf(draft, item, "nodePort")),
     images(each) {

@@ -2,8 +2,7 @@ import { nearest } from "../../base/values/mod.ts";
 import { TextFileError, textOfFile } from "../../base/text_file.ts";
 import { CliError, usageError } from "../errors.ts";
 import type { Flags } from "../flag_types.ts";
-import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
-import { maxWorkers } from "../sim/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/limits.ts";
 import { DocumentError, readDocuments, type Tree } from "./document.ts";
 import { Draft } from "./draft.ts";
 import { k3dFormat, olderK3dFormat, readK3d } from "./k3d_format.ts";
@@ -87,17 +86,13 @@ export function refusalOf(file: string, reading: Reading, page: string): CliErro
 
 function formatOf(draft: Draft, documents: readonly [Tree, ...Tree[]]): Format | undefined {
   const [first] = documents;
-  const said = (tree: Tree, name: string) => {
-    const value = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
-    return value === undefined ? "" : draft.text(value);
-  };
   const found = formats.find(({ apiVersion, kind, isMany }) =>
     documents.some((tree, i) =>
-      (i === 0 || isMany) && said(tree, "apiVersion") === apiVersion && said(tree, "kind") === kind
+      (i === 0 || isMany) && draft.textOf(tree, "apiVersion") === apiVersion && draft.textOf(tree, "kind") === kind
     )
   );
   if (found !== undefined) return found;
-  const [apiVersion, kind] = [said(first, "apiVersion"), said(first, "kind")];
+  const [apiVersion, kind] = [draft.textOf(first, "apiVersion"), draft.textOf(first, "kind")];
   const known = formats.map((each) => `${each.apiVersion} ${each.kind}`);
   const near = nearest(`${apiVersion} ${kind}`, known);
   const given = apiVersion === "" && kind === ""

@@ -5,6 +5,9 @@ import type { Scalar, Tree } from "./document.ts";
 export type Handler = (tree: Tree) => void;
 export type Handlers = Readonly<Record<string, Handler>>;
 
+/** The handler of a field that is allowed, and is read elsewhere or not at all. */
+export const ignored: Handler = () => {};
+
 /** Goes through a document and gathers what is wrong with it, all at once, and what has no meaning here. */
 export class Reading {
   readonly problems: string[] = [];
@@ -75,6 +78,12 @@ export class Reading {
 
   text(tree: Tree): string {
     return this.value(tree, unwrapped) ?? "";
+  }
+
+  /** The text of a mapping's field; "" if there is none. */
+  textOf(tree: Tree, name: string): string {
+    const field = tree.kind === "mapping" ? tree.entries.get(name) : undefined;
+    return field === undefined ? "" : this.text(field);
   }
 
   isTrue(tree: Tree): boolean {

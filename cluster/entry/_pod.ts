@@ -4,7 +4,6 @@ import { joinHostPort } from "../../base/ip.ts";
 import { portNumber } from "../../base/values/mod.ts";
 import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
 import type { RestClient, Transport } from "../../client/types.ts";
-import { tcpAddress } from "../../platform/address.ts";
 import { collectProcess, createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import type { Address, Component, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { refuse, type Settings } from "./_settings.ts";
@@ -76,7 +75,7 @@ export function inContainer(path: string): string {
 }
 
 export function listenAddress({ host }: InPod, port: number): Address {
-  return tcpAddress(host, port);
+  return `tcp:${joinHostPort(host, port)}`;
 }
 
 export function extensionOptions(

@@ -3,7 +3,7 @@ import { applyAddOns } from "../addons.ts";
 import { adminClient } from "../api_access.ts";
 import { applyBootstrap } from "../config/bootstrap.ts";
 import { stretchDeadlines } from "../deadlines.ts";
-import { applySpec } from "../reshape/control.ts";
+import { applySpec } from "./cluster_control.ts";
 import { fetchDependencies } from "./dependencies.ts";
 import {
   type Bootstrap,

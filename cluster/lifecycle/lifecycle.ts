@@ -8,7 +8,6 @@ import type { Command } from "../host/command.ts";
 import { entriesOf } from "../host/files.ts";
 import { fieldsOf } from "../json.ts";
 import { completeIdentities } from "../pki/identities.ts";
-import type { ClusterControl } from "../reshape/control.ts";
 import { callControl, type ComponentStatus, type ControlRequest, type ControlResponse } from "../supervisor/control.ts";
 import { DeadlineError, stretched, withDeadline } from "../deadlines.ts";
 import { markRemoved, removeDirectory } from "../directory.ts";
@@ -40,6 +39,7 @@ import { denoRun, keepProgram, removeProgram } from "../program.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { changeSpec, readSpec, requireSpec } from "../spec_file.ts";
 import { runtimeOf } from "../model/runtimes.ts";
+import type { ClusterControl } from "./cluster_control.ts";
 
 /** Starting, watching and ending a cluster's processes from outside: what the CLI and the SDK share. */
 

@@ -4,10 +4,9 @@ import type { ApiServerRequest, ReadOptions } from "../components/api_server_opt
 import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
 import { failedError, usageError } from "../errors.ts";
 import type { AddOn } from "../model/add_ons.ts";
-import { maxControlPlanes, maxHollowNodes } from "../model/limits.ts";
+import { maxControlPlanes, maxHollowNodes, maxWorkers } from "../model/limits.ts";
 import { numberedInstance, tcpEndpoint } from "../model/topology.ts";
 import { type OptionValues, storedOptions } from "../options.ts";
-import { maxWorkers } from "../sim/limits.ts";
 import { readCloudRequest } from "./cloud_request.ts";
 import { type ExternalStoreRequest, readExternalStore } from "../components/external_store.ts";
 import { layout } from "../home.ts";

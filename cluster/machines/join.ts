@@ -68,7 +68,7 @@ export async function provisionJoined(request: JoinRequest, claims: Claims, plat
   await makeNode(client, { name: nodeName, address: await ownAddress(server) }, platform.timers);
   let number: number;
   try {
-    const podCidr = await awaitRange(client, nodeName, platform.timers);
+    const podCidr = await awaitRange(client, nodeName, platform);
     number = workerNumberOf(podCidr);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
     const serving = await requestCertificate(client, { node: nodeName, purpose: "server", addresses }, platform);
@@ -94,9 +94,7 @@ function checkNodeName(name: string): void {
 async function requireIsolation(): Promise<RuntimeChoice> {
   const choice = await chooseRuntime("container");
   const { obstacles, isRootless } = choice;
-  if (obstacles.length > 0) {
-    throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`);
-  }
+  if (obstacles.length > 0) throw failedError(`Containers cannot be isolated here. ${obstacles.join(". ")}`);
   if (isRootless) {
     throw failedError("Only root can set up a pod network that other machines can reach", { hint: "use sudo" });
   }

@@ -91,8 +91,14 @@ Deno.test("discoverAuthority() believes an authority that the token has signed a
       calls.push(call);
       return Promise.resolve(new Response(JSON.stringify({ data }), { status: over.status ?? 200 }));
     };
-    const timers = { sleep: () => Promise.resolve() } as unknown as Timers;
-    return discoverAuthority({ server: "192.168.1.1:6443", token, hashes: [over.hash ?? hash] }, { callHttps, timers });
+    let nowMs = 0;
+    const clock = { now: () => nowMs, monotonic: () => nowMs };
+    const timers = { sleep: async (ms: number) => void (nowMs += ms) } as unknown as Timers;
+    return discoverAuthority({ server: "192.168.1.1:6443", token, hashes: [over.hash ?? hash] }, {
+      callHttps,
+      clock,
+      timers,
+    });
   };
   assert.equal(await discover({}), authority.cert);
   await assert.rejects(discover({ hash: "sha256:0" }), /has the hash sha256:.*, and not sha256:0/);

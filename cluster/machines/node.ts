@@ -3,7 +3,8 @@ import type { KubeObject } from "../../api/meta.ts";
 import { nodes } from "../../api/resources.ts";
 import { isAlreadyExists, isNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
-import type { Timers } from "../../platform/mod.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform, Timers } from "../../platform/mod.ts";
 import { failedError, notReadyError } from "../errors.ts";
 import { isReady } from "../model/ready.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
@@ -58,12 +59,14 @@ export function workerNumberOf(podCidr: string): number {
 }
 
 /** For its pods, from the cluster's first machine: `10.64.237.0/24`. */
-export async function awaitRange(client: RestClient, name: string, timers: Timers): Promise<string> {
-  for (let waitedMs = 0; waitedMs < rangeWithinMs; waitedMs += lookMs) {
-    const { spec } = await client.get<NodeObject>(nodes, name);
-    if (spec?.podCIDR !== undefined) return spec.podCIDR;
-    await timers.sleep(lookMs);
-  }
+export async function awaitRange(
+  client: RestClient,
+  name: string,
+  time: Pick<Platform, "clock" | "timers">,
+): Promise<string> {
+  const read = async () => (await client.get<NodeObject>(nodes, name)).spec?.podCIDR;
+  const podCidr = await poll(time, { timeoutMs: rangeWithinMs, intervalMs: lookMs }, read);
+  if (podCidr !== undefined) return podCidr;
   throw notReadyError("The cluster has given this machine no addresses for its pods", {
     hint: "on the cluster's machine: deno task cluster logs machines",
   });

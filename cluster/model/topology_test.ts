@@ -9,7 +9,16 @@ import {
   podCidr,
   serviceCidr,
 } from "./addresses.ts";
-import { instancesOf, listenerLookup, processesOf, storeClientAddresses } from "./topology.ts";
+import {
+  apiServerUrls,
+  gatewayUrl,
+  hasControlPlane,
+  instancesOf,
+  listenerLookup,
+  processesOf,
+  storeClientAddresses,
+  topologyOf,
+} from "./topology.ts";
 import type { ClusterSpec } from "./spec.ts";
 import { parseSpec } from "../spec_file.ts";
 
@@ -61,6 +70,28 @@ Deno.test("processesOf() has one process for everything in an all-in-one cluster
     "https://127.0.0.1:6443",
   ]]);
   assert.deepEqual(instancesOf(one), processesOf(spec({ controlPlanes: 1 })));
+});
+
+Deno.test("topologyOf() of a machine that has joined finds the apiservers on the first machine, and no store", () => {
+  const joined = spec({
+    runtime: "container",
+    workers: 1,
+    joined: { node: "far", number: 237, server: "192.168.1.5:7443" },
+  });
+  const { local, machines } = topologyOf(joined);
+  assert.deepEqual(machines.map(({ name, address, apiPort }) => [name, address, apiPort]), [
+    ["control-plane", "192.168.1.5", 7443],
+    ["far", null, 6443],
+  ]);
+  assert.deepEqual(machines.map(hasControlPlane), [true, false]);
+  assert.deepEqual(local.instances.map(({ name }) => name), ["balancer", "machines", "kubelet-237", "proxy-237"]);
+  assert.deepEqual(apiServerUrls(joined), apiServerUrls(spec()));
+  assert.deepEqual(storeClientAddresses(joined), []);
+});
+
+Deno.test("gatewayUrl() looks a member up by its whole name, and finds none for a member that the cluster does not run", () => {
+  const urls = ["store-1", "other-1", "store-3"].map((member) => gatewayUrl(spec(), member));
+  assert.deepEqual(urls, ["https://127.64.0.31:2379", null, null]);
 });
 
 Deno.test("processesOf() adds one process for all hollow nodes", () => {

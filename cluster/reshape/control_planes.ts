@@ -1,5 +1,5 @@
 import { failedError } from "../errors.ts";
-import { replaceComponent } from "./control.ts";
+import { replaceComponent } from "../lifecycle/cluster_control.ts";
 import { addMember, listMembers, removeMember } from "./members.ts";
 import { firstStoreMembers, numberInName, storeMembers, storeName } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";

@@ -2,12 +2,19 @@ import { poll } from "../../platform/async/mod.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../store/mod.ts";
 import { defaultWaitMs } from "../deadlines.ts";
 import { failedError, notReadyError } from "../errors.ts";
+import {
+  applySpec,
+  type ClusterControl,
+  componentsReady,
+  markStale,
+  readRecord,
+  writeRecord,
+} from "../lifecycle/cluster_control.ts";
 import { firstStoreMembers, maxStoreNumber, storeMembers, storeName } from "../model/addresses.ts";
 import { components } from "../model/components.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { watermarkPath } from "../components/store_data.ts";
 import { gatewayUrl, type Instance, numberedInstance, raftMemberOf, storeClientAddresses } from "../model/topology.ts";
-import { applySpec, type ClusterControl, componentsReady, markStale, readRecord, writeRecord } from "./control.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
 
@@ -63,9 +70,7 @@ export async function addMember(
 async function claimNumber(control: ClusterControl): Promise<number> {
   const claimed = await control.changeSpec((spec) =>
     withMembers(spec, ({ numbers, next }) => {
-      if (next > maxStoreNumber) {
-        throw failedError("Cannot add a member: all its addresses were used");
-      }
+      if (next > maxStoreNumber) throw failedError("Cannot add a member: all its addresses were used");
       return { numbers, next: next + 1 };
     })
   );

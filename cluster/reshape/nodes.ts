@@ -3,10 +3,10 @@ import { nodes, pods } from "../../api/resources.ts";
 import { failedError, usageError } from "../errors.ts";
 import { workerName, workerNumbers } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
+import { maxWorkers } from "../model/limits.ts";
 import { isReady } from "../model/ready.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { workerOf } from "../model/topology.ts";
-import { maxWorkers } from "../sim/limits.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
 import { applySpecChange, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 

@@ -3,9 +3,9 @@ import { poll } from "../../platform/async/mod.ts";
 import { adminClient } from "../api_access.ts";
 import { failedError, notReadyError } from "../errors.ts";
 import { layout, withLock } from "../home.ts";
+import { applySpec, type ClusterControl, componentsReady, markStale } from "../lifecycle/cluster_control.ts";
 import { liveControl } from "../lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { applySpec, type ClusterControl, componentsReady, markStale } from "./control.ts";
 
 /** A change to a running cluster, in the making. Each can be broken off at any point, and is finished by asking for it again. */
 export interface Reshaping extends ClusterControl {

@@ -1,6 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
+import { replaceComponent } from "../lifecycle/cluster_control.ts";
 import { processesOf } from "../model/topology.ts";
-import { replaceComponent } from "./control.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
 /** Starts the schedulers again with other profiles, one after the other: where there are several, one always leads. */

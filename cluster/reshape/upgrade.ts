@@ -1,6 +1,7 @@
 import type { DaemonSet, Deployment } from "../../api/gen/types.ts";
 import { daemonSets, deployments } from "../../api/resources.ts";
 import { failedError } from "../errors.ts";
+import { replaceComponent } from "../lifecycle/cluster_control.ts";
 import type { ComponentStatus } from "../supervisor/control.ts";
 import { fetchDependencies } from "../lifecycle/dependencies.ts";
 import { writeHandover } from "../supervisor/handover.ts";
@@ -13,7 +14,6 @@ import {
   recordedProcesses,
   requireRunning,
 } from "../lifecycle/lifecycle.ts";
-import { replaceComponent } from "./control.ts";
 import { caughtUp } from "./members.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";

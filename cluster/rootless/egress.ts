@@ -5,6 +5,7 @@
  */
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { readUpTo } from "../../platform/async/mod.ts";
 import {
   type Frames,
   type Http,
@@ -65,14 +66,9 @@ export function serveEgress(address: string, { postHttps, http }: Clients, frame
 }
 
 async function readWhole({ status, headers, body }: Response): Promise<[Head, Uint8Array]> {
-  const chunks: Uint8Array<ArrayBuffer>[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.length;
-    if (bytes > maxResponseBytes) throw new NetworkError(`The response is larger than ${maxResponseBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return [{ status, headers: [...headers] }, await new Blob(chunks).bytes()];
+  const bytes = body === null ? new Uint8Array(0) : await readUpTo(body, maxResponseBytes);
+  if (bytes === null) throw new NetworkError(`The response is larger than ${maxResponseBytes} bytes`);
+  return [{ status, headers: [...headers] }, bytes];
 }
 
 export interface EgressOptions {

@@ -2,11 +2,11 @@ import { isAlreadyExists } from "../../client/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
 import { createSimAuthority, type World } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
+import { applySpec, componentsReady } from "../lifecycle/cluster_control.ts";
 import { joinedSpec, joinObjects, sharedSpec } from "../machines/join_objects.ts";
 import { awaitRange, makeNode, workerNumberOf } from "../machines/node.ts";
 import { apiServerPort } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { applySpec, componentsReady } from "../reshape/control.ts";
 import { applySpecChange, type Reshaping } from "../reshape/reshaping.ts";
 import { replaceComponents } from "../reshape/upgrade.ts";
 import { callLimitMs } from "./limits.ts";
@@ -106,7 +106,7 @@ export class Fleet {
       }
       const client = this.first.client(node);
       await makeNode(client, { name: node, address: `${machinePrefix}.${this.#joined.length + 2}` }, platform.timers);
-      const number = workerNumberOf(await awaitRange(client, node, platform.timers));
+      const number = workerNumberOf(await awaitRange(client, node, platform));
       const { name, port } = reshaping.spec;
       const joined = { node, number, server: `${listen}:${port}` };
       const machine = new SimSupervisor(this.#site, joinedSpec(sharedSpec(reshaping.spec), { name, port, joined }));

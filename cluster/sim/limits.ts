@@ -8,4 +8,4 @@ export const leaderLimitMs = 30_000;
 export const lookMs = 50;
 /** Virtual milliseconds that scaling, a join or an upgrade may take. */
 export const changeLimitMs = 600_000;
-export const maxWorkers = 200;
+export const maxSimWorkers = 200;

@@ -12,7 +12,7 @@ import { driveClient } from "./drive_client.ts";
 import { Driver } from "./driver.ts";
 import { type Duration, milliseconds } from "./duration.ts";
 import { Fleet, type FleetOptions } from "./fleet.ts";
-import { callLimitMs, changeLimitMs, leaderLimitMs, lookMs, maxWorkers, startLimitMs } from "./limits.ts";
+import { callLimitMs, changeLimitMs, leaderLimitMs, lookMs, maxSimWorkers, startLimitMs } from "./limits.ts";
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
@@ -102,8 +102,8 @@ function checkOptions(options: SimOptions): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes % 2 === 0 || controlPlanes > maxControlPlanes) {
     throw new RangeError(`Invalid controlPlanes ${controlPlanes}: must be an odd number up to ${maxControlPlanes}`);
   }
-  if (!Number.isInteger(workers) || workers < 1 || workers > maxWorkers) {
-    throw new RangeError(`Invalid workers ${workers}: must be a whole number from 1 to ${maxWorkers}`);
+  if (!Number.isInteger(workers) || workers < 1 || workers > maxSimWorkers) {
+    throw new RangeError(`Invalid workers ${workers}: must be a whole number from 1 to ${maxSimWorkers}`);
   }
 }
 

@@ -108,7 +108,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     }
     const renewAfter = (days: number) => {
       const at = { directory, now: time.now() + days * day };
-      return during(server, renewByRequest({ node: "far" }, at, { client: far, timers: time }));
+      return during(server, renewByRequest({ node: "far" }, at, { client: far, clock: time, timers: time }));
     };
     assert.equal((await renewAfter(200)).certificates.size, 0);
     assert.equal((await renewAfter(300)).certificates.size, 2);
