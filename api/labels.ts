@@ -1,5 +1,5 @@
-import { type FieldError, fieldErrorText, forbidden, invalid, required } from "./field_errors.ts";
-import type { LabelSelector } from "./gen/types.ts";
+import { aggregateText, type FieldError, fieldErrorText, forbidden, invalid, required } from "./field_errors.ts";
+import type { LabelSelector, LabelSelectorRequirement } from "./gen/types.ts";
 import { compareStrings } from "./go_text.ts";
 import { labelValue, qualifiedName } from "./names.ts";
 
@@ -129,10 +129,7 @@ class Parser {
 
   #checked(requirement: Requirement): Requirement {
     const errors = requirementErrors(requirement, "values");
-    if (errors.length > 0) {
-      const texts = errors.map(fieldErrorText);
-      this.#fail(texts.length === 1 ? (texts[0] as string) : `[${texts.join(", ")}]`);
-    }
+    if (errors.length > 0) this.#fail(aggregateText(errors));
     return requirement;
   }
 
@@ -290,8 +287,8 @@ export function selectorFromObject(object: LabelSelector | undefined): Selector 
   if (object === undefined) return undefined;
   const requirements: Requirement[] = [...selectorFromLabels(object.matchLabels)];
   for (const expression of object.matchExpressions ?? []) {
-    const operator = operatorFromObject(expression.operator);
-    if (operator === undefined) {
+    const operator = selectorOperators.get(expression.operator);
+    if (operator === undefined || operator === "gt" || operator === "lt") {
       throw new SelectorError(`"${expression.operator}" is not a valid label selector operator`);
     }
     const values = [...new Set(expression.values ?? [])].sort(compareStrings);
@@ -325,20 +322,10 @@ export function lenientSelector(object: LabelSelector | undefined): Selector | u
   }
 }
 
-function operatorFromObject(operator: string): SelectorOperator | undefined {
-  switch (operator) {
-    case "In":
-      return "in";
-    case "NotIn":
-      return "notin";
-    case "Exists":
-      return "exists";
-    case "DoesNotExist":
-      return "!";
-    default:
-      return undefined;
-  }
-}
+/** The operators of `matchExpressions`. Only node selectors may use Gt and Lt. */
+export const selectorOperators: ReadonlyMap<string, SelectorOperator> = new Map(
+  Object.entries({ In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!", Gt: "gt", Lt: "lt" } as const),
+);
 
 /** Whether a LabelSelector object picks these labels. Absent and invalid selectors pick nothing. */
 export function matchesLabelSelector(object: LabelSelector | undefined, labels: Labels | undefined): boolean {
@@ -358,33 +345,34 @@ export function validateLabels(labels: Labels | undefined, path: string): FieldE
 
 /** Validates a LabelSelector object at `path`. */
 export function validateLabelSelector(selector: LabelSelector | undefined, path: string): FieldError[] {
-  if (selector === undefined) return [];
-  const errors = validateLabels(selector.matchLabels, `${path}.matchLabels`);
-  for (const [i, expression] of (selector.matchExpressions ?? []).entries()) {
-    const at = `${path}.matchExpressions[${i}]`;
-    const count = expression.values?.length ?? 0;
-    switch (expression.operator) {
-      case "In":
-      case "NotIn":
-        if (count === 0) {
-          errors.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-        }
-        break;
-      case "Exists":
-      case "DoesNotExist":
-        if (count > 0) {
-          errors.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-        }
-        break;
-      default:
-        errors.push(invalid(`${at}.operator`, expression.operator ?? "", "not a valid selector operator"));
-    }
-    for (const problem of qualifiedName(expression.key ?? "")) {
-      errors.push(invalid(`${at}.key`, expression.key, problem));
-    }
-    for (const [j, value] of (expression.values ?? []).entries()) {
-      for (const problem of labelValue(value)) errors.push(invalid(`${at}.values[${j}]`, value, problem));
-    }
+  const { matchLabels, matchExpressions } = selector ?? {};
+  return [
+    ...validateLabels(matchLabels, `${path}.matchLabels`),
+    ...(matchExpressions ?? []).flatMap((each, i) => validateExpression(each, `${path}.matchExpressions[${i}]`)),
+  ];
+}
+
+/**
+ * Validates one of the `matchExpressions` of a label selector or a node selector.
+ * @param options.compares the operators Gt and Lt are allowed, as they are for nodes
+ */
+export function validateExpression(
+  { key, operator, values }: LabelSelectorRequirement,
+  path: string,
+  { compares = false, checkValues = true } = {},
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const [at, count] = [`${path}.values`, values?.length ?? 0];
+  if (operator === "In" || operator === "NotIn") {
+    if (count === 0) errors.push(required(at, "must be specified when `operator` is 'In' or 'NotIn'"));
+  } else if (operator === "Exists" || operator === "DoesNotExist") {
+    if (count > 0) errors.push(forbidden(at, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+  } else if (compares && (operator === "Gt" || operator === "Lt")) {
+    if (count !== 1) errors.push(required(at, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
+  } else errors.push(invalid(`${path}.operator`, operator ?? "", "not a valid selector operator"));
+  for (const problem of qualifiedName(key ?? "")) errors.push(invalid(`${path}.key`, key ?? "", problem));
+  for (const [i, value] of (checkValues ? values ?? [] : []).entries()) {
+    for (const problem of labelValue(value)) errors.push(invalid(`${at}[${i}]`, value, problem));
   }
   return errors;
 }

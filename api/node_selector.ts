@@ -1,4 +1,4 @@
-import { isVacuous, matchesSelector, type Requirement, type SelectorOperator } from "./labels.ts";
+import { isVacuous, matchesSelector, type Requirement, selectorOperators } from "./labels.ts";
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from "./gen/types.ts";
 
 /** One term, compiled: all its requirements must hold. Null where it can hold for no node. */
@@ -18,17 +18,8 @@ export interface CompiledAffinity {
   readonly nodeNames: ReadonlySet<string> | null;
 }
 
-const operators: Readonly<Record<string, SelectorOperator>> = {
-  In: "in",
-  NotIn: "notin",
-  Exists: "exists",
-  DoesNotExist: "!",
-  Gt: "gt",
-  Lt: "lt",
-};
-
 function compileRequirement({ key, operator, values }: NodeSelectorRequirement): Requirement | null {
-  const known = Object.hasOwn(operators, operator) ? operators[operator] : undefined;
+  const known = selectorOperators.get(operator);
   if (known === undefined) return null;
   const requirement = { key, operator: known, values: values ?? [] };
   return isVacuous(requirement) ? null : requirement;

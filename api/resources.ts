@@ -60,356 +60,262 @@ function packageOf(group: string): string {
 /** What is defined below, in its order. */
 const known: ResourceInfo[] = [];
 
-function define(group: string, version: string, kind: string, resource: string, more?: More): ResourceInfo {
-  const info = defineResource(group, version, kind, resource, more);
+/** Describes a built-in resource, whose plural follows from its kind. */
+function builtIn(apiVersion: string, kind: string, more?: More): ResourceInfo {
+  const [version = "", group = ""] = apiVersion.split("/").reverse();
+  const singular = kind.toLowerCase();
+  const plural = kind === "Endpoints" ? singular : `${singular.replace(/s$/, "se").replace(/y$/, "ie")}s`;
+  return defineResource(group, version, kind, plural, more);
+}
+
+/** Describes a built-in resource that is always stored and served, and adds it to {@linkcode resources}. */
+function define(apiVersion: string, kind: string, more?: More): ResourceInfo {
+  const info = builtIn(apiVersion, kind, more);
   known.push(info);
   return info;
 }
 
 // In discovery order: of the versions of one resource that first by which it is stored.
 
-export const configMaps: ResourceInfo = define("", "v1", "ConfigMap", "configmaps", { shortNames: ["cm"] });
-export const endpoints: ResourceInfo = define("", "v1", "Endpoints", "endpoints", { shortNames: ["ep"] });
-export const events: ResourceInfo = define("", "v1", "Event", "events", { shortNames: ["ev"] });
-export const limitRanges: ResourceInfo = define("", "v1", "LimitRange", "limitranges", { shortNames: ["limits"] });
-export const namespaces: ResourceInfo = define("", "v1", "Namespace", "namespaces", {
+export const configMaps: ResourceInfo = define("v1", "ConfigMap", { shortNames: ["cm"] });
+export const endpoints: ResourceInfo = define("v1", "Endpoints", { shortNames: ["ep"] });
+export const events: ResourceInfo = define("v1", "Event", { shortNames: ["ev"] });
+export const limitRanges: ResourceInfo = define("v1", "LimitRange", { shortNames: ["limits"] });
+export const namespaces: ResourceInfo = define("v1", "Namespace", {
   namespaced: false,
   shortNames: ["ns"],
   subresources: ["finalize", "status"],
 });
-export const nodes: ResourceInfo = define("", "v1", "Node", "nodes", {
+export const nodes: ResourceInfo = define("v1", "Node", {
   namespaced: false,
   shortNames: ["no"],
   subresources: ["proxy", "status"],
 });
-export const persistentVolumeClaims: ResourceInfo = define(
-  "",
-  "v1",
-  "PersistentVolumeClaim",
-  "persistentvolumeclaims",
-  {
-    shortNames: ["pvc"],
-    subresources: ["status"],
-  },
-);
-export const persistentVolumes: ResourceInfo = define("", "v1", "PersistentVolume", "persistentvolumes", {
+export const persistentVolumeClaims: ResourceInfo = define("v1", "PersistentVolumeClaim", {
+  shortNames: ["pvc"],
+  subresources: ["status"],
+});
+export const persistentVolumes: ResourceInfo = define("v1", "PersistentVolume", {
   namespaced: false,
   shortNames: ["pv"],
   subresources: ["status"],
 });
-export const pods: ResourceInfo = define("", "v1", "Pod", "pods", {
+export const pods: ResourceInfo = define("v1", "Pod", {
   shortNames: ["po"],
   categories: ["all"],
-  subresources: [
-    ...["attach", "binding", "ephemeralcontainers", "eviction", "exec", "log", "portforward", "proxy", "resize"],
-    "status",
-  ],
+  subresources: [...[
+    "attach",
+    "binding",
+    "ephemeralcontainers",
+    "eviction",
+    "exec",
+    "log",
+    "portforward",
+    "proxy",
+    "resize",
+  ], "status"],
 });
-export const podTemplates: ResourceInfo = define("", "v1", "PodTemplate", "podtemplates");
-export const replicationControllers: ResourceInfo = define(
-  "",
-  "v1",
-  "ReplicationController",
-  "replicationcontrollers",
-  {
-    shortNames: ["rc"],
-    categories: ["all"],
-    subresources: ["scale", "status"],
-  },
-);
-export const resourceQuotas: ResourceInfo = define("", "v1", "ResourceQuota", "resourcequotas", {
+export const podTemplates: ResourceInfo = define("v1", "PodTemplate");
+export const replicationControllers: ResourceInfo = define("v1", "ReplicationController", {
+  shortNames: ["rc"],
+  categories: ["all"],
+  subresources: ["scale", "status"],
+});
+export const resourceQuotas: ResourceInfo = define("v1", "ResourceQuota", {
   shortNames: ["quota"],
   subresources: ["status"],
 });
-export const secrets: ResourceInfo = define("", "v1", "Secret", "secrets");
-export const serviceAccounts: ResourceInfo = define("", "v1", "ServiceAccount", "serviceaccounts", {
+export const secrets: ResourceInfo = define("v1", "Secret");
+export const serviceAccounts: ResourceInfo = define("v1", "ServiceAccount", {
   shortNames: ["sa"],
   subresources: ["token"],
 });
-export const services: ResourceInfo = define("", "v1", "Service", "services", {
+export const services: ResourceInfo = define("v1", "Service", {
   shortNames: ["svc"],
   categories: ["all"],
   subresources: ["proxy", "status"],
 });
-export const apiServices: ResourceInfo = define("apiregistration.k8s.io", "v1", "APIService", "apiservices", {
+export const apiServices: ResourceInfo = define("apiregistration.k8s.io/v1", "APIService", {
   namespaced: false,
   categories: ["api-extensions"],
   subresources: ["status"],
 });
-export const controllerRevisions: ResourceInfo = define("apps", "v1", "ControllerRevision", "controllerrevisions");
-export const daemonSets: ResourceInfo = define("apps", "v1", "DaemonSet", "daemonsets", {
+export const controllerRevisions: ResourceInfo = define("apps/v1", "ControllerRevision");
+export const daemonSets: ResourceInfo = define("apps/v1", "DaemonSet", {
   shortNames: ["ds"],
   categories: ["all"],
   subresources: ["status"],
 });
-export const deployments: ResourceInfo = define("apps", "v1", "Deployment", "deployments", {
+export const deployments: ResourceInfo = define("apps/v1", "Deployment", {
   shortNames: ["deploy"],
   categories: ["all"],
   subresources: ["scale", "status"],
 });
-export const replicaSets: ResourceInfo = define("apps", "v1", "ReplicaSet", "replicasets", {
+export const replicaSets: ResourceInfo = define("apps/v1", "ReplicaSet", {
   shortNames: ["rs"],
   categories: ["all"],
   subresources: ["scale", "status"],
 });
-export const statefulSets: ResourceInfo = define("apps", "v1", "StatefulSet", "statefulsets", {
+export const statefulSets: ResourceInfo = define("apps/v1", "StatefulSet", {
   shortNames: ["sts"],
   categories: ["all"],
   subresources: ["scale", "status"],
 });
-export const horizontalPodAutoscalers: ResourceInfo = define(
-  "autoscaling",
-  "v2",
-  "HorizontalPodAutoscaler",
-  "horizontalpodautoscalers",
-  { shortNames: ["hpa"], categories: ["all"], subresources: ["status"] },
-);
+export const horizontalPodAutoscalers: ResourceInfo = define("autoscaling/v2", "HorizontalPodAutoscaler", {
+  shortNames: ["hpa"],
+  categories: ["all"],
+  subresources: ["status"],
+});
 /** The same objects as {@linkcode horizontalPodAutoscalers}, with the rest in annotations. */
-export const firstHorizontalPodAutoscalers: ResourceInfo = define(
-  "autoscaling",
-  "v1",
-  "HorizontalPodAutoscaler",
-  "horizontalpodautoscalers",
-  { shortNames: ["hpa"], categories: ["all"], subresources: ["status"] },
-);
-export const cronJobs: ResourceInfo = define("batch", "v1", "CronJob", "cronjobs", {
+export const firstHorizontalPodAutoscalers: ResourceInfo = define("autoscaling/v1", "HorizontalPodAutoscaler", {
+  shortNames: ["hpa"],
+  categories: ["all"],
+  subresources: ["status"],
+});
+export const cronJobs: ResourceInfo = define("batch/v1", "CronJob", {
   shortNames: ["cj"],
   categories: ["all"],
   subresources: ["status"],
 });
-export const jobs: ResourceInfo = define("batch", "v1", "Job", "jobs", {
-  categories: ["all"],
-  subresources: ["status"],
-});
-export const certificateSigningRequests: ResourceInfo = define(
-  "certificates.k8s.io",
-  "v1",
-  "CertificateSigningRequest",
-  "certificatesigningrequests",
-  { namespaced: false, shortNames: ["csr"], subresources: ["approval", "status"] },
-);
-export const ingressClasses: ResourceInfo = define("networking.k8s.io", "v1", "IngressClass", "ingressclasses", {
+export const jobs: ResourceInfo = define("batch/v1", "Job", { categories: ["all"], subresources: ["status"] });
+export const certificateSigningRequests: ResourceInfo = define("certificates.k8s.io/v1", "CertificateSigningRequest", {
   namespaced: false,
+  shortNames: ["csr"],
+  subresources: ["approval", "status"],
 });
-export const ingresses: ResourceInfo = define("networking.k8s.io", "v1", "Ingress", "ingresses", {
+export const ingressClasses: ResourceInfo = define("networking.k8s.io/v1", "IngressClass", { namespaced: false });
+export const ingresses: ResourceInfo = define("networking.k8s.io/v1", "Ingress", {
   shortNames: ["ing"],
   subresources: ["status"],
 });
-export const ipAddresses: ResourceInfo = define("networking.k8s.io", "v1", "IPAddress", "ipaddresses", {
+export const ipAddresses: ResourceInfo = define("networking.k8s.io/v1", "IPAddress", {
   namespaced: false,
   shortNames: ["ip"],
 });
-export const networkPolicies: ResourceInfo = define("networking.k8s.io", "v1", "NetworkPolicy", "networkpolicies", {
+export const networkPolicies: ResourceInfo = define("networking.k8s.io/v1", "NetworkPolicy", {
   shortNames: ["netpol"],
 });
-export const serviceCidrs: ResourceInfo = define("networking.k8s.io", "v1", "ServiceCIDR", "servicecidrs", {
+export const serviceCidrs: ResourceInfo = define("networking.k8s.io/v1", "ServiceCIDR", {
   namespaced: false,
   subresources: ["status"],
 });
-export const podDisruptionBudgets: ResourceInfo = define(
-  "policy",
-  "v1",
-  "PodDisruptionBudget",
-  "poddisruptionbudgets",
-  {
-    shortNames: ["pdb"],
-    subresources: ["status"],
-  },
-);
-export const clusterRoleBindings: ResourceInfo = define(
-  "rbac.authorization.k8s.io",
-  "v1",
-  "ClusterRoleBinding",
-  "clusterrolebindings",
-  { namespaced: false },
-);
-export const clusterRoles: ResourceInfo = define("rbac.authorization.k8s.io", "v1", "ClusterRole", "clusterroles", {
+export const podDisruptionBudgets: ResourceInfo = define("policy/v1", "PodDisruptionBudget", {
+  shortNames: ["pdb"],
+  subresources: ["status"],
+});
+export const clusterRoleBindings: ResourceInfo = define("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", {
   namespaced: false,
 });
-export const roleBindings: ResourceInfo = define("rbac.authorization.k8s.io", "v1", "RoleBinding", "rolebindings");
-export const roles: ResourceInfo = define("rbac.authorization.k8s.io", "v1", "Role", "roles");
-export const csiDrivers: ResourceInfo = define("storage.k8s.io", "v1", "CSIDriver", "csidrivers", {
-  namespaced: false,
-});
-export const csiNodes: ResourceInfo = define("storage.k8s.io", "v1", "CSINode", "csinodes", { namespaced: false });
-export const csiStorageCapacities: ResourceInfo = define(
-  "storage.k8s.io",
-  "v1",
-  "CSIStorageCapacity",
-  "csistoragecapacities",
-);
-export const storageClasses: ResourceInfo = define("storage.k8s.io", "v1", "StorageClass", "storageclasses", {
+export const clusterRoles: ResourceInfo = define("rbac.authorization.k8s.io/v1", "ClusterRole", { namespaced: false });
+export const roleBindings: ResourceInfo = define("rbac.authorization.k8s.io/v1", "RoleBinding");
+export const roles: ResourceInfo = define("rbac.authorization.k8s.io/v1", "Role");
+export const csiDrivers: ResourceInfo = define("storage.k8s.io/v1", "CSIDriver", { namespaced: false });
+export const csiNodes: ResourceInfo = define("storage.k8s.io/v1", "CSINode", { namespaced: false });
+export const csiStorageCapacities: ResourceInfo = define("storage.k8s.io/v1", "CSIStorageCapacity");
+export const storageClasses: ResourceInfo = define("storage.k8s.io/v1", "StorageClass", {
   namespaced: false,
   shortNames: ["sc"],
 });
-export const volumeAttachments: ResourceInfo = define("storage.k8s.io", "v1", "VolumeAttachment", "volumeattachments", {
+export const volumeAttachments: ResourceInfo = define("storage.k8s.io/v1", "VolumeAttachment", {
   namespaced: false,
   subresources: ["status"],
 });
-export const volumeAttributesClasses: ResourceInfo = define(
-  "storage.k8s.io",
-  "v1",
-  "VolumeAttributesClass",
-  "volumeattributesclasses",
-  { namespaced: false, shortNames: ["vac"] },
-);
+export const volumeAttributesClasses: ResourceInfo = define("storage.k8s.io/v1", "VolumeAttributesClass", {
+  namespaced: false,
+  shortNames: ["vac"],
+});
 export const mutatingAdmissionPolicies: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "MutatingAdmissionPolicy",
-  "mutatingadmissionpolicies",
   { namespaced: false, categories: ["api-extensions"] },
 );
 export const mutatingAdmissionPolicyBindings: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "MutatingAdmissionPolicyBinding",
-  "mutatingadmissionpolicybindings",
   { namespaced: false, categories: ["api-extensions"] },
 );
 export const mutatingWebhookConfigurations: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "MutatingWebhookConfiguration",
-  "mutatingwebhookconfigurations",
   { namespaced: false, categories: ["api-extensions"] },
 );
 export const validatingAdmissionPolicies: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "ValidatingAdmissionPolicy",
-  "validatingadmissionpolicies",
   { namespaced: false, categories: ["api-extensions"], subresources: ["status"] },
 );
 export const validatingAdmissionPolicyBindings: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "ValidatingAdmissionPolicyBinding",
-  "validatingadmissionpolicybindings",
   { namespaced: false, categories: ["api-extensions"] },
 );
 export const validatingWebhookConfigurations: ResourceInfo = define(
-  "admissionregistration.k8s.io",
-  "v1",
+  "admissionregistration.k8s.io/v1",
   "ValidatingWebhookConfiguration",
-  "validatingwebhookconfigurations",
   { namespaced: false, categories: ["api-extensions"] },
 );
-export const customResourceDefinitions: ResourceInfo = define(
-  "apiextensions.k8s.io",
-  "v1",
-  "CustomResourceDefinition",
-  "customresourcedefinitions",
-  { namespaced: false, shortNames: ["crd", "crds"], categories: ["api-extensions"], subresources: ["status"] },
-);
-export const priorityClasses: ResourceInfo = define("scheduling.k8s.io", "v1", "PriorityClass", "priorityclasses", {
+export const customResourceDefinitions: ResourceInfo = define("apiextensions.k8s.io/v1", "CustomResourceDefinition", {
+  namespaced: false,
+  shortNames: ["crd", "crds"],
+  categories: ["api-extensions"],
+  subresources: ["status"],
+});
+export const priorityClasses: ResourceInfo = define("scheduling.k8s.io/v1", "PriorityClass", {
   namespaced: false,
   shortNames: ["pc"],
 });
-export const leases: ResourceInfo = define("coordination.k8s.io", "v1", "Lease", "leases");
-export const runtimeClasses: ResourceInfo = define("node.k8s.io", "v1", "RuntimeClass", "runtimeclasses", {
-  namespaced: false,
-});
+export const leases: ResourceInfo = define("coordination.k8s.io/v1", "Lease");
+export const runtimeClasses: ResourceInfo = define("node.k8s.io/v1", "RuntimeClass", { namespaced: false });
 /** The same objects as {@linkcode events}, under other names. */
-export const newEvents: ResourceInfo = define("events.k8s.io", "v1", "Event", "events", { shortNames: ["ev"] });
-export const endpointSlices: ResourceInfo = define("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices");
-export const flowSchemas: ResourceInfo = define("flowcontrol.apiserver.k8s.io", "v1", "FlowSchema", "flowschemas", {
+export const newEvents: ResourceInfo = define("events.k8s.io/v1", "Event", { shortNames: ["ev"] });
+export const endpointSlices: ResourceInfo = define("discovery.k8s.io/v1", "EndpointSlice");
+export const flowSchemas: ResourceInfo = define("flowcontrol.apiserver.k8s.io/v1", "FlowSchema", {
   namespaced: false,
   subresources: ["status"],
 });
 export const priorityLevelConfigurations: ResourceInfo = define(
-  "flowcontrol.apiserver.k8s.io",
-  "v1",
+  "flowcontrol.apiserver.k8s.io/v1",
   "PriorityLevelConfiguration",
-  "prioritylevelconfigurations",
   { namespaced: false, subresources: ["status"] },
 );
-export const deviceClasses: ResourceInfo = define("resource.k8s.io", "v1", "DeviceClass", "deviceclasses", {
-  namespaced: false,
-});
-export const resourceClaims: ResourceInfo = define("resource.k8s.io", "v1", "ResourceClaim", "resourceclaims", {
-  subresources: ["status"],
-});
-export const resourceClaimTemplates: ResourceInfo = define(
-  "resource.k8s.io",
-  "v1",
-  "ResourceClaimTemplate",
-  "resourceclaimtemplates",
-);
-export const resourceSlices: ResourceInfo = define("resource.k8s.io", "v1", "ResourceSlice", "resourceslices", {
-  namespaced: false,
-});
+export const deviceClasses: ResourceInfo = define("resource.k8s.io/v1", "DeviceClass", { namespaced: false });
+export const resourceClaims: ResourceInfo = define("resource.k8s.io/v1", "ResourceClaim", { subresources: ["status"] });
+export const resourceClaimTemplates: ResourceInfo = define("resource.k8s.io/v1", "ResourceClaimTemplate");
+export const resourceSlices: ResourceInfo = define("resource.k8s.io/v1", "ResourceSlice", { namespaced: false });
 
 /** Every stored resource that this repository's own components know by name; `api/kinds/mod.ts` lists all that are served. */
 export const resources: readonly ResourceInfo[] = known;
 
 // Behind feature gates: api/kinds/gated.ts.
 
-export const clusterTrustBundles: ResourceInfo = defineResource(
-  "certificates.k8s.io",
-  "v1beta1",
-  "ClusterTrustBundle",
-  "clustertrustbundles",
-  { namespaced: false },
-);
-export const podCertificateRequests: ResourceInfo = defineResource(
-  "certificates.k8s.io",
-  "v1beta1",
-  "PodCertificateRequest",
-  "podcertificaterequests",
-  { subresources: ["status"] },
-);
-export const podGroups: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "PodGroup", "podgroups", {
-  subresources: ["status"],
-});
-export const storageVersionMigrations: ResourceInfo = defineResource(
-  "storagemigration.k8s.io",
-  "v1beta1",
-  "StorageVersionMigration",
-  "storageversionmigrations",
-  { namespaced: false, subresources: ["status"] },
-);
-export const workloads: ResourceInfo = defineResource("scheduling.k8s.io", "v1alpha2", "Workload", "workloads");
-
-export const selfSubjectReviews: ResourceInfo = defineResource(
-  "authentication.k8s.io",
-  "v1",
-  "SelfSubjectReview",
-  "selfsubjectreviews",
-  {
-    namespaced: false,
-  },
-);
-export const tokenReviews: ResourceInfo = defineResource("authentication.k8s.io", "v1", "TokenReview", "tokenreviews", {
+export const clusterTrustBundles: ResourceInfo = builtIn("certificates.k8s.io/v1beta1", "ClusterTrustBundle", {
   namespaced: false,
 });
-export const localSubjectAccessReviews: ResourceInfo = defineResource(
-  "authorization.k8s.io",
-  "v1",
-  "LocalSubjectAccessReview",
-  "localsubjectaccessreviews",
+export const podCertificateRequests: ResourceInfo = builtIn("certificates.k8s.io/v1beta1", "PodCertificateRequest", {
+  subresources: ["status"],
+});
+export const podGroups: ResourceInfo = builtIn("scheduling.k8s.io/v1alpha2", "PodGroup", { subresources: ["status"] });
+export const storageVersionMigrations: ResourceInfo = builtIn(
+  "storagemigration.k8s.io/v1beta1",
+  "StorageVersionMigration",
+  { namespaced: false, subresources: ["status"] },
 );
-export const selfSubjectAccessReviews: ResourceInfo = defineResource(
-  "authorization.k8s.io",
-  "v1",
-  "SelfSubjectAccessReview",
-  "selfsubjectaccessreviews",
-  { namespaced: false },
-);
-export const selfSubjectRulesReviews: ResourceInfo = defineResource(
-  "authorization.k8s.io",
-  "v1",
-  "SelfSubjectRulesReview",
-  "selfsubjectrulesreviews",
-  { namespaced: false },
-);
-export const subjectAccessReviews: ResourceInfo = defineResource(
-  "authorization.k8s.io",
-  "v1",
-  "SubjectAccessReview",
-  "subjectaccessreviews",
-  { namespaced: false },
-);
+export const workloads: ResourceInfo = builtIn("scheduling.k8s.io/v1alpha2", "Workload");
+
+export const selfSubjectReviews: ResourceInfo = builtIn("authentication.k8s.io/v1", "SelfSubjectReview", {
+  namespaced: false,
+});
+export const tokenReviews: ResourceInfo = builtIn("authentication.k8s.io/v1", "TokenReview", { namespaced: false });
+export const localSubjectAccessReviews: ResourceInfo = builtIn("authorization.k8s.io/v1", "LocalSubjectAccessReview");
+export const selfSubjectAccessReviews: ResourceInfo = builtIn("authorization.k8s.io/v1", "SelfSubjectAccessReview", {
+  namespaced: false,
+});
+export const selfSubjectRulesReviews: ResourceInfo = builtIn("authorization.k8s.io/v1", "SelfSubjectRulesReview", {
+  namespaced: false,
+});
+export const subjectAccessReviews: ResourceInfo = builtIn("authorization.k8s.io/v1", "SubjectAccessReview", {
+  namespaced: false,
+});
 
 /** Questions that a POST answers; nothing of them is stored. */
 export const reviews: readonly ResourceInfo[] = [

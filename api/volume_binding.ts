@@ -110,3 +110,9 @@ export function requestedSize(claim: Readonly<PersistentVolumeClaim>): bigint {
 export function sizeOf(volume: Readonly<PersistentVolume>): bigint {
   return parseQuantity(volume.spec?.capacity?.["storage"] ?? "0").nanos;
 }
+
+/** Either annotation marks a StorageClass as the default. Of several such classes, the newest counts. */
+export const defaultClassAnnotations = [
+  "storageclass.kubernetes.io/is-default-class",
+  "storageclass.beta.kubernetes.io/is-default-class",
+];

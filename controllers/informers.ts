@@ -71,48 +71,7 @@ import * as limits from "./limits.ts";
 
 export { index };
 
-export interface Informers {
-  readonly certificateSigningRequests: Informer<CertificateSigningRequest>;
-  readonly clusterRoles: Informer<ClusterRole>;
-  readonly configMaps: Informer<ConfigMap>;
-  readonly controllerRevisions: Informer<ControllerRevision>;
-  readonly cronJobs: Informer<CronJob>;
-  readonly csiDrivers: Informer<CSIDriver>;
-  readonly csiNodes: Informer<CSINode>;
-  readonly csiStorageCapacities: Informer<CSIStorageCapacity>;
-  readonly customResourceDefinitions: Informer<CustomResourceDefinition>;
-  readonly daemonSets: Informer<DaemonSet>;
-  readonly deployments: Informer<Deployment>;
-  readonly endpoints: Informer<Endpoints>;
-  readonly endpointSlices: Informer<EndpointSlice>;
-  readonly horizontalPodAutoscalers: Informer<V2HorizontalPodAutoscaler>;
-  readonly ipAddresses: Informer<IPAddress>;
-  readonly jobs: Informer<Job>;
-  readonly leases: Informer<Lease>;
-  readonly namespaces: Informer<Namespace>;
-  readonly nodes: Informer<Node>;
-  readonly persistentVolumeClaims: Informer<PersistentVolumeClaim>;
-  readonly persistentVolumes: Informer<PersistentVolume>;
-  readonly podDisruptionBudgets: Informer<PodDisruptionBudget>;
-  readonly pods: Informer<Pod>;
-  readonly replicaSets: Informer<ReplicaSet>;
-  readonly replicationControllers: Informer<ReplicationController>;
-  readonly resourceClaims: Informer<ResourceV1ResourceClaim>;
-  readonly resourceClaimTemplates: Informer<ResourceClaimTemplate>;
-  readonly resourceSlices: Informer<ResourceSlice>;
-  readonly resourceQuotas: Informer<ResourceQuota>;
-  readonly secrets: Informer<Secret>;
-  readonly services: Informer<Service>;
-  readonly serviceAccounts: Informer<ServiceAccount>;
-  readonly serviceCidrs: Informer<ServiceCIDR>;
-  readonly statefulSets: Informer<StatefulSet>;
-  readonly storageClasses: Informer<StorageClass>;
-  /** Undefined without its feature gate, as are the next two. */
-  readonly trustBundles: Informer<V1beta1ClusterTrustBundle> | undefined;
-  readonly podCertificateRequests: Informer<V1beta1PodCertificateRequest> | undefined;
-  readonly storageMigrations: Informer<V1beta1StorageVersionMigration> | undefined;
-  readonly volumeAttachments: Informer<VolumeAttachment>;
-  readonly volumeAttributesClasses: Informer<VolumeAttributesClass>;
+export interface Informers extends Readonly<ReturnType<typeof openInformers>> {
   /** Everything that is watched now: custom resources come and go with their definitions. */
   readonly all: readonly Watched[];
   /** Calls `listener` for all that is watched, now and later. */
@@ -155,7 +114,58 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
     all.push({ info, informer: informer as unknown as Informer<KubeObject> });
     return informer;
   }
-  const informers = {
+  const informers = openInformers(inform, gates);
+  // A new leader begins with these: who owns whom among the others may be learnt while it works.
+  const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
+  const onlyMetadata = { transform: ({ metadata }: KubeObject) => bare(metadata) };
+  const read = new Set(all.map(({ info }) => info));
+  for (const info of resources.preferred) {
+    // Nothing owns or is owned by an Event (upstream: DefaultIgnoredResources), and there are the most of them.
+    if (info.kind !== "Event" && !read.has(info)) inform<KubeObject>(info, onlyMetadata);
+  }
+  if (gates.includes("GenericWorkload")) {
+    for (const info of [resources.podGroups, resources.workloads]) inform<KubeObject>(info, onlyMetadata);
+  }
+  const ofSnapshots = { transform: withoutManagedFields, indexers: { ...common, ...storageIndexers.snapshots } };
+  const custom = followDefinitions(
+    informers.customResourceDefinitions,
+    (info) =>
+      createInformer<KubeObject>(
+        client,
+        info,
+        {
+          ...(info.group === verticalAutoscalers.group ? { transform: withoutManagedFields } : onlyMetadata),
+          indexers: common,
+          ...(info.group === snapshotGroup ? ofSnapshots : {}),
+          gatherMs: limits.watchGatherMs,
+        },
+        deps,
+      ),
+  );
+  return {
+    ...informers,
+    get all() {
+      return [...all, ...custom.watched()];
+    },
+    onWatched(listener) {
+      for (const watched of all) listener(watched);
+      custom.onWatched(listener);
+    },
+    onUndefined: custom.onUndefined,
+    start: () => all.forEach(({ informer }) => informer.start()),
+    stop() {
+      for (const { informer } of all) informer.stop();
+      custom.stop();
+    },
+    synced,
+  };
+}
+
+type Inform = <T extends KubeObject>(info: ResourceInfo, options?: InformerOptions<T>) => Informer<T>;
+
+/** Opens the informers whose objects the controllers read. Those behind a feature gate are undefined without it. */
+function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
+  return {
     certificateSigningRequests: inform<CertificateSigningRequest>(resources.certificateSigningRequests),
     clusterRoles: inform<ClusterRole>(resources.clusterRoles),
     configMaps: inform<ConfigMap>(resources.configMaps, { transform: withoutUnreadData }),
@@ -251,50 +261,6 @@ export function createInformers(client: RestClient, deps: InformerDeps, gates: r
       : undefined,
     volumeAttachments: inform<VolumeAttachment>(resources.volumeAttachments, { indexers: storageIndexers.attachments }),
     volumeAttributesClasses: inform<VolumeAttributesClass>(resources.volumeAttributesClasses),
-  };
-  // A new leader begins with these: who owns whom among the others may be learnt while it works.
-  const synced = Promise.all(all.map(({ informer }) => informer.synced)).then(() => {});
-  const onlyMetadata = { transform: ({ metadata }: KubeObject) => bare(metadata) };
-  const read = new Set(all.map(({ info }) => info));
-  for (const info of resources.preferred) {
-    // Nothing owns or is owned by an Event (upstream: DefaultIgnoredResources), and there are the most of them.
-    if (info.kind !== "Event" && !read.has(info)) inform<KubeObject>(info, onlyMetadata);
-  }
-  if (gates.includes("GenericWorkload")) {
-    for (const info of [resources.podGroups, resources.workloads]) inform<KubeObject>(info, onlyMetadata);
-  }
-  const ofSnapshots = { transform: withoutManagedFields, indexers: { ...common, ...storageIndexers.snapshots } };
-  const custom = followDefinitions(
-    informers.customResourceDefinitions,
-    (info) =>
-      createInformer<KubeObject>(
-        client,
-        info,
-        {
-          ...(info.group === verticalAutoscalers.group ? { transform: withoutManagedFields } : onlyMetadata),
-          indexers: common,
-          ...(info.group === snapshotGroup ? ofSnapshots : {}),
-          gatherMs: limits.watchGatherMs,
-        },
-        deps,
-      ),
-  );
-  return {
-    ...informers,
-    get all() {
-      return [...all, ...custom.watched()];
-    },
-    onWatched(listener) {
-      for (const watched of all) listener(watched);
-      custom.onWatched(listener);
-    },
-    onUndefined: custom.onUndefined,
-    start: () => all.forEach(({ informer }) => informer.start()),
-    stop() {
-      for (const { informer } of all) informer.stop();
-      custom.stop();
-    },
-    synced,
   };
 }
 

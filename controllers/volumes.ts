@@ -2,7 +2,7 @@ import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } fr
 import { compareStrings } from "../api/go_text.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
-import { bindingMarks, claimKeysOf, classOf } from "../api/volume_binding.ts";
+import { bindingMarks, claimKeysOf, classOf, defaultClassAnnotations } from "../api/volume_binding.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
 import { reconcileVolume } from "./core/volume.ts";
@@ -15,12 +15,6 @@ import { controllerFor } from "./object_controller.ts";
 import { onAnyChange, onLatest } from "./owned.ts";
 import type { Controller } from "./runner.ts";
 import type { Drivers } from "./storage/drivers.ts";
-
-/** Of several classes with one of these, the newest is the default. */
-const defaultMarks = [
-  "storageclass.kubernetes.io/is-default-class",
-  "storageclass.beta.kubernetes.io/is-default-class",
-];
 
 /** Finds a volume for each claim, or asks its class's provisioner for one. */
 export function claimController(informers: Informers, drivers: Pick<Drivers, "serves">): Controller {
@@ -55,7 +49,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
       const className = classOf(claim);
       const nodeName = claim.metadata?.annotations?.[bindingMarks.selectedNode];
       const defaults = storageClasses.list()
-        .filter(({ metadata }) => defaultMarks.some((name) => metadata?.annotations?.[name] === "true"))
+        .filter(({ metadata }) => defaultClassAnnotations.some((name) => metadata?.annotations?.[name] === "true"))
         .sort((a, b) => compareStrings(b.metadata?.creationTimestamp ?? "", a.metadata?.creationTimestamp ?? ""));
       const decision = reconcileClaim({
         claim,

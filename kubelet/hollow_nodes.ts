@@ -3,6 +3,7 @@ import type { Node } from "../api/gen/types.ts";
 import { nodes, pods } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
 import { createDelegatedAuth, createInformer } from "../client/mod.ts";
+import { mapLimit } from "../platform/async/mod.ts";
 import type { Component, TlsIdentity } from "../platform/mod.ts";
 import { parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
 import { allocatableOf, readHostFacts } from "./host_facts.ts";
@@ -152,14 +153,11 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
   }
 
   async function startAgents(): Promise<void> {
-    const waiting = agents.values();
-    await Promise.all(Array.from({ length: registrationsAtOnce }, async () => {
-      for (const agent of waiting) {
-        if (stopped) return;
-        agent.start();
-        await agent.registered;
-      }
-    }));
+    await mapLimit([...agents.values()], registrationsAtOnce, async (agent) => {
+      if (stopped) return;
+      agent.start();
+      await agent.registered;
+    });
   }
 
   async function stopAgents(): Promise<void> {

@@ -73,20 +73,15 @@ export interface KubeletConfig extends RuntimeConfig {
   readonly evictionTurnFile?: string;
 }
 
-export type KubeletDeps =
-  & Pick<
-    Platform,
-    "clock" | "timers" | "random" | "disk" | "network" | "processes" | "log" | "metrics"
-  >
-  & {
-    readonly client: RestClient;
-    /** Reaches the sockets of storage drivers; absent: the node has none. */
-    readonly connectCsi?: ConnectCsi;
-    /** Makes the keys of podCertificate volumes. */
-    readonly certificates?: Certificates;
-    /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
-    readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
-  };
+export interface KubeletDeps extends Platform {
+  readonly client: RestClient;
+  /** Reaches the sockets of storage drivers; absent: the node has none. */
+  readonly connectCsi?: ConnectCsi;
+  /** Makes the keys of podCertificate volumes. */
+  readonly certificates?: Certificates;
+  /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
+  readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
+}
 
 export const defaultAllowedPeers: readonly string[] = ["kube-apiserver"];
 

@@ -10,8 +10,7 @@ import { isZero, validateCollisions, validateCounts, validateSelected } from "..
 import { age, nameOf, selectorText, templateContainers } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
-import { templateWarnings } from "../warnings/pod.ts";
-import { hostnameWarnings, isNewGeneration } from "../warnings/common.ts";
+import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
@@ -19,10 +18,7 @@ const base = metadataRules(metaRule);
 
 export const deployment = defineKind<Deployment>(deployments, {
   example: { spec: { selector, template } },
-  warnings: (next, old) => [
-    ...(old === null ? hostnameWarnings(next) : []),
-    ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
-  ],
+  warnings: workloadWarnings,
   rules: {
     ...base,
     hasGeneration: true,

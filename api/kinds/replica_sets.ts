@@ -13,8 +13,7 @@ import { mismatch, validateCounts, validateSelected, validateTemplate } from "..
 import { age, nameOf, templateCells, templateColumns } from "../table/cells.ts";
 import { columns, type Printer } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
-import { templateWarnings } from "../warnings/pod.ts";
-import { hostnameWarnings, isNewGeneration } from "../warnings/common.ts";
+import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
 
 const metaRule = { namespaced: true, name: nameRules.subdomain } as const;
@@ -36,10 +35,7 @@ const printer: Printer = {
 
 export const replicaSet = defineKind<ReplicaSet>(replicaSets, {
   example: { spec: { selector, template } },
-  warnings: (next, old) => [
-    ...(old === null ? hostnameWarnings(next) : []),
-    ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
-  ],
+  warnings: workloadWarnings,
   rules: {
     ...metadataRules(metaRule),
     hasGeneration: true,
@@ -77,10 +73,7 @@ export const replicaSet = defineKind<ReplicaSet>(replicaSets, {
 
 export const replicationController = defineKind<ReplicationController>(replicationControllers, {
   example: { spec: { selector: selector.matchLabels, template } },
-  warnings: (next, old) => [
-    ...(old === null ? hostnameWarnings(next) : []),
-    ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
-  ],
+  warnings: workloadWarnings,
   rules: {
     generationOf: ["spec"],
     setDefaults(controller) {

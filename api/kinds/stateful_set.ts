@@ -26,15 +26,13 @@ import { age, nameOf, templateContainers } from "../table/cells.ts";
 import { columns } from "../table/columns.ts";
 import { selector, template } from "./examples.ts";
 import { claimSpecWarnings } from "../warnings/pod_volumes.ts";
-import { templateWarnings } from "../warnings/pod.ts";
-import { hostnameWarnings, isNewGeneration } from "../warnings/common.ts";
+import { workloadWarnings } from "../warnings/pod.ts";
 import { defineKind } from "./kind.ts";
 
 export const statefulSet = defineKind<StatefulSet>(statefulSets, {
   example: { spec: { serviceName: "s", selector, template } },
   warnings: (next, old) => [
-    ...(old === null ? hostnameWarnings(next) : []),
-    ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
+    ...workloadWarnings(next, old),
     ...(next.spec?.volumeClaimTemplates ?? []).flatMap(({ spec }, i) =>
       old === null ? claimSpecWarnings(spec, `spec.volumeClaimTemplates[${i}]`) : []
     ),

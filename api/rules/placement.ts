@@ -11,7 +11,7 @@ import type {
   TopologySpreadConstraint,
 } from "../gen/types.ts";
 import { equalJson } from "../json_value.ts";
-import { validateLabelSelector } from "../labels.ts";
+import { validateExpression, validateLabelSelector } from "../labels.ts";
 import { dns1123Label, labelValue } from "../names.ts";
 import { each, oneOf, optionalOneOf, qualifiedAt, subdomainAt, unset } from "./common.ts";
 import { validateLabelKeys } from "./label_keys.ts";
@@ -59,44 +59,12 @@ function validateWeight(weight: number | undefined, path: string): FieldError[] 
 function validateTerm(term: NodeSelectorTerm, checkValues: boolean, path: string): FieldError[] {
   return [
     ...(term.matchExpressions ?? []).flatMap((requirement, i) =>
-      validateRequirement(requirement, checkValues, `${path}.matchExpressions[${i}]`)
+      validateExpression(requirement, `${path}.matchExpressions[${i}]`, { compares: true, checkValues })
     ),
     ...(term.matchFields ?? []).flatMap((requirement, i) =>
       validateFieldRequirement(requirement, `${path}.matchFields[${i}]`)
     ),
   ];
-}
-
-function validateRequirement(requirement: NodeSelectorRequirement, checkValues: boolean, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const values = requirement.values ?? [];
-  switch (requirement.operator) {
-    case "In":
-    case "NotIn":
-      if (values.length === 0) {
-        errors.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-      }
-      break;
-    case "Exists":
-    case "DoesNotExist":
-      if (values.length > 0) {
-        errors.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-      }
-      break;
-    case "Gt":
-    case "Lt":
-      if (values.length !== 1) {
-        errors.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
-      }
-      break;
-    default:
-      errors.push(invalid(`${path}.operator`, requirement.operator ?? "", "not a valid selector operator"));
-  }
-  errors.push(...qualifiedAt(requirement.key ?? "", `${path}.key`));
-  if (checkValues) {
-    for (const [i, value] of values.entries()) errors.push(...each(labelValue(value), `${path}.values[${i}]`, value));
-  }
-  return errors;
 }
 
 function validateFieldRequirement(requirement: NodeSelectorRequirement, path: string): FieldError[] {

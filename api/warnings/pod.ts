@@ -9,8 +9,9 @@ import type {
   PodTemplateSpec,
 } from "../gen/types.ts";
 import { quote } from "../go_text.ts";
+import type { KubeObject } from "../meta.ts";
 import { isDerivedProfile } from "../rules/pod_annotations.ts";
-import { fractionalBytes, hostnameWarnings, oldAnnotations } from "./common.ts";
+import { fractionalBytes, hostnameWarnings, isNewGeneration, oldAnnotations } from "./common.ts";
 import { nodeSelectorWarnings, nodeTermWarnings, oldNodeLabelKey, oldNodeLabels } from "./node_labels.ts";
 import { volumeWarnings } from "./pod_volumes.ts";
 
@@ -212,4 +213,15 @@ function podAffinity(affinity: Affinity | undefined, path: string): string[] {
       ),
     ];
   });
+}
+
+/** Returns the warnings of a workload whose pods are named after it and made from `spec.template`. */
+export function workloadWarnings(
+  next: KubeObject & { readonly spec?: { readonly template?: PodTemplateSpec } },
+  old: KubeObject | null,
+): string[] {
+  return [
+    ...(old === null ? hostnameWarnings(next) : []),
+    ...(isNewGeneration(next, old) ? templateWarnings(next.spec?.template, "spec.template") : []),
+  ];
 }

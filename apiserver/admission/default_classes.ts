@@ -9,14 +9,10 @@ import {
   storageClasses,
 } from "../../api/resources.ts";
 import { defaultIngressClassAnnotation, ingressClassAnnotation } from "../../api/rules/ingress.ts";
+import { defaultClassAnnotations } from "../../api/volume_binding.ts";
 import type { Objects } from "../registry/context.ts";
 import type { AdmissionPluginDefinition } from "./plugin.ts";
 import { parseCached } from "../watchcache/cached.ts";
-
-const defaultMarks = [
-  "storageclass.kubernetes.io/is-default-class",
-  "storageclass.beta.kubernetes.io/is-default-class",
-];
 
 /** A claim that names no class gets the default one, the newest of several; `""` means that none is wanted. */
 export const defaultStorageClass: AdmissionPluginDefinition = {
@@ -48,7 +44,7 @@ function setClass(objects: Objects, object: KubeObject): void {
   const { metadata, spec } = object as PersistentVolumeClaim;
   if (spec === undefined || spec.storageClassName !== undefined) return;
   if (metadata?.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
-  const name = newestMarked(objects, storageClasses, defaultMarks);
+  const name = newestMarked(objects, storageClasses, defaultClassAnnotations);
   if (name !== undefined) spec.storageClassName = name;
 }
 

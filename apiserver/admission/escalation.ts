@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../api/meta.ts";
 import { clusterRoleBindings, clusterRoles, type ResourceInfo, roleBindings, roles } from "../../api/resources.ts";
-import { type ApiError, forbidden, notFound } from "../../api/status.ts";
+import { forbidden, notFound } from "../../api/status.ts";
 import type { User } from "../authn/user.ts";
 import { attributesOn } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
@@ -28,94 +28,56 @@ export const roleEscalation: AdmissionPluginDefinition = {
   takesPart: "always",
   make: ({ authorizer }) => ({
     mutate({ info, object, old }, { user }) {
-      if (object !== null) refuseEscalation(authorizer, user, info, object, old);
+      if (object === null || info.group !== group) return;
+      const write = { authorizer, user, info, object, old };
+      if (info === roles || info === clusterRoles) checkRole(write);
+      if (info === roleBindings || info === clusterRoleBindings) checkBinding(write);
     },
   }),
 };
 
-/** @param old null for a new object @throws ApiError 403, 404 */
-function refuseEscalation(
-  authorizer: Authorizer,
-  user: User,
-  info: ResourceInfo,
-  object: KubeObject,
-  old: KubeObject | null,
-): void {
-  switch (info) {
-    case roles:
-    case clusterRoles:
-      return checkRole(authorizer, user, info, object, old);
-    case roleBindings:
-    case clusterRoleBindings:
-      return checkBinding(authorizer, user, info, object, old);
-  }
+interface RbacWrite {
+  readonly authorizer: Authorizer;
+  readonly user: User;
+  readonly info: ResourceInfo;
+  readonly object: KubeObject;
+  /** Null for a new object. */
+  readonly old: KubeObject | null;
 }
 
-function checkRole(
-  authorizer: Authorizer,
-  user: User,
-  info: ResourceInfo,
-  object: KubeObject,
-  old: KubeObject | null,
-): void {
+function checkRole(write: RbacWrite): void {
+  const { user, info, object, old } = write;
   if (old !== null && (sameGrant(object, old) || isForCollectorOnly(object, old))) return;
   const { name = "", namespace = "" } = object.metadata ?? {};
-  if (user.groups.includes(superusers) || may(authorizer, user, "escalate", info, namespace, name)) return;
+  if (user.groups.includes(superusers) || may(write, "escalate", info, namespace, name)) return;
   const isAggregated = [object, old].some((it) => dig(it, "aggregationRule") !== undefined);
   const granted = isAggregated ? everything : rulesOf(object);
-  refuseMissing(authorizer, user, info, namespace, name, granted);
+  refuseMissing(write, namespace, name, granted);
 }
 
-function checkBinding(
-  authorizer: Authorizer,
-  user: User,
-  info: ResourceInfo,
-  object: KubeObject,
-  old: KubeObject | null,
-): void {
+function checkBinding(write: RbacWrite): void {
+  const { authorizer, user, object, old } = write;
   if (old !== null && isForCollectorOnly(object, old)) return;
   if (user.groups.includes(superusers)) return;
   const { roleRef, name, namespace } = bindingOf(object);
   const bound = roleRef.kind === "Role" ? roles : clusterRoles;
-  if (may(authorizer, user, "bind", bound, namespace, roleRef.name)) return;
+  if (may(write, "bind", bound, namespace, roleRef.name)) return;
   const granted = rulesOfRef(authorizer.policy, roleRef, namespace);
   if (granted === null) throw notFound({ group, resource: bound.singular }, roleRef.name);
-  refuseMissing(authorizer, user, info, namespace, name, granted);
+  refuseMissing(write, namespace, name, granted);
 }
 
-function refuseMissing(
-  authorizer: Authorizer,
-  user: User,
-  info: ResourceInfo,
-  namespace: string,
-  name: string,
-  granted: readonly PolicyRule[],
-): void {
-  const held = rulesFor(authorizer.policy, user, namespace);
-  const missing = missingRules(held.rules, granted);
-  if (missing.length > 0) throw refusal(user, info, name, missing, held.error);
-}
-
-function refusal(
-  user: User,
-  info: ResourceInfo,
-  name: string,
-  missing: readonly PolicyRule[],
-  error: string,
-): ApiError {
+function refuseMissing(write: RbacWrite, namespace: string, name: string, granted: readonly PolicyRule[]): void {
+  const { authorizer, user, info } = write;
+  const { rules, error } = rulesFor(authorizer.policy, user, namespace);
+  const missing = missingRules(rules, granted);
+  if (missing.length === 0) return;
   const why = escalationText(user.name, user.groups, missing);
-  return forbidden(info, name, error === "" ? why : `${why}; resolution errors: [${error}]`);
+  throw forbidden(info, name, error === "" ? why : `${why}; resolution errors: [${error}]`);
 }
 
-function may(
-  authorizer: Authorizer,
-  user: User,
-  verb: "bind" | "escalate",
-  info: ResourceInfo,
-  namespace: string,
-  name: string,
-): boolean {
-  return authorizer.decide(user, attributesOn(verb, info, namespace, name)).allowed;
+function may({ authorizer, user }: RbacWrite, ...action: Parameters<typeof attributesOn>): boolean {
+  return authorizer.decide(user, attributesOn(...action)).allowed;
 }
 
 function sameGrant(object: KubeObject, old: KubeObject): boolean {

@@ -1,11 +1,13 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { Pod } from "../../api/gen/types.ts";
 import { parseTime } from "../../api/time.ts";
+import type { Mutable } from "../../base/objects.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../core/address_pool.ts";
 import { logTime } from "../core/cri_log.ts";
 import { runsToItsEnd } from "../core/containers.ts";
 import { parseImage } from "../core/image.ts";
+import { createdContainer, newId } from "./records.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -25,8 +27,6 @@ export interface HollowRuntimeConfig {
   /** How long a container takes to start. */
   readonly startDelayMs: number;
 }
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 interface Simulated {
   readonly container: Mutable<RuntimeContainer>;
@@ -94,7 +94,7 @@ export class HollowRuntime implements ContainerRuntime {
       if (running === undefined && terminated === undefined) continue;
       const begun = parseTime(running?.startedAt ?? terminated?.startedAt ?? "") ?? startedAtMs;
       this.#addContainer({
-        id: (each.containerID ?? "").replace(/^[a-z]+:\/\//, "") || this.#newId(),
+        id: (each.containerID ?? "").replace(/^[a-z]+:\/\//, "") || newId(this.#deps.random),
         sandboxId: sandbox.id,
         podUid: uid,
         name: each.name,
@@ -153,24 +153,9 @@ export class HollowRuntime implements ContainerRuntime {
       throw new RuntimeError("notFound", `no ready sandbox ${sandboxId}`);
     }
     const image = await this.pullImage(config.image);
-    const id = this.#newId();
-    this.#addContainer({
-      id,
-      sandboxId,
-      podUid: sandbox.podUid,
-      name: config.name,
-      attempt: config.attempt,
-      state: "created",
-      createdAtMs: this.#deps.clock.now(),
-      startedAtMs: 0,
-      finishedAtMs: 0,
-      exitCode: 0,
-      reason: "",
-      message: "",
-      image: config.image,
-      imageId: image.id,
-    }, config.runsToItsEnd ?? false);
-    return id;
+    const container = createdContainer(sandbox, config, image.id, this.#deps);
+    this.#addContainer(container, config.runsToItsEnd ?? false);
+    return container.id;
   }
 
   async startContainer(id: string): Promise<void> {
@@ -268,10 +253,6 @@ export class HollowRuntime implements ContainerRuntime {
     });
   }
 
-  #newId(): string {
-    return [...this.#deps.random.bytes(32)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-  }
-
   #find(id: string): Simulated {
     const found = this.#containers.get(id);
     if (found === undefined) throw new RuntimeError("notFound", `no container ${id}`);
@@ -288,7 +269,16 @@ export class HollowRuntime implements ContainerRuntime {
     createdAtMs: number,
   ): Sandbox {
     const { podUid, namespace, name, attempt } = of;
-    const sandbox: Sandbox = { id: this.#newId(), podUid, namespace, name, attempt, state: "ready", createdAtMs, ip };
+    const sandbox: Sandbox = {
+      id: newId(this.#deps.random),
+      podUid,
+      namespace,
+      name,
+      attempt,
+      state: "ready",
+      createdAtMs,
+      ip,
+    };
     this.#sandboxes.set(sandbox.id, sandbox);
     this.#remember(podUid, sandbox.id);
     return sandbox;
@@ -300,9 +290,7 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   #remember(podUid: string, id: string): void {
-    const ids = this.#byPod.get(podUid) ?? new Set();
-    ids.add(id);
-    this.#byPod.set(podUid, ids);
+    this.#byPod.getOrInsertComputed(podUid, () => new Set()).add(id);
   }
 
   #forget(podUid: string, id: string): void {

@@ -30,10 +30,7 @@ export interface RuntimeConfig {
   readonly cri?: CriParts;
 }
 
-export type RuntimeDeps = Pick<
-  Platform,
-  "clock" | "timers" | "random" | "disk" | "network" | "processes" | "log"
->;
+export type RuntimeDeps = Omit<Platform, "metrics">;
 
 const defaultHollowStartDelayMs = 50;
 

@@ -1,5 +1,5 @@
 import type { Disk } from "../mod.ts";
-import { DenoFile, directoryMode, diskError, fileMode, ignoreMissing, inspected } from "./disk.ts";
+import { DenoFile, directoryMode, fileMode, ignoreMissing, inspected, mappedNow } from "./disk.ts";
 
 /**
  * The same disk, for many small files whose names and first bytes the kernel has in memory: what it answers in microseconds is
@@ -11,35 +11,27 @@ export function directDisk(disk: Disk): Disk {
     ...disk,
     async open(path, { create = false, truncate = false }) {
       const options = { read: true, write: true, create, truncate, mode: fileMode };
-      return new DenoFile(path, now(`open ${path}`, () => Deno.openSync(path, options)));
+      return new DenoFile(path, mappedNow(`open ${path}`, () => Deno.openSync(path, options)));
     },
-    readFile: async (path) => now(`read ${path}`, () => Deno.readFileSync(path)),
-    rename: async (from, to) => now(`rename ${from} to ${to}`, () => Deno.renameSync(from, to)),
+    readFile: async (path) => mappedNow(`read ${path}`, () => Deno.readFileSync(path)),
+    rename: async (from, to) => mappedNow(`rename ${from} to ${to}`, () => Deno.renameSync(from, to)),
     async remove(path, options) {
       if (options?.recursive === true) return await disk.remove(path, options);
-      now(`remove ${path}`, () => orMissing(() => Deno.removeSync(path), undefined));
+      mappedNow(`remove ${path}`, () => orMissing(() => Deno.removeSync(path), undefined));
     },
     mkdir: async (path) =>
-      now(`make directory ${path}`, () => Deno.mkdirSync(path, { recursive: true, mode: directoryMode })),
+      mappedNow(`make directory ${path}`, () => Deno.mkdirSync(path, { recursive: true, mode: directoryMode })),
     stat: async (path) =>
-      now(`stat ${path}`, () =>
+      mappedNow(`stat ${path}`, () =>
         orMissing(() => {
           const { size, isDirectory } = Deno.statSync(path);
           return { size, isDirectory };
         }, null)),
-    inspect: async (path) => now(`inspect ${path}`, () => orMissing(() => inspected(Deno.lstatSync(path)), null)),
-    setMode: async (path, mode) => now(`set the mode of ${path}`, () => Deno.chmodSync(path, mode)),
-    link: async (target, path) => now(`link ${path} to ${target}`, () => Deno.symlinkSync(target, path)),
-    readLink: async (path) => now(`read link ${path}`, () => Deno.readLinkSync(path)),
+    inspect: async (path) => mappedNow(`inspect ${path}`, () => orMissing(() => inspected(Deno.lstatSync(path)), null)),
+    setMode: async (path, mode) => mappedNow(`set the mode of ${path}`, () => Deno.chmodSync(path, mode)),
+    link: async (target, path) => mappedNow(`link ${path} to ${target}`, () => Deno.symlinkSync(target, path)),
+    readLink: async (path) => mappedNow(`read link ${path}`, () => Deno.readLinkSync(path)),
   };
-}
-
-function now<T>(doing: string, work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    throw diskError(error, doing);
-  }
 }
 
 function orMissing<T, M>(work: () => T, missing: M): T | M {

@@ -195,7 +195,7 @@ export class DenoFile implements DiskFile {
   }
 }
 
-function mappedNow<T>(doing: string, work: () => T): T {
+export function mappedNow<T>(doing: string, work: () => T): T {
   try {
     return work();
   } catch (error) {

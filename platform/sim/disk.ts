@@ -1,4 +1,5 @@
 import { pathParts } from "../../base/paths.ts";
+import { withFile } from "../files.ts";
 import { Arena } from "./arena.ts";
 import type { Prng } from "../../base/prng.ts";
 import {
@@ -106,13 +107,10 @@ export class SimDisk {
       readFile: (path) => this.#soon(life, "read file", () => this.#readFile(path)),
       async writeFileAtomic(path, bytes) {
         const temporary = `${path}.tmp`;
-        const file = await disk.open(temporary, { create: true, truncate: true });
-        try {
+        await withFile(disk, temporary, { create: true, truncate: true }, async (file) => {
           await file.writeAt(0, bytes);
           await file.sync();
-        } finally {
-          file.close();
-        }
+        });
         await disk.rename(temporary, path);
         await disk.syncDirectory(pathParts(path).slice(0, -1).join("/"));
       },

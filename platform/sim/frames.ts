@@ -1,6 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import { maxFrameBytes } from "../limits.ts";
 import type { FrameConnection, Frames, PeerIdentity } from "../mod.ts";
+import { whenOpen } from "./connections.ts";
 import type { Life } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
@@ -53,27 +54,15 @@ class SimFrameConnection implements FrameConnection {
 
 export function createSimFrames(life: Life, network: SimNetwork): Frames {
   return {
-    dial(address, options) {
+    async dial(address, options) {
       const { tls, signal } = options;
-      return new Promise((resolve, reject) => {
-        if (signal?.aborted) return reject(signal.reason);
-        const endpoint = network.open(life, address, { kind: "frames", tls: tls ?? null });
-        function onAbort(): void {
-          endpoint.reset();
-          reject(signal?.reason);
-        }
-        signal?.addEventListener("abort", onAbort, { once: true });
-        endpoint.onClose = (error) => {
-          signal?.removeEventListener("abort", onAbort);
-          reject(error);
-        };
-        endpoint.onOpen = () => {
-          signal?.removeEventListener("abort", onAbort);
-          resolve(new SimFrameConnection(endpoint, network, address));
-          life.schedule(0, "opened", () => endpoint.resume());
-        };
-        // A server may speak first; its frames wait until there is somebody to hand them to.
-        endpoint.pause();
+      signal?.throwIfAborted();
+      const endpoint = network.open(life, address, { kind: "frames", tls: tls ?? null });
+      // A server may speak first. Its frames wait until the caller has set its handlers.
+      endpoint.pause();
+      return await whenOpen(endpoint, address, signal, () => {
+        life.schedule(0, "opened", () => endpoint.resume());
+        return new SimFrameConnection(endpoint, network, address);
       });
     },
     async listen(address, options, accept) {

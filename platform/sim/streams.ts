@@ -1,6 +1,7 @@
 import { invariant } from "../../base/assert.ts";
 import { Deque } from "../../base/deque.ts";
 import { type ByteConnection, NetworkError, type Streams } from "../mod.ts";
+import { whenOpen } from "./connections.ts";
 import type { Life } from "./life.ts";
 import type { Endpoint, SimNetwork } from "./network.ts";
 
@@ -96,28 +97,12 @@ class SimByteConnection implements ByteConnection {
 
 export function createSimStreams(life: Life, network: SimNetwork): Streams {
   return {
-    dial(address, options) {
+    async dial(address, options) {
       const signal = options?.signal;
-      return new Promise((resolve, reject) => {
-        if (signal?.aborted) return reject(signal.reason);
-        const endpoint = network.open(life, address, { kind: "streams", tls: null });
-        const connection = new SimByteConnection(endpoint, address);
-        const onClose = endpoint.onClose;
-        function onAbort(): void {
-          endpoint.reset();
-          reject(signal?.reason);
-        }
-        signal?.addEventListener("abort", onAbort, { once: true });
-        endpoint.onClose = (error) => {
-          signal?.removeEventListener("abort", onAbort);
-          onClose(error);
-          reject(error ?? new NetworkError(`Cannot dial ${address}: closed`));
-        };
-        endpoint.onOpen = () => {
-          signal?.removeEventListener("abort", onAbort);
-          resolve(connection);
-        };
-      });
+      signal?.throwIfAborted();
+      const endpoint = network.open(life, address, { kind: "streams", tls: null });
+      const connection = new SimByteConnection(endpoint, address);
+      return await whenOpen(endpoint, address, signal, () => connection);
     },
     async listen(address, _options, accept) {
       const open = new Set<ByteConnection>();

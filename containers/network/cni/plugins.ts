@@ -75,7 +75,7 @@ export async function callPlugin(
       child.exited,
       told?.catch(() => {}), // one that has failed reads no more
     ]);
-    const answer = tryParseJson(said);
+    const answer = tryParseJson(said) ?? null;
     if (code === 0) return answer;
     const words = isRecord(answer) ? [answer.msg, answer.details].filter((each) => typeof each === "string") : [];
     const reason = words.filter((each) => each !== "").join("; ") || complaints.trim() || `it ended with ${code}`;

@@ -1,5 +1,6 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import type { Mutable } from "../../../base/objects.ts";
 import { KeyedMutex, Mutex, raceTimeout } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import { isAlive } from "../../../platform/process_id.ts";
@@ -8,6 +9,7 @@ import { createDiskMeter, type DiskMeter } from "../../disk_meter.ts";
 import { readEnd } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { HostMounts, RuntimeStats } from "../host_types.ts";
+import { createdContainer, newId } from "../records.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -39,8 +41,6 @@ export interface LocalRuntimeConfig {
 }
 
 export type LocalRuntimeDeps = Pick<Platform, "clock" | "timers" | "random" | "disk" | "log">;
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** A container and what holds it. */
 interface Live {
@@ -149,7 +149,7 @@ export class LocalRuntime implements ContainerRuntime {
     const ip = config.hostNetwork ? this.#config.nodeAddress : this.#addresses.take();
     if (ip === null) throw new RuntimeError("exhausted", `no address is free in ${this.#config.podCidr}`);
     const sandbox: Sandbox = {
-      id: this.#newId(),
+      id: newId(this.#deps.random),
       podUid: config.podUid,
       namespace: config.namespace,
       name: config.name,
@@ -226,24 +226,9 @@ export class LocalRuntime implements ContainerRuntime {
       throw new RuntimeError("notFound", `no ready sandbox ${sandboxId}`);
     }
     const imageId = await this.#driver.imageIdOf(config);
-    const { disk, clock } = this.#deps;
+    const { disk } = this.#deps;
     const directory = containerDirectory(this.#config.dataDirectory, sandbox.podUid, config.name, config.attempt);
-    const container: RuntimeContainer = {
-      id: this.#newId(),
-      sandboxId,
-      podUid: sandbox.podUid,
-      name: config.name,
-      attempt: config.attempt,
-      state: "created",
-      createdAtMs: clock.now(),
-      startedAtMs: 0,
-      finishedAtMs: 0,
-      exitCode: 0,
-      reason: "",
-      message: "",
-      image: config.image,
-      imageId,
-    };
+    const container = createdContainer(sandbox, config, imageId, this.#deps);
     // An earlier kubelet may have died on the way: what it left under this attempt is not ours to go on with.
     const record = async () => {
       await disk.remove(directory, { recursive: true });
@@ -316,7 +301,9 @@ export class LocalRuntime implements ContainerRuntime {
     }
     live.poll?.cancel();
     await live.pump.stop();
-    if (live.readers.size > 0) await this.#readersDone(live);
+    if (live.readers.size > 0) {
+      await raceTimeout(this.#deps.timers, limits.logHoldMs, Promise.all(live.readers), () => {});
+    }
     this.#containers.delete(id);
     await Promise.all([this.#driver.removeContainer(live.instance), this.#logs.unlink(id), live.pump.removeLog()]);
     await this.#deps.disk.remove(live.instance.directory, { recursive: true });
@@ -359,10 +346,6 @@ export class LocalRuntime implements ContainerRuntime {
     const readers = this.#containers.get(id)?.readers;
     readers?.add(read);
     void read.then(() => readers?.delete(read));
-  }
-
-  async #readersDone({ readers }: Live): Promise<void> {
-    await raceTimeout(this.#deps.timers, limits.logHoldMs, Promise.all(readers), () => {});
   }
 
   readLog(id: string, cursor: LogCursor | null): Promise<LogChunk> {
@@ -447,10 +430,6 @@ export class LocalRuntime implements ContainerRuntime {
       sandboxes: (await settled(ofSandboxes)).flat(),
       containers: (await settled(ofContainers)).flat(),
     };
-  }
-
-  #newId(): string {
-    return [...this.#deps.random.bytes(32)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
   }
 
   #find(id: string): Live {

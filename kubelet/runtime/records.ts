@@ -1,0 +1,21 @@
+/** What the runtimes that keep their own records of containers have in common. */
+
+import type { Platform, Random } from "../../platform/mod.ts";
+import type { ContainerConfig, RuntimeContainer, Sandbox } from "./types.ts";
+
+/** Returns an ID for a sandbox or a container: 64 hexadecimal digits, as containerd's. */
+export function newId(random: Random): string {
+  return random.bytes(32).toHex();
+}
+
+/** Returns the record of a container that has just been created. */
+export function createdContainer(
+  sandbox: Sandbox,
+  { name, attempt, image }: ContainerConfig,
+  imageId: string,
+  { clock, random }: Pick<Platform, "clock" | "random">,
+): RuntimeContainer {
+  const identity = { id: newId(random), sandboxId: sandbox.id, podUid: sandbox.podUid, name, attempt };
+  const times = { createdAtMs: clock.now(), startedAtMs: 0, finishedAtMs: 0 };
+  return { ...identity, state: "created", ...times, exitCode: 0, reason: "", message: "", image, imageId };
+}
