@@ -1,5 +1,5 @@
 /**
- * The Kubernetes object model. Rooms that must start fast import the file they need (`api/resources.ts`,
+ * The Kubernetes object model. Packages that must start fast import the file they need (`api/resources.ts`,
  * `api/quantity.ts`, ...) rather than this surface: codecs, patches and rules are left out of it for that reason.
  *
  * - `api/codec/mod.ts`: decode and encode JSON, YAML and msgpack by schema

@@ -1,4 +1,4 @@
-/** Questions about pods that several rooms ask. Pure; quantities in what they are handed must be valid. */
+/** Questions about pods that several packages ask. Pure; quantities in what they are handed must be valid. */
 import { findCondition } from "./conditions.ts";
 import type {
   Container,

@@ -205,7 +205,7 @@ export class StoreAccess {
   }
 
   /** `uncertain`: an earlier attempt was sent and never answered. */
-  async #persist<T extends StoreAnswer>(kind: StoreCall, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
+  async #persist<T extends StoreResponse>(kind: StoreCall, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
     const startedAt = this.#clock.monotonic();
     const done = this.#span === null
       ? await this.#attempts(call)
@@ -214,7 +214,7 @@ export class StoreAccess {
     return done;
   }
 
-  async #traced<T extends StoreAnswer>(span: Span, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
+  async #traced<T extends StoreResponse>(span: Span, key: Uint8Array | null, call: Call<T>): Promise<Done<T>> {
     if (key !== null) span.set("key", fromUtf8(key));
     let attempts = 0;
     try {
@@ -254,7 +254,7 @@ export class StoreAccess {
   }
 }
 
-type StoreAnswer = RangeResponse | TxnResponse | LeaseGrantResponse;
+type StoreResponse = RangeResponse | TxnResponse | LeaseGrantResponse;
 /** @param trace of the span that the call is */
 type Call<T> = (trace?: TraceContext) => Promise<T>;
 interface Done<T> {

@@ -17,7 +17,7 @@ export class BytePool {
   /** Zeros. */
   take(length: number): Bytes {
     if (length > pooledBytesMax) return new Uint8Array(length);
-    this.#makeRoom(length);
+    this.#reserve(length);
     const bytes = new Uint8Array(this.#block, this.#used, length);
     this.#used += length;
     return bytes;
@@ -37,11 +37,11 @@ export class BytePool {
     // A unit of UTF-16 makes three bytes at most.
     const lengthMax = 3 * text.length;
     if (lengthMax > pooledBytesMax) return utf8(text);
-    this.#makeRoom(lengthMax);
+    this.#reserve(lengthMax);
     return this.take(encoder.encodeInto(text, new Uint8Array(this.#block, this.#used, lengthMax)).written);
   }
 
-  #makeRoom(length: number): void {
+  #reserve(length: number): void {
     if (this.#used + length <= this.#block.byteLength) return;
     this.#block = new ArrayBuffer(blockBytes);
     this.#used = 0;

@@ -1,7 +1,7 @@
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: false });
 
-const ownRoom = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(length);
+const allocateOwn = (length: number): Uint8Array<ArrayBuffer> => new Uint8Array(length);
 
 export const emptyBytes: Uint8Array = new Uint8Array(0);
 
@@ -40,8 +40,8 @@ export function unshared(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
     : new Uint8Array(bytes);
 }
 
-/** @param allocate gives the room for them */
-export function concatBytes(parts: readonly Uint8Array[], allocate = ownRoom): Uint8Array<ArrayBuffer> {
+/** @param allocate allocates the result */
+export function concatBytes(parts: readonly Uint8Array[], allocate = allocateOwn): Uint8Array<ArrayBuffer> {
   let length = 0;
   for (const part of parts) length += part.length;
   const all = allocate(length);

@@ -95,7 +95,7 @@ export class Slabs {
   /** Copies. */
   put(bytes: Uint8Array): SlabRef {
     const sizeClass = this.#classFor(bytes.length);
-    const slab = slabWithRoom(sizeClass);
+    const slab = slabWithFreeCell(sizeClass);
     const cell = slab.free.pop() ?? slab.fresh++;
     slab.used++;
     if (slab.used === slab.cells) sizeClass.open.delete(slab);
@@ -119,7 +119,7 @@ export class Slabs {
   }
 }
 
-function slabWithRoom(sizeClass: SizeClass): Slab {
+function slabWithFreeCell(sizeClass: SizeClass): Slab {
   const { cellBytes, bytes, open } = sizeClass;
   for (const slab of open) return slab;
   const cells = Math.max(1, Math.floor(Math.min(Math.max(firstSlabBytes, bytes), largestSlabBytes) / cellBytes));

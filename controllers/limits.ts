@@ -48,7 +48,7 @@ export const unknownResourceLookMs = 2_000;
 export const forceDetachMs = 6 * 60_000;
 /** The longest pause before a storage driver that failed is asked again. */
 export const driverRetryMaxMs = 30_000;
-/** How often a driver is asked whether a snapshot is ready, and how much room it has. */
+/** How often a driver is asked whether a snapshot is ready, and how much capacity it has. */
 export const snapshotPollMs = 5_000;
 export const capacityPollMs = 60_000;
 /** Of what tar says when it fails, for an event. */

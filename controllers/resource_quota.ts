@@ -71,7 +71,7 @@ export function resourceQuotaController(informers: Informers, client: RestClient
       };
       let decision = await recount();
       if (decision.actions.length > 0) {
-        // Counting by an informer that lacks what admission has charged would give that room away again.
+        // Counting by an informer that lacks what admission has charged would give that quota away again.
         await catchUp(client, kinds.flatMap((info) => informerOf(info) ?? []));
         decision = await recount();
       }

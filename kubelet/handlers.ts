@@ -125,11 +125,11 @@ async function exec(
 async function firstBytes(stream: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
-  let room = limits.maxProbeOutputBytes;
+  let bytesLeft = limits.maxProbeOutputBytes;
   for await (const chunk of stream) {
-    if (room <= 0) continue;
-    text += decoder.decode(chunk.subarray(0, room), { stream: true });
-    room -= chunk.length;
+    if (bytesLeft <= 0) continue;
+    text += decoder.decode(chunk.subarray(0, bytesLeft), { stream: true });
+    bytesLeft -= chunk.length;
   }
   return text;
 }

@@ -32,7 +32,7 @@ export const maxEarlyDatagrams = 16;
 export const electionRetryMs = 500;
 /** A TCP client that policies keep from all endpoints is judged once more after this, as its repeated SYN would be. */
 export const deniedRetryMs = 1_000;
-/** So many wait for that at once; more are closed, and take no room from clients that are let through. */
+/** So many wait for that at once; more are closed, and take no connection slot from clients that are let through. */
 export const maxDeniedWaiting = 1_000;
 /** Denied datagrams for this port wait too, as many and up to this size: resolvers ask again only after seconds. */
 export const dnsPort = 53;

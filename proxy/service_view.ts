@@ -27,7 +27,7 @@ export class ServiceView {
   readonly #deps: ViewDeps;
   readonly #changed = new Set<string>();
   readonly #admitted = new Set<string>();
-  /** Those beyond the bound, until there is room. */
+  /** Those beyond the bound, until others are removed. */
   readonly #waiting = new Set<string>();
   #watchesNodes = false;
 

@@ -53,11 +53,11 @@ export class Attempts {
     this.#config = config;
     this.#deps = deps;
     this.#reporter = createReporter({ ...deps, recorderOf: ({ pod }) => deps.frameworkOf(pod).recorder });
-    this.#binder = new Binder({ ...deps, settle: this.#reporter.withdraw, onRoom: deps.onSettled });
+    this.#binder = new Binder({ ...deps, settle: this.#reporter.withdraw, onSlotFree: deps.onSettled });
   }
 
   /** False: too much is under way. */
-  get hasRoom(): boolean {
+  get hasFreeSlot(): boolean {
     return !this.#isConsulting && this.#binder.size + this.#beside.size < limits.maxConcurrentBinds;
   }
 

@@ -15,7 +15,7 @@ export interface Reporter {
   scheduled(info: PodInfo, nodeName: string): void;
   /**
    * @param reason `Unschedulable`: it fits nowhere; `SchedulerError`: it could not be bound
-   * @param nominated the node on which room is being made for it
+   * @param nominated the node on which pods are being preempted for it
    */
   failed(info: PodInfo, reason: "Unschedulable" | "SchedulerError", message: string, nominated?: string): void;
   /** Whether enough of its pods have nodes. Once they had, that stands. */

@@ -167,7 +167,7 @@ class Shell implements Scheduler {
     }, { ...this.#deps, client: electionClient });
   }
 
-  /** What the last leader bound may still be under way to a standby, and that room must not be given away twice. */
+  /** What the last leader bound may still be under way to a standby, and those resources must not be given away twice. */
   async #catchUp(leadership: AbortSignal): Promise<void> {
     const { caughtUp, busy } = this.#sources;
     for (const informer of busy) informer.pace(0);
@@ -194,7 +194,7 @@ class Shell implements Scheduler {
     if (this.#stop.signal.aborted) return;
     if (this.#current && this.#isSynced) {
       const sliceEnd = this.#now() + limits.sliceMs;
-      while (this.#attempts.hasRoom) {
+      while (this.#attempts.hasFreeSlot) {
         const queued = this.#queue.pop(this.#now());
         if (queued === undefined) break;
         this.#attempts.make(queued, this.#current);

@@ -35,16 +35,16 @@ import {
 } from "./types.ts";
 import { WatchHub } from "./watch/hub.ts";
 
-/** A proposal has its place in the log: in this one, of this member; it may yet lose it to another. */
-export type OnPlaced = (index: number, term: number) => void;
+/** Called when a proposal has been appended to this member's log. Another leader may still overwrite the entry. */
+export type OnAppended = (index: number, term: number) => void;
 
 /** How commands come to be applied: through a replicated log, or at once. */
 export interface Consensus {
   /**
-   * @param encoded the command's bytes, when the caller has them @param onPlaced hears which entry of the log it became
+   * @param encoded the command's bytes, when the caller has them @param onAppended hears which entry of the log it became
    * @throws StoreError NotLeader, NoLeader, Unavailable
    */
-  propose(command: Command, encoded?: Uint8Array, onPlaced?: OnPlaced): Promise<CommandResult>;
+  propose(command: Command, encoded?: Uint8Array, onAppended?: OnAppended): Promise<CommandResult>;
   /** Resolves when this member has applied all that was committed at the call. */
   readIndex(): Promise<void>;
   leads(): boolean;

@@ -94,7 +94,7 @@ export const storeLimits = {
   /** A member whose disk is full tells the leader so many times, so often. */
   noSpaceTries: 5,
   noSpaceRetryMs: 200,
-  /** How often it looks whether there is room again. */
+  /** How often it looks whether there is disk space again. */
   spaceCheckMs: 2_000,
 
   /** Between two comparisons of the members' data. */

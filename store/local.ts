@@ -25,9 +25,9 @@ export function createLocalStore(
   let applied = 0;
   const term = 1;
   const consensus: Consensus = {
-    propose: (command, _encoded, onPlaced) => {
+    propose: (command, _encoded, onAppended) => {
       applied++;
-      onPlaced?.(applied, term);
+      onAppended?.(applied, term);
       return Promise.resolve(parts.machine.run(command));
     },
     readIndex: () => Promise.resolve(),

@@ -121,8 +121,8 @@ export async function startMember(
     raise: (member) => front.raiseAlarm("NoSpace", member),
     end: (member) => front.endAlarm("NoSpace", member),
     hasMetQuota: () => front.hasMetQuota,
-    hasRoom: async () =>
-      machine.mvcc.bytes <= (config.quotaBytes ?? storeLimits.databaseBytesMax) && await replica.hasRoom(),
+    hasSpace: async () =>
+      machine.mvcc.bytes <= (config.quotaBytes ?? storeLimits.databaseBytesMax) && await replica.hasSpace(),
     tell: (member, note) => replica.tell(member, note),
     timers: platform.timers,
   });
@@ -203,7 +203,7 @@ export async function startMember(
 
 function consensusOf(id: string, replica: Replica<CommandResult>, random: Random): Consensus {
   return {
-    propose: (command, encoded, onPlaced) => replica.propose(encoded ?? encodeCommand(command).slice(), onPlaced),
+    propose: (command, encoded, onAppended) => replica.propose(encoded ?? encodeCommand(command).slice(), onAppended),
     readIndex: () => replica.readIndex(),
     watched: () => replica.watched(),
     snapshot: () => replica.snapshot(),

@@ -10,10 +10,10 @@ export interface NoSpaceMonitorDeps {
   readonly raised: () => boolean;
   /** On the leader: lets everyone know. */
   readonly raise: (member: string) => void;
-  /** On the leader: the member has room again. */
+  /** On the leader: the member has space again. */
   readonly end: (member: string) => void;
-  /** Whether this member could write on: its disk has room, and the store is not over its quota. */
-  readonly hasRoom: () => Promise<boolean>;
+  /** Whether this member could write on: its disk has space, and the store is not over its quota. */
+  readonly hasSpace: () => Promise<boolean>;
   readonly hasMetQuota: () => boolean;
   readonly tell: (member: string, note: Uint8Array) => void;
   readonly timers: Timers;
@@ -62,10 +62,10 @@ export class NoSpaceMonitor {
   }
 
   async #look(): Promise<void> {
-    const { id, leaderId, raised, end, hasRoom, hasMetQuota, tell } = this.#parts;
+    const { id, leaderId, raised, end, hasSpace, hasMetQuota, tell } = this.#parts;
     this.#check = null;
     if (!raised() || (hasMetQuota() && !this.#wasFull)) return;
-    if (await hasRoom()) {
+    if (await hasSpace()) {
       const leader = leaderId();
       if (leader === id) end(id);
       else if (leader !== null) tell(leader, encodeNote(noteKind.space));

@@ -45,11 +45,11 @@ import {
  * Versions meet while a cluster is upgraded (`testdata/protocol_1.txt`): a code, a verb or a field keeps its meaning, and
  * what comes later is added at the end, where it may be missing.
  */
-export interface Method<Args extends readonly unknown[], Answer> {
+export interface Method<Args extends readonly unknown[], Result> {
   readonly code: number;
   readonly verb?: string;
   readonly takes: { readonly [Index in keyof Args]: Codec<Args[Index]> };
-  readonly answers: Codec<Answer>;
+  readonly answers: Codec<Result>;
   readonly askedOf: Route | ((...args: Args) => Route);
   /** Whether it may be asked again when the answer was lost: asked twice it does what it does once. */
   readonly repeatable: boolean | ((...args: Args) => boolean);
@@ -161,7 +161,7 @@ const status: Codec<StoreStatus> = {
   },
 };
 
-function method<Args extends readonly unknown[], Answer>(description: Method<Args, Answer>): Method<Args, Answer> {
+function method<Args extends readonly unknown[], Result>(description: Method<Args, Result>): Method<Args, Result> {
   return description;
 }
 
@@ -331,8 +331,8 @@ type Methods = typeof methods;
 
 /** For each method what answers it. */
 export type Handlers = {
-  readonly [Name in keyof Methods]: Methods[Name] extends Method<infer Args, infer Answer>
-    ? (...args: Args) => Promise<Answer>
+  readonly [Name in keyof Methods]: Methods[Name] extends Method<infer Args, infer Result>
+    ? (...args: Args) => Promise<Result>
     : never;
 };
 

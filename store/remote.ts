@@ -201,16 +201,16 @@ class RemoteStore implements Store {
     this.#wake();
   }
 
-  #ask<Args extends readonly unknown[], Answer>(method: Method<Args, Answer>, ...args: Args): Promise<Answer> {
+  #ask<Args extends readonly unknown[], Result>(method: Method<Args, Result>, ...args: Args): Promise<Result> {
     const { askedOf } = method;
     return this.#askOf(typeof askedOf === "function" ? askedOf(...args) : askedOf, method, ...args);
   }
 
-  async #askOf<Args extends readonly unknown[], Answer>(
+  async #askOf<Args extends readonly unknown[], Result>(
     route: Route,
-    method: Method<Args, Answer>,
+    method: Method<Args, Result>,
     ...args: Args
-  ): Promise<Answer> {
+  ): Promise<Result> {
     const repeatable = typeof method.repeatable === "function" ? method.repeatable(...args) : method.repeatable;
     const fields = questionFields(method, args);
     const reply = await this.#call(route, method.code, fields, repeatable, method.timeoutMs ?? this.#timeoutMs);
@@ -246,7 +246,7 @@ class RemoteStore implements Store {
     }
   }
 
-  /** The link to use, as soon as there is one with room; rejects with NoLeader (nothing was sent) at the deadline. */
+  /** The link to use, as soon as there is one below its in-flight limit; rejects with NoLeader (nothing was sent) at the deadline. */
   async #pick(route: Route, deadlineMs: number): Promise<Link> {
     for (;;) {
       if (this.#closed) throw new StoreError("NoLeader", "Cannot use the store: it is closed");

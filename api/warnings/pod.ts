@@ -95,12 +95,12 @@ function specWarnings(
   ];
 }
 
-interface Placed {
+interface ContainerAtPath {
   readonly container: Container | EphemeralContainer;
   readonly path: string;
 }
 
-function containersOf(spec: PodSpec, path: string): Placed[] {
+function containersOf(spec: PodSpec, path: string): ContainerAtPath[] {
   const kinds = ["initContainers", "containers", "ephemeralContainers"] as const;
   return kinds.flatMap((kind) =>
     (spec[kind] ?? []).map((container, i) => ({ container, path: `${path}.${kind}[${i}]` }))
@@ -124,7 +124,7 @@ function repeated<T>(
 }
 
 /** A second definition is fine where it builds on the first: `PATH=$(PATH):/more`. */
-function hiddenVariables({ env }: Placed["container"], path: string): string[] {
+function hiddenVariables({ env }: ContainerAtPath["container"], path: string): string[] {
   if (env === undefined) return [];
   const seen = new Set<string>();
   return env.flatMap(({ name, value = "", valueFrom }, i) => {
@@ -139,7 +139,7 @@ function hiddenVariables({ env }: Placed["container"], path: string): string[] {
 /** More would not fit into a response, and comparing all pairs is quadratic. */
 const clashesMax = 16;
 
-function portWarnings(containers: readonly Placed[]): string[] {
+function portWarnings(containers: readonly ContainerAtPath[]): string[] {
   const ports = containers.flatMap(({ container, path }) =>
     (container.ports ?? []).map((port, i) => ({ port, path: `${path}.ports[${i}]` }))
   );

@@ -45,7 +45,7 @@ export function claimSpecWarnings(spec: PersistentVolumeClaimSpec | undefined, p
   ];
 }
 
-interface Placed {
+interface VolumeFile {
   readonly path: string;
   /** What it comes from, where a volume has several sources. */
   readonly source?: Source;
@@ -57,7 +57,7 @@ type Source = readonly [kind: string, name?: string];
 /** Files of one volume that hide each other, or that want to be a file and a directory. */
 function overlappingPaths({ name, configMap, secret, downwardAPI, projected }: Volume): string[] {
   const warnings: string[] = [];
-  function check(of: Source, placed: readonly Placed[] = []): void {
+  function check(of: Source, placed: readonly VolumeFile[] = []): void {
     for (const text of overlaps(placed)) {
       warnings.push(`volume ${quote(name)} (${sourceText(of)}): overlapping paths: ${text}`);
     }
@@ -65,7 +65,7 @@ function overlappingPaths({ name, configMap, secret, downwardAPI, projected }: V
   if (configMap !== undefined) check(["ConfigMap", configMap.name ?? ""], configMap.items);
   if (secret !== undefined) check(["Secret", secret.secretName ?? ""], secret.items);
   if (downwardAPI !== undefined) check(["DownwardAPI"], downwardAPI.items);
-  const files: Placed[] = [];
+  const files: VolumeFile[] = [];
   for (const source of projected?.sources ?? []) {
     if (Object.keys(source).length === 0) warnings.push(`volume ${quote(name)} (Projected) has no sources provided`);
     addFiles(files, source);
@@ -74,7 +74,7 @@ function overlappingPaths({ name, configMap, secret, downwardAPI, projected }: V
   return warnings;
 }
 
-function addFiles(files: Placed[], projection: VolumeProjection): void {
+function addFiles(files: VolumeFile[], projection: VolumeProjection): void {
   const { configMap, secret, downwardAPI, serviceAccountToken: token, clusterTrustBundle: bundle } = projection;
   for (const { path } of configMap?.items ?? []) files.push({ path, source: ["ConfigMap", configMap?.name ?? ""] });
   for (const { path } of secret?.items ?? []) files.push({ path, source: ["Secret", secret?.name ?? ""] });
@@ -84,9 +84,9 @@ function addFiles(files: Placed[], projection: VolumeProjection): void {
   files.push({ path: bundle.path, source: ["ClusterTrustBundle", bundle.name ?? bundle.signerName ?? ""] });
 }
 
-function overlaps(placed: readonly Placed[]): string[] {
+function overlaps(placed: readonly VolumeFile[]): string[] {
   const texts: string[] = [];
-  const seen: Placed[] = [];
+  const seen: VolumeFile[] = [];
   for (const given of placed) {
     const one = given.path.endsWith("/") ? { ...given, path: given.path.replace(/\/+$/, "") } : given;
     if (one.path === "") continue;
@@ -103,7 +103,7 @@ function isWithin(path: string, other: string): boolean {
   return path.startsWith(other) && (path.length === other.length || path[other.length] === "/");
 }
 
-function textOf({ path, source }: Placed): string {
+function textOf({ path, source }: VolumeFile): string {
   return source === undefined ? quote(path) : `${quote(path)} (${sourceText(source)})`;
 }
 

@@ -38,13 +38,13 @@ export function checkRules(value: unknown, schema: Schema, rules: Rules, options
   return run.errors;
 }
 
-interface Place {
+interface ValueAtPath {
   readonly value: unknown;
   readonly old: unknown;
   readonly schema: Schema;
   readonly path: string;
-  /** For a place without a predecessor: the nearest one above it that has one. */
-  readonly anchor?: Place | undefined;
+  /** For a value without an old value, this is its nearest ancestor that has one. */
+  readonly anchor?: ValueAtPath | undefined;
 }
 
 const messageBytesMax = 5 * 1024;
@@ -53,7 +53,7 @@ class Run {
   readonly errors: FieldError[] = [];
   readonly #rules: Rules;
   readonly #options: RuleOptions;
-  readonly #unchanged = new Map<Place, boolean>();
+  readonly #unchanged = new Map<ValueAtPath, boolean>();
   #costLeft: number = limits.celObjectBudget;
   #stopped = false;
 
@@ -62,7 +62,7 @@ class Run {
     this.#options = options;
   }
 
-  visit(place: Place): void {
+  visit(place: ValueAtPath): void {
     const { value, old, schema, path } = place;
     if (value === null || value === undefined || this.#stopped) return;
     if (schema.rules.length > 0) this.#checkAll(place);
@@ -83,7 +83,7 @@ class Run {
     }
   }
 
-  #checkAll(place: Place): void {
+  #checkAll(place: ValueAtPath): void {
     const { value, old = null, schema, path } = place;
     const [self, oldSelf] = [converter(value, schema), converter(old, schema)];
     for (const compiled of this.#rules.at(schema)) {
@@ -104,7 +104,7 @@ class Run {
     }
   }
 
-  #check({ rule, isTransition }: CompiledRule, scope: Scope, place: Place): void {
+  #check({ rule, isTransition }: CompiledRule, scope: Scope, place: ValueAtPath): void {
     const result = this.#evaluate(rule.rule, scope);
     if (result === true) return;
     if (result instanceof Error) {
@@ -117,7 +117,7 @@ class Run {
     else this.errors.push(error);
   }
 
-  #isUnchanged(place: Place): boolean {
+  #isUnchanged(place: ValueAtPath): boolean {
     const compared = place.old === undefined ? place.anchor : place;
     if (compared === undefined) return false;
     return this.#unchanged.getOrInsertComputed(
@@ -170,7 +170,7 @@ function converter(value: unknown, schema: Schema): (typed: boolean) => Value {
 
 function errorFor(
   { reason, fieldPath = "" }: ValidationRule,
-  { value, schema, path }: Place,
+  { value, schema, path }: ValueAtPath,
   text: string,
 ): FieldError {
   const inner = resolveFieldPath(fieldPath, schema, true);

@@ -121,14 +121,18 @@ function listTypeOf(props: Readonly<JSONSchemaProps>): Schema["listType"] {
   return given === "set" || given === "map" ? given : "atomic";
 }
 
-interface Place {
+interface SchemaAtPath {
   readonly props: Readonly<JSONSchemaProps>;
   /** As upstream writes it: `properties[spec].items`. */
   readonly path: string;
 }
 
 /** Every schema in `props`, itself first. */
-export function allSchemas(props: Readonly<JSONSchemaProps>, path: string, found: Place[] = []): readonly Place[] {
+export function allSchemas(
+  props: Readonly<JSONSchemaProps>,
+  path: string,
+  found: SchemaAtPath[] = [],
+): readonly SchemaAtPath[] {
   found.push({ props, path });
   for (const name of ["properties", "patternProperties", "definitions"] as const) {
     const given = props[name];

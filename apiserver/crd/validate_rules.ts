@@ -7,7 +7,7 @@ import { occurrencesMax } from "./cel_types.ts";
 import type { CompiledRule, Rules } from "./compile_rules.ts";
 import type { Schema } from "./schema.ts";
 
-interface Place {
+interface SchemaNode {
   readonly schema: Schema;
   readonly path: string;
   /** How many values of the schema one object can have; undefined where a list or map above has no limit. */
@@ -42,7 +42,7 @@ export function ruleErrors(
   return [...errors, ...totalErrors(costs, path)];
 }
 
-function* placesWithRules(place: Place): Generator<Place> {
+function* placesWithRules(place: SchemaNode): Generator<SchemaNode> {
   const { schema, path, count, uncorrelatable } = place;
   if (!schema.hasRules) return;
   const { items, additional, props } = schema;
@@ -65,7 +65,7 @@ function* placesWithRules(place: Place): Generator<Place> {
 }
 
 /** @param costs gets those of the rule */
-function errorsOf(compiled: CompiledRule, path: string, place: Place, costs: Cost[]): FieldError[] {
+function errorsOf(compiled: CompiledRule, path: string, place: SchemaNode, costs: Cost[]): FieldError[] {
   const { rule, problem, messageProblem } = compiled;
   const errors: FieldError[] = [];
   function spend(name: string, cost: number): void {

@@ -44,7 +44,7 @@ export class Content {
     return `${this.#directory}/blobs/${hexOf(digest)}`;
   }
 
-  /** The options of an overlay hold 4,095 bytes: relative names of 24 digits leave room for 127 layers. */
+  /** The options of an overlay hold 4,095 bytes: relative names of 24 digits allow 127 layers. */
   layerPath(diffId: Digest): string {
     return `${this.#directory}/${this.#parts.layers}/${hexOf(diffId).slice(0, 24)}`;
   }

@@ -7,5 +7,5 @@ export const maxUploads = 100;
 /** In one answer, unless a client asks for fewer. */
 export const maxListed = 1000;
 
-/** Of a repository: it names a file, with room for four characters more. */
+/** The longest repository name. It becomes a file name, with up to four more characters. */
 export const maxNameLength = 250;

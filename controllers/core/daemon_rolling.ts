@@ -69,7 +69,7 @@ function pairs(state: DaemonState): [string, Pair | null][] {
 
 /**
  * Deletes old pods; the nodes get new ones when those are gone. Old pods that are not available go at once, others
- * while fewer than `maxUnavailable` nodes are without. Invariant: an available pod is deleted only into that room.
+ * while fewer than `maxUnavailable` nodes are without. Invariant: an available pod is deleted only within that budget.
  */
 function replace(state: DaemonState, maxUnavailable: number): Changes {
   let unavailable = 0;
@@ -80,10 +80,10 @@ function replace(state: DaemonState, maxUnavailable: number): Changes {
     else if (pair.now !== undefined) unavailable += isAvailable(state, pair.now) ? 0 : 1;
     else if (pair.old !== undefined) (isAvailable(state, pair.old) ? candidates : useless).push(pair.old);
   }
-  // What a rollout leaves behind that another one overtakes must not make more room. @see kubernetes#123232
+  // What a rollout leaves behind that another one overtakes must not raise the budget. @see kubernetes#123232
   unavailable += useless.length;
-  const room = Math.max(0, maxUnavailable - unavailable);
-  return { createOn: [], remove: [...useless, ...candidates.slice(0, room)] };
+  const budget = Math.max(0, maxUnavailable - unavailable);
+  return { createOn: [], remove: [...useless, ...candidates.slice(0, budget)] };
 }
 
 /**
@@ -119,8 +119,8 @@ function surge(state: DaemonState, maxSurge: number, desired: number): Changes {
     }
   }
   const spare = Math.max(0, available - desired);
-  const room = Math.max(0, maxSurge - surging);
-  return { createOn: [...needy, ...candidates.slice(0, room)], remove: [...remove, ...misplaced.slice(0, spare)] };
+  const budget = Math.max(0, maxSurge - surging);
+  return { createOn: [...needy, ...candidates.slice(0, budget)], remove: [...remove, ...misplaced.slice(0, spare)] };
 }
 
 function isAvailable({ daemonSet, now }: DaemonState, pod: Readonly<Pod>): boolean {

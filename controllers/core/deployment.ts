@@ -100,7 +100,7 @@ function roll(view: DeploymentView, sets: Sets, now: number): Decision {
   }
   annotateCurrent(deployment, sets.current, nextRevision(sets.olds));
   const size = newShareSize(sets.current.share, sharesOf(sets), desired, fenceposts);
-  // One step at a time: growing uses the room that shrinking would have to leave.
+  // One step at a time: growing uses the surge that shrinking would have to free.
   if (size !== sets.current.share.replicas) sets.current.share.replicas = size;
   else shrinkOld(sets.current.share, sets.olds.map((old) => old.share), desired, fenceposts);
   return finish(view, sets, [...patchesOf(deployment, sets), ...tidyWhenComplete(deployment, sets)], "rollout", now);

@@ -160,11 +160,11 @@ function byAddress(a: EndpointAddress, b: EndpointAddress): number {
 
 /** At most {@linkcode endpointAddresses} addresses; the ready ones have precedence. */
 function bounded(subsets: readonly EndpointSubset[]): { subsets: EndpointSubset[]; truncated: boolean } {
-  let room = endpointAddresses;
+  let addressesLeft = endpointAddresses;
   let truncated = false;
   function take(addresses: readonly EndpointAddress[]): EndpointAddress[] {
-    const taken = addresses.slice(0, room);
-    room -= taken.length;
+    const taken = addresses.slice(0, addressesLeft);
+    addressesLeft -= taken.length;
     if (taken.length < addresses.length) truncated = true;
     return taken;
   }

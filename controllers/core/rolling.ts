@@ -41,9 +41,9 @@ export function fencepostsOf(deployment: Readonly<Deployment>): Fenceposts {
  */
 export function newShareSize(newShare: Share, all: readonly Share[], desired: number, { surge }: Fenceposts): number {
   if (newShare.replicas >= desired) return desired;
-  const room = desired + surge - all.reduce((sum, share) => sum + Math.max(share.replicas, share.present), 0);
-  if (room <= 0) return newShare.replicas;
-  return newShare.replicas + Math.min(room, desired - newShare.replicas);
+  const surgeLeft = desired + surge - all.reduce((sum, share) => sum + Math.max(share.replicas, share.present), 0);
+  if (surgeLeft <= 0) return newShare.replicas;
+  return newShare.replicas + Math.min(surgeLeft, desired - newShare.replicas);
 }
 
 /**

@@ -14,7 +14,7 @@ import { attempt, enqueuer, type Storage } from "./context.ts";
 
 const managedBy = "csi.storage.k8s.io/managed-by";
 
-/** Tells the scheduler how much room a class has in each place. The class owns those objects, so they go with it. */
+/** Tells the scheduler how much capacity a class has in each topology segment. The class owns those objects, so they go with it. */
 export function capacityPublisher(storage: Storage): Controller {
   const { storageClasses, csiStorageCapacities, csiDrivers, csiNodes, persistentVolumes } = storage.informers;
   const keys = () => storageClasses.list().map(keyOf);

@@ -25,7 +25,7 @@ export function localDriver(volumes: LocalVolumes): CsiHandlers {
       return { volume: { volume_id: name, volume_context: toPairs({ path }), content_source: source } };
     },
     DeleteVolume: ({ volume_id }) => volumes.remove(volume_id).then(() => ({})),
-    // A directory has the room of its disk: a larger one is a larger number.
+    // A directory has the capacity of its disk: a larger one is a larger number.
     ControllerExpandVolume: async ({ capacity_range }) => ({ capacity_bytes: capacity_range?.required_bytes }),
     ...(copies === undefined ? {} : snapshotCalls(copies)),
   };

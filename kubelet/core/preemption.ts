@@ -7,7 +7,7 @@ import { parseQuantity } from "../../api/quantity.ts";
 type Missing = ReadonlyMap<string, bigint>;
 
 /**
- * Which pods have to go so that a node has room for a critical one: as few guaranteed ones as can be, then as few burstable
+ * Which pods have to go so that a node can admit a critical one: as few guaranteed ones as can be, then as few burstable
  * ones, each time the one that brings the need down most. Null: not even all of them are enough.
  * @see getPodsToPreempt of kubernetes/pkg/kubelet/preemption
  */

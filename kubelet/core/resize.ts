@@ -7,7 +7,7 @@ import type { Effect, PodMemory, ResizedContainer, ResizeRefusal, StepInput } fr
 
 const resizable = ["cpu", "memory"] as const;
 
-/** Whether the node has room for the pod as its spec wants it now. */
+/** Whether the node has the resources for the pod as its spec wants it now. */
 export function refuseResize(
   pod: Readonly<Pod>,
   others: readonly Readonly<Pod>[],

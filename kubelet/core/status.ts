@@ -26,8 +26,8 @@ const maxMessageBytes = 12 * 1024;
 
 /** A container's part of what all may say. */
 function messageOf(input: StepInput, { message }: ObservedContainer): string {
-  const room = Math.floor(maxMessageBytes / Math.max(1, allContainers(input.pod.spec).length));
-  return message.length <= room / 3 ? message : fromUtf8(utf8(message).subarray(0, room));
+  const maxBytes = Math.floor(maxMessageBytes / Math.max(1, allContainers(input.pod.spec).length));
+  return message.length <= maxBytes / 3 ? message : fromUtf8(utf8(message).subarray(0, maxBytes));
 }
 
 function terminatedState(input: StepInput, container: ObservedContainer): ContainerState {
@@ -297,7 +297,7 @@ export function statusOf(input: StepInput, memory: PodMemory): PodStatus {
   const past = pastInit(spec, observed);
   const quiet = !observed.containers.some((each) => each.state === "running");
   const terminal = pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
-  // What it left was removed to make room: nothing is known that was not said.
+  // What it left was removed to free disk space: nothing is known that was not said.
   if (terminal && pod.status !== undefined && observed.containers.length === 0) return pod.status;
   const ending = quiet && (memory.terminatingSinceMs >= 0 || memory.failure !== null || terminal);
   const init = (spec.initContainers ?? []).map((each) =>

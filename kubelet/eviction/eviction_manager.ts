@@ -42,7 +42,7 @@ export interface EvictionDeps extends Pick<Platform, "clock" | "timers" | "disk"
   readonly storageOf: (pod: Readonly<Pod>) => Promise<Parameters<typeof storageExcess>[1] | null>;
   /** Null: nobody counts what pods use of this, so nobody can say who should go. */
   readonly usageOf: (resource: Starved) => Promise<((pod: Readonly<Pod>) => PodUsage | null) | null>;
-  /** Makes room on the disk without any pod's harm, until `isEnough`. */
+  /** Frees disk space without evicting a pod, until `isEnough`. */
   readonly reclaimDisk: (isEnough: () => Promise<boolean>) => Promise<void>;
   readonly onPressures: (pressures: readonly Pressure[], before: readonly Pressure[]) => void;
   /** An event of the node. */

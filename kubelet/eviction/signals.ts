@@ -34,7 +34,7 @@ function ofDisk({ totalBytes, freeBytes, totalFiles, freeFiles }: DiskSpace): [S
   return [
     ["nodefs.available", bytes],
     ["imagefs.available", bytes],
-    // Some file systems make room for files as they come, and say that there is none.
+    // Some file systems allocate inodes on demand, and report that they have none.
     ...(totalFiles === 0
       ? []
       : [["nodefs.inodesFree", files], ["imagefs.inodesFree", files]] as [Signal, Observation][]),

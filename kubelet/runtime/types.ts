@@ -140,7 +140,7 @@ export interface ImageInfo {
   readonly sizeBytes: number;
   /** By which it can be asked for: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`. */
   readonly names?: readonly string[];
-  /** The runtime itself needs it: it is not removed to make room. */
+  /** The runtime itself needs it: it is not garbage-collected. */
   readonly pinned?: boolean;
   /** `USER` of the image: "" for root, `nginx`, `1000:1000`. Absent: the runtime has no images of its own. */
   readonly user?: string;
@@ -208,7 +208,7 @@ export interface ContainerRuntime {
   imageStatus(image: string): Promise<ImageInfo | null>;
   /** Images that are on the node. */
   listImages(): Promise<ImageInfo[]>;
-  /** To make room. Rejects when anything on the machine still uses it. */
+  /** Removes an image to free disk space. Rejects when anything on the machine still uses it. */
   removeImage(id: string): Promise<void>;
   /** Gives a running container other limits, without a restart. */
   updateResources(id: string, resources: Resources): Promise<void>;

@@ -11,7 +11,7 @@ export interface StreamLink {
   /** Whoever carries messages waits for what this returns before it takes the next. */
   onMessage: (message: Uint8Array) => Promise<void> | void;
   onClose: () => void;
-  /** Resolves when there is room for more; drops what comes after the end. */
+  /** Resolves when the buffer can take more; drops what comes after the end. */
   send(message: Uint8Array): Promise<void>;
   /** After the last message. @param code of RFC 6455 */
   close(code: number, reason?: string): Promise<void>;

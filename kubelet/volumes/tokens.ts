@@ -17,7 +17,7 @@ interface Token {
   readonly renewAtMs: number;
 }
 
-interface TokenAnswer {
+interface TokenResponse {
   readonly status?: Partial<IssuedToken>;
 }
 
@@ -37,7 +37,7 @@ export function createTokens(client: RestClient, clock: Clock): Tokens {
       const key = `${audience}\n${expirationSeconds}`;
       const found = ofPod.get(key);
       if (found !== undefined && clock.now() < found.renewAtMs) return found.issued;
-      const { status = {} } = await client.createSubresource<TokenAnswer>(
+      const { status = {} } = await client.createSubresource<TokenResponse>(
         serviceAccounts,
         { name: pod.spec?.serviceAccountName ?? "default", namespace, subresource: "token" },
         {

@@ -112,7 +112,7 @@ export class FramePacker {
       size += headerBytes + length;
     }
     const large = frames[end] ?? null;
-    const bytes = this.#room(size + (large === null ? 0 : headerBytes));
+    const bytes = this.#reserve(size + (large === null ? 0 : headerBytes));
     let at = 0;
     for (let i = from; i < end; i++) {
       const frame = frames[i] as Uint8Array;
@@ -124,7 +124,7 @@ export class FramePacker {
     return { bytes, large, next: large === null ? end : end + 1 };
   }
 
-  #room(size: number): Uint8Array {
+  #reserve(size: number): Uint8Array {
     if (size > maxKeptBufferBytes) return new Uint8Array(size);
     if (size > this.#buffer.length) this.#buffer = new Uint8Array(Math.max(size, this.#buffer.length * 2));
     return this.#buffer.subarray(0, size);

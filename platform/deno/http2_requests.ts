@@ -17,14 +17,14 @@ import type { Wire } from "./wire.ts";
 type Body = Uint8Array<ArrayBuffer> | ReadableStream<Uint8Array<ArrayBuffer>> | null;
 
 /** Answers; never rejects. */
-export type Answer = (request: Request) => Promise<Response>;
+export type RequestHandler = (request: Request) => Promise<Response>;
 
 /**
  * Serves one HTTP/2 connection with our own protocol code, on the TLS socket itself: no second hop, and what all
  * streams of a connection have to say in one turn of the event loop leaves in one TLS write. Everything a peer can send
  * is bounded by `platform/http2`.
  */
-export function serveRequests(wire: Wire, answer: Answer, time: Time): Http2Connection {
+export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): Http2Connection {
   let deadline: ReturnType<typeof setTimeout> | undefined;
   const connection = new Http2Connection({
     role: "server",
@@ -56,7 +56,7 @@ function receive(
   stream: Http2Stream,
   fields: readonly Field[],
   ended: boolean,
-  { answer, times }: { readonly answer: Answer; readonly times: StreamTimes },
+  { answer, times }: { readonly answer: RequestHandler; readonly times: StreamTimes },
 ): void {
   const reply = new Reply(stream);
   const expected = stream.expectedBytes;
@@ -134,7 +134,7 @@ class Reply {
     this.#reader?.cancel().catch(() => {});
   }
 
-  async send(fields: readonly Field[], body: Body, answer: Answer): Promise<void> {
+  async send(fields: readonly Field[], body: Body, answer: RequestHandler): Promise<void> {
     const stream = this.#stream;
     const request = requestOf(fields, body);
     if (request === null) return stream.sendHeaders([[":status", "400"], ["content-length", "0"]], true);

@@ -4,7 +4,7 @@ import type { Timers } from "../mod.ts";
 const settledMs = 2_500;
 
 /**
- * Gives back what only the start needed: code that ran once, and the room in which it all was read. V8 would keep it for good,
+ * Gives back what only the start needed: code that ran once, and the memory in which it was parsed. V8 would keep it for good,
  * for a process that waits makes nothing new that would bring a collection about. Takes 10 to 80 ms, once; does nothing
  * in an engine that was started without `--expose-gc`.
  */

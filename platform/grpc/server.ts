@@ -23,7 +23,7 @@ export interface GrpcStream extends GrpcContext {
   send(message: Uint8Array): void;
   /** Ends the call; without an error: OK. */
   end(error?: GrpcError): void;
-  /** Answers that the client has not made room for. The handler bounds it. */
+  /** The bytes of responses that wait for the client's flow-control window. The handler bounds it. */
   readonly bufferedBytes: number;
 }
 

@@ -499,9 +499,9 @@ export class Http2Connection {
   }
 
   #sendOne(stream: Http2Stream): boolean {
-    const room = Math.min(this.#peerFrameBytesMax, this.#sendWindow, stream.sendWindow);
+    const maxBytes = Math.min(this.#peerFrameBytesMax, this.#sendWindow, stream.sendWindow);
     const endsNow = stream.endsNow;
-    const piece = stream.next(room);
+    const piece = stream.next(maxBytes);
     if (piece === null) return endsNow;
     this.#sendWindow -= piece.length;
     stream.sendWindow -= piece.length;

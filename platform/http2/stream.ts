@@ -137,11 +137,11 @@ export class Http2Stream {
     let length = 0;
     for (; this.#head < this.#queue.length && length < bytesMax;) {
       const part = this.#queue[this.#head] as Uint8Array;
-      const room = bytesMax - length;
-      parts.push(part.length <= room ? part : part.subarray(0, room));
-      length += Math.min(part.length, room);
-      if (part.length <= room) this.#head++;
-      else this.#queue[this.#head] = part.subarray(room);
+      const bytesLeft = bytesMax - length;
+      parts.push(part.length <= bytesLeft ? part : part.subarray(0, bytesLeft));
+      length += Math.min(part.length, bytesLeft);
+      if (part.length <= bytesLeft) this.#head++;
+      else this.#queue[this.#head] = part.subarray(bytesLeft);
     }
     this.#queuedBytes -= length;
     if (this.#queuedBytes === 0) {

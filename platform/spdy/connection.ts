@@ -7,7 +7,7 @@ import { maxDataBytes, maxStreams, maxUnreadBytes } from "./limits.ts";
 export interface SpdyCarrier {
   /** The next bytes; null at the end. */
   read(): Promise<Uint8Array | null>;
-  /** Resolves when there is room for more. */
+  /** Resolves when the buffer can take more. */
   write(bytes: Uint8Array): Promise<void>;
   close(): void;
 }
@@ -120,7 +120,7 @@ export class SpdyConnection {
   readonly #streams = new Map<number, SpdyStream>();
   #lastStream = 0;
   #unread = 0;
-  #room: () => void = () => {};
+  #resumeReading: () => void = () => {};
   #closed = false;
 
   /** @param accept of a server: takes a new stream, or refuses it */
@@ -147,7 +147,7 @@ export class SpdyConnection {
       for (let bytes = await this.#carrier.read(); bytes !== null; bytes = await this.#carrier.read()) {
         for (const frame of this.#reader.push(bytes)) await this.#take(frame);
         while (this.#unread > maxUnreadBytes && !this.#closed) {
-          await new Promise<void>((resolve) => void (this.#room = resolve));
+          await new Promise<void>((resolve) => void (this.#resumeReading = resolve));
         }
       }
     } catch (error) {
@@ -163,7 +163,7 @@ export class SpdyConnection {
     this.#closed = true;
     for (const stream of this.#streams.values()) stream.breakOff();
     this.#streams.clear();
-    this.#room();
+    this.#resumeReading();
     this.#carrier.close();
   }
 
@@ -180,7 +180,7 @@ export class SpdyConnection {
   /** Of streams. */
   consumed(bytes: number): void {
     this.#unread -= bytes;
-    if (this.#unread <= maxUnreadBytes) this.#room();
+    if (this.#unread <= maxUnreadBytes) this.#resumeReading();
   }
 
   /** Of streams. */

@@ -37,7 +37,7 @@ export class FlowTable<F extends Flow> {
     return known.flow;
   }
 
-  /** @returns the flow that had to make room, if any */
+  /** @returns the flow that was evicted for it, if any */
   add(flow: F, now: number): F | null {
     this.#flows.set(flow.key, { flow, usedMs: now });
     if (this.#flows.size <= this.#bound) return null;

@@ -17,7 +17,7 @@ export interface BinderDeps {
   /** What is being written of the pod and has to arrive first. */
   readonly settle: (uid: string) => Promise<unknown> | undefined;
   /** `size` has become less. */
-  readonly onRoom: () => void;
+  readonly onSlotFree: () => void;
 }
 
 export interface BindOrder {
@@ -54,7 +54,7 @@ export class Binder {
     const run = this.#bind(order).then((error) => {
       this.#running.delete(run);
       done(error);
-      this.#deps.onRoom();
+      this.#deps.onSlotFree();
     });
     this.#running.add(run);
   }
@@ -75,7 +75,7 @@ export class Binder {
           await work;
           requireStanding(order);
         } catch (cause) {
-          // The pod has not been touched: its room is free again.
+          // The pod has not been touched: its resources are free again.
           return failure(title, plugin.name, cause);
         }
       }
@@ -105,7 +105,7 @@ export class Binder {
 
   async #until(order: BindOrder, isDone: () => boolean, timeoutMs: number): Promise<void> {
     adjust(this.#waits, order, 1);
-    this.#deps.onRoom();
+    this.#deps.onSlotFree();
     try {
       for (let waitedMs = 0; !isDone();) {
         requireStanding(order);
@@ -137,7 +137,7 @@ export class Binder {
 
   /**
    * Whether a bind without an answer was carried out. Until that is known the pod keeps its place in the snapshot, since
-   * others must not be given room that it may hold; and its bind slot, since nobody answers anyway.
+   * others must not be given resources that it may hold; and its bind slot, since nobody answers anyway.
    */
   async #look(info: PodInfo, nodeName: string, failure: Error): Promise<Error | null> {
     for (let retries = 0; !this.#deps.stop.aborted; retries++) {

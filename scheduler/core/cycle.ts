@@ -44,7 +44,7 @@ export function decide(
   const { evaluator, random } = deps;
   snapshot.sort();
   snapshot.topologyCounts.trim();
-  // Where room was made for it, it goes, though another node may be better by now.
+  // It goes to its nominated node, although another node may be better by now.
   const nominated = snapshot.node(snapshot.nominations.of(pod.uid)?.node ?? "");
   if (nominated !== undefined && new FilterRunner(evaluator.profile, snapshot, pod).code(nominated) === 0) {
     const nodes = [{ node: nominated.name, total: 0, scores: {} }];

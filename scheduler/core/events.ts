@@ -9,7 +9,7 @@ export type ClusterEvent =
   /** Its labels. */
   | { readonly kind: "NamespaceUpdate" }
   | { readonly kind: "AssignedPodAdd"; readonly pod: PodInfo }
-  /** Or room that was kept for it is free again. */
+  /** Or the resources reserved by its nomination are free again. */
   | { readonly kind: "AssignedPodDelete"; readonly pod: PodInfo }
   | { readonly kind: "AssignedPodUpdate"; readonly old: PodInfo; readonly pod: PodInfo }
   /** A claim, a volume or a class of storage. */

@@ -12,7 +12,7 @@ export function shortOfQuorum({ listers, groups }: Snapshot, { group }: PodInfo)
 
 /**
  * Places `needed` of a gang's waiting pods or more, or none. It is one synchronous step, so two gangs never hold half of
- * the room each. Pods are ended for a gang only if that makes room for enough of it.
+ * the resources each. Pods are ended for a gang only if enough of its members then fit.
  */
 export function placeGang(
   snapshot: Snapshot,
@@ -20,7 +20,7 @@ export function placeGang(
   needed: number,
   place: (pod: PodInfo) => Placement,
 ): Placement[] {
-  // Room that is kept for a member must not count beside the member itself.
+  // A member's nomination must not count beside the member itself.
   const kept = pods.flatMap(({ uid }) => snapshot.nominations.of(uid) ?? []);
   const restore = () => kept.forEach((each) => snapshot.nominations.set(each));
   const inTurn = (pod: PodInfo) => {
@@ -51,7 +51,7 @@ export function placeGang(
 
 const waitingMessage = "pod group is waiting for preemption to complete";
 
-/** Each member with the victims of those before it gone. One that needs none has its room kept. Changes nothing. */
+/** Each member with the victims of those before it gone. One that needs none is nominated all the same. Changes nothing. */
 function tryByForce(snapshot: Snapshot, pods: readonly PodInfo[], place: (pod: PodInfo) => Placement): Placement[] {
   const undo: (() => void)[] = [];
   const placements = pods.map((pod) => {

@@ -1,6 +1,6 @@
 import type { PodInfo } from "./node_info.ts";
 
-/** A waiting pod's claim to the room that is being made for it. */
+/** A waiting pod's claim to the resources that preemption is freeing for it. */
 export interface Nomination {
   readonly pod: PodInfo;
   readonly node: string;
@@ -27,7 +27,7 @@ export class Nominations {
     return this.#byNode.get(node) ?? nobody;
   }
 
-  /** Those whose room on the node is not for this pod to take. */
+  /** The pods nominated to the node whose resources this pod may not take. */
   before(pod: PodInfo, node: string): readonly PodInfo[] {
     return this.#byNode.get(node)?.filter(({ uid, priority }) => uid !== pod.uid && priority >= pod.priority) ?? nobody;
   }

@@ -89,7 +89,7 @@ export type PostFilterResult =
   | { readonly kind: "preempt"; readonly node: string; readonly victims: readonly PodInfo[] }
   /** A claim gives up devices that tie the pod to nodes where it does not fit. */
   | { readonly kind: "deallocate"; readonly claim: Claim; readonly message: string }
-  /** `wait`: room that is kept for the pod stays so. `again`: it is tried once more at once. */
+  /** `wait`: the pod keeps its nomination. `again`: it is tried once more at once. */
   | { readonly kind: "wait" | "again" | "none"; readonly message: string };
 
 /** Of a victim's condition DisruptionTarget. */

@@ -116,7 +116,7 @@ export class Profile {
     const compiled = this.filters.flatMap((filter) =>
       filter.compiles === null || filter.compiles === "signature" ? [] : { filter, by: filter.compiles }
     );
-    invariant(compiled.length <= 1, "the kernel has room for the bits of one filter");
+    invariant(compiled.length <= 1, "the kernel holds the bits of one filter");
     this.#compiled = compiled[0] ?? null;
   }
 

@@ -6,7 +6,7 @@ import { Nominations } from "./nominations.ts";
 import { PodGroups } from "./pod_groups.ts";
 import { emptyListers, type Listers } from "./listers.ts";
 
-interface Placed {
+interface AssignedPod {
   readonly info: PodInfo;
   readonly nodeName: string;
   /** Decided here, not yet seen from the API server. */
@@ -21,7 +21,7 @@ interface Placed {
 export class Snapshot {
   readonly #nodes: NodeInfo[] = [];
   readonly #byName = new Map<string, NodeInfo>();
-  readonly #pods = new Map<string, Placed>();
+  readonly #pods = new Map<string, AssignedPod>();
   /** Pods on nodes that are not known (yet), by node name. */
   readonly #waiting = new Map<string, Set<string>>();
   /** How many pods on nodes have each priority; for "is there anything of lower priority at all?". */

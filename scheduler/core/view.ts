@@ -58,7 +58,7 @@ export class ClusterView {
     this.#queue.wakeFor({ kind: "NamespaceUpdate" }, now);
   }
 
-  /** Keeps room for a pod. Weaker pods that hoped for that node look again. */
+  /** Nominates a pod to a node. Weaker pods that hoped for that node look again. */
   nominate(nomination: Nomination, now: number): void {
     const { pod, node } = nomination;
     const { nominations } = this.snapshot;
@@ -71,7 +71,7 @@ export class ClusterView {
     nominations.set(nomination);
   }
 
-  /** Room that was kept for a pod is free again, unless the pod takes it. @param nodeName where the pod goes */
+  /** Ends a nomination. Its resources are free again, unless the pod takes them. @param nodeName where the pod goes */
   release(uid: string, now: number, nodeName = ""): void {
     const kept = this.snapshot.nominations.delete(uid);
     if (kept !== undefined && kept.node !== nodeName) {

@@ -8,8 +8,8 @@ export interface UnboundClaim {
   readonly selected: string | undefined;
   /** Among which one must be reached from the node, unless one can be made. */
   readonly free: readonly Readonly<PersistentVolume>[];
-  /** Where its driver has room for it; null: the driver does not tell. */
-  readonly room: readonly Readonly<CSIStorageCapacity>[] | null;
+  /** Where its driver has capacity for it; null: the driver does not tell. */
+  readonly capacities: readonly Readonly<CSIStorageCapacity>[] | null;
 }
 
 /** What a pod's claims ask of its node, as of now. */

@@ -117,7 +117,7 @@ function unboundClaim(
     storageClass,
     selected: promised.get(key)?.node ?? marked,
     free: volumes.byIndex("free", name).filter(({ metadata }) => !taken.has(metadata?.name)),
-    room: tells
+    capacities: tells
       ? capacities.byIndex("class", name).filter((each) =>
         holdsIt(each) && validateLabelSelector(each.nodeTopology, "").length === 0
       )
@@ -156,14 +156,14 @@ export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): strin
     return ["node(s) didn't match PersistentVolume's node affinity"];
   }
   const { name, labels } = node.metadata ?? {};
-  for (const [{ storageClass, selected = name, room }, volume] of matchVolumes(needs, node)) {
+  for (const [{ storageClass, selected = name, capacities }, volume] of matchVolumes(needs, node)) {
     if (selected !== name || (volume === undefined && !provisionsOn(storageClass, node))) {
       return ["node(s) didn't find available persistent volumes to bind"];
     }
-    const hasRoom = room?.some(({ nodeTopology }) =>
+    const hasCapacity = capacities?.some(({ nodeTopology }) =>
       nodeTopology !== undefined && matchesLabelSelector(nodeTopology, labels)
     );
-    if (volume === undefined && hasRoom === false) return ["node(s) did not have enough free storage"];
+    if (volume === undefined && hasCapacity === false) return ["node(s) did not have enough free storage"];
   }
   return [];
 }

@@ -36,7 +36,7 @@ export interface SchedulerPlugin<FilterState = unknown, ScoreState = unknown> {
   reserve?(pod: Readonly<Pod>, node: string): Refusal;
   /** The pod is not bound after all. */
   unreserve?(pod: Readonly<Pod>, node: string): void;
-  /** The pod keeps its room, and others are scheduled, while this and the next take their time. */
+  /** The pod keeps its reservation, and others are scheduled, while this and the next take their time. */
   permit?(pod: Readonly<Pod>, node: string): Later<Refusal>;
   preBind?(pod: Readonly<Pod>, node: string): Later<Refusal>;
   /** True: it has bound the pod itself. */

@@ -29,7 +29,7 @@ interface Candidate {
   readonly harm: readonly [budgetsBroken: number, ...number[]];
 }
 
-/** Makes room by ending as few and as unimportant pods as will do. Disruption budgets are kept where there is a choice. */
+/** Frees resources by preempting as few and as unimportant pods as will do. Disruption budgets are kept where there is a choice. */
 export function defaultPreemption(args: DefaultPreemptionArgs = {}): Plugin {
   return {
     name: "DefaultPreemption",
@@ -69,7 +69,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
     for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
       // Why the others will not do only matters while none does.
       if (best !== null && isTooSmall(filterRunner, node)) continue;
-      const found = makeRoom(filterRunner, node);
+      const found = selectVictims(filterRunner, node);
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
         continue;
@@ -82,7 +82,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
   return { kind: "none", message: `preemption: ${noneAvailable(snapshot.nodes.length, reasons)}` };
 }
 
-/** Whether those who stay, and those for whom room is kept, leave too little: known without asking the filters. */
+/** Whether the remaining and the nominated pods leave too little: known without asking the filters. */
 function isTooSmall({ pod, snapshot }: PodFilters, node: NodeInfo): boolean {
   let { cpu, memory } = node.allocatable;
   for (const { priority, request } of [...node.pods.values(), ...snapshot.nominations.before(pod, node.name)]) {
@@ -94,7 +94,7 @@ function isTooSmall({ pod, snapshot }: PodFilters, node: NodeInfo): boolean {
 }
 
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
-function makeRoom(filterRunner: PodFilters, node: NodeInfo): Candidate | readonly string[] {
+function selectVictims(filterRunner: PodFilters, node: NodeInfo): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
   const weaker = [...node.pods.values()].filter(({ priority }) => priority < pod.priority).sort(byImportance);
   if (weaker.length === 0) return [noVictims];

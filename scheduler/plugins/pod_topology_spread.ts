@@ -51,13 +51,13 @@ function prepareCheck(pod: PodInfo, constraints: readonly Spread[], cluster: Sna
   const bounds = constraints.map((constraint) => {
     const { maxSkew, minDomains = 1, selector } = constraint;
     const tally = tallyOf(pod, constraint, keys, cluster);
-    return { tally, room: maxSkew - Number(selects(selector, pod)), lacksDomains: tally.domainCount < minDomains };
+    return { tally, skewLeft: maxSkew - Number(selects(selector, pod)), lacksDomains: tally.domainCount < minDomains };
   });
   return (node) => {
-    for (const { tally, room, lacksDomains } of bounds) {
+    for (const { tally, skewLeft, lacksDomains } of bounds) {
       const count = tally.at(node);
       if (count < 0) return unlabelled;
-      if (count - (lacksDomains ? 0 : tally.least) > room) return skewed;
+      if (count - (lacksDomains ? 0 : tally.least) > skewLeft) return skewed;
     }
     return passes;
   };

@@ -117,7 +117,7 @@ export class Mvcc {
     }
   }
 
-  /** As etcd: with Corrupt nothing is served, with NoSpace nothing that adds data; deletes and compaction make room. */
+  /** As etcd: with Corrupt nothing is served, with NoSpace nothing that adds data; deletes and compaction free space. */
   #alarmed(command: Command): Refusal | null {
     if (command.kind === "alarm") return null;
     if (this.alarms.has("Corrupt")) return corrupt();

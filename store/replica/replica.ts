@@ -190,8 +190,8 @@ class RunningReplica<R> implements Replica<R> {
 
   // ---- what the replica is asked for --------------------------------------------------------------------------
 
-  propose(command: Uint8Array, onPlaced?: (index: number, term: number) => void): Promise<R> {
-    return this.#requests.propose(command, onPlaced);
+  propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
+    return this.#requests.propose(command, onAppended);
   }
 
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void> {
@@ -252,8 +252,8 @@ class RunningReplica<R> implements Replica<R> {
     for (const listener of this.#fullListeners) listener();
   }
 
-  hasRoom(): Promise<boolean> {
-    return this.#state.storage.wal.hasRoom();
+  hasSpace(): Promise<boolean> {
+    return this.#state.storage.wal.hasSpace();
   }
 
   tell(member: string, note: Uint8Array): void {

@@ -20,7 +20,7 @@ export class Requests<R> {
     this.#state = state;
   }
 
-  propose(command: Uint8Array, onPlaced?: (index: number, term: number) => void): Promise<R> {
+  propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
     const state = this.#state;
     if (state.phase === "stopped") return Promise.reject(notSent("the member has stopped"));
     if (command.length > maxCommandBytes) {
@@ -29,7 +29,7 @@ export class Requests<R> {
     }
     const proposed = state.raft.propose(command);
     if (!proposed.ok) return Promise.reject(this.#refusal(proposed.reason));
-    onPlaced?.(proposed.index, proposed.term);
+    onAppended?.(proposed.index, proposed.term);
     return new Promise((resolve, reject) => {
       this.proposals.add(proposed.index, {
         term: proposed.term,

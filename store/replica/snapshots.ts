@@ -8,7 +8,7 @@ import type { Machine, MachineSnapshot } from "./types.ts";
 export class OwnSnapshots<R> {
   readonly #state: ReplicaState;
   readonly #machine: Machine<R>;
-  /** The disk had no room for one. */
+  /** The disk had no space for one. */
   readonly #onNoSpace: () => void;
   readonly #snapshotEntries: number;
   #underWay = false;

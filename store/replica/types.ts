@@ -87,10 +87,10 @@ export interface ReplicaStatus extends RaftStatus {
 export interface Replica<R> {
   /**
    * Resolves with the machine's result once committed and applied here. Leader only.
-   * @param onPlaced hears which entry of the log the command became, if it became one
+   * @param onAppended hears which entry of the log the command became, if it became one
    * @throws StoreError NotLeader or NoLeader (not taken, safe to try elsewhere), Unavailable (unknown), TooLarge
    */
-  propose(command: Uint8Array, onPlaced?: (index: number, term: number) => void): Promise<R>;
+  propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R>;
   /**
    * Resolves when this member has applied everything that was committed when it was called: a read of the machine is
    * then linearizable. On any member. @throws StoreError NoLeader, Unavailable
@@ -109,7 +109,7 @@ export interface Replica<R> {
   /** Leader: the last index that the other member surely has; 0 when unknown. */
   matchOf(member: string): number;
   status(): ReplicaStatus;
-  /** Takes a snapshot now, due or not; resolves when the log is cut behind it, or when the disk has no room for it. */
+  /** Takes a snapshot now, due or not; resolves when the log is cut behind it, or when the disk has no space for it. */
   snapshot(): Promise<void>;
   /** The machine has just become watched. */
   watched(): void;
@@ -118,7 +118,7 @@ export interface Replica<R> {
   /** Called when something could not be written for want of space, and the member goes on. @return unsubscribes */
   onDiskFull(listener: () => void): () => void;
   /** Whether the log can grow. */
-  hasRoom(): Promise<boolean>;
+  hasSpace(): Promise<boolean>;
   /** Says something short to another member, past the log. It may get lost. */
   tell(member: string, note: Uint8Array): void;
   /** Called with what another member told this one. @return unsubscribes */

@@ -113,7 +113,7 @@ export class Wal {
   }
 
   /** Whether the next segment is laid out, or could be now. */
-  async hasRoom(): Promise<boolean> {
+  async hasSpace(): Promise<boolean> {
     if (this.#closed) return false;
     if (await this.#spare === null) this.#spare = this.#prepareSpare();
     return await this.#spare !== null;

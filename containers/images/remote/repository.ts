@@ -35,7 +35,7 @@ export interface RemoteRequest {
 /** What a token is asked for where the registry does not say that itself. */
 export type Actions = "pull" | "pull,push";
 
-interface Answer {
+interface FinalResponse {
   readonly response: Response;
   /** It came from another server, which the registry has sent us to. */
   readonly isElsewhere: boolean;
@@ -131,7 +131,7 @@ export class Repository {
   }
 
   /** Null: nobody answered, and it is worth another try. */
-  async #tryOnce(url: URL, request: RemoteRequest, attempt: number): Promise<Answer | null> {
+  async #tryOnce(url: URL, request: RemoteRequest, attempt: number): Promise<FinalResponse | null> {
     try {
       return await this.#follow(url, request);
     } catch (error) {
@@ -144,7 +144,7 @@ export class Repository {
   }
 
   /** Follows redirects by hand: what convinces the registry is none of the business of where it keeps its blobs. */
-  async #follow(start: URL, { method, headers = {}, body, signal }: RemoteRequest): Promise<Answer> {
+  async #follow(start: URL, { method, headers = {}, body, signal }: RemoteRequest): Promise<FinalResponse> {
     const home = new URL(this.endpoint.url).origin;
     let url = start;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {

@@ -45,7 +45,7 @@ export class Layout {
   readonly #daemonSets: readonly Readonly<DaemonSet>[];
   readonly #names: string[] = [];
   readonly #pods = new Map<string, Set<Readonly<Pod>>>();
-  /** Where the last pod found room: the next one looks there first, and not at all the full nodes before it. */
+  /** Where the last pod fitted: the next one looks there first, and not at all the full nodes before it. */
   #last = 0;
 
   constructor(fit: Fit, daemonSets: readonly Readonly<DaemonSet>[]) {

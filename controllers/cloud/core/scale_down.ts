@@ -19,7 +19,7 @@ function mustMove(pod: Readonly<Pod>): boolean {
   return isPodActive(pod) && !endsWithNode(pod) && !isExpendable(pod);
 }
 
-/** Why a node stays however much room there is elsewhere. */
+/** Why a node stays however much capacity there is elsewhere. */
 export function scaleDownBlocker(node: Readonly<Node>, pods: readonly Readonly<Pod>[]): string | undefined {
   if (node.metadata?.annotations?.[`${prefix}/scale-down-disabled`] === "true") return "scale-down is disabled";
   for (const pod of pods.filter(mustMove)) {
@@ -42,7 +42,7 @@ function lossOf({ metadata, spec }: Readonly<Pod>): string | undefined {
 }
 
 /**
- * Takes nodes out of `layout`, the emptiest first, and moves their pods: no two count on the same room, or on each other.
+ * Takes nodes out of `layout`, the emptiest first, and moves their pods: no two count on the same capacity, or on each other.
  * @param spare how many may go
  * @returns why each of the others stays, by name
  */

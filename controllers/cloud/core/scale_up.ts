@@ -28,13 +28,13 @@ export function isExpendable({ spec }: Readonly<Pod>): boolean {
   return (spec?.priority ?? 0) < expendableBelow;
 }
 
-/** The scheduler has given up on it, and makes no room for it either. */
+/** The scheduler has given up on it, and preempts nothing for it either. */
 export function needsScaleUp(pod: Readonly<Pod>): boolean {
   return !pod.spec?.nodeName && !pod.status?.nominatedNodeName && isPodActive(pod) && !isExpendable(pod) &&
     podCondition(pod, "PodScheduled")?.reason === "Unschedulable" && controllerOf(pod.metadata)?.kind !== "DaemonSet";
 }
 
-/** Leaves the new nodes and the pods that found room in `layout`. */
+/** Leaves the new nodes and the pods that fitted in `layout`. */
 export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], layout: Layout): Growth {
   const added = new Set<string>();
   const helped: Readonly<Pod>[] = [];
@@ -48,8 +48,8 @@ export function planGrowth(pool: PoolView, pending: readonly Readonly<Pod>[], la
   /** Adds a machine in the smallest zone to which nothing is objected. @returns why there is none */
   function grow(objectionsTo: (name: string) => readonly string[]): string | undefined {
     const reasons: string[] = [];
-    const hasRoom = pool.instances.length + added.size < pool.max;
-    for (const zone of hasRoom ? zones.toSorted((a, b) => a.size - b.size) : []) {
+    const canGrow = pool.instances.length + added.size < pool.max;
+    for (const zone of canGrow ? zones.toSorted((a, b) => a.size - b.size) : []) {
       const [instance] = zone.vacancies;
       if (instance === undefined) continue;
       layout.expect(instance, pool.template);

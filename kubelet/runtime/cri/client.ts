@@ -37,11 +37,11 @@ const methods = {
 
 export type CriMethod = keyof typeof methods;
 type Request<M extends CriMethod> = CriInput<`${M}Request`>;
-type Answer<M extends CriMethod> = CriMessage<typeof methods[M][1]>;
+type CriResponse<M extends CriMethod> = CriMessage<typeof methods[M][1]>;
 
 export interface CriClient {
   /** @throws {GrpcError} */
-  call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs?: number): Promise<Answer<M>>;
+  call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs?: number): Promise<CriResponse<M>>;
   /** Of containers, as they happen. @param onEnd once, whatever ended them */
   events(
     onEvent: (event: CriMessage<"ContainerEventResponse">) => void,
@@ -54,11 +54,11 @@ export interface CriClient {
 export function createCriClient(address: Address, deps: { dialHttp2: DialHttp2; timers: Timers }): CriClient {
   const grpc = new GrpcClient({ address }, { dial: deps.dialHttp2, timers: deps.timers });
   return {
-    async call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs = criCallMs): Promise<Answer<M>> {
+    async call<M extends CriMethod>(method: M, request: Request<M>, timeoutMs = criCallMs): Promise<CriResponse<M>> {
       const [service, answer] = methods[method];
       const bytes = criCodec.encode(`${method}Request`, request);
       const message = await grpc.unary(`/runtime.v1.${service}/${method}`, bytes, timeoutMs);
-      return decode(answer, message) as Answer<M>; // the table that the type is derived from says so
+      return decode(answer, message) as CriResponse<M>; // the table that the type is derived from says so
     },
     events(onEvent, onEnd) {
       return grpc.stream("/runtime.v1.RuntimeService/GetContainerEvents", {

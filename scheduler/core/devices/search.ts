@@ -101,10 +101,10 @@ export class DeviceSearch {
       return !this.#chosen.some((other) => other.offer === offer && other.subrequest.claim === subrequest.claim);
     }
     const shares = this.#sharesOf(offer);
-    const hasRoom = offer.device.allowMultipleAllocations
+    const hasCapacity = offer.device.allowMultipleAllocations
       ? holdsAll(offer, [...shares, consumes])
       : shares.length === 0;
-    return hasRoom && countersSuffice(offer, (other) => this.#sharesOf(other).length > 0);
+    return hasCapacity && countersSuffice(offer, (other) => this.#sharesOf(other).length > 0);
   }
 
   #sharesOf(offer: AvailableDevice): Amounts[] {
