@@ -1,3 +1,4 @@
+import { workerRuntimes } from "../cluster/model/runtimes.ts";
 import type { ManualWords } from "./man.ts";
 
 /** What the manual page says that no verb does. */
@@ -17,7 +18,7 @@ export const manualWords: Omit<ManualWords, "version"> = {
   ],
   environment: [
     ["SAUROPOD_HOME", "Where clusters and images are kept."],
-    ["SAUROPOD_RUNTIME", 'The runtime that "up --runtime auto" uses: container, process, hollow or cri.'],
+    ["SAUROPOD_RUNTIME", `The runtime that "up --runtime auto" uses: one of ${workerRuntimes.join(", ")}.`],
     ["KUBECONFIG", "The file that gets the cluster's context."],
   ],
   files: [
