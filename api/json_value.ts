@@ -51,7 +51,7 @@ export function equalJson(a: unknown, b: unknown): boolean {
   return unmatched === 0;
 }
 
-/** A copy with its keys in the order in which Go prints a map. */
+/** Returns a deep copy with sorted keys, as Go prints a map. */
 export function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (!isRecord(value)) return value;

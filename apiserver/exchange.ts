@@ -48,9 +48,9 @@ export interface AuditRecord {
   /** Milliseconds since 1970. */
   readonly receivedAt: number;
   readonly exchange: Exchange;
-  /** Who really asked. */
+  /** The authenticated user. */
   readonly user: User | null;
-  /** As whom, where that is somebody else. */
+  /** The user that is impersonated, if any. */
   impersonated?: User;
   /** The request's body, once read. */
   body?: Uint8Array;

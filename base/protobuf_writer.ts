@@ -14,7 +14,7 @@ export class BackwardWriter {
     this.#at = capacity;
   }
 
-  /** How much is written: a mark for {@linkcode message}. */
+  /** The number of bytes written. Pass it to {@linkcode message} as the mark. */
   get length(): number {
     return this.#bytes.length - this.#at;
   }

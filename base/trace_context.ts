@@ -9,7 +9,7 @@ export interface TraceContext {
 }
 
 /** What {@linkcode encodeTraceContext} makes. */
-export const traceContextBytes = 24;
+const traceContextBytes = 24;
 
 const sampledFlag = 1;
 const pattern = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;

@@ -51,7 +51,7 @@ export async function catchUp(
   if (reached.includes(false)) throw new Error("Cannot decide yet: an informer lags behind");
 }
 
-/** One watched resource: what the garbage collector and the namespace controller go over. */
+/** A watched resource. The garbage collector and the namespace controller iterate over all of them. */
 export interface Watched {
   readonly info: ResourceInfo;
   readonly informer: Informer<KubeObject>;

@@ -5,6 +5,7 @@ import { pathOf } from "../api/resources.ts";
 import type { RestClient } from "../client/mod.ts";
 import type { Scale } from "./core/disruption.ts";
 import { index, type Informers } from "./informers.ts";
+import { groupOf } from "./look_up.ts";
 
 /**
  * How many pods each of those should have that control `pods`: of built-in kinds by the informers, of all others by their
@@ -34,7 +35,7 @@ export async function scalesOf(
   }
   for (const owner of pods.flatMap(({ metadata }) => controllerOf(metadata) ?? [])) {
     if (scales.has(owner.uid)) continue;
-    const group = owner.apiVersion.includes("/") ? owner.apiVersion.split("/")[0] : "";
+    const group = groupOf(owner.apiVersion);
     const info = informers.all.find((each) => each.info.kind === owner.kind && each.info.group === group)?.info;
     if (info === undefined) continue;
     if (!info.subresources.includes("scale")) {

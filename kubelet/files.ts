@@ -16,7 +16,7 @@ export async function replaceFile(disk: Disk, path: string, bytes: Uint8Array, m
   await disk.rename(temporary, path);
 }
 
-/** Null when the file is missing. */
+/** Returns null if the file is missing. */
 export async function readIfPresent(disk: Disk, path: string): Promise<Uint8Array | null> {
   try {
     return await disk.readFile(path);

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../base/objects.ts";
 import type { Component, Platform, Random, Timer } from "../platform/mod.ts";
 import type { Tracer } from "../platform/tracing/mod.ts";
 import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
@@ -96,9 +97,7 @@ export async function startMember(
     config: {
       compaction: config.compaction ?? defaultCompaction,
       leaseExtensionMs: electionMs,
-      ...(config.leaseCheckpointIntervalMs === undefined
-        ? {}
-        : { leaseCheckpointIntervalMs: config.leaseCheckpointIntervalMs }),
+      ...omitUndefined({ leaseCheckpointIntervalMs: config.leaseCheckpointIntervalMs }),
       quotaBytes: config.quotaBytes ?? storeLimits.databaseBytesMax,
     },
   });

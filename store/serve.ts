@@ -77,38 +77,32 @@ export class ClientServer {
   }
 }
 
+interface SessionDeps {
+  readonly connection: FrameConnection;
+  readonly front: StoreFront;
+  readonly answer: (question: readonly unknown[]) => Promise<unknown>;
+  readonly encode: (events: readonly StoreEvent[]) => Uint8Array;
+  readonly ended: (error?: unknown) => void;
+}
+
 /** One client's connection. */
 class Session {
-  readonly #connection: FrameConnection;
-  readonly #front: StoreFront;
-  readonly #answer: (question: readonly unknown[]) => Promise<unknown>;
-  readonly #encode: (events: readonly StoreEvent[]) => Uint8Array;
-  readonly #ended: (error?: unknown) => void;
+  readonly #deps: SessionDeps;
   readonly #reader = new MessageReader();
   readonly #watches = new Map<number, Watch>();
   #inFlight = 0;
   #open = true;
 
-  constructor(parts: {
-    connection: FrameConnection;
-    front: StoreFront;
-    answer: (question: readonly unknown[]) => Promise<unknown>;
-    encode: (events: readonly StoreEvent[]) => Uint8Array;
-    ended: (error?: unknown) => void;
-  }) {
-    this.#connection = parts.connection;
-    this.#front = parts.front;
-    this.#answer = parts.answer;
-    this.#encode = parts.encode;
-    this.#ended = parts.ended;
+  constructor(parts: SessionDeps) {
+    this.#deps = parts;
     parts.connection.onFrame = (frame) => this.#onFrame(frame);
     parts.connection.onClose = () => this.end();
   }
 
   send(message: Uint8Array): void {
     if (!this.#open) return;
-    sendMessage(this.#connection, message);
-    if (this.#connection.bufferedBytes > storeLimits.connectionBufferedBytesMax) this.end();
+    sendMessage(this.#deps.connection, message);
+    if (this.#deps.connection.bufferedBytes > storeLimits.connectionBufferedBytesMax) this.end();
   }
 
   end(error?: unknown): void {
@@ -116,8 +110,8 @@ class Session {
     this.#open = false;
     for (const watch of this.#watches.values()) watch.cancel();
     this.#watches.clear();
-    this.#connection.close();
-    this.#ended(error);
+    this.#deps.connection.close();
+    this.#deps.ended(error);
   }
 
   #onFrame(frame: Uint8Array): void {
@@ -148,7 +142,7 @@ class Session {
       return this.#fail(id, new StoreError("Overloaded", text));
     }
     this.#inFlight++;
-    this.#answer(message).then(
+    this.#deps.answer(message).then(
       (fields) => this.send(pack([answer.ok, id, fields])),
       (error) => this.#fail(id, error),
     ).finally(() => this.#inFlight--);
@@ -171,12 +165,12 @@ class Session {
     }
     const sink: WatchSink = {
       onCreated: (revision) => this.send(pack([answer.watchCreated, id, revision])),
-      onEvents: (events, revision) => this.send(pack([answer.watchEvents, id, revision, this.#encode(events)])),
+      onEvents: (events, revision) => this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)])),
       onProgress: (revision) => this.send(pack([answer.watchProgress, id, revision])),
       onClose: closed,
-      congested: () => this.#connection.bufferedBytes > storeLimits.connectionCongestedBytes,
+      congested: () => this.#deps.connection.bufferedBytes > storeLimits.connectionCongestedBytes,
     };
-    this.#watches.set(id, this.#front.watch(request, sink));
+    this.#watches.set(id, this.#deps.front.watch(request, sink));
   }
 }
 

@@ -24,7 +24,7 @@ export interface FieldManager {
 }
 
 /** Updating managers that are told apart; older ones are merged into one. Upstream's DefaultMaxUpdateManagers. */
-export const maxUpdateManagers = 10;
+const maxUpdateManagers = 10;
 const ancient = "ancient-changes";
 
 /** Null when an entry cannot be read: what a client sent is then taken for nothing. */

@@ -1,3 +1,4 @@
+import { omitUndefined } from "../../base/objects.ts";
 import { dig, text } from "../json_value.ts";
 import type { KubeObject } from "../meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../resources.ts";
@@ -73,13 +74,11 @@ export function defineKind<T extends KubeObject>(info: ResourceInfo, definition:
     createsOnUpdate: definition.createsOnUpdate ?? false,
     updatesUnconditionally: definition.updatesUnconditionally ?? true,
     returnsDeleted: definition.returnsDeleted ?? false,
-    ...(definition.orphans === undefined ? {} : { orphans: definition.orphans }),
-    ...(definition.unowned === undefined ? {} : { unowned: definition.unowned }),
+    ...omitUndefined({ orphans: definition.orphans, unowned: definition.unowned, storedAs }),
     deprecated: definition.deprecated ?? "",
     // The codec has seen to it that what comes here is a `T`, as for the rules.
     warnings: warnings === undefined ? () => [] : (next, old) => warnings(next as T, old as T | null),
     prefix: `/registry/${storedUnder}/`,
-    ...(storedAs === undefined ? {} : { storedAs }),
   };
 }
 

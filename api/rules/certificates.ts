@@ -13,13 +13,13 @@ import { keepAllButStatus } from "./generic.ts";
 import { validateMetaUpdate } from "./meta.ts";
 import type { RuleContext, Rules } from "./types.ts";
 
-export const legacyUnknownSigner = "kubernetes.io/legacy-unknown";
+const legacyUnknownSigner = "kubernetes.io/legacy-unknown";
 const secondsMin = 600;
 const domainMax = 253;
 /** A namespaced object's `NAMESPACE.NAME`: 63 + 1 + 253. */
 const pathMax = 317;
 
-export const certificateUsages: readonly string[] = [
+const certificateUsages: readonly string[] = [
   "any",
   "cert sign",
   "client auth",

@@ -45,7 +45,7 @@ import { csiDriverNameAt } from "./volume_sources.ts";
 export const taintEffects = ["NoExecute", "NoSchedule", "None"];
 
 /** Requests and subrequests alike. */
-export function exactRequestsOf({ devices }: ResourceClaimSpec): ExactDeviceRequest[] {
+function exactRequestsOf({ devices }: ResourceClaimSpec): ExactDeviceRequest[] {
   return (devices?.requests ?? []).flatMap((
     { exactly, firstAvailable = [] },
   ) => [...exactly ? [exactly] : [], ...firstAvailable]);

@@ -8,7 +8,7 @@ import { dns1123Label, dns1123Subdomain, qualifiedName } from "../names.ts";
 import { each, eachItem, immutableText, nonNegative, unset } from "./common.ts";
 
 /** Keys and values of all annotations together. */
-export const annotationsBytesMax = 256 * 1024;
+const annotationsBytesMax = 256 * 1024;
 
 export type NameRule = (name: string) => string[];
 export const nameRules = { label: dns1123Label, subdomain: dns1123Subdomain } as const;

@@ -113,7 +113,7 @@ const updatableFields = [
 ].join(",");
 const int32Max = 2 ** 31 - 1;
 
-export function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
+function validatePodUpdate(next: Pod, old: Pod): FieldError[] {
   const errors = [
     ...validateMetaUpdate(next.metadata, old.metadata),
     ...validateMetaAndSpec(next),

@@ -9,7 +9,7 @@ import { roundToMilli } from "./resource_lists.ts";
 import { defaultSources } from "./volume_sources.ts";
 
 /** What a PodSpec gets wherever it stands. */
-export function defaultPodSpec(spec: PodSpec): void {
+function defaultPodSpec(spec: PodSpec): void {
   if (unset(spec.dnsPolicy)) spec.dnsPolicy = "ClusterFirst";
   if (unset(spec.restartPolicy)) spec.restartPolicy = "Always";
   spec.securityContext ??= {};

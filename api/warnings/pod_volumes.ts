@@ -3,7 +3,7 @@ import { quote } from "../go_text.ts";
 import { fractionalBytes } from "./common.ts";
 
 /** Kinds of volumes that are taken and do nothing, or soon will not, and what upstream says of them. */
-export const oldVolumeKinds = {
+const oldVolumeKinds = {
   photonPersistentDisk: "deprecated in v1.11, non-functional in v1.16+",
   gitRepo: "deprecated in v1.11, and disabled by default in v1.33+",
   scaleIO: "deprecated in v1.16, non-functional in v1.22+",

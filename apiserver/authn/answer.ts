@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import { TokenError } from "./token_authenticator.ts";
 
 /**
- * What a server that the configuration names answers, as JSON: within a time and a size.
+ * Reads the JSON response of an issuer or a token webhook, within a time limit and a size limit.
  * @param ask sends the request @throws TokenError, or what `ask` throws
  */
 export async function askJson(

@@ -44,7 +44,7 @@ export interface Authentication {
   readonly anonymous?: Anonymous;
 }
 
-export class AuthenticationConfigError extends Error {
+class AuthenticationConfigError extends Error {
   override readonly name = "AuthenticationConfigError";
 }
 

@@ -107,7 +107,7 @@ export function compactRules(rules: readonly PolicyRule[]): PolicyRule[] {
 }
 
 /** `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`, as upstream prints a rule. */
-export function ruleText(rule: PolicyRule): string {
+function ruleText(rule: PolicyRule): string {
   const part = (name: string, list: readonly string[]) => list.length === 0 ? [] : [`${name}:${quotedList(list)}`];
   const parts = [
     ...part("APIGroups", rule.apiGroups),
@@ -120,7 +120,7 @@ export function ruleText(rule: PolicyRule): string {
 }
 
 /** Go's `%q` of a list. */
-export function quotedList(list: readonly string[]): string {
+function quotedList(list: readonly string[]): string {
   return `[${list.map(quote).join(" ")}]`;
 }
 

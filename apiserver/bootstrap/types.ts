@@ -1,11 +1,11 @@
 import type { KubeObject } from "../../api/meta.ts";
 import type { ResourceInfo } from "../../api/resources.ts";
 
-/** A default object and how to bring what is there up to it. */
+/** An object that every cluster has, and how to reconcile the stored one with it. */
 export interface DefaultObject {
   readonly info: ResourceInfo;
   readonly namespace: string;
   readonly name: string;
-  /** The object to be written, or null when `present` has all that it should. @param present null: there is none */
+  /** Returns the object to write, or null if `present` is up to date. `present` is null if none is stored. */
   wanted(present: KubeObject | null): KubeObject | null;
 }

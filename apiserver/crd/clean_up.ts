@@ -12,7 +12,7 @@ import { changeDefinition, type StatusNeeds } from "./status.ts";
 type Needs = Writing & Reading & StatusNeeds;
 
 /** A definition is not gone before its instances are. */
-export const cleanUpFinalizer = "customresourcecleanup.apiextensions.k8s.io";
+const cleanUpFinalizer = "customresourcecleanup.apiextensions.k8s.io";
 
 /** What the first DELETE of a definition does beside marking it. @param now unix ms */
 export function beginDeletion(definition: CustomResourceDefinition, now: number): void {

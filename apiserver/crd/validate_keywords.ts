@@ -54,7 +54,7 @@ export function keywordErrors(props: Props, path: string): FieldError[] {
 }
 
 /** Required where the value is absent, and else invalid. */
-export function wrongValue(path: string, value: string | undefined, text: string): FieldError {
+function wrongValue(path: string, value: string | undefined, text: string): FieldError {
   return value === undefined ? required(path, text) : invalid(path, value, text);
 }
 

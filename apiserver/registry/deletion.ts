@@ -17,7 +17,7 @@ const orphan = "orphan";
 const foreground = "foregroundDeletion";
 
 /** The finalizers that the propagation policy asks for, in place of those that an earlier delete asked for. */
-export function deletionFinalizers(existing: readonly string[], policy: DeleteOptions["propagationPolicy"]): string[] {
+function deletionFinalizers(existing: readonly string[], policy: DeleteOptions["propagationPolicy"]): string[] {
   if (policy === undefined) return [...existing];
   const others = existing.filter((it) => it !== orphan && it !== foreground);
   if (policy === "Orphan") return [...others, orphan];

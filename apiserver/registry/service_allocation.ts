@@ -9,7 +9,7 @@ import { dig, items, type Json, record, text, whole } from "../../api/json_value
 import type { SideWrite } from "../store_access.ts";
 import { addressAt, type Cidr, contains, dynamicStart } from "./cidr.ts";
 
-export const nodePortRange = { first: 30000, last: 32767 } as const;
+const nodePortRange = { first: 30000, last: 32767 } as const;
 
 export interface AllocationDeps {
   readonly cidr: Cidr;

@@ -4,16 +4,16 @@ import type { Authorizer } from "../authz/authorizer.ts";
 import type { Cidr } from "./cidr.ts";
 import type { Modifying } from "./context.ts";
 
-/** What it takes to create, to replace and to delete. */
+/** The dependencies of create, update and delete. */
 export interface Writing extends Modifying {
   readonly admission: Admitter;
-  /** Where ClusterIPs come from. */
+  /** The range from which Cluster IPs are allocated. */
   readonly cidr: Cidr;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-/** What it takes for server-side apply, which creates where the client may. */
+/** The dependencies of server-side apply, which creates a missing object if the client is authorized to. */
 export interface Applying extends Writing {
   readonly authorizer: Authorizer;
 }

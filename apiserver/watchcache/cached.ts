@@ -65,7 +65,7 @@ export function storedBytes(resource: Pick<StoredResource, "info" | "form">, obj
 }
 
 /** Bytes at rest as they are served, with resourceVersion. */
-export function servedBytes(
+function servedBytes(
   resource: Omit<StoredResource, "fields" | "prefix">,
   stored: Uint8Array,
   revision: number,

@@ -5,7 +5,7 @@ import { type Store, StoreError, type StoreEvent, type Watch } from "../../store
 import { limits } from "../limits.ts";
 import type { ResourceCache } from "./resource_cache.ts";
 
-export const registryPrefix = "/registry/";
+const registryPrefix = "/registry/";
 
 const nowhere: readonly ResourceCache[] = [];
 

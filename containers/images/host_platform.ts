@@ -41,6 +41,6 @@ export function requireFit(platform: DescribedPlatform, machine: HostPlatform, w
   throw new ImageError("noMatch", `no match for platform in manifest: ${what} is for ${theirs}, not for ${ours}`);
 }
 
-export function platformText({ os, architecture, variant }: DescribedPlatform): string {
+function platformText({ os, architecture, variant }: DescribedPlatform): string {
   return [os, architecture, variant].filter((part) => part !== "").join("/");
 }

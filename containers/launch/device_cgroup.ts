@@ -22,7 +22,7 @@ export interface DeviceRule {
 
 const [ptmx, pseudoTerminals] = [[5, 2], [136, null]] as const;
 
-export function deviceRules({ devices }: Pick<ContainerSpec, "devices">): DeviceRule[] {
+function deviceRules({ devices }: Pick<ContainerSpec, "devices">): DeviceRule[] {
   return [
     // Creating a device node is harmless and package managers do it, so it is allowed, as in runc.
     { type: "b", major: null, minor: null, access: "m" },

@@ -17,7 +17,7 @@ const bufferBytes = 8192;
 /** The most output that can be in flight: a full pipe (fs.pipe-max-size) plus the shim's buffer. */
 const pipeBytes = 1024 * 1024 + bufferBytes;
 
-export const droppedOutputNotice = "\n[output dropped from here on: nobody was reading the container's log]\n";
+const droppedOutputNotice = "\n[output dropped from here on: nobody was reading the container's log]\n";
 
 export class OutputLimit {
   readonly #maxBytes: number | undefined;

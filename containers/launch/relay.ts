@@ -46,7 +46,7 @@ const restSeconds = 24 * 3600;
 const [ignoreSignal, bytesOfSignalSet] = [1, 8];
 const sendNoMore = 1; // SHUT_WR
 
-export function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[] {
+function relayList({ port, outlet }: Pick<RelaySpec, "port" | "outlet">): Call[] {
   const steps = beginList();
   steps.may("rt_sigaction", SIGCHLD, words(ignoreSignal, 0, 0, 0), 0, bytesOfSignalSet); // the kernel reaps children
   const label = `listen at port ${port}`;

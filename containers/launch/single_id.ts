@@ -53,7 +53,7 @@ export function emulateMultipleIds(
 }
 
 /** Assembles a classic BPF filter under which the given calls return 0 without running. All other calls are allowed. */
-export function fakeSuccessFilter(calls: Calls): Uint8Array {
+function fakeSuccessFilter(calls: Calls): Uint8Array {
   const [load, ifEqual, ret] = [0x20, 0x15, 0x06];
   const [numberOffset, architectureOffset] = [0, 4];
   const [allow, success] = [0x7fff_0000, 0x0005_0000]; // SECCOMP_RET_ALLOW, and SECCOMP_RET_ERRNO with errno 0

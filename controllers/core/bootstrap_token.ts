@@ -7,7 +7,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import * as limits from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
 
-export const tokenSecretType = "bootstrap.kubernetes.io/token";
+const tokenSecretType = "bootstrap.kubernetes.io/token";
 export const tokenNamespace = "kube-system";
 export const clusterInfoKey = "kube-public/cluster-info";
 const signaturePrefix = "jws-kubeconfig-";

@@ -8,8 +8,8 @@ import * as limits from "../limits.ts";
 import { sooner } from "./action.ts";
 
 export const clientSigner = "kubernetes.io/kube-apiserver-client";
-export const kubeletClientSigner = "kubernetes.io/kube-apiserver-client-kubelet";
-export const kubeletServingSigner = "kubernetes.io/kubelet-serving";
+const kubeletClientSigner = "kubernetes.io/kube-apiserver-client-kubelet";
+const kubeletServingSigner = "kubernetes.io/kubelet-serving";
 
 /** What a PKCS#10 request says of its subject. */
 export interface Subject {

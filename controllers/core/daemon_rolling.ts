@@ -26,7 +26,7 @@ export interface Limits {
 }
 
 /** Both rounded up; never both 0 where there is something to roll. @param desired nodes that are to have a pod */
-export function limitsOf(daemonSet: Readonly<DaemonSet>, desired: number): Limits {
+function limitsOf(daemonSet: Readonly<DaemonSet>, desired: number): Limits {
   const { type, rollingUpdate } = daemonSet.spec?.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
   const surge = scaledValue(rollingUpdate?.maxSurge ?? 0, desired, "up") ?? 0;

@@ -1,7 +1,7 @@
 /** Completion indexes of an Indexed Job, and how its status spells sets of them. */
 import type { Pod } from "../../api/gen/types.ts";
 
-export const completionIndexKey = "batch.kubernetes.io/job-completion-index";
+const completionIndexKey = "batch.kubernetes.io/job-completion-index";
 /** Failures of an index so far, on its latest pod: those that count, and those that the failure policy ignored. */
 export const failureCountKey = "batch.kubernetes.io/job-index-failure-count";
 export const ignoredFailureCountKey = "batch.kubernetes.io/job-index-ignored-failure-count";

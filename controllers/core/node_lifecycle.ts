@@ -6,7 +6,7 @@ import { formatTime } from "../../api/time.ts";
 import { type Action, decide, type Decision, eventsFor, type PendingEvent, sooner } from "./action.ts";
 import { disrupt } from "./disruption_target.ts";
 
-export const unreachableTaint = "node.kubernetes.io/unreachable";
+const unreachableTaint = "node.kubernetes.io/unreachable";
 export const notReadyTaint = "node.kubernetes.io/not-ready";
 export const outOfServiceTaint = "node.kubernetes.io/out-of-service";
 

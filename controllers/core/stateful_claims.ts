@@ -91,7 +91,7 @@ export function ownershipOf(claim: Readonly<PersistentVolumeClaim>, { set, pod, 
 }
 
 /** The claim still belongs to an earlier pod of the same name, with which it is going. */
-export function isStaleFor(claim: Readonly<PersistentVolumeClaim>, pod: Readonly<Pod>): boolean {
+function isStaleFor(claim: Readonly<PersistentVolumeClaim>, pod: Readonly<Pod>): boolean {
   return (claim.metadata?.ownerReferences ?? []).some((each) =>
     names(each, pods, pod) && each.uid !== pod.metadata?.uid
   );

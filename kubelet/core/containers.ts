@@ -30,7 +30,7 @@ export function podText(pod: Readonly<Pod>): string {
   return `${pod.metadata?.name}_${pod.metadata?.namespace}(${pod.metadata?.uid})`;
 }
 
-export function restartPolicyOf(spec: Readonly<PodSpec>): "Always" | "OnFailure" | "Never" {
+function restartPolicyOf(spec: Readonly<PodSpec>): "Always" | "OnFailure" | "Never" {
   const policy = spec.restartPolicy;
   return policy === "OnFailure" || policy === "Never" ? policy : "Always";
 }

@@ -194,7 +194,7 @@ export function createPodMemory(nowMs: number): PodMemory {
   };
 }
 
-/** Why containers keep the resources that they have. */
+/** The reason why a resize is not carried out. */
 export interface ResizeRefusal {
   readonly reason: "Infeasible" | "Deferred";
   readonly message: string;

@@ -49,7 +49,7 @@ function kindOf(error: unknown): DiskErrorKind {
   return code === "ENOSPC" || code === "EDQUOT" ? "noSpace" : "io";
 }
 
-export function diskError(error: unknown, doing: string): DiskError {
+function diskError(error: unknown, doing: string): DiskError {
   if (error instanceof DiskError) return error;
   const message = errorMessage(error);
   return new DiskError(kindOf(error), `Cannot ${doing}: ${message}`, { cause: error });

@@ -1,10 +1,10 @@
 import type { Prng } from "../../base/prng.ts";
 
 /** The unit in which a torn write is kept or lost: what disks promise to write whole. */
-export const sectorBytes = 512;
+const sectorBytes = 512;
 
 /** Bytes that grow at the end, in amortised constant time. */
-export class GrowingBytes {
+class GrowingBytes {
   #bytes: Uint8Array = new Uint8Array(0);
   #length = 0;
 

@@ -14,7 +14,7 @@ export interface LinkOptions {
 /** Linux's minimal retransmission timeout. */
 const resendMs = 200;
 const sameHost: LinkOptions = { delayMs: 0.02, jitterMs: 0.02, lossRate: 0, resetRate: 0 };
-export const defaultLink: LinkOptions = { delayMs: 0.1, jitterMs: 0.1, lossRate: 0, resetRate: 0 };
+const defaultLink: LinkOptions = { delayMs: 0.1, jitterMs: 0.1, lossRate: 0, resetRate: 0 };
 
 function key(from: string, to: string): string {
   return `${from}\n${to}`;

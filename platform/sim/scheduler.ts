@@ -47,7 +47,7 @@ const tasksPerTurn = runMicrotasks === null ? 1 : 256;
 const spinLimit = 1_000_000;
 
 /** A component works without end while virtual time stands still. On a real machine it would hang. */
-export class SpinError extends Error {
+class SpinError extends Error {
   override readonly name = "SpinError";
 }
 

@@ -3,7 +3,7 @@ import { type HttpMessage, messageBytes } from "./http_messages.ts";
 import type { Endpoint } from "./network.ts";
 
 /** Status of a connection that ended without a goodbye; never sent (RFC 6455 7.1.5). */
-export const abnormalClosure = 1006;
+const abnormalClosure = 1006;
 
 /** Either end. It takes over the endpoint's callbacks; a close is answered by the other end, as RFC 6455 7.1.2 has it. */
 export class SimWebSocket implements WebSocketChannel {

@@ -74,7 +74,7 @@ export class UserspaceDataplane {
     for (const connection of this.#open) connection.close();
   }
 
-  /** Opens what is missing, closes what nobody wants any more. */
+  /** Opens the missing listeners, and closes those that the table no longer has. */
   async #listen(): Promise<void> {
     if (this.#stopped) return;
     const wanted = bindingsOf(this.#table, this.#own, "TCP");

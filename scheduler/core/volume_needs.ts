@@ -6,15 +6,15 @@ export interface UnboundClaim {
   readonly storageClass: Readonly<StorageClass>;
   /** The node that was chosen for it with another pod, or in an earlier attempt. */
   readonly selected: string | undefined;
-  /** Among which one must be reached from the node, unless one can be made. */
+  /** The available volumes. The node must reach one of them, unless a volume can be provisioned. */
   readonly free: readonly Readonly<PersistentVolume>[];
-  /** Where its driver has capacity for it; null: the driver does not tell. */
+  /** The CSIStorageCapacities that are large enough for it, or null if its driver publishes none. */
   readonly capacities: readonly Readonly<CSIStorageCapacity>[] | null;
 }
 
 /** What a pod's claims ask of its node, as of now. */
 export interface VolumeNeeds {
-  /** Why no node will do yet; null: some may. */
+  /** The reason why no node can fit yet, or null if some may. */
   readonly reason: string | null;
   /** The volumes that the pod's claims have. */
   readonly bound: readonly Readonly<PersistentVolume>[];

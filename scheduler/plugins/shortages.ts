@@ -33,8 +33,8 @@ export function shortages(
 /** The same as bits: what the kernel says of a node. asm/layout.ts has the same numbers (hot/hot_test.ts compares). */
 export const reasonBits = { pods: 1 << 8, cpu: 1 << 9, memory: 1 << 10, ephemeral: 1 << 11 } as const;
 /** Bit of the i-th extended resource of the pod (in order of name) is 12 + i; from the sixteenth on they share one. */
-export const extendedShift = 12;
-export const extendedBitsMax = 16;
+const extendedShift = 12;
+const extendedBitsMax = 16;
 
 function extendedBit(index: number): number {
   return 1 << (extendedShift + Math.min(index, extendedBitsMax - 1));

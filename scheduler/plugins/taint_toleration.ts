@@ -15,7 +15,7 @@ export function hasUntoleratedTaint(pod: PodInfo, node: Readonly<Node>): boolean
 }
 
 /** PreferNoSchedule taints of the node that the pod does not tolerate. */
-export function softTaints(pod: PodInfo, node: Readonly<Node>): number {
+function softTaints(pod: PodInfo, node: Readonly<Node>): number {
   const taints = node.spec?.taints;
   if (taints === undefined || taints.length === 0) return 0;
   const tolerations = pod.pod.spec?.tolerations ?? [];

@@ -226,7 +226,7 @@ export function formatConfiguration(configuration: Configuration): string {
   return `{${voters.join(" ")}}${old}${learning}${next}`;
 }
 
-export function formatMessage(message: Message): string {
+function formatMessage(message: Message): string {
   const head = `${message.from}->${message.to} ${message.kind} term=${message.term}`;
   switch (message.kind) {
     case "preVote":

@@ -2,13 +2,13 @@ import type { Budget } from "../budget.ts";
 import type { Patterns } from "../patterns.ts";
 import type { Value } from "../values.ts";
 
-/** Throws CelError("no such overload") for arguments that it does not take. */
+/** A function of the CEL library. It throws CelError("no such overload") for arguments that it does not accept. */
 export type CelFunction = (args: readonly Value[], budget: Budget, engine: Engine) => Value;
 
-/** By name; a method's begins with `_.`, its receiver is the first argument. */
+/** Functions by name. A method's name begins with `_.`, and its receiver is the first argument. */
 export type Functions = Readonly<Record<string, CelFunction>>;
 
-/** What functions work with beside their arguments. */
+/** The state that functions use besides their arguments. */
 export interface Engine {
   readonly patterns: Patterns;
 }

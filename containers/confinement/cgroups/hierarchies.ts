@@ -3,7 +3,7 @@ import { writeFile } from "../../../platform/files.ts";
 import { type Disk, DiskError } from "../../../platform/mod.ts";
 
 /** The controllers that container limits and statistics need. */
-export const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
+const wantedControllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"] as const;
 /**
  * The controllers used on cgroup v1. `devices` is replaced by eBPF in v2, and a JVM ignores v1 limits unless `cpuset`
  * is mounted too.
@@ -150,7 +150,7 @@ export function missingControllers(present: readonly string[], held: readonly st
  * Enables controllers for the children of `directory` through `cgroup.subtree_control`. Returns false if the kernel
  * refuses.
  */
-export async function enableControllers(
+async function enableControllers(
   disk: Disk,
   directory: string,
   controllers: readonly Controller[],

@@ -2,7 +2,7 @@ import type { SandboxConfig } from "../types.ts";
 
 /** The labels and annotations that upstream's kubelet uses, by which `crictl` and others know pods. */
 export const podNameLabel = "io.kubernetes.pod.name";
-export const podNamespaceLabel = "io.kubernetes.pod.namespace";
+const podNamespaceLabel = "io.kubernetes.pod.namespace";
 export const podUidLabel = "io.kubernetes.pod.uid";
 export const containerNameLabel = "io.kubernetes.container.name";
 const clusterLabel = "sauropod.dev/cluster";

@@ -28,7 +28,7 @@ export const noPodCgroups: PodCgroups = {
  * The parent for a runtime with systemd's cgroup driver, which refuses anything but a slice. systemd makes it. All pods share
  * one, because a slice that nobody stops stays until the next boot.
  */
-export const systemdParent = "/sauropod.slice";
+const systemdParent = "/sauropod.slice";
 
 /** With systemd's cgroup driver only containers are limited, not their pod as a whole. */
 export async function openPodCgroups(

@@ -11,7 +11,7 @@ const remoteCommandProtocol = "v4.channel.k8s.io";
 const portForwardProtocol = "portforward.k8s.io";
 
 /** Talks to the URL that a runtime answers Exec, Attach and PortForward with: SPDY, as kubectl talks to a kubelet. */
-export async function openStreaming(http: HttpClient, url: string, protocol: string): Promise<SpdyConnection> {
+async function openStreaming(http: HttpClient, url: string, protocol: string): Promise<SpdyConnection> {
   if (http.upgrade === undefined) {
     throw new RuntimeError("unsupported", "this network has no other protocols than HTTP");
   }
