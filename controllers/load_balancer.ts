@@ -1,4 +1,5 @@
 import type { Service } from "../api/gen/types.ts";
+import { hasFinalizer } from "../api/meta.ts";
 import { must } from "../base/assert.ts";
 import { parseCidr } from "../base/ip.ts";
 import { keyOf } from "../client/mod.ts";
@@ -16,7 +17,7 @@ import type { Controller } from "./runner.ts";
 export function loadBalancerController({ services }: Informers, cidr: string): Controller {
   const range = must(parseCidr(cidr), `not a range of addresses: ${cidr}`);
   const concerns = (service: Readonly<Service>) =>
-    wantsLoadBalancer(service) || (service.metadata?.finalizers ?? []).includes(loadBalancerFinalizer);
+    wantsLoadBalancer(service) || hasFinalizer(service, loadBalancerFinalizer);
   const holders = (address: string) => services.byIndex(index.ingressAddress, address);
   const askers = (address: string) => services.byIndex(index.awaitedAddress, address);
   return {

@@ -15,7 +15,7 @@ import { namespaceFinalizer, reconcileNamespace } from "./core/namespace.ts";
 import { extensionResources } from "./extension_resources.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
-import { onLatest } from "./owned.ts";
+import { controllerFor } from "./object_controller.ts";
 import type { Controller } from "./runner.ts";
 
 /** What a round of deletion left behind. */
@@ -58,7 +58,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
       // Asking again for what is on its way out would cost a write's work for each, round after round.
       const known = informers.all.find((each) => each.info === info)?.informer.byIndex(index.namespace, namespace) ??
         [];
-      const isAsked = known.length > 0 && known.every(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+      const isAsked = known.length > 0 && known.every(isDeleted);
       if (!isAsked) await deleteAll(info, namespace);
       await count(info, namespace, left);
     } catch (error) {
@@ -83,15 +83,10 @@ export function namespaceController(informers: Informers, client: RestClient): C
     }
   }
 
-  return {
+  return controllerFor<Namespace>(namespaces, {
     name: "namespace",
-    objects: namespaces,
-    keys: () => namespaces.list().filter(isDeleted).map(keyOf),
+    concerns: isDeleted,
     subscribe(enqueue) {
-      const enqueueTerminating = (namespace: Readonly<Namespace>) => {
-        if (isDeleted(namespace)) enqueue(keyOf(namespace));
-      };
-      onLatest(namespaces, enqueueTerminating);
       informers.onWatched(({ info, informer }) => {
         if (!info.namespaced) return;
         informer.subscribe({
@@ -103,10 +98,8 @@ export function namespaceController(informers: Informers, client: RestClient): C
         });
       });
     },
-    async sync(key, context) {
-      const namespace = namespaces.get(key);
-      if (namespace === undefined || !isDeleted(namespace)) return;
-      if (!(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
+    async reconcile(namespace, context, key) {
+      if (!isDeleted(namespace) || !(namespace.spec?.finalizers ?? []).includes(namespaceFinalizer)) return;
       const left: Leftovers = { remaining: new Map(), finalizers: new Map(), failures: [] };
       // Pods first (KEP-5080): what they use must not vanish under them.
       await empty(pods, key, left);
@@ -130,7 +123,7 @@ export function namespaceController(informers: Informers, client: RestClient): C
       const requeueAfterMs = Math.min(Math.max(ageMs / 2, limits.namespaceRetryMs), limits.namespaceRetryMaxMs);
       await context.execute({ ...decision, requeueAfterMs });
     },
-  };
+  });
 }
 
 async function finalize(client: RestClient, namespace: Readonly<Namespace>): Promise<void> {

@@ -1,6 +1,6 @@
 import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from "../api/gen/types.ts";
 import { compareStrings } from "../api/go_text.ts";
-import type { KubeObject } from "../api/meta.ts";
+import { isDeleted, type KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
 import { bindingMarks, claimKeysOf, classOf, defaultClassAnnotations } from "../api/volume_binding.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
@@ -116,8 +116,9 @@ export function claimProtection({ persistentVolumeClaims: claims, pods }: Inform
       pods.subscribe({ deleted: wakeFor });
     },
     async reconcile(claim, context, key) {
-      const isDeleted = claim.metadata?.deletionTimestamp !== undefined;
-      await context.execute(protectClaim(claim, isDeleted && await isUsed(key, claim.metadata?.namespace ?? "")));
+      await context.execute(
+        protectClaim(claim, isDeleted(claim) && await isUsed(key, claim.metadata?.namespace ?? "")),
+      );
     },
   });
 }
@@ -150,8 +151,7 @@ export function attributesClassProtection(informers: Informers, client: RestClie
     async sync(key, context) {
       const object = classes.get(key);
       if (object === undefined) return;
-      const isDeleted = object.metadata?.deletionTimestamp !== undefined;
-      await context.execute(protectAttributesClass(object, isDeleted && await isUsed(key)));
+      await context.execute(protectAttributesClass(object, isDeleted(object) && await isUsed(key)));
     },
   };
 }

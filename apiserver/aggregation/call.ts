@@ -20,7 +20,7 @@ export interface RemoteCaller extends ServiceLookup {
 
 /** There is nowhere to send a request to, or nothing to send it with. */
 export class NoEndpointError extends Error {
-  override readonly name = "NoPlaceError";
+  override readonly name = "NoEndpointError";
 }
 
 export type HeaderLines = readonly (readonly [name: string, value: string])[];
@@ -41,7 +41,7 @@ export interface RemoteCall extends RemoteUpgrade {
 
 /**
  * One request to the server behind an APIService, dialled at one of its Service's endpoints by the name that its
- * certificate must show, as the front proxy. @throws NoPlaceError, or what the network says
+ * certificate must show, as the front proxy. @throws NoEndpointError, or what the network says
  */
 export async function callRemote(registry: RemoteCaller, spec: RemoteSpec, call: RemoteCall): Promise<Response> {
   const { callHttps } = registry;

@@ -1,3 +1,4 @@
+import { hasCondition } from "../../api/conditions.ts";
 import type { APIService, APIServiceSpec } from "../../api/gen/types.ts";
 import type { Json } from "../../api/json_value.ts";
 
@@ -30,6 +31,6 @@ export function remoteSpec(service: APIService | undefined): RemoteSpec | null {
   return spec?.service === undefined ? null : { ...spec, service: spec.service };
 }
 
-export function isAvailable({ status }: APIService): boolean {
-  return status?.conditions?.some((it) => it.type === "Available" && it.status === "True") === true;
+export function isAvailable(service: APIService): boolean {
+  return hasCondition(service, "Available");
 }

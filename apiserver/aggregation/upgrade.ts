@@ -12,7 +12,7 @@ import type { RemoteSpec } from "./remote.ts";
 /**
  * Asks an extension apiserver for the protocol that the client asks for, and joins the two connections: what they speak
  * then is theirs. Whatever else it answers is passed on.
- * @param forwarded headers besides those of the handshake @throws NoPlaceError, or what the network says
+ * @param forwarded headers besides those of the handshake @throws NoEndpointError, or what the network says
  */
 export async function passUpgradeToRemote(
   registry: RemoteCaller & LongRunning,

@@ -1,5 +1,5 @@
 import { invariant } from "../../base/assert.ts";
-import { formatIpv4, parseIpv4Sloppy } from "../../base/ip.ts";
+import { formatIpv4, parseIpv4Range, parseIpv4Sloppy } from "../../base/ip.ts";
 
 /** An IPv4 range. Addresses are unsigned 32-bit numbers. */
 export interface Cidr {
@@ -9,12 +9,10 @@ export interface Cidr {
 }
 
 export function parseCidr(text: string): Cidr {
-  const [address = "", length = ""] = text.split("/");
-  const base = parseIpv4Sloppy(address);
-  const bits = Number(length);
-  invariant(base !== undefined && /^\d+$/.test(length) && bits >= 8 && bits <= 30, `not an IPv4 range: ${text}`);
-  const size = 2 ** (32 - bits);
-  return { text, first: base - (base % size), size };
+  const { first, last } = parseIpv4Range(text) ?? { first: 0, last: 0 };
+  const size = last - first + 1;
+  invariant(size >= 4 && size <= 2 ** 24, `not an IPv4 range: ${text}`);
+  return { text, first, size };
 }
 
 /** The n-th address; 0 is the network's own, which is never given out. */

@@ -31,40 +31,42 @@ export async function list(
   options: ListOptions,
 ): Promise<Page> {
   const { resource } = cache;
-  if (resource.form?.conversion === undefined) return await listCached(deps, cache, namespace, selection, options);
+  const scope = { cache, namespace, selection };
+  if (resource.form?.conversion === undefined) return await listCached(deps, scope, options);
   if (selection.everything) {
-    const page = await listCached(deps, cache, namespace, selection, options);
+    const page = await listCached(deps, scope, options);
     return { ...page, objects: await convertedAll(resource, page.objects) };
   }
   // Selectors judge what is served: everything is converted first, and the answer is not cut.
-  const page = await listCached(deps, cache, namespace, everything, { ...options, limit: 0 });
+  const page = await listCached(deps, { ...scope, selection: everything }, { ...options, limit: 0 });
   const objects = (await convertedAll(resource, page.objects)).filter((object) => selection.matches(object));
   return { ...page, objects };
 }
 
-async function listCached(
-  deps: Reading,
-  cache: ResourceCache,
-  namespace: string,
-  selection: Selection,
-  options: ListOptions,
-): Promise<Page> {
-  if (options.continueToken !== "") return await nextPage(deps, cache, namespace, selection, options);
+/** Which objects a list covers. */
+interface Scope {
+  readonly cache: ResourceCache;
+  readonly namespace: string;
+  readonly selection: Selection;
+}
+
+async function listCached(deps: Reading, scope: Scope, options: ListOptions): Promise<Page> {
+  if (options.continueToken !== "") return await nextPage(deps, scope, options);
   const { resourceVersion, resourceVersionMatch: match } = options;
   if (resourceVersion === "0") {
     await cacheAt(deps.feed, 0);
     // Upstream's cache does not cut such lists.
-    return fromCache(deps.feed, cache, namespace, selection, { ...options, limit: 0 });
+    return fromCache(deps.feed, scope, { ...options, limit: 0 });
   }
   if (resourceVersion === "") {
     await cacheAt(deps.feed, await deps.gate.revision());
-    return fromCache(deps.feed, cache, namespace, selection, options);
+    return fromCache(deps.feed, scope, options);
   }
   const revision = Number(resourceVersion);
   const exact = match === "Exact" || (match === "" && options.limit > 0);
   await cacheAt(deps.feed, revision);
-  if (!exact) return fromCache(deps.feed, cache, namespace, selection, options);
-  return await atRevision(deps, cache, namespace, selection, { revision, limit: options.limit, start: "" });
+  if (!exact) return fromCache(deps.feed, scope, options);
+  return await atRevision(deps, scope, { revision, limit: options.limit, start: "" });
 }
 
 /** Waits until the caches have reached `revision`. */
@@ -73,23 +75,19 @@ export async function cacheAt(feed: StoreFeed, revision: number): Promise<void> 
   throw resourceVersionTooLarge(revision, feed.revision);
 }
 
-async function nextPage(
-  deps: Reading,
-  cache: ResourceCache,
-  namespace: string,
-  selection: Selection,
-  options: ListOptions,
-): Promise<Page> {
+async function nextPage(deps: Reading, scope: Scope, options: ListOptions): Promise<Page> {
   if (options.resourceVersion !== "" && options.resourceVersion !== "0") {
     throw badRequest("specifying resource version is not allowed when using continue");
   }
-  const token = decodeContinue(options.continueToken, namespace);
+  const token = decodeContinue(options.continueToken, scope.namespace);
   const limit = options.resourceVersion === "0" ? 0 : options.limit;
   const revision = token.revision < 0 ? await deps.gate.revision() : token.revision;
   await cacheAt(deps.feed, revision);
   try {
-    if (token.revision > 0 && isUnchangedSince(deps.feed, cache, revision)) await checkHistory(deps.store, revision);
-    return await atRevision(deps, cache, namespace, selection, { revision, limit, start: token.start });
+    if (token.revision > 0 && isUnchangedSince(deps.feed, scope.cache, revision)) {
+      await checkHistory(deps.store, revision);
+    }
+    return await atRevision(deps, scope, { revision, limit, start: token.start });
   } catch (error) {
     if (!(error instanceof ApiError) || error.reason !== "Expired") throw error;
     throw continueExpired(token.start);
@@ -117,35 +115,24 @@ function isUnchangedSince(feed: StoreFeed, cache: ResourceCache, revision: numbe
   return cache.changedAt <= revision && revision <= feed.revision;
 }
 
-async function atRevision(
-  deps: Reading,
-  cache: ResourceCache,
-  namespace: string,
-  selection: Selection,
-  cut: Cut,
-): Promise<Page> {
-  if (isUnchangedSince(deps.feed, cache, cut.revision)) return cutPage(cache, namespace, selection, cut);
-  return await fromHistory(deps.store, cache, namespace, selection, cut);
+async function atRevision(deps: Reading, scope: Scope, cut: Cut): Promise<Page> {
+  if (isUnchangedSince(deps.feed, scope.cache, cut.revision)) return cutPage(scope, cut);
+  return await fromHistory(deps.store, scope, cut);
 }
 
-function fromCache(
-  feed: StoreFeed,
-  cache: ResourceCache,
-  namespace: string,
-  selection: Selection,
-  options: ListOptions,
-): Page {
+function fromCache(feed: StoreFeed, scope: Scope, options: ListOptions): Page {
   const { revision } = feed;
+  const { cache, namespace, selection } = scope;
   if (selection.name !== undefined && (namespace !== "" || !cache.resource.info.namespaced)) {
     const one = cache.get(namespace, selection.name);
     const objects = one !== undefined && selection.matches(one) ? [one] : [];
     return { revision, objects, continueToken: "", remaining: undefined };
   }
-  return cutPage(cache, namespace, selection, { revision, limit: options.limit, start: "" });
+  return cutPage(scope, { revision, limit: options.limit, start: "" });
 }
 
 /** Looks no further than one object beyond the page: all pages together cost what one whole list does. */
-function cutPage(cache: ResourceCache, namespace: string, selection: Selection, { revision, limit, start }: Cut): Page {
+function cutPage({ cache, namespace, selection }: Scope, { revision, limit, start }: Cut): Page {
   const from = cache.resource.prefix + start;
   const objects = cache.list(namespace, from, limit > 0 ? limit + 1 : Infinity, selection.matches);
   if (limit <= 0 || objects.length <= limit) return { revision, objects, continueToken: "", remaining: undefined };
@@ -160,13 +147,7 @@ function tokenAfter(cache: ResourceCache, last: CachedObject | undefined, revisi
 }
 
 /** Reads the store at an old revision, page by page, until enough objects are selected. */
-async function fromHistory(
-  store: StoreAccess,
-  cache: ResourceCache,
-  namespace: string,
-  selection: Selection,
-  cut: Cut,
-): Promise<Page> {
+async function fromHistory(store: StoreAccess, { cache, namespace, selection }: Scope, cut: Cut): Promise<Page> {
   const { prefix } = cache.resource;
   const whole = utf8(namespace === "" ? prefix : `${prefix}${namespace}/`);
   const rangeEnd = prefixEnd(whole);

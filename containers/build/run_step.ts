@@ -1,5 +1,4 @@
-import type { Disk, Timers } from "../../platform/mod.ts";
-import type { Launcher } from "../launch/types.ts";
+import type { Disk } from "../../platform/mod.ts";
 import { tarEnd } from "../images/tar/writer.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { workingDirectoryOf } from "./config.ts";
@@ -9,7 +8,7 @@ import { BuildError } from "./errors.ts";
 import { placeOf } from "./files/source.ts";
 import { changesOf } from "./layers/changes.ts";
 import { encodeItems } from "./layers/item.ts";
-import { type CommandSpec, runCommand } from "./run.ts";
+import { type CommandParts, type CommandSpec, runCommand } from "./run.ts";
 import { type MountContext, type PreparedMount, prepareMount } from "./run_mounts.ts";
 import type { BuildContext, StageState } from "./stage.ts";
 import { systemPaths } from "./written.ts";
@@ -17,14 +16,9 @@ import { systemPaths } from "./written.ts";
 type Run = Instruction & { readonly kind: "run" };
 
 /** What containers need. */
-export interface BuildHost {
-  readonly disk: Disk;
-  readonly timers: Timers;
-  readonly launcher: Launcher;
-  readonly processor: "x86_64" | "aarch64";
+export interface BuildHost extends CommandParts {
   /** Caches of RUN lie here. */
   readonly directory: string;
-  readonly onOutput: (bytes: Uint8Array) => void;
 }
 
 /** A script that says itself what runs it. */

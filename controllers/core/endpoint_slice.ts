@@ -189,8 +189,6 @@ function endpointOf(service: Readonly<Service>, pod: Readonly<Pod>, zones: Reado
   const terminating = pod.metadata?.deletionTimestamp !== undefined;
   const nodeName = pod.spec?.nodeName;
   const zone = nodeName === undefined ? undefined : zones.get(nodeName);
-  const hostname = pod.spec?.subdomain === service.metadata?.name ? pod.spec?.hostname : undefined;
-  const { name, namespace, uid } = pod.metadata ?? {};
   return {
     addresses: [addressOf(pod) ?? ""],
     conditions: {
@@ -198,14 +196,7 @@ function endpointOf(service: Readonly<Service>, pod: Readonly<Pod>, zones: Reado
       serving,
       terminating,
     },
-    ...(hostname === undefined ? {} : { hostname }),
-    ...(nodeName === undefined ? {} : { nodeName }),
-    targetRef: {
-      kind: "Pod",
-      ...(name === undefined ? {} : { name }),
-      ...(namespace === undefined ? {} : { namespace }),
-      ...(uid === undefined ? {} : { uid }),
-    },
+    ...podFields(service, pod),
     ...(zone === undefined ? {} : { zone }),
   };
 }
@@ -250,4 +241,24 @@ function find(pod: Readonly<Pod>, name: string, protocol: string): number | unde
     if (port !== undefined) return port.containerPort;
   }
   return undefined;
+}
+
+/** Returns the fields that identify a pod, which Endpoints and EndpointSlices have in common. */
+export function podFields(
+  service: Readonly<Service>,
+  { metadata, spec }: Readonly<Pod>,
+): Pick<Endpoint, "hostname" | "nodeName" | "targetRef"> {
+  const { name, namespace, uid } = metadata ?? {};
+  const hostname = spec?.subdomain === service.metadata?.name ? spec?.hostname : undefined;
+  const nodeName = spec?.nodeName;
+  return {
+    ...(hostname === undefined ? {} : { hostname }),
+    ...(nodeName === undefined ? {} : { nodeName }),
+    targetRef: {
+      kind: "Pod",
+      ...(name === undefined ? {} : { name }),
+      ...(namespace === undefined ? {} : { namespace }),
+      ...(uid === undefined ? {} : { uid }),
+    },
+  };
 }

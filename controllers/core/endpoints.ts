@@ -11,7 +11,7 @@ import { isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpoints as endpointsInfo } from "../../api/resources.ts";
 import { endpointAddresses } from "../limits.ts";
 import { decide, type Decision } from "./action.ts";
-import { addressOf, headlessLabel, portsOf } from "./endpoint_slice.ts";
+import { addressOf, headlessLabel, podFields, portsOf } from "./endpoint_slice.ts";
 import { triggerTimeAnnotation } from "./trigger_time.ts";
 
 const managedByLabel = "endpoints.kubernetes.io/managed-by";
@@ -98,7 +98,7 @@ function subsetsOf(service: Readonly<Service>, pods: readonly Readonly<Pod>[]): 
     const ip = addressOf(pod);
     if (ip === undefined || isPodTerminal(pod)) continue;
     if (pod.metadata?.deletionTimestamp !== undefined && !everyone) continue;
-    const member = { address: endpointAddress(service, pod, ip), isReady: everyone || isPodReady(pod) };
+    const member = { address: { ip, ...podFields(service, pod) }, isReady: everyone || isPodReady(pod) };
     // Only a headless Service may have endpoints without ports.
     const lists = service.spec?.ports?.length ? portsOf(service, pod).map((port) => [oldPort(port)]) : [[]];
     for (const ports of lists) {
@@ -133,23 +133,6 @@ function oldPort({ name, port, protocol, appProtocol }: ReturnType<typeof portsO
     port: port ?? 0,
     ...(protocol === undefined ? {} : { protocol }),
     ...(appProtocol === undefined ? {} : { appProtocol }),
-  };
-}
-
-function endpointAddress(service: Readonly<Service>, pod: Readonly<Pod>, ip: string): EndpointAddress {
-  const { name, namespace, uid } = pod.metadata ?? {};
-  const hostname = pod.spec?.subdomain === service.metadata?.name ? pod.spec?.hostname : undefined;
-  const nodeName = pod.spec?.nodeName;
-  return {
-    ip,
-    ...(hostname === undefined ? {} : { hostname }),
-    ...(nodeName === undefined ? {} : { nodeName }),
-    targetRef: {
-      kind: "Pod",
-      ...(name === undefined ? {} : { name }),
-      ...(namespace === undefined ? {} : { namespace }),
-      ...(uid === undefined ? {} : { uid }),
-    },
   };
 }
 

@@ -1,4 +1,4 @@
-import { setConditions } from "../../api/conditions.ts";
+import { hasCondition, setConditions } from "../../api/conditions.ts";
 import type { CustomResourceDefinition, V1beta1StorageVersionMigration as Migration } from "../../api/gen/types.ts";
 import { customResourceDefinitions, storageVersionMigrations } from "../../api/resources.ts";
 import type { Action } from "./action.ts";
@@ -11,8 +11,8 @@ const reasons = {
 
 type Phase = keyof typeof reasons;
 
-export function isIn({ status }: Readonly<Migration>, ...phases: Phase[]): boolean {
-  return phases.some((phase) => status?.conditions?.some((it) => it.type === phase && it.status === "True"));
+export function isIn(migration: Readonly<Migration>, ...phases: Phase[]): boolean {
+  return phases.some((phase) => hasCondition(migration, phase));
 }
 
 export function enterPhase(migration: Readonly<Migration>, type: Phase, now: number, message = ""): Action {
