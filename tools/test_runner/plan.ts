@@ -32,6 +32,23 @@ const cpuBound: readonly string[] = [
   "tests/sim/",
 ];
 
+/**
+ * Packages whose test files are loaded into one isolate. That halves their CPU time, since each module is compiled and
+ * optimised once, but their tests must not depend on a module's state being fresh.
+ */
+const sharesIsolate: readonly string[] = [
+  "addons/",
+  "api/",
+  "apiserver/",
+  "base/",
+  "client/",
+  "controllers/",
+  "kubelet/",
+  "scheduler/",
+  "store/",
+  "tests/integration/",
+];
+
 /** Other tests that listen at a cluster's addresses, or expect them to be free. */
 const usesClusterAddresses: readonly string[] = ["bench/", "cli/", "cluster/", "experiments/"];
 
@@ -63,7 +80,8 @@ const slowest: readonly string[] = [
 ];
 
 /** For the test that no list goes stale when files move. */
-export const listedPaths = [runsAlone, needsRegistry, live, cpuBound, usesClusterAddresses, slowest].flat();
+export const listedPaths = [runsAlone, needsRegistry, live, cpuBound, sharesIsolate, usesClusterAddresses, slowest]
+  .flat();
 
 /** One `deno test` process, which runs its files one after another. */
 export interface Job {
@@ -71,6 +89,7 @@ export interface Job {
   readonly files: readonly string[];
   readonly kind: "live" | "cpuBound" | "other";
   readonly runsAlone: boolean;
+  readonly sharesIsolate: boolean;
   readonly hasOwnNetwork: boolean;
   /** A stopped cluster does not hold its addresses, so the host's network has room for one such job at a time. */
   readonly usesHostAddresses: boolean;
@@ -97,7 +116,15 @@ export function planJobs(files: readonly string[], canUnshareNetwork: boolean): 
     const kind = isIn(cpuBound, name) ? "cpuBound" : isIn(live, name) ? "live" : "other";
     const hasOwnNetwork = canUnshareNetwork && kind === "live" && !isIn(needsRegistry, name);
     const usesHostAddresses = !hasOwnNetwork && (kind === "live" || isIn(usesClusterAddresses, name));
-    return { name, files, kind, runsAlone: isIn(runsAlone, name), hasOwnNetwork, usesHostAddresses };
+    return {
+      name,
+      files,
+      kind,
+      runsAlone: isIn(runsAlone, name),
+      sharesIsolate: isIn(sharesIsolate, name),
+      hasOwnNetwork,
+      usesHostAddresses,
+    };
   });
   return jobs.sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -8,17 +8,23 @@ export interface Counts {
   readonly skipped: readonly string[];
 }
 
+/** The name of an empty test that announces a file in a shared isolate, as Deno announces a file in its own. */
+export function announcementOf(file: string): string {
+  return `running the tests from ./${file}`;
+}
+
 /** The file that a line announces, if it does. */
 export function fileStartedBy(line: string): string | undefined {
-  return /^running \d+ tests? from \.\/(\S+)$/.exec(line)?.[1];
+  return /^running (?:\d+|the) tests? from \.\/(\S+)/.exec(line)?.[1];
 }
 
 /** A process that did not succeed counts as at least one failure, whatever it printed. */
 export function countsOf(output: string, succeeded: boolean): Counts {
   // The last summary is the process's own: a test may print that of a nested run.
   const summary = [...output.matchAll(/^(?:ok|FAILED) \| (\d+) passed.*? \| (\d+) failed/gm)].at(-1);
+  const announcements = output.match(/^running the tests from \S+ \.\.\. ok/gm)?.length ?? 0;
   return {
-    passed: Number(summary?.[1] ?? 0),
+    passed: summary === undefined ? 0 : Number(summary[1]) - announcements,
     failed: succeeded ? 0 : Math.max(1, Number(summary?.[2] ?? 0)),
     skipped: ignoredTests(output),
   };
@@ -27,7 +33,7 @@ export function countsOf(output: string, succeeded: boolean): Counts {
 /** The output of the files in which something failed, and the errors. Without a summary, the last file was cut short. */
 export function failureOf(output: string): string {
   const errorsAt = output.search(/^ ERRORS $/m);
-  const files = (errorsAt < 0 ? output : output.slice(0, errorsAt)).split(/^(?=running \d+ tests? from )/m);
+  const files = (errorsAt < 0 ? output : output.slice(0, errorsAt)).split(/^(?=running (?:\d+|the) tests? from )/m);
   const failed = files.filter((text, index) => /\bFAILED\b/.test(text) || errorsAt < 0 && index === files.length - 1);
   return failed.join("") + (errorsAt < 0 ? "" : output.slice(errorsAt));
 }

@@ -1,7 +1,9 @@
+import { pathToFileURL } from "node:url";
 import { ownNetworkVariable, unshareArgs } from "../../containers/testing/own_network.ts";
 import { cliFlags, processesUnder, run } from "../../tests/e2e/harness.ts";
+import { repositoryRoot } from "../files.ts";
 import type { Job } from "./plan.ts";
-import { fileStartedBy } from "./report.ts";
+import { announcementOf, fileStartedBy } from "./report.ts";
 
 export interface JobOptions {
   /** The directory that the job's files are relative to. */
@@ -25,12 +27,14 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
   // The output goes to a file: a pipe would stay open for as long as any process that a test left behind.
   const logPath = `${directory}/output.log`;
   await Deno.writeTextFile(logPath, "");
+  const modules = job.sharesIsolate ? [await writeEntry(directory, root, job.files)] : job.files;
   const child = new Deno.Command("sh", {
     args: [
       ...["-c", 'exec "$@" >>"$0" 2>&1', logPath],
       ...["nice", "-n", job.kind === "cpuBound" ? "10" : "0"],
       ...job.hasOwnNetwork ? ["unshare", ...unshareArgs()] : [],
-      ...[Deno.execPath(), "test", "--allow-all", "--no-check", "--quiet", "--unstable-net", ...job.files],
+      ...[Deno.execPath(), "test", "--allow-all", "--no-check", "--quiet", "--unstable-net"],
+      ...[`--config=${repositoryRoot()}/deno.json`, ...modules],
     ],
     cwd: root,
     env: { NO_COLOR: "1", TMPDIR: directory, ...job.hasOwnNetwork ? { [ownNetworkVariable]: "own" } : {} },
@@ -63,6 +67,16 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
   if (timedOut) output += `\n${file} was killed after ${fileTimeoutMs / 1000} s, in the last test named above\n`;
   const problem = await cleanUp(directory).then(() => "", (error) => `\nCannot remove ${directory}: ${error}\n`);
   return { succeeded: success && problem === "", output: output + problem, secondsByFile };
+}
+
+/** Writes a module that loads the files one after another. @returns its path */
+async function writeEntry(directory: string, root: string, files: readonly string[]): Promise<string> {
+  const lines = files.flatMap((file) => [
+    `Deno.test(${JSON.stringify(announcementOf(file))}, () => {});`,
+    `await import(${JSON.stringify(pathToFileURL(`${root}/${file}`))});`,
+  ]);
+  await Deno.writeTextFile(`${directory}/entry.js`, lines.join("\n"));
+  return `${directory}/entry.js`;
 }
 
 function kill(pid: number): void {

@@ -13,11 +13,14 @@ function jobOf(file: string, canUnshareNetwork = true): Job {
 }
 
 /** Runs files with these texts, by name, as one job. */
-async function runFiles(texts: Record<string, string>, fileTimeoutMs = 60_000): Promise<JobResult> {
+async function runFiles(
+  texts: Record<string, string>,
+  { fileTimeoutMs = 60_000, sharesIsolate = false },
+): Promise<JobResult> {
   const root = await Deno.makeTempDir();
   try {
     for (const [name, text] of Object.entries(texts)) await Deno.writeTextFile(`${root}/${name}`, text);
-    const job = { ...jobOf("tools/a_test.ts"), files: Object.keys(texts) };
+    const job = { ...jobOf("tools/a_test.ts"), files: Object.keys(texts), sharesIsolate };
     return await runJob(job, { root, fileTimeoutMs, signal: new AbortController().signal });
   } finally {
     await Deno.remove(root, { recursive: true });
@@ -39,13 +42,15 @@ Deno.test("mayStart() keeps jobs apart that run alone or would share addresses, 
 });
 
 Deno.test("runJob() reports passes, skips and failures, and only the failed file's output", async () => {
-  const { output, succeeded, secondsByFile } = await runFiles({
-    "a_test.ts": `Deno.test("fine", () => {}); Deno.test.ignore("lacks a tool", () => {});`,
-    "b_test.ts": `Deno.test("wrong", () => { throw new Error("the reason"); });`,
-  });
-  assert.deepEqual(countsOf(output, succeeded), { passed: 1, failed: 1, skipped: ["lacks a tool"] });
-  assert.match(failureOf(output), /^running 1 test from .\/b_test.ts\n[^]*the reason/);
-  assert.deepEqual([...secondsByFile.keys()], ["a_test.ts", "b_test.ts"]);
+  for (const sharesIsolate of [false, true]) {
+    const { output, succeeded, secondsByFile } = await runFiles({
+      "a_test.ts": `Deno.test("fine", () => {}); Deno.test.ignore("lacks a tool", () => {});`,
+      "b_test.ts": `Deno.test("wrong", () => { throw new Error("the reason"); });`,
+    }, { sharesIsolate });
+    assert.deepEqual(countsOf(output, succeeded), { passed: 1, failed: 1, skipped: ["lacks a tool"] });
+    assert.match(failureOf(output), /^running (1 test|the tests) from .\/b_test.ts[^]*the reason/);
+    assert.deepEqual([...secondsByFile.keys()], ["a_test.ts", "b_test.ts"]);
+  }
 });
 
 Deno.test("runJob() kills a file at its deadline, names the test, and removes its processes and files", {
@@ -58,7 +63,7 @@ Deno.test("runJob() kills a file at its deadline, names the test, and removes it
     await child.status;
   });`;
   try {
-    const { output, succeeded } = await runFiles({ "a_test.ts": hanging }, 5_000);
+    const { output, succeeded } = await runFiles({ "a_test.ts": hanging }, { fileTimeoutMs: 5_000 });
     assert.equal(countsOf(output, succeeded).failed, 1);
     assert.match(failureOf(output), /hangs \.\.\.[^]*a_test.ts was killed after 5 s/);
     const directory = await Deno.readTextFile(record);
