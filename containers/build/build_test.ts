@@ -63,41 +63,48 @@ rootTest(
     }),
 );
 
-Deno.test("ADD fetches files, again unless their checksum is known, and refuses what has another one", () =>
-  withBuilds(async (builds) => {
-    const asked: string[] = [];
-    const packed = tarOf([{ path: "in/it", text: "unpacked" }]);
-    const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => {
-      const { pathname } = new URL(request.url);
-      asked.push(pathname);
-      if (pathname === "/moved") return new Response(null, { status: 302, headers: { location: "/files/a%20b" } });
-      if (pathname === "/packed.tar") return new Response(packed);
-      const headers = { "last-modified": "Thu, 01 Jan 1970 00:01:00 GMT" };
-      return pathname === "/gone" ? new Response(null, { status: 404 }) : new Response("fetched", { headers });
-    });
-    const url = `http://127.0.0.1:${server.addr.port}`;
-    const sum = digestOfBytes(new TextEncoder().encode("fetched"));
-    const dockerfile = `FROM scratch
+rootTest(
+  "ADD fetches files, again unless their checksum is known, and refuses what has another one",
+  () =>
+    withBuilds(async (builds) => {
+      const asked: string[] = [];
+      const packed = tarOf([{ path: "in/it", text: "unpacked" }]);
+      const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => {
+        const { pathname } = new URL(request.url);
+        asked.push(pathname);
+        if (pathname === "/moved") return new Response(null, { status: 302, headers: { location: "/files/a%20b" } });
+        if (pathname === "/packed.tar") return new Response(packed);
+        const headers = { "last-modified": "Thu, 01 Jan 1970 00:01:00 GMT" };
+        return pathname === "/gone" ? new Response(null, { status: 404 }) : new Response("fetched", { headers });
+      });
+      const url = `http://127.0.0.1:${server.addr.port}`;
+      const sum = digestOfBytes(new TextEncoder().encode("fetched"));
+      const dockerfile = `FROM scratch
 ARG SUM
 ADD ${url}/files/a%20b ${url}/packed.tar /x/
 ADD --unpack ${url}/packed.tar /
 ADD --chmod=755 --checksum=$SUM ${url}/moved /run
 `;
-    const { image } = await builds.build(dockerfile, { args: new Map([["SUM", sum]]) });
-    const files = await filesOf(image);
-    deepEqual([files["x/a b"], files.run, files["in/it"]], ["600 0:0 fetched", "755 0:0 fetched", "644 0:0 unpacked"]);
-    equal(files["x/packed.tar"]?.slice(0, 13), "600 0:0 in/it");
-    asked.length = 0;
-    const again = await builds.build(dockerfile, { args: new Map([["SUM", sum]]) });
-    deepEqual([again.image.id, asked.toSorted()], [image.id, ["/files/a%20b", "/packed.tar", "/packed.tar"]]);
-    const other = new Map([["SUM", sum.replace(/.$/, (digit) => digit === "0" ? "1" : "0")]]);
-    await rejects(
-      builds.build(dockerfile, { args: other }),
-      /line 5: .*\/moved has the checksum sha256:.*, not sha256:/,
-    );
-    await rejects(builds.build(`FROM scratch\nADD ${url}/gone /`), /line 2: ADD: .*\/gone: 404/);
-    await server.shutdown();
-  }));
+      const { image } = await builds.build(dockerfile, { args: new Map([["SUM", sum]]) });
+      const files = await filesOf(image);
+      deepEqual([files["x/a b"], files.run, files["in/it"]], [
+        "600 0:0 fetched",
+        "755 0:0 fetched",
+        "644 0:0 unpacked",
+      ]);
+      equal(files["x/packed.tar"]?.slice(0, 13), "600 0:0 in/it");
+      asked.length = 0;
+      const again = await builds.build(dockerfile, { args: new Map([["SUM", sum]]) });
+      deepEqual([again.image.id, asked.toSorted()], [image.id, ["/files/a%20b", "/packed.tar", "/packed.tar"]]);
+      const other = new Map([["SUM", sum.replace(/.$/, (digit) => digit === "0" ? "1" : "0")]]);
+      await rejects(
+        builds.build(dockerfile, { args: other }),
+        /line 5: .*\/moved has the checksum sha256:.*, not sha256:/,
+      );
+      await rejects(builds.build(`FROM scratch\nADD ${url}/gone /`), /line 2: ADD: .*\/gone: 404/);
+      await server.shutdown();
+    }),
+);
 
 Deno.test("ONBUILD waits for the stage or image that begins with this one, and for none after it", () =>
   withBuilds(async (builds) => {
@@ -205,12 +212,14 @@ Deno.test("errors of a build name the line, and what to do", () =>
     }
   }));
 
-Deno.test("COPY takes wildcards that match nothing, --parents, symbolic modes, and exclusions below its source", () =>
-  withBuilds(async (builds) => {
-    await builds.write({ "p/a/package.json": "a", "p/b/c/package.json": "c", "p/a/notes.md": "n", "lock.json": "l" });
-    await Deno.chmod(`${builds.directory}/lock.json`, 0o644);
-    const { image } = await builds.build(
-      `FROM scratch
+rootTest(
+  "COPY takes wildcards that match nothing, --parents, symbolic modes, and exclusions below its source",
+  () =>
+    withBuilds(async (builds) => {
+      await builds.write({ "p/a/package.json": "a", "p/b/c/package.json": "c", "p/a/notes.md": "n", "lock.json": "l" });
+      await Deno.chmod(`${builds.directory}/lock.json`, 0o644);
+      const { image } = await builds.build(
+        `FROM scratch
 COPY lock.json* yarn.lock* /optional/
 COPY nothing* /none/
 COPY --parents p/*/package.json /one
@@ -219,20 +228,21 @@ COPY --chmod=u+x,go-r lock.json /run
 COPY --exclude=*.md p/a /lean
 EXPOSE 80-81
 `,
-      { platform: "linux/" + Deno.build.arch },
-    );
-    const files = await filesOf(image);
-    deepEqual(Object.keys(files).filter((name) => !name.endsWith("/")), [
-      "deep/a/package.json",
-      "deep/b/c/package.json",
-      "lean/package.json",
-      "one/p/a/package.json",
-      "optional/lock.json",
-      "run",
-    ]);
-    deepEqual(files["run"], "700 0:0 l");
-    await rejects(builds.build("FROM scratch", { platform: "linux/s390x" }), /this machine builds for linux/);
-  }));
+        { platform: "linux/" + Deno.build.arch },
+      );
+      const files = await filesOf(image);
+      deepEqual(Object.keys(files).filter((name) => !name.endsWith("/")), [
+        "deep/a/package.json",
+        "deep/b/c/package.json",
+        "lean/package.json",
+        "one/p/a/package.json",
+        "optional/lock.json",
+        "run",
+      ]);
+      deepEqual(files["run"], "700 0:0 l");
+      await rejects(builds.build("FROM scratch", { platform: "linux/s390x" }), /this machine builds for linux/);
+    }),
+);
 
 Deno.test("builds side by side keep the steps of all in the cache, and their layers' roots are readable", () =>
   withBuilds(async (builds) => {

@@ -3,9 +3,9 @@
 /** `.ci/install` does not bring these, so CI skips their tests too. */
 const optional: readonly string[] = ["pwsh", "csi-snapshotter"];
 
-/** The path of a program on the PATH or in /usr/sbin. An absolute path is returned if that file exists. */
+/** The path of a program on the PATH. An absolute path is returned if that file exists. */
 export function findTool(tool: string): string | null {
-  const directories = [...(Deno.env.get("PATH") ?? "").split(":"), "/usr/sbin"];
+  const directories = (Deno.env.get("PATH") ?? "").split(":");
   const paths = tool.startsWith("/") ? [tool] : directories.map((directory) => `${directory}/${tool}`);
   return paths.find((path) => {
     try {
