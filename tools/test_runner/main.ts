@@ -24,8 +24,10 @@ function selectFiles(paths: readonly string[], except: readonly string[]): strin
     console.error(`There are no tests in ${unknown}`);
     Deno.exit(2);
   }
+  // A path that is asked for by name is not excepted.
+  const excluded = except.filter((folder) => !paths.some((path) => isUnder(path, folder)));
   return all.filter((file) =>
-    (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !except.some((path) => isUnder(file, path))
+    (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !excluded.some((path) => isUnder(file, path))
   );
 }
 
