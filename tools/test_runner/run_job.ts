@@ -46,15 +46,17 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
   let fileStartedAt = performance.now();
   let output = "";
   let timedOut = false;
+  const recordTime = () => secondsByFile.set(file, (performance.now() - fileStartedAt) / 1000);
   function follow(): void {
     const seenLines = output.split("\n").length - 1;
     output = Deno.readTextFileSync(logPath);
     for (const line of output.split("\n").slice(seenLines, -1)) {
       const next = fileStartedBy(line);
       if (next === undefined || next === file || !job.files.includes(next)) continue;
+      recordTime();
       [file, fileStartedAt] = [next, performance.now()];
     }
-    secondsByFile.set(file, (performance.now() - fileStartedAt) / 1000);
+    recordTime();
   }
   const timer = setInterval(() => {
     follow();
