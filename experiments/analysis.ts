@@ -4,7 +4,7 @@ import { drawHistory, reduceHistory } from "./linearizability/reduce.ts";
 import type { Scenario } from "./scenarios.ts";
 import * as limits from "./limits.ts";
 import type { LoadRecord } from "./load.ts";
-import type { MemberNote } from "./notes.ts";
+import type { FaultRecord, MemberNote } from "./notes.ts";
 import type { ProbeRecord } from "./probes.ts";
 import { gapAfter, isAckedWrite } from "./strikes.ts";
 import { judgeWatches, type WatchedEvent, type WatchRecord, type WatchVerdict } from "./watchers.ts";
@@ -16,15 +16,6 @@ export interface Percentiles {
   readonly p90: number | null;
   readonly p99: number | null;
   readonly max: number | null;
-}
-
-/** One injected fault, as recorded. Monotonic milliseconds. */
-export interface FaultRecord {
-  readonly target: string;
-  readonly at: number;
-  readonly newLeader: { readonly at: number; readonly name: string } | null;
-  /** What the store's members wrote of themselves since. */
-  readonly notes: readonly MemberNote[];
 }
 
 /** One fault's timeline, milliseconds after it; null: did not happen (or not within the experiment). */

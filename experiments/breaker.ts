@@ -10,9 +10,8 @@ import { dataDirectory } from "../cluster/home.ts";
 import { pauseProcess, resumeProcess } from "../cluster/host/process_state.ts";
 import { signalProcess } from "../cluster/host/processes.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
-import type { FaultRecord } from "./analysis.ts";
 import * as limits from "./limits.ts";
-import { readNotes } from "./notes.ts";
+import { type FaultRecord, readNotes } from "./notes.ts";
 import { isStoreScenario, type Scenario } from "./scenarios.ts";
 
 export interface Target {

@@ -47,3 +47,12 @@ export function noteOf(line: string): { readonly wallMs: number; readonly what: 
     return null; // the first line may be cut
   }
 }
+
+/** One injected fault, as recorded. Monotonic milliseconds. */
+export interface FaultRecord {
+  readonly target: string;
+  readonly at: number;
+  readonly newLeader: { readonly at: number; readonly name: string } | null;
+  /** What the store's members wrote of themselves since. */
+  readonly notes: readonly MemberNote[];
+}

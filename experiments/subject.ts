@@ -1,4 +1,4 @@
-import type { FaultRecord } from "./analysis.ts";
+import type { FaultRecord } from "./notes.ts";
 import type { Scenario } from "./scenarios.ts";
 import type { ProbeRecord } from "./probes.ts";
 import type { Registers } from "./registers.ts";

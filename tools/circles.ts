@@ -1,4 +1,4 @@
-import { type Edge, isTest, packageOf } from "./import_rules.ts";
+import { type Edge, isTest } from "./import_rules.ts";
 
 /** Folders of one package that import each other in a circle, the first one again at the end, with a file's import a step. */
 export interface Circle {
@@ -28,23 +28,9 @@ export function circles(edges: readonly Edge[]): Circle[] {
   return circlesAmong(edges.filter(({ typeOnly }) => typeOnly !== true), foldersOf);
 }
 
-/** These packages still have files that import each other's types in a circle. Remove a package once it has none. */
-const roomsWithTypeCircles = [
-  "api",
-  "apiserver",
-  "controllers",
-  "experiments",
-  "kubelet",
-  "platform",
-  "scheduler",
-  "store",
-  "tests",
-];
-
 /** Files that import each other in a circle, type imports and dynamic imports included. */
 export function fileCircles(edges: readonly Edge[]): Circle[] {
-  const checked = edges.filter(({ from }) => !roomsWithTypeCircles.includes(packageOf(from)));
-  return circlesAmong(checked, ({ from, to }) => [from, to]);
+  return circlesAmong(edges, ({ from, to }) => [from, to]);
 }
 
 function circlesAmong(edges: readonly Edge[], endsOf: (edge: Edge) => readonly [string, string] | null): Circle[] {

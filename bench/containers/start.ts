@@ -38,11 +38,11 @@ export async function benchContainerStart({ runs }: { readonly runs: number }): 
       await ended;
       await world.launcher.state(spec.directory);
       const done = performance.now();
-      if (runc !== undefined) await runByRunc(world, spec);
+      if (runc !== null) await runByRunc(world, spec);
       if (warmUp < 0) continue;
       start.record(started - began);
       run.record(done - began);
-      if (runc !== undefined) byRunc.record(performance.now() - done);
+      if (runc !== null) byRunc.record(performance.now() - done);
     }
     const { pid, shimPid, ended } = await world.launcher.start(world.spec(["sleep", "1000"]));
     [shimBytes, sandboxBytes] = [await privateBytes(shimPid), await privateBytes(world.sandboxPid)];
@@ -60,7 +60,7 @@ export async function benchContainerStart({ runs }: { readonly runs: number }): 
     machine,
     startMs: start.summary("ms"),
     runMs: run.summary("ms"),
-    runcRunMs: runc === undefined ? null : byRunc.summary("ms"),
+    runcRunMs: runc === null ? null : byRunc.summary("ms"),
     execMs: exec.summary("ms"),
     shimBytes,
     sandboxBytes,

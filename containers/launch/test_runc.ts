@@ -4,7 +4,7 @@ import { maskedPaths, readOnlyPaths } from "./system_files.ts";
 import type { TestWorld } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
 
-const runc = findTool("runc");
+export const runc = findTool("runc");
 
 /** @return all that the program said */
 export async function runByRunc(world: TestWorld, spec: ContainerSpec): Promise<string> {

@@ -1,4 +1,4 @@
-import type { RegisterAction, RegisterOperation, RegisterValue } from "./check.ts";
+import type { RegisterAction, RegisterOperation, RegisterValue } from "./history.ts";
 
 /**
  * The search for an order of one key's operations: Wing and Gong's, with Lowe's memory. Five cuts keep a failover, after

@@ -1,0 +1,37 @@
+/** A value; null: the key does not exist. */
+export type RegisterValue = string | null;
+
+export type RegisterAction =
+  | { readonly kind: "get" }
+  /** Takes effect when the key does not exist. */
+  | { readonly kind: "create"; readonly value: string }
+  /** Takes effect, whatever there was. */
+  | { readonly kind: "write"; readonly value: string }
+  /** Takes effect when the key exists. */
+  | { readonly kind: "put"; readonly value: string }
+  /** Takes effect when the key holds `expected`. */
+  | { readonly kind: "swap"; readonly expected: string; readonly value: string }
+  /** Takes effect when the key holds `expected`; null: when it exists. */
+  | { readonly kind: "delete"; readonly expected: RegisterValue };
+
+export type RegisterOutcome =
+  /** A get's answer. */
+  | { readonly kind: "read"; readonly value: RegisterValue }
+  /** A write took effect. */
+  | { readonly kind: "done" }
+  /** A write took no effect, its condition did not hold. */
+  | { readonly kind: "refused" }
+  /** Nobody knows: it took effect at some time after its call, or never. */
+  | { readonly kind: "unknown" };
+
+export interface RegisterOperation {
+  /** Who did it; operations of one client do not overlap. For drawing alone. */
+  readonly client: number;
+  readonly key: string;
+  readonly action: RegisterAction;
+  readonly outcome: RegisterOutcome;
+  /** Any unit, one clock. */
+  readonly calledAt: number;
+  /** Ignored where the outcome is unknown: such an operation returns at infinity. */
+  readonly returnedAt: number;
+}
