@@ -1,4 +1,4 @@
-import type { RegisterOperation } from "./history.ts";
+import type { RegisterOperation, RegisterValue } from "./history.ts";
 import { searchOneKey } from "./search.ts";
 
 /**
