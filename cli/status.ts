@@ -81,15 +81,9 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
     apiServer: balancerUrl(spec),
     etcd: etcdEndpoints(spec),
     etcdTls: etcdTls(spec),
-    components: components.map(({ name, kind, node, pid, address, role, ready }) => ({
-      name,
-      kind,
-      node,
-      pid,
-      address,
-      role,
-      ready,
-    })),
+    components: components.map(({ name, kind, node, pid, address, role, ready }) => {
+      return { name, kind, node, pid, address, role, ready };
+    }),
     metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
   };
 }

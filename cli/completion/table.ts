@@ -29,7 +29,7 @@ export type Values = readonly string[] | "files" | "clusters" | "anything";
 
 export function completionTable(verbs: readonly (Verb | VerbGroup)[]): readonly CommandNode[] {
   const top: CommandNode = { at: "", verbs: verbs.map(wordOf), flags: [], argument: "anything" };
-  return [top, ...verbs.flatMap((each) => "verbs" in each ? commandsOf(each) : [placeOf("", each)])];
+  return [top, ...verbs.flatMap((each) => "verbs" in each ? commandsOf(each) : [commandOf("", each)])];
 }
 
 function wordOf({ name, summary }: Verb | VerbGroup): Word {
@@ -38,10 +38,13 @@ function wordOf({ name, summary }: Verb | VerbGroup): Word {
 
 function commandsOf({ name, verbs }: VerbGroup): CommandNode[] {
   const at = `/${name}`;
-  return [{ at, verbs: verbs.map(wordOf), flags: [], argument: "anything" }, ...verbs.map((verb) => placeOf(at, verb))];
+  return [
+    { at, verbs: verbs.map(wordOf), flags: [], argument: "anything" },
+    ...verbs.map((verb) => commandOf(at, verb)),
+  ];
 }
 
-function placeOf(at: string, { name, flags, takes }: Verb): CommandNode {
+function commandOf(at: string, { name, flags, takes }: Verb): CommandNode {
   const [argument] = Object.entries(takes);
   return {
     at: `${at}/${name}`,

@@ -71,12 +71,8 @@ async function enter(entry: Entry, instance: Instance): Promise<Component> {
   const metrics = createMetrics();
   showProcess(metrics);
   // Only whoever has a process of its own has a role to report.
-  return await entries[instance.kind]({
-    ...entry,
-    platform: { ...entry.platform, metrics },
-    instance,
-    reportRole: () => {},
-  });
+  const platform = { ...entry.platform, metrics };
+  return await entries[instance.kind]({ ...entry, platform, instance, reportRole: () => {} });
 }
 
 if (import.meta.main) await runEntry(allInOne);

@@ -20,7 +20,7 @@ export function hollowNodes(entry: Entry): Component {
   const laneOf = (path: string) =>
     path.startsWith("/apis/coordination.k8s.io/") ? heartbeats : eventsPath.test(path) ? yielding : urgent;
   // Objects are kept as JSON: for so many, turning them into msgpack took a fifth of an apiserver.
-  const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init), "json");
+  const client = componentClient("hollow-nodes", (path, init) => laneOf(path)(path, init));
   const { host, port } = tcpEndpoint(entry.instance);
   const slowness = hollowSlowness(spec);
   return startHollowNodes({

@@ -115,7 +115,8 @@ export function startMachineController(
     const changed = () => {
       if (nodes.hasSynced) wake();
     };
-    nodes.subscribe({ added: changed, updated: onlyIf(isOfInterest, changed), deleted: changed });
+    const updated = (old: Readonly<Node>, now: Readonly<Node>) => isOfInterest(old, now) && changed();
+    nodes.subscribe({ added: changed, updated, deleted: changed });
     nodes.start();
     if (isHome) {
       requests.subscribe({ added: changed });
@@ -144,10 +145,4 @@ function isOfInterest(old: Readonly<Node>, now: Readonly<Node>): boolean {
     JSON.stringify([metadata?.annotations, spec?.podCIDR])
   );
   return before !== after;
-}
-
-function onlyIf<T>(holds: (old: T, now: T) => boolean, then: () => void): (old: T, now: T) => void {
-  return (old, now) => {
-    if (holds(old, now)) then();
-  };
 }

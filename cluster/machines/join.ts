@@ -125,10 +125,8 @@ export async function deregisterNode(spec: ClusterSpec, platform: Platform): Pro
   const { node, server } = spec.joined;
   try {
     const tls = adminTls(spec);
-    const transport = createTransport(
-      { endpoints: [`https://${server}`], tls, requestTimeoutMs: farewellMs },
-      platform,
-    );
+    const endpoints = [`https://${server}`];
+    const transport = createTransport({ endpoints, tls, requestTimeoutMs: farewellMs }, platform);
     const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-join" });
     await announceLeaving(client, node);
     return null;

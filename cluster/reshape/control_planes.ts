@@ -10,21 +10,17 @@ export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: nu
   const { spec, waitMs, tell } = reshaping;
   checkCounts({ ...spec, controlPlanes });
   if (spec.allInOne === true) {
-    throw failedError(
-      `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`,
-      {
-        hint:
-          "snapshot save, then snapshot restore --control-planes 3, makes a cluster of processes with the same objects",
-      },
-    );
+    const message =
+      `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`;
+    throw failedError(message, {
+      hint: "snapshot save, then snapshot restore --control-planes 3, makes a cluster of processes with its objects",
+    });
   }
   await requireReshapable(reshaping);
   if (spec.store === undefined) await scaleMembers(reshaping, controlPlanes);
   await applySpecChange(reshaping, { controlPlanes, firstControlPlanes: firstStoreMembers(spec).length });
-  const { components } = await reshaping.status();
-  if (
-    controlPlanes > spec.controlPlanes && components.some(({ kind, inherited }) => kind === "balancer" && inherited)
-  ) {
+  const balancer = (await reshaping.status()).components.find(({ kind }) => kind === "balancer");
+  if (controlPlanes > spec.controlPlanes && balancer?.inherited) {
     await replaceComponent(reshaping, "balancer", waitMs);
     tell("replaced the balancer, which was from before the last upgrade and might not have found new apiservers");
   }

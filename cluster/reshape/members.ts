@@ -28,7 +28,6 @@ const addingRecord = "members/adding";
 
 export interface JoinOptions {
   readonly learner: boolean;
-  /** For each step. */
   readonly waitMs: number;
 }
 
@@ -85,6 +84,7 @@ async function joinMember(
   { learner, waitMs }: JoinOptions,
 ): Promise<string> {
   const { platform, directory } = control;
+  const deadline = platform.clock.monotonic() + waitMs;
   const spec = await control.readSpec();
   const member = raftMemberOf(numberedInstance(spec, "store", number));
   await control.issueCertificates({ ...spec, storeMembers: { numbers: [number], next: number + 1 } });
@@ -99,10 +99,9 @@ async function joinMember(
   const own = control.processesOf(grown).filter((each) =>
     components[each.kind].per === "store member" && each.number === number
   );
-  await componentsReady(control, own.map(({ name }) => name), waitMs);
-  if (learner || await poll(platform, { timeoutMs: waitMs, intervalMs }, () => promoted(store, member.id))) {
-    return member.id;
-  }
+  await componentsReady(control, own.map(({ name }) => name), deadline - platform.clock.monotonic());
+  const timeoutMs = deadline - platform.clock.monotonic();
+  if (learner || await poll(platform, { timeoutMs, intervalMs }, () => promoted(store, member.id))) return member.id;
   throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
     hint: "deno task cluster status shows it; member remove undoes it",
   });
@@ -192,11 +191,7 @@ export interface MemberRow extends ClusterMember {
 export async function listMembers(control: ClusterControl): Promise<MemberRow[]> {
   return await withMembership(control, async (store, spec) => {
     const [members, { leaderId }] = await Promise.all([store.membership.list(), store.status()]);
-    return members.map((member) => ({
-      ...member,
-      leader: member.id === leaderId,
-      endpoint: gatewayUrl(spec, member.id),
-    }));
+    return members.map((each) => ({ ...each, leader: each.id === leaderId, endpoint: gatewayUrl(spec, each.id) }));
   });
 }
 

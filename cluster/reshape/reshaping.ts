@@ -31,12 +31,8 @@ export async function reshape<T>(
   return await withLock(`${control.directory}/${layout.reshapeLock}`, async () => {
     await applySpec(control, options.waitMs); // of a change that was interrupted
     const spec = await control.readSpec();
-    return await change({
-      ...options,
-      ...control,
-      spec,
-      client: options.client ?? adminClient(spec, control.platform),
-    });
+    const client = options.client ?? adminClient(spec, control.platform);
+    return await change({ ...options, ...control, spec, client });
   });
 }
 
@@ -60,11 +56,8 @@ export async function applySpecChange(reshaping: Reshaping, fields: Partial<Clus
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);
   const known = new Set(processesOf(before).map(({ name }) => name));
-  await componentsReady(
-    reshaping,
-    processesOf(after).map(({ name }) => name).filter((name) => !known.has(name)),
-    waitMs,
-  );
+  const added = processesOf(after).map(({ name }) => name).filter((name) => !known.has(name));
+  await componentsReady(reshaping, added, waitMs);
 }
 
 /** Asks until nothing is missing. @param missing says what is, in a sentence @throws CliError with the last one */
