@@ -3,8 +3,8 @@ import { isIP } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { certificatesOf } from "./authorities.ts";
 
-/** serverAuth and anyExtendedKeyUsage. */
-const serverUsages = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
+/** The DER of the object identifiers extKeyUsage, serverAuth and anyExtendedKeyUsage. */
+const [extendedUsage, ...serverUsages] = ["0603551d25", "06082b06010505070301", "0604551d2500"] as const;
 
 /**
  * The certificates of a bundle that may serve `hostname` today. Go trusts a server that presents one of them, whoever
@@ -15,11 +15,16 @@ export function pinnedCertificates(bundle: string | undefined, hostname: string)
   try {
     return certificatesOf(bundle ?? "").filter((it) =>
       names(it, hostname) && Date.parse(it.validFrom) <= now && now <= Date.parse(it.validTo) &&
-      (it.keyUsage?.some((usage) => serverUsages.includes(usage)) ?? true)
+      mayServe(it)
     );
   } catch {
     return []; // TLS says what is wrong with the bundle.
   }
+}
+
+/** Deno's `keyUsage` lists the key usages, where Node's lists the extended ones, so the encoding is searched. */
+function mayServe({ raw }: X509Certificate): boolean {
+  return !raw.includes(extendedUsage, 0, "hex") || serverUsages.some((usage) => raw.includes(usage, 0, "hex"));
 }
 
 function names(certificate: X509Certificate, hostname: string): boolean {

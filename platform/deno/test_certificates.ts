@@ -44,6 +44,7 @@ export async function createTestAuthority(name: string): Promise<TestAuthority> 
         signingKey: keys.privateKey,
         signingAlgorithm: algorithm,
         extensions: [
+          new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature),
           new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
           new x509.SubjectAlternativeNameExtension([{ type: "ip", value: "127.0.0.1" }, ...dnsNames]),
         ],
