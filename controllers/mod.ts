@@ -1,3 +1,4 @@
+import { isControllerEnabled } from "../api/controller_names.ts";
 import type { FeatureGate } from "../api/feature_gates.ts";
 import type { Component, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
@@ -70,6 +71,8 @@ export interface ControllerManagerConfig extends StorageConfig {
   /** Unique among the candidates. */
   readonly identity: string;
   readonly timers: ControllerManagerTimers;
+  /** Which controllers run, as upstream's `--controllers` says it. Default: all. */
+  readonly controllers?: readonly string[] | undefined;
   /** False leaves nodes and their pods alone whatever their heartbeats (upstream: `--controllers=*,-node-lifecycle-controller`). */
   readonly nodeLifecycle?: boolean;
   /** Given to every namespace as `kube-root-ca.crt`. */
@@ -116,7 +119,11 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const runnerDeps = { client, informers, clock, timers, log, metrics, recorderOf };
   const runners = Object.entries(controllersBySource(config, { ...deps, informers, storage }))
     .flatMap(([source, controllers]) =>
-      controllers.flatMap((each) => each ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source) }) : [])
+      controllers.flatMap((each) =>
+        each && isControllerEnabled(each.name, config.controllers)
+          ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source) })
+          : []
+      )
     );
   const led = Promise.withResolvers<void>();
   const working = new Set<Promise<unknown>>();
