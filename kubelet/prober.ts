@@ -4,6 +4,7 @@ import { quietStartupAnnotation } from "../api/quiet_startup.ts";
 import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import { createProbe, isWorthAnEvent, mayRun, type ProbeKind, type ProbeState, recordProbe } from "./core/probes.ts";
+import { simulatedReadyAfterMs, unlessInvalid } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeResults } from "./core/types.ts";
 import { type HandlerDeps, type HandlerTarget, type Outcome, runProbe } from "./handlers.ts";
 
@@ -27,6 +28,9 @@ export class Prober {
   readonly #onChange: () => void;
   readonly #onFailure: (container: string, kind: ProbeKind, output: string) => void;
   readonly #probed = new Map<string, Probed>();
+  /** IDs of simulated containers that their annotations keep unready. */
+  #unready: readonly string[] = [];
+  #readyTimer: Timer | undefined;
   #podIP = "";
   #isQuiet = false;
   #stopped = false;
@@ -46,7 +50,7 @@ export class Prober {
   sync(pod: Readonly<Pod>, containers: readonly ObservedContainer[], podIP: string): void {
     this.#podIP = podIP;
     this.#isQuiet = pod.metadata?.annotations?.[quietStartupAnnotation] === "true";
-    if (this.#deps.handlers === null) return;
+    if (this.#deps.handlers === null) return this.#simulate(pod, containers);
     const running = new Map(containers.filter((each) => each.state === "running").map((each) => [each.id, each]));
     for (const [id, probed] of this.#probed) {
       if (running.has(id)) continue;
@@ -71,8 +75,19 @@ export class Prober {
     }
   }
 
+  #simulate(pod: Readonly<Pod>, containers: readonly ObservedContainer[]): void {
+    const { clock, timers } = this.#deps;
+    const afterMs = unlessInvalid(() => simulatedReadyAfterMs(pod), Infinity);
+    const leftMs = ({ startedAtMs }: ObservedContainer) => startedAtMs + afterMs - clock.now();
+    const unready = afterMs === 0 ? [] : containers.filter((each) => each.state === "running" && leftMs(each) > 0);
+    this.#unready = unready.map(({ id }) => id);
+    this.#readyTimer?.cancel();
+    const nextMs = Math.min(...unready.map(leftMs));
+    if (nextMs !== Infinity && !this.#stopped) this.#readyTimer = timers.schedule(nextMs, this.#onChange);
+  }
+
   results(): ProbeResults {
-    const ready = new Map<string, boolean>();
+    const ready = new Map(this.#unready.map((id): [string, boolean] => [id, false]));
     const started = new Map<string, boolean>();
     const unhealthy = new Map<string, { kind: "liveness" | "startup"; graceSeconds?: number }>();
     for (const [id, { probes }] of this.#probed) {
@@ -89,6 +104,7 @@ export class Prober {
 
   stop(): void {
     this.#stopped = true;
+    this.#readyTimer?.cancel();
     for (const { timers } of this.#probed.values()) for (const timer of timers) timer.cancel();
     this.#probed.clear();
   }

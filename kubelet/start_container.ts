@@ -4,7 +4,7 @@ import { errorMessage } from "../base/errors.ts";
 import { referenceTo } from "../client/mod.ts";
 import { environmentOf } from "./container_env.ts";
 import { mountsOf } from "./container_mounts.ts";
-import { runsToItsEnd } from "./core/containers.ts";
+import { simulatedExit, simulatedReadyAfterMs } from "./core/simulation.ts";
 import { expand } from "./core/env.ts";
 import { containerIsolation } from "./core/isolation.ts";
 import { rootRefusal } from "./core/security.ts";
@@ -85,6 +85,8 @@ async function configOf(
   if (refusal !== null) return refusal;
   const { env } = environment;
   try {
+    // The prober reads these annotations, but only here can a bad one be reported.
+    if (!node.runtime.reachable) simulatedReadyAfterMs(pod);
     return {
       name: container.name,
       attempt,
@@ -97,7 +99,7 @@ async function configOf(
       stdin: container.stdin ?? false,
       tty: container.tty ?? false,
       terminationMessagePath: container.terminationMessagePath ?? "/dev/termination-log",
-      ...(runsToItsEnd(pod, container.name) ? { runsToItsEnd: true } : {}),
+      ...(node.runtime.reachable ? {} : { simulatedExit: simulatedExit(pod, container.name) }),
       ...(node.runtime.isolates ? { isolation: await isolationOf(node, request) } : {}),
     };
   } catch (error) {

@@ -5,8 +5,8 @@ import type { Mutable } from "../../base/objects.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../core/address_pool.ts";
 import { logTime } from "../core/cri_log.ts";
-import { runsToItsEnd } from "../core/containers.ts";
 import { parseImage } from "../core/image.ts";
+import { type SimulatedExit, simulatedExit, unlessInvalid } from "../core/simulation.ts";
 import { createdContainer, newId } from "./records.ts";
 import {
   type ContainerConfig,
@@ -30,7 +30,8 @@ export interface HollowRuntimeConfig {
 
 interface Simulated {
   readonly container: Mutable<RuntimeContainer>;
-  readonly runsToItsEnd: boolean;
+  readonly exit: SimulatedExit | undefined;
+  exitTimer?: Timer;
 }
 
 /** What nobody would call an image that exists: by this tag tests ask for one that cannot be pulled. */
@@ -75,6 +76,7 @@ export class HollowRuntime implements ContainerRuntime {
       release();
     }
     this.#starting.clear();
+    for (const { exitTimer } of this.#containers.values()) exitTimer?.cancel();
   }
 
   /**
@@ -108,7 +110,7 @@ export class HollowRuntime implements ContainerRuntime {
         message: terminated?.message ?? "",
         image: each.image,
         imageId: each.imageID,
-      }, runsToItsEnd(pod, each.name));
+      }, unlessInvalid(() => simulatedExit(pod, each.name), undefined));
     }
     for (const each of this.#containersOf(uid)) this.#endIfDone(each);
   }
@@ -154,7 +156,7 @@ export class HollowRuntime implements ContainerRuntime {
     }
     const image = await this.pullImage(config.image);
     const container = createdContainer(sandbox, config, image.id, this.#deps);
-    this.#addContainer(container, config.runsToItsEnd ?? false);
+    this.#addContainer(container, config.simulatedExit);
     return container.id;
   }
 
@@ -170,10 +172,12 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   /** In a turn of its own, for it was seen running first. */
-  #endIfDone({ container, runsToItsEnd }: Simulated): void {
-    if (runsToItsEnd && container.state === "running") {
-      void this.#delay(this.#config.startDelayMs).then(() => this.#end(container, 0));
-    }
+  #endIfDone(simulated: Simulated): void {
+    const { container, exit } = simulated;
+    if (exit === undefined || container.state !== "running") return;
+    const leftMs = container.startedAtMs + (exit.afterMs ?? 0) - this.#deps.clock.now();
+    const end = () => this.#end(container, exit.code);
+    simulated.exitTimer = this.#deps.timers.schedule(Math.max(this.#config.startDelayMs, leftMs), end);
   }
 
   /** A simulated container obeys SIGTERM at once. */
@@ -284,8 +288,8 @@ export class HollowRuntime implements ContainerRuntime {
     return sandbox;
   }
 
-  #addContainer(container: Mutable<RuntimeContainer>, runsToItsEnd: boolean): void {
-    this.#containers.set(container.id, { container, runsToItsEnd });
+  #addContainer(container: Mutable<RuntimeContainer>, exit: SimulatedExit | undefined): void {
+    this.#containers.set(container.id, { container, exit });
     this.#remember(container.podUid, container.id);
   }
 
@@ -301,6 +305,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   #end(container: Mutable<RuntimeContainer>, exitCode: number): void {
     if (container.state !== "running") return;
+    this.#containers.get(container.id)?.exitTimer?.cancel();
     container.state = "exited";
     container.exitCode = exitCode;
     container.finishedAtMs = this.#deps.clock.now();

@@ -49,7 +49,7 @@ Deno.test("HollowRuntime ends containers that are there to do something, and has
   const ended = Promise.withResolvers<void>();
   runtime.onChange = () => ended.resolve();
   const sandbox = await runtime.runPodSandbox(sandboxConfig());
-  const config = containerConfig({ image: "any", longCommand: [] }, { runsToItsEnd: true });
+  const config = containerConfig({ image: "any", longCommand: [] }, { simulatedExit: { code: 0 } });
   const id = await runtime.createContainer(sandbox.id, config);
   await runtime.startContainer(id);
   await ended.promise;

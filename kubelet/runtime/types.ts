@@ -1,3 +1,4 @@
+import type { SimulatedExit } from "../core/simulation.ts";
 import type { ContainerIsolation, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 import type { ObservedContainer, ObservedSandbox } from "../core/types.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
@@ -60,8 +61,8 @@ export interface ContainerConfig {
   readonly tty: boolean;
   /** A runtime that isolates gets a mount there, and leaves its content to the kubelet. */
   readonly terminationMessagePath: string;
-  /** It is there to do something and end: a simulated one does. */
-  readonly runsToItsEnd?: boolean;
+  /** How a simulated container ends by itself. */
+  readonly simulatedExit?: SimulatedExit | undefined;
   /** Absent: a container that asks for nothing. A runtime that does not isolate passes over it. */
   readonly isolation?: ContainerIsolation;
 }
