@@ -3,7 +3,7 @@ import { portNumber, unwrapped, wholeNumber } from "../base/values/mod.ts";
 import type { Flag, Parsed } from "./flag_types.ts";
 import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/limits.ts";
 import { workerRuntimes } from "./model/runtimes.ts";
-import { gateNames, path } from "./value_types.ts";
+import { controllerSelection, gateNames, path } from "./value_types.ts";
 
 /**
  * The options of a new cluster. One entry here is a flag of `up`, its environment variable, a field of configuration files
@@ -106,6 +106,12 @@ export const clusterOptions = {
   },
   leaseCheckpoints: {
     help: "preserve the remaining TTL of the store's long leases across leader changes",
+    isStored: true,
+  },
+  controllers: {
+    value: "<names>",
+    help: "controllers to run, as for kube-controller-manager: '*' is all, NAME enables one and -NAME disables it",
+    parse: controllerSelection,
     isStored: true,
   },
   featureGates: {

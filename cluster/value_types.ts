@@ -1,3 +1,4 @@
+import { controllerNames } from "../api/controller_names.ts";
 import { type FeatureGate, featureGates } from "../api/feature_gates.ts";
 import * as values from "../base/values/mod.ts";
 import type { Flag } from "./flag_types.ts";
@@ -44,6 +45,15 @@ export function gateNames(text: string): FeatureGate[] {
   });
 }
 
+/** `*,-ttl` or `namespace,garbagecollector`; `none` or nothing selects no controller. */
+export function controllerSelection(text: string): string[] {
+  const items = text.split(/[\s,]+/).filter((item) => !["", "none"].includes(item));
+  const checked = items.map((item) =>
+    item === "*" ? item : (item[0] === "-" ? "-" : "") + choiceOf(controllerNames, item.replace(/^-/, ""))
+  );
+  return checked.length === 0 ? ["none"] : checked;
+}
+
 /** A type of value, by its reader: how an editor checks it, and how it is written again. */
 export interface ValueType {
   /** JSON Schema, draft 7. */
@@ -58,6 +68,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.wholeNumber, { schema: { type: "integer", minimum: 0 }, write: asItIs }],
   [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: asItIs }],
   [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
+  [controllerSelection, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
   [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: asItIs }],
   [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: asItIs }],
   [duration, {

@@ -25,7 +25,6 @@ Deno.test("createCluster() leaves the cluster of that name alone, whatever it re
   const refusals: readonly [Partial<UpRequest>, RegExp][] = [
     [{}, /already exists/],
     [{ controlPlanes: 2 }, /even number/],
-    [{ workers: 0 }, /needs a node/],
     [{ evictionHard: "soon" }, /--eviction-hard/],
     [{ listen: "127.0.0.1" }, /Invalid --listen/],
   ];

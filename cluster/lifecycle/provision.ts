@@ -78,9 +78,6 @@ export function checkCounts(
 function checkRequest(request: UpRequest): void {
   checkName(request.name);
   checkCounts(request, "--");
-  if (request.workers + request.hollowNodes === 0 && request.bareNodes !== true && request.storeOnly !== true) {
-    throw usageError("A cluster needs a node: --workers and --hollow-nodes are both 0");
-  }
   if (request.port !== undefined) between("--port", request.port, 1, 65_535);
   if (request.listen !== undefined) checkListen(request.listen, request.port);
   if (request.registry !== undefined) between("--registry", request.registry, 1, 65_535);

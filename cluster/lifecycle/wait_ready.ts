@@ -1,3 +1,4 @@
+import { isControllerEnabled } from "../../api/controller_names.ts";
 import type { Node } from "../../api/gen/types.ts";
 import { nodes as nodeResource, serviceAccounts } from "../../api/resources.ts";
 import { poll } from "../../platform/async/mod.ts";
@@ -52,7 +53,8 @@ export async function waitReady(
     ready = list?.items.filter(isAwaited).filter(isReady).length ?? 0;
     // Without it no pod can be created: the first command after `up` may be `kubectl run`.
     return ready >= wanted &&
-      (joined !== undefined || await client.get(serviceAccounts, "default", "default").catch(() => null));
+      (joined !== undefined || !isControllerEnabled("serviceaccount", spec.controllers) ||
+        await client.get(serviceAccounts, "default", "default").catch(() => null));
   });
   if (isUsable === undefined) {
     const kubelet = processesOf(spec).find((each) => spec.allInOne === true || definitionOf(each).renewsNodeLease);

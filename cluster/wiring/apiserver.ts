@@ -1,3 +1,4 @@
+import { isControllerEnabled } from "../../api/controller_names.ts";
 import { kindsWith } from "../../api/kinds/gated.ts";
 import type { ApiServerConfig } from "../../apiserver/mod.ts";
 import { serviceCidr, simulatedRange } from "../model/addresses.ts";
@@ -22,7 +23,9 @@ export function apiServerConfig(
     // Where nobody judges nodes, nobody would take away the taint that a new one is given.
     admissionPlugins: {
       enable,
-      disable: spec.nodeLifecycle === false ? [...disable, "TaintNodesByCondition"] : disable,
+      disable: spec.nodeLifecycle === false || !isControllerEnabled("nodelifecycle", spec.controllers)
+        ? [...disable, "TaintNodesByCondition"]
+        : disable,
     },
     serviceCidr: serviceCidr(spec),
     ...simulatedRange(spec),

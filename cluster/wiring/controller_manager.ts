@@ -35,6 +35,7 @@ export function startControllerManagerInstance(
       podEvictionMs: timers.node.podEvictionMs,
       ...omitUndefined({ isKubeletRunning, autoscalerPeriodMs: spec.timers === "fast" ? 5_000 : undefined }),
     },
+    controllers: spec.controllers,
     nodeLifecycle: spec.nodeLifecycle ?? true,
     clusterCaPem: tls.ca,
     loadBalancerCidr: loadBalancerCidr(spec),

@@ -21,7 +21,7 @@ Deno.test("cluster: bad input gets one clear sentence, the right exit code, and 
       says: /--workers.*Too many: the limit is 224/,
     },
     { title: "even members", args: ["up", "--control-planes", "2"], code: 2, says: /even number of members/ },
-    { title: "no node at all", args: ["up", "--workers", "0"], code: 2, says: /A cluster needs a node/ },
+    { title: "an unknown controller", args: ["up", "--controllers", "*,-deploymnet"], code: 2, says: /deployment/ },
     {
       title: "unknown runtime",
       args: ["up", "--runtime", "docker"],
