@@ -15,6 +15,7 @@ import type { Store } from "../store/types.ts";
 import type { AuditLog } from "./audit/log.ts";
 import type { AuditPolicy } from "./audit/policy.ts";
 import type { EncryptionRule } from "./encryption/configuration.ts";
+import type { Filter } from "./exchange.ts";
 import type { DeclarationOf } from "./discovery/descriptions.ts";
 import type { Anonymous, JwtIssuer } from "./authn/configuration.ts";
 import type { DialHttps } from "./authn/jwt.ts";
@@ -65,6 +66,8 @@ export interface ServerConfig {
     readonly tokens?: readonly StaticToken[];
     readonly anonymous?: Anonymous;
   };
+  /** `--authorization-mode=AlwaysAllow`. Default: the Node authorizer and RBAC decide. */
+  readonly allowsEverything?: boolean;
   /** Which admission plug-ins are switched on or off beside the default, by upstream's names. */
   readonly admissionPlugins?: { readonly enable?: readonly string[]; readonly disable?: readonly string[] };
   /** Requests under way at once that only read, resp. may write: together the seats that priority levels share. */
@@ -125,4 +128,6 @@ export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random"
   readonly ciphers?: Ciphers;
   /** Takes requests' spans; absent: nothing is traced. */
   readonly tracer?: Tracer;
+  /** The last filter of the chain, for authorized requests. Tests inject faults with it. */
+  readonly filter?: Filter | undefined;
 }

@@ -8,3 +8,4 @@ export { type EncryptionRule, parseEncryptionConfiguration } from "./encryption/
 export { configurationOfFlags, type OidcFlags, parseAuthenticationConfiguration } from "./authn/configuration.ts";
 export { parseTokenFile } from "./authn/static_tokens.ts";
 export { parseTokenWebhook } from "./authn/webhook.ts";
+export type { Exchange, Filter } from "./exchange.ts";

@@ -105,6 +105,7 @@ export function makeParts(
       cacheOf: (info) => strategy(info).cache,
       synced: () => feed.synced,
       timers: deps.timers,
+      allowsEverything: config.allowsEverything,
     }),
     strategy,
   };

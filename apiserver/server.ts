@@ -237,6 +237,7 @@ function filters(parts: Parts, deps: ServerDeps) {
     refuseCrossSite,
     authorize(parts.authorizer),
     readBody(deps.timers),
+    ...deps.filter === undefined ? [] : [deps.filter],
   ];
 }
 

@@ -3,6 +3,7 @@
  * their sources in memory (docs/adr/0053). A bundle is named after the state of the sources, so an outdated one is never run;
  * where there is none, the sources are.
  */
+import { packagedEnvtestBundle } from "./envtest/modes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { utf8 } from "../base/bytes.ts";
 import { isCompiled } from "../platform/program/mod.ts";
@@ -31,8 +32,22 @@ function bundledEntries(test: (definition: ComponentDefinition) => boolean): str
 }
 
 /** Makes the bundle of today's sources unless it is there. False: there is none, for whatever reason. */
-export async function makeBundle(program: Program): Promise<boolean> {
-  const target = bundleOf(program);
+export function makeBundle(program: Program): Promise<boolean> {
+  return makeNamedBundle(program, "", groups);
+}
+
+/** The directory with `envtest.js`, which stays until this is disposed of. Null: the sources have to be run. */
+export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
+  if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
+  const directory = await makeNamedBundle(program, "-envtest", [["envtest"]]) ? bundleOf(program, "-envtest") : null;
+  if (directory === null || !exists(directory)) return null;
+  const handle = Deno.openSync(directory);
+  handle.lockSync(false);
+  return { directory, [Symbol.dispose]: () => handle.close() };
+}
+
+async function makeNamedBundle(program: Program, suffix: string, entries: typeof groups): Promise<boolean> {
+  const target = bundleOf(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
   // Under sudo: root's files would be in the way of the checkout's owner.
@@ -41,9 +56,8 @@ export async function makeBundle(program: Program): Promise<boolean> {
   try {
     await Deno.mkdir(unfinished, { recursive: true });
     removeUnused(program.file(cache));
-    const made = await Promise.all(groups.map((group) => bundle(program, group, unfinished)));
-    for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${unfinished}/${name}`);
-    if (made.every(Boolean) && bundleOf(program) === target) await Deno.rename(unfinished, target);
+    const made = await Promise.all(entries.map((group) => bundle(program, group, unfinished)));
+    if (made.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(unfinished, target);
   } catch {
     // A checkout that cannot be written to, or another `up` was faster.
   }
@@ -51,7 +65,9 @@ export async function makeBundle(program: Program): Promise<boolean> {
   return exists(target);
 }
 
-async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
+/** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. False: the bundler failed. */
+export async function bundle(program: Program, entries: readonly string[], into: string): Promise<boolean> {
+  for (const name of copied) await Deno.copyFile(program.file(`asm/${name}`), `${into}/${name}`);
   const flags = ["--quiet", "--code-splitting", `--external=./${copied[0]}`, `--outdir=${into}`];
   const args = ["bundle", ...flags, ...entries.map((name) => `cluster/entry/${name}.ts`)];
   return (await outputWithin("the bundler", downloadMs, program.deno, { args, cwd: program.file(""), stdin: "null" }))
@@ -90,7 +106,7 @@ export class EntryFiles implements Disposable {
 }
 
 /** Where the bundle of today's sources is or would be; null where none is wanted. */
-function bundleOf(program: Program): string | null {
+function bundleOf(program: Program, suffix = ""): string | null {
   // Profiles name functions by their files.
   if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
   const root = program.file("");
@@ -107,7 +123,7 @@ function bundleOf(program: Program): string | null {
   } catch {
     return null; // Files come and go just now.
   }
-  return `${root}${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}.entry`;
+  return `${root}${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`;
 }
 
 function removeUnused(parent: string): void {

@@ -8,3 +8,5 @@ export { balancerUrl } from "./model/addresses.ts";
 export type { UpRequest } from "./lifecycle/provision.ts";
 export type { ClusterSpec } from "./model/spec.ts";
 export * from "./sim/mod.ts";
+export { type ClusterOptions, type LiveCluster, startLiveCluster } from "./live_cluster.ts";
+export { type EnvtestOptions, startEnvtest } from "./npm/child_cluster.ts";

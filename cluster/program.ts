@@ -49,7 +49,7 @@ export async function removeProgram(name: string): Promise<void> {
 }
 
 /** Written anew and not by their modes: those of an installed package may be read-only. */
-async function copyDirectory(from: string, to: string): Promise<void> {
+export async function copyDirectory(from: string, to: string): Promise<void> {
   await Deno.mkdir(to, { recursive: true, mode: 0o755 });
   for await (const { name, isDirectory } of Deno.readDir(from)) {
     if (isDirectory) await copyDirectory(`${from}/${name}`, `${to}/${name}`);
@@ -58,6 +58,6 @@ async function copyDirectory(from: string, to: string): Promise<void> {
 }
 
 /** Another file system, and a file that is somebody else's, cannot be linked to. */
-async function linkOrCopy(from: string, to: string): Promise<void> {
+export async function linkOrCopy(from: string, to: string): Promise<void> {
   await Deno.link(from, to).catch(() => Deno.copyFile(from, to));
 }

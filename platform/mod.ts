@@ -276,3 +276,4 @@ export interface Component {
   /** Stops serving, releases everything it holds. Idempotent. */
   stop(): Promise<void>;
 }
+export { tcpAddress } from "./address.ts";

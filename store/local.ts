@@ -9,6 +9,8 @@ export type LocalStoreDeps = FrontDeps;
 export interface LocalStore extends Store {
   /** Equal in stores that hold the same pairs, history and leases. Costs a whole snapshot. */
   stateHash(): string;
+  /** The whole state, for the `snapshot` option of another local store. */
+  snapshotBytes(): Uint8Array;
 }
 
 /**
@@ -17,11 +19,16 @@ export interface LocalStore extends Store {
  */
 export function createLocalStore(
   deps: LocalStoreDeps,
-  options: { readonly compaction?: CompactionPolicy; readonly quotaBytes?: number } = {},
+  options: {
+    readonly compaction?: CompactionPolicy;
+    readonly quotaBytes?: number;
+    readonly snapshot?: Uint8Array | undefined;
+  } = {},
 ): LocalStore {
   const parts = createMachine(() => {
     throw new TypeError("A store without a log decodes nothing");
   });
+  if (options.snapshot !== undefined) parts.machine.restore(options.snapshot);
   let applied = 0;
   const term = 1;
   const consensus: Consensus = {
@@ -46,5 +53,8 @@ export function createLocalStore(
   const config = { compaction, leaseExtensionMs: 0, quotaBytes };
   const front = new StoreFront({ machine: parts, consensus, deps, config });
   front.setLeading(true);
-  return Object.assign(front, { stateHash: () => parts.machine.stateHash() });
+  return Object.assign(front, {
+    stateHash: () => parts.machine.stateHash(),
+    snapshotBytes: () => parts.machine.snapshotBytes(),
+  });
 }

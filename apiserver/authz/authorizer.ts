@@ -14,6 +14,7 @@ export interface AuthorizerDeps {
   readonly cacheOf: (info: ResourceInfo) => ResourceCache;
   readonly synced: () => boolean;
   readonly timers: Timers;
+  readonly allowsEverything?: boolean | undefined;
 }
 
 /** Decides from the watch cache. Until the default roles are there, a refusal by role means nothing yet. */
@@ -21,6 +22,7 @@ export class Authorizer {
   readonly #view: NodeView;
   readonly #roles: PolicyView;
   readonly #timers: Timers;
+  readonly #allowsEverything: boolean;
   #loaded = false;
   #waiting: ((loaded: boolean) => void)[] = [];
 
@@ -28,6 +30,7 @@ export class Authorizer {
     this.#view = nodeView(deps.cacheOf);
     this.#roles = new PolicyView(deps.cacheOf, deps.synced);
     this.#timers = deps.timers;
+    this.#allowsEverything = deps.allowsEverything ?? false;
   }
 
   get policy(): Policy {
@@ -35,6 +38,7 @@ export class Authorizer {
   }
 
   decide(user: User, it: Attributes): Decision {
+    if (this.#allowsEverything) return { allowed: true, reason: "" };
     return decide(user, it, this.#view, this.policy);
   }
 

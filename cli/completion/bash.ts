@@ -1,4 +1,5 @@
-import { clusterNames, findCommand, flagValues, quoted } from "./posix.ts";
+import { shellWord } from "../../base/shell.ts";
+import { clusterNames, findCommand, flagValues } from "./posix.ts";
 import type { CommandNode, Values } from "./table.ts";
 
 export function bashCompletion(name: string, commands: readonly CommandNode[]): string {
@@ -6,7 +7,7 @@ export function bashCompletion(name: string, commands: readonly CommandNode[]): 
     const words = [...verbs, ...flags].map(({ word }) => word);
     const more = Array.isArray(argument) ? [...words, ...argument].join(" ") : words.join(" ");
     const files = argument === "files" ? '; [[ $current == -* ]] || COMPREPLY+=($(compgen -f -- "$current"))' : "";
-    return `    ${quoted(at)}) COMPREPLY=($(compgen -W ${quoted(more)} -- "$current"))${files} ;;`;
+    return `    ${shellWord(at)}) COMPREPLY=($(compgen -W ${shellWord(more)} -- "$current"))${files} ;;`;
   });
   return `_${name}() {
   # bash cuts --flag=value in three.
@@ -26,5 +27,7 @@ complete -o filenames -F _${name} ${name}`;
 function offer(values: Values): string {
   if (values === "files") return 'COMPREPLY=($(compgen -f -- "$current"))';
   if (values === "clusters") return `COMPREPLY=($(compgen -W "${clusterNames}" -- "$current"))`;
-  return values === "anything" ? "COMPREPLY=()" : `COMPREPLY=($(compgen -W ${quoted(values.join(" "))} -- "$current"))`;
+  return values === "anything"
+    ? "COMPREPLY=()"
+    : `COMPREPLY=($(compgen -W ${shellWord(values.join(" "))} -- "$current"))`;
 }

@@ -1,3 +1,4 @@
+import { shellWord } from "../../base/shell.ts";
 import type { Verb, VerbGroup } from "../verb.ts";
 import { bashCompletion } from "./bash.ts";
 import { fishCompletion } from "./fish.ts";
@@ -16,7 +17,7 @@ interface ShellWords {
 }
 
 const posix: Omit<ShellWords, "complete"> = {
-  quoted: (word) => `'${word.replaceAll("'", `'\\''`)}'`,
+  quoted: shellWord,
   define: (name, call) => `command -v ${name} >/dev/null || ${name}() { ${call} "$@"; }`,
 };
 

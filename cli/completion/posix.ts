@@ -1,11 +1,7 @@
+import { shellWord } from "../../base/shell.ts";
 import type { CommandNode, Values } from "./table.ts";
 
 /** What bash and zsh share: where on the command line one is, and what may come there. */
-
-/** A text as one word of a shell. */
-export function quoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
-}
 
 /** Sets `at` to the verbs among `words`, which flags and their values may stand between. */
 export function findCommand(commands: readonly CommandNode[]): string {
@@ -30,7 +26,7 @@ export function flagValues(commands: readonly CommandNode[], offer: (values: Val
     flags.flatMap(({ word, short, value }) => {
       if (value === null) return [];
       const names = short === undefined ? [word] : [word, short];
-      return [`    ${names.map((name) => quoted(`${at} ${name}`)).join("|")}) ${offer(value)}; return ;;`];
+      return [`    ${names.map((name) => shellWord(`${at} ${name}`)).join("|")}) ${offer(value)}; return ;;`];
     })
   );
   return ['  case "$at $before" in', ...lines, "  esac"].join("\n");

@@ -1,4 +1,5 @@
-import { clusterNames, findCommand, flagValues, quoted } from "./posix.ts";
+import { shellWord } from "../../base/shell.ts";
+import { clusterNames, findCommand, flagValues } from "./posix.ts";
 import type { CommandNode, Values, Word } from "./table.ts";
 
 export function zshCompletion(name: string, commands: readonly CommandNode[]): string {
@@ -8,7 +9,7 @@ export function zshCompletion(name: string, commands: readonly CommandNode[]): s
       ...(flags.length > 0 ? [`_describe -o flag "(${described(flags)})"`] : []),
       ...(argument === "anything" || argument.length === 0 ? [] : [offer(argument)]),
     ];
-    return `    ${quoted(at)}) ${offers.join("; ")} ;;`;
+    return `    ${shellWord(at)}) ${offers.join("; ")} ;;`;
   });
   return `_${name}() {
   local before=\${words[CURRENT-1]} line=("\${words[@]}")
@@ -26,12 +27,12 @@ compdef _${name} ${name}`;
 
 /** As the elements of an array inside double quotes: \`word:what it is\`, colons and what a shell reads escaped. */
 function described(words: readonly Word[]): string {
-  return words.map(({ word, help }) => quoted(`${word}:${help.replaceAll(":", "\\:")}`)).join(" ")
+  return words.map(({ word, help }) => shellWord(`${word}:${help.replaceAll(":", "\\:")}`)).join(" ")
     .replaceAll(/["$`\\]/g, "\\$&");
 }
 
 function offer(values: Values): string {
   if (values === "files") return "_files";
   if (values === "clusters") return `compadd -- ${clusterNames}`;
-  return values === "anything" ? ":" : `compadd -- ${values.map(quoted).join(" ")}`;
+  return values === "anything" ? ":" : `compadd -- ${values.map(shellWord).join(" ")}`;
 }

@@ -1,4 +1,5 @@
 /** What `doctor --fix` would change so that a user's rootless clusters work, also after a reboot. Nothing here writes. */
+import { shellWord } from "../../base/shell.ts";
 import { freeRange, parseRanges, usualCount } from "../rootless/ids.ts";
 import type { Account } from "../host/sudo.ts";
 import { namespaceSysctls, sysctlPath } from "../host/user_namespaces.ts";
@@ -91,5 +92,5 @@ async function lingerFixes({ hasSystemd, list }: FixMachine, name: string): Prom
 }
 
 function quoted(word: string): string {
-  return /^\w[\w.:@-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return /^\w[\w.:@-]*$/.test(word) ? word : shellWord(word);
 }

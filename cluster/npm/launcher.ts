@@ -1,29 +1,26 @@
 #!/usr/bin/env node
 import { spawn } from "node:child_process";
-import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { engineFlags } from "../model/engine_flags.ts";
+import { findDeno } from "./find_deno.ts";
 import { startedAs } from "./started_as.ts";
 
-/** `sauropod` of the npm package: runs the CLI on the Deno that npm installed with it. The one program here that Node runs. */
+/** `sauropod` of the npm package: runs the CLI on the Deno that npm installed with it. */
 
-function findDeno(): string {
+function denoOrExit(): string {
   try {
-    // Also where npm ran no install scripts, and where nothing can be written.
-    return createRequire(import.meta.url)("deno/install_api.cjs").runInstall();
+    return findDeno();
   } catch (error) {
-    const reason = error instanceof Error ? error.message.split("\n")[0] : String(error);
-    console.error(` ✖ Cannot find the Deno that sauropod runs on: ${reason}`);
-    console.error("   install it without --omit=optional; it is made for Linux with glibc, macOS and Windows");
+    console.error(` ✖ ${error instanceof Error ? error.message : error}`);
     process.exit(1);
   }
 }
 
 const file = (name: string) => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const flags = ["run", "--allow-all", "--no-prompt", "--quiet", "--no-check", `--config=${file("deno.json")}`];
-const child = spawn(findDeno(), [...flags, engineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
+const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
   stdio: "inherit",
   env: {
     DENO_NO_UPDATE_CHECK: "1",

@@ -65,7 +65,7 @@ export class StoreMachine {
     return new SnapshotOfMvcc(this.mvcc);
   }
 
-  /** For tests. */
+  /** The same at once, in one piece. */
   snapshotBytes(): Uint8Array {
     return encodeSnapshot(this.mvcc);
   }

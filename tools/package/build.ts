@@ -7,7 +7,9 @@ import { manualPage } from "../../cli/man.ts";
 import { manualWords } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
 import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
-import { buildFile } from "../../cluster/program.ts";
+import { bundle } from "../../cluster/bundle.ts";
+import { packagedEnvtestBundle } from "../../cluster/envtest/modes.ts";
+import { buildFile, ownProgram } from "../../cluster/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { compiled, filesOf, rewritten } from "./compile.ts";
@@ -18,6 +20,7 @@ import { deno, licencesOf, vendor } from "./vendor.ts";
 /** What programs import; package.json has a name for each. */
 const libraries = [
   "mod.ts",
+  "cluster/npm/on_node.ts",
   "client/mod.ts",
   "client/read_kubeconfig.ts",
   "platform/node/mod.ts",
@@ -73,6 +76,10 @@ async function build(root: string): Promise<string> {
     ...started.map((path) => path.replace(/ts$/, "js")),
   );
   await bundleAddOns(root, target);
+  await Deno.mkdir(`${target}/${packagedEnvtestBundle}`);
+  if (!await bundle(ownProgram, ["envtest"], `${target}/${packagedEnvtestBundle}`)) {
+    throw new Error("Cannot bundle envtest");
+  }
   await write("sauropod.1", manualPage(verbs, { ...manualWords, version: settings.version }));
   const id = `${settings.version}-${await digestOf(target)}`;
   await write(buildFile, id);

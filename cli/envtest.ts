@@ -1,0 +1,57 @@
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { shellWord } from "../base/shell.ts";
+import { type Assets, writeAssets } from "../cluster/envtest/assets.ts";
+import { type EnvtestMode, modeVariable } from "../cluster/envtest/modes.ts";
+import { exitCode, usageError } from "../cluster/errors.ts";
+import { readTextIfPresent } from "../cluster/home.ts";
+import { findOnPath } from "../cluster/host/find_program.ts";
+import { ownProgram } from "../cluster/program.ts";
+import { runInForeground } from "./foreground.ts";
+import { note, print } from "./output.ts";
+
+interface EnvtestRequest {
+  readonly mode: EnvtestMode;
+  readonly dir: string | undefined;
+  readonly command: readonly string[];
+}
+
+/** Resolves to the command's exit code. */
+export async function envtest({ mode, dir, command: [program, ...args] }: EnvtestRequest): Promise<number> {
+  if (program === undefined && dir === undefined) {
+    throw usageError("envtest needs a command or --dir", {
+      hint: "for example: deno task cluster envtest -- go test ./...",
+    });
+  }
+  const directory = resolve(dir ?? await Deno.makeTempDir({ prefix: "sauropod-envtest-" }));
+  try {
+    const kubectl = await kubectlExpression(directory);
+    using assets = await writeAssets(directory, { mode, isSelfContained: dir !== undefined, kubectl });
+    if (program !== undefined) return await runSuite(program, args, assets, mode);
+    print(Object.entries(assets.variables).map(([name, value]) => `export ${name}=${shellWord(value)}`).join("\n"));
+    note(`Ignored flags and failed starts will be listed in ${assets.logFile}`);
+    return exitCode.ok;
+  } finally {
+    if (dir === undefined) await Deno.remove(directory, { recursive: true }).catch(() => {});
+  }
+}
+
+async function runSuite(program: string, args: readonly string[], assets: Assets, mode: EnvtestMode): Promise<number> {
+  const before = await readTextIfPresent(assets.logFile) ?? "";
+  const code = await runInForeground(program, args, { ...assets.variables, [modeVariable]: mode });
+  const logged = (await readTextIfPresent(assets.logFile) ?? "").slice(before.length).split("\n").filter(Boolean);
+  for (const line of new Set(logged)) note(`warning: ${line}`);
+  return code;
+}
+
+/** Few suites call kubectl, so without one on the PATH it is downloaded only at its first use. */
+async function kubectlExpression(directory: string): Promise<string> {
+  const installed = await findOnPath("kubectl");
+  const isStandIn = installed !== null &&
+    await Deno.realPath(installed) === await Deno.realPath(`${directory}/kubectl`).catch(() => null);
+  if (installed !== null && !isStandIn) return shellWord(resolve(installed));
+  const tools = JSON.stringify(pathToFileURL(ownProgram.file("cli/npm_tools.ts")).href);
+  const script = `const tools = await import(${tools}); console.log(await tools.fetchedTool(tools.kubectlTool));`;
+  const words = [ownProgram.deno, "eval", "--quiet", `--config=${ownProgram.file("deno.json")}`, script];
+  return `"$(${words.map(shellWord).join(" ")})"`;
+}

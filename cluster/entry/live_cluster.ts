@@ -1,0 +1,34 @@
+/**
+ * `Cluster.up()` on behalf of a Node program (cluster/npm/child_cluster.ts). argv: its options as JSON.
+ * The cluster lasts until standard input closes, which also happens when that program is killed.
+ */
+import { errorMessage } from "../../base/errors.ts";
+import { CliError } from "../errors.ts";
+import { onSignals } from "../host/processes.ts";
+import { startLiveCluster } from "../live_cluster.ts";
+import type { ChildMessage } from "../npm/child_cluster.ts";
+
+function send(message: ChildMessage): void {
+  try {
+    console.log(JSON.stringify(message));
+  } catch {
+    // The program is gone, and the cluster still has to be removed.
+  }
+}
+
+if (import.meta.main) {
+  const ended = Promise.withResolvers<void>();
+  Deno.stdin.readable.pipeTo(new WritableStream()).then(ended.resolve, ended.resolve);
+  onSignals(ended.resolve);
+  try {
+    const options = JSON.parse(Deno.args[0] ?? "{}");
+    await using cluster = await startLiveCluster({ ...options, onProgress: (progress) => send({ progress }) });
+    send({ ready: { name: cluster.name, kubeconfig: cluster.kubeconfig } });
+    await ended.promise;
+  } catch (error) {
+    const hint = error instanceof CliError && error.hint !== undefined ? `\n${error.hint}` : "";
+    console.error(errorMessage(error) + hint);
+    Deno.exit(1);
+  }
+  Deno.exit(0);
+}

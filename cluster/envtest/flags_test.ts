@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { parseFlags, readApiServerFlags } from "./flags.ts";
+
+Deno.test("parseFlags() reads --flag=value and --flag value alike, in order", () => {
+  const flag = fc.record({ name: fc.stringMatching(/^[a-c][a-c-]?$/), value: fc.string(), isJoined: fc.boolean() });
+  fc.assert(
+    fc.property(fc.array(flag), (flags) => {
+      const args = flags.flatMap(({ name, value, isJoined }) =>
+        isJoined || value.startsWith("-") ? `--${name}=${value}` : [`--${name}`, value]
+      );
+      const expected = [...Map.groupBy(flags, ({ name }) => name)].map((
+        [name, all],
+      ) => [name, all.map(({ value }) => value)]);
+      assert.deepEqual([...parseFlags(args)], expected);
+    }),
+    { seed: 1 },
+  );
+});
+
+Deno.test("readApiServerFlags() warns of each setting that has no effect, without its value", () => {
+  const { warnings, featureGates } = readApiServerFlags([
+    "--allow-privileged",
+    "--oidc-client-secret=hunter2",
+    "--feature-gates=GangScheduling=true,Unknown=true",
+    "--feature-gates",
+    "ClusterTrustBundle=false",
+    "--authorization-mode=Node,RBAC,Webhook",
+  ]);
+  assert.deepEqual(featureGates, ["GangScheduling"]);
+  assert.deepEqual(warnings, [
+    "--oidc-client-secret is not supported and was ignored",
+    "feature gate Unknown cannot be switched here",
+    "authorization mode Webhook is not supported",
+  ]);
+});

@@ -1,0 +1,129 @@
+import { createPrivateKey, createPublicKey } from "node:crypto";
+import {
+  enabledPlugins,
+  openAuditFile,
+  parseAuditPolicy,
+  parseAuthenticationConfiguration,
+  parseTokenFile,
+  type ServerConfig,
+} from "../../apiserver/mod.ts";
+import { parseYaml } from "../../api/codec/yaml.ts";
+import { unshared } from "../../base/bytes.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { textOfFile } from "../../base/text_file.ts";
+import type { Component, Platform } from "../../platform/mod.ts";
+import { snapshotPath } from "./etcd.ts";
+import { type ApiServerFlags, type FlagName, readApiServerFlags } from "./flags.ts";
+import type { EnvtestMode } from "./modes.ts";
+import { startTestServer } from "./server.ts";
+
+const etcdTimeoutMs = 5_000;
+
+/** The stand-in for kube-apiserver. @param warn is told each setting that has no effect */
+export async function startKubeApiServer(
+  args: readonly string[],
+  { mode, warn }: { readonly mode: EnvtestMode; readonly warn: (message: string) => void },
+  platform: Platform,
+): Promise<Component> {
+  const flags = readApiServerFlags(args);
+  flags.warnings.forEach((each) => warn(each));
+  const inCertDir = (name: string) => `${flags.last("cert-dir") ?? "/var/run/kubernetes"}/${name}`;
+  const cert = readFile(flags, "tls-cert-file", inCertDir("apiserver.crt"));
+  const key = pkcs8(readFile(flags, "tls-private-key-file", inCertDir("apiserver.key")));
+  const hasClientCa = flags.last("client-ca-file") !== undefined;
+  const tls = { cert, key, ca: hasClientCa ? readFile(flags, "client-ca-file") : cert };
+  const auditPath = flags.last("audit-policy-file") && flags.last("audit-log-path");
+  const audit = auditPath && {
+    policy: parseAuditPolicy(parseYaml(readFile(flags, "audit-policy-file")).value),
+    log: openAuditFile(auditPath === "-" ? "/dev/stdout" : auditPath, platform),
+  };
+  const etcd = platform.network.http.client({ http2: false, direct: true });
+  // A real etcd, or none, has no snapshot for us: the store then starts empty.
+  const callEtcd = (init: RequestInit) =>
+    etcd.fetch(`${flags.list("etcd-servers")[0]}${snapshotPath}`, {
+      ...init,
+      signal: AbortSignal.timeout(etcdTimeoutMs),
+    })
+      .then(async (response) => response.status === 200 ? await response.bytes() : undefined, () => undefined);
+  const server = await startTestServer({
+    mode,
+    host: flags.last("bind-address") ?? "127.0.0.1",
+    port: Number(flags.last("secure-port") ?? 6443),
+    tls,
+    featureGates: flags.featureGates,
+    config: { ...configOf(flags, tls.ca), admissionPlugins: pluginsOf(flags, warn), ...audit && { audit } },
+    snapshot: await callEtcd({}),
+  }, platform);
+  return {
+    ready: server.ready,
+    // The process exits next, so nothing is drained: clients that still watch would only delay it.
+    async stop() {
+      if (audit) await audit.log.close();
+      await callEtcd({ method: "PUT", body: unshared(server.store.snapshotBytes()) });
+    },
+  };
+}
+
+function readFile(flags: ApiServerFlags, name: FlagName, byDefault?: string): string {
+  const path = flags.last(name) ?? byDefault;
+  if (path === undefined) throw new Error(`--${name} is required`);
+  try {
+    return textOfFile(Deno.readFileSync(path));
+  } catch (cause) {
+    throw new Error(`Cannot read --${name}: ${errorMessage(cause)}`, { cause });
+  }
+}
+
+/** Go also reads PKCS #1 and SEC 1 keys. */
+function pkcs8(pem: string): string {
+  return String(createPrivateKey(pem).export({ type: "pkcs8", format: "pem" }));
+}
+
+function configOf(
+  flags: ApiServerFlags,
+  clientCa: string,
+): Pick<ServerConfig, "serviceAccount"> & Partial<ServerConfig> {
+  const has = (name: FlagName) => flags.last(name) !== undefined;
+  const allowsEverything = !has("authorization-mode") || flags.list("authorization-mode").includes("AlwaysAllow");
+  const privateKeyPem = pkcs8(readFile(flags, "service-account-signing-key-file"));
+  return {
+    serviceAccount: {
+      privateKeyPem,
+      publicKeyPem: String(createPublicKey(privateKeyPem).export({ type: "spki", format: "pem" })),
+      issuer: flags.list("service-account-issuer")[0] ?? "https://kubernetes.default.svc",
+    },
+    serviceCidr: flags.list("service-cluster-ip-range").find((range) => range.includes(".")) ?? "10.0.0.0/24",
+    allowsEverything,
+    authentication: {
+      // Upstream turns anonymous requests off when it authorizes everything.
+      anonymous: { enabled: flags.last("anonymous-auth") !== "false" && !allowsEverything, paths: [], health: true },
+      ...has("token-auth-file") && { tokens: parseTokenFile(readFile(flags, "token-auth-file")) },
+      ...has("authentication-config") &&
+        parseAuthenticationConfiguration(parseYaml(readFile(flags, "authentication-config")).value),
+    },
+    ...has("proxy-client-cert-file") && {
+      frontProxy: {
+        cert: readFile(flags, "proxy-client-cert-file"),
+        key: pkcs8(readFile(flags, "proxy-client-key-file")),
+        ca: readFile(flags, "requestheader-client-ca-file"),
+        allowedNames: flags.list("requestheader-allowed-names"),
+        clientCa,
+      },
+    },
+  };
+}
+
+function pluginsOf(flags: ApiServerFlags, warn: (message: string) => void): { enable: string[]; disable: string[] } {
+  function canSwitch(name: string): boolean {
+    try {
+      return Boolean(enabledPlugins({ enable: [name] }));
+    } catch {
+      warn(`admission plug-in ${name} cannot be switched here`);
+      return false;
+    }
+  }
+  const enable = flags.list("enable-admission-plugins").filter(canSwitch);
+  // NodeRestriction is on by default in our clusters, and off in upstream's apiserver.
+  const offByDefault = enable.includes("NodeRestriction") ? [] : ["NodeRestriction"];
+  return { enable, disable: [...flags.list("disable-admission-plugins").filter(canSwitch), ...offByDefault] };
+}

@@ -1,0 +1,87 @@
+/** Clusters that a child process runs. This file runs on Node as well as on Deno. */
+import { spawn } from "node:child_process";
+import { readFile } from "node:fs/promises";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { createRestClient, createTransport, loadKubeconfig } from "../../client/mod.ts";
+import { createNodePlatform } from "../../platform/node/mod.ts";
+import { isCompiled, programFile } from "../../platform/program/mod.ts";
+import { type EnvtestMode, packagedEnvtestBundle } from "../envtest/modes.ts";
+import type { Progress } from "../lifecycle/wait_ready.ts";
+import type { ClusterOptions, LiveCluster } from "../live_cluster.ts";
+import { engineFlags } from "../model/engine_flags.ts";
+import { findDeno } from "./find_deno.ts";
+
+/** One line of the child's standard output. */
+export interface ChildMessage {
+  readonly progress?: Progress;
+  readonly ready?: { readonly name: string; readonly kubeconfig: string };
+}
+
+export interface EnvtestOptions {
+  /** Default `api`: an apiserver alone. */
+  readonly mode?: EnvtestMode;
+}
+
+const errorLengthMax = 8_000;
+
+/** An apiserver with its store in memory, in one process. */
+export function startEnvtest({ mode = "api" }: EnvtestOptions = {}): Promise<LiveCluster> {
+  const entry = isCompiled() ? `${packagedEnvtestBundle}/envtest.js` : "cluster/entry/envtest.ts";
+  return startChild(entry, ["standalone", String(process.pid), mode]);
+}
+
+export function startClusterInChild({ onProgress, ...options }: ClusterOptions = {}): Promise<LiveCluster> {
+  return startChild("cluster/entry/live_cluster.ts", [JSON.stringify(options)], onProgress);
+}
+
+async function startChild(
+  entry: string,
+  args: string[],
+  onProgress?: (progress: Progress) => void,
+): Promise<LiveCluster> {
+  const flags = ["run", "--allow-all", "--quiet", "--no-check", `--config=${programFile("deno.json")}`, engineFlags];
+  // In a session of its own, so that Ctrl-C does not interrupt it while it cleans up.
+  const child = spawn(findDeno(), [...flags, programFile(entry), ...args], {
+    detached: true,
+    env: { DENO_NO_UPDATE_CHECK: "1", ...process.env },
+  });
+  let errors = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => errors = (errors + text).slice(-errorLengthMax));
+  child.stdin.on("error", () => {});
+  const exited = new Promise<number | null>((resolve) => {
+    child.on("close", resolve).on("error", (error) => (errors += error.message, resolve(null)));
+  });
+  const ready = await new Promise<ChildMessage["ready"]>((resolve) => {
+    createInterface({ input: child.stdout }).on("line", (line) => {
+      const message: ChildMessage = line.startsWith("{") ? JSON.parse(line) : {};
+      if (message.progress !== undefined) onProgress?.(message.progress);
+      if (message.ready !== undefined) resolve(message.ready);
+    });
+    void exited.then(() => resolve(undefined));
+  });
+  if (ready === undefined) throw new Error(errors.trim() || "The cluster's process ended before it was ready");
+  const access = await loadKubeconfig(await readFile(ready.kubeconfig, "utf8"));
+  const transport = createTransport(access, createNodePlatform({ component: "sauropod" }));
+  // A test that forgets to stop the cluster can still exit, and the child then cleans up.
+  const handles: { ref?(): unknown; unref?(): unknown; destroyed?: boolean }[] = [
+    child,
+    child.stdin,
+    child.stdout,
+    child.stderr,
+  ];
+  for (const handle of handles) handle.unref?.();
+  async function stop(): Promise<void> {
+    transport.close();
+    for (const handle of handles) if (!handle.destroyed) handle.ref?.();
+    child.stdin.end();
+    if (await exited !== 0) throw new Error(errors.trim() || "The cluster's process had ended already");
+  }
+  return {
+    ...ready,
+    url: access.endpoints[0] ?? "",
+    client: createRestClient(transport, { encoding: "json", userAgent: "sauropod" }),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}

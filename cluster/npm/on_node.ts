@@ -1,0 +1,10 @@
+/** What `import "sauropod"` gives a Node program: `mod.ts`, with clusters run by a child process. */
+import { startClusterInChild, startEnvtest } from "./child_cluster.ts";
+
+export * as resources from "../../api/resources.ts";
+
+export const Cluster = {
+  up: startClusterInChild,
+  envtest: startEnvtest,
+  sim: (): Promise<never> => Promise.reject(new Error("Cluster.sim runs on Deno only")),
+};
