@@ -8,7 +8,9 @@ import { dashboard } from "./dashboard.ts";
 import { dns } from "./dns.ts";
 import { doctor } from "./doctor.ts";
 import { down } from "./down.ts";
+import { envtest } from "./envtest.ts";
 import { events } from "./events.ts";
+import { explore } from "./explore.ts";
 import { imageVerbs } from "./image.ts";
 import { join } from "./join.ts";
 import { kubeconfig } from "./kubeconfig.ts";
@@ -68,6 +70,8 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   leave,
   snapshotVerbs,
   chaosVerbs,
+  envtest,
+  explore,
   completion(() => verbs),
   version,
 ];

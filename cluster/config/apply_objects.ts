@@ -22,10 +22,10 @@ export async function applyObjects(
   { timers }: { readonly timers: Timers },
 ): Promise<void> {
   for (const { object, file } of objects) {
-    let answer = await applyOne(object, transport);
+    let answer = await applyObject(object, transport);
     for (let waitedMs = 0; answer !== null && answer.isEarly && waitedMs < patienceMs; waitedMs += pauseMs) {
       await timers.sleep(pauseMs);
-      answer = await applyOne(object, transport);
+      answer = await applyObject(object, transport);
     }
     if (answer === null) continue;
     const name = `${object.kind} ${object.metadata?.name ?? ""}`.trim();
@@ -35,13 +35,22 @@ export async function applyObjects(
   }
 }
 
-interface Refusal {
+export interface Refusal {
   readonly message: string;
   /** The same may succeed in a moment. */
   readonly isEarly: boolean;
 }
 
-async function applyOne(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+export function applyObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+  return send("PATCH", object, transport);
+}
+
+/** An object that is not there counts as deleted. */
+export function deleteObject(object: KubeObject, transport: Transport): Promise<Refusal | null> {
+  return send("DELETE", object, transport);
+}
+
+async function send(method: "PATCH" | "DELETE", object: KubeObject, transport: Transport): Promise<Refusal | null> {
   const { apiVersion = "", kind = "", metadata = {} } = object;
   const base = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const headers = { accept: "application/json", "user-agent": userAgent };
@@ -52,14 +61,16 @@ async function applyOne(object: KubeObject, transport: Transport): Promise<Refus
   if (served === undefined) return { message: `there is no kind ${kind} in ${apiVersion}`, isEarly: true };
   const { name = "", namespace = "default" } = metadata;
   const folder = served.namespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  const path = `${base}${folder}/${served.name}/${encodeURIComponent(name)}?fieldManager=cluster-up&force=true`;
-  const response = await transport(path, {
-    method: "PATCH",
-    headers: { ...headers, "content-type": "application/apply-patch+yaml" },
-    body: utf8(JSON.stringify(object)),
-  });
+  const path = `${base}${folder}/${served.name}/${encodeURIComponent(name)}`;
+  const response = method === "DELETE"
+    ? await transport(`${path}?propagationPolicy=Background`, { method, headers })
+    : await transport(`${path}?fieldManager=cluster-up&force=true`, {
+      method,
+      headers: { ...headers, "content-type": "application/apply-patch+yaml" },
+      body: utf8(JSON.stringify(object)),
+    });
   const { message = `status ${response.status}` }: { message?: string } = await response.json().catch(() => ({}));
-  if (response.ok) return null;
+  if (response.ok || method === "DELETE" && response.status === 404) return null;
   return { message, isEarly: response.status === 404 || /service ?account/i.test(message) };
 }
 

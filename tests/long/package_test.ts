@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { EnvtestDriver } from "../../cluster/envtest/testing.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
@@ -24,6 +25,24 @@ const onDeno = `
 import { Cluster, type Node, resources } from "sauropod";
 await using cluster = await Cluster.up({ allInOne: true, controlPlanes: 1, workers: 1, runtime: "process" });
 console.log((await cluster.client.list<Node>(resources.nodes)).items[0]?.metadata?.name);
+`;
+
+const nodeTest = `
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { test } from "node:test";
+import { Cluster, resources } from "sauropod";
+const up = () => Cluster.up({ allInOne: true, controlPlanes: 1, workers: 0, hollowNodes: 3 });
+for (const start of [() => Cluster.envtest({ mode: "full" }), up]) {
+  await test("a cluster comes and goes", async () => {
+    const cluster = await start();
+    assert.equal((await cluster.client.list(resources.nodes)).items.length, 3);
+    assert.ok(existsSync(cluster.kubeconfig));
+    await cluster.stop();
+    assert.ok(!existsSync(cluster.kubeconfig));
+  });
+}
+await test("a bad option is an error", () => assert.rejects(Cluster.up({ controlPlanes: 99 }), /control-planes/));
 `;
 
 /** The files as they are now, committed or not, as a repository of their own: packing writes into it. */
@@ -78,9 +97,28 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
     );
   });
 
+  await t.step("a test on Node starts clusters", async () => {
+    await Deno.writeTextFile(`${project}/cluster.test.js`, nodeTest);
+    const ran = await run("node", ["--test", "--test-reporter=tap"], {
+      cwd: project,
+      env: offline,
+      timeoutMs: 300_000,
+    });
+    assert.match(succeeded(ran), /^# pass 3$/m);
+  });
+
+  await sauropod(project, "envtest", "--dir", `${test.home}/envtest`);
+
   await t.step("from a repository; it takes over a cluster whose own package is gone", async () => {
     await Deno.remove(project, { recursive: true });
     await sauropod(await install("from git", `git+file://${repository}`), "upgrade");
     await runPod("second");
+  });
+
+  await t.step("envtest's stand-ins outlive their package too", async () => {
+    await using driver = new EnvtestDriver();
+    const client = await driver.writeKeys();
+    await driver.startApiServer(`${test.home}/envtest/kube-apiserver`);
+    assert.match(await (await client.raw("/version")).text(), /gitVersion/);
   });
 });

@@ -14,6 +14,7 @@ const needsRegistry: readonly string[] = [
   "tests/long/kubectl_suite_test.ts",
   "tests/long/long_life_test.ts",
   "tests/long/observing_test.ts",
+  "tests/long/operator_test.ts",
   "tests/long/package_test.ts",
   "tests/long/recovery_test.ts",
 ];

@@ -1,0 +1,98 @@
+import { items, record } from "../api/json_value.ts";
+import type { EnvtestMode } from "../cluster/envtest/modes.ts";
+import { createTestKeys } from "../cluster/envtest/standalone.ts";
+import { CliError, exitCode, usageError } from "../cluster/errors.ts";
+import { onSignals } from "../cluster/host/processes.ts";
+import { readUserFile, requireWritableFile, writeUserFile } from "../cluster/user_file.ts";
+import { explore } from "../experiments/explore/explore.ts";
+import { type Fault, readFault } from "../experiments/explore/faults.ts";
+import { operatorUser } from "../experiments/explore/injector.ts";
+import { findingText, junitXml, type Report } from "../experiments/explore/report.ts";
+import { readScenario } from "../experiments/explore/scenario.ts";
+import { createDenoPlatform } from "../platform/deno/mod.ts";
+import { bad, note, ok, print, progress, progressLine } from "./output.ts";
+
+interface ExploreRequest {
+  readonly setup: string;
+  readonly runs: number;
+  readonly seed: number;
+  readonly jobs: number;
+  readonly mode: EnvtestMode;
+  readonly rest: number;
+  readonly settle: number;
+  readonly wait: number;
+  readonly save: string;
+  readonly replay: string | undefined;
+  readonly junit: string | undefined;
+  readonly operator: readonly string[];
+}
+
+const failureFormat = 1;
+const maskedShownMax = 5;
+
+export async function exploreOperator(request: ExploreRequest): Promise<number> {
+  const { runs, seed, jobs, mode, junit, save } = request;
+  for (const flag of ["jobs", "rest", "settle", "wait"] as const) {
+    if (request[flag] <= 0) throw usageError(`--${flag} must be above 0`);
+  }
+  const scenario = await readScenario(request.setup);
+  const replay = request.replay === undefined ? null : await readFailure(request.replay, scenario.steps.length);
+  if (junit !== undefined) await requireWritableFile(junit);
+  const interrupted = new AbortController();
+  using _signals = onSignals(() => interrupted.abort(new CliError(exitCode.interrupted, "Interrupted")));
+  const directory = await Deno.makeTempDir({ prefix: "sauropod-explore-" });
+  const line = progressLine();
+  const startedMs = performance.now();
+  let report: Report;
+  try {
+    report = await explore({
+      ...{ scenario, runs, seed, jobs, mode, replay, directory },
+      ...{ restMs: request.rest, settleMs: request.settle, waitMs: request.wait },
+      command: request.operator,
+      keys: await createTestKeys(operatorUser),
+      signal: interrupted.signal,
+      onProgress(text, isMilestone) {
+        if (!isMilestone) return line.show(text);
+        line.clear();
+        progress(text);
+      },
+    }, createDenoPlatform({ component: "explore", logSink() {} }));
+  } finally {
+    line.clear();
+    await Deno.remove(directory, { recursive: true });
+  }
+  const { finding, masked, records } = report;
+  if (masked.length > 0) {
+    const more = masked.length > maskedShownMax ? ` and ${masked.length - maskedShownMax} more` : "";
+    note(`Not compared, because they differ without faults too: ${masked.slice(0, maskedShownMax).join(", ")}${more}`);
+  }
+  const effort = `${records.length} runs, ${Math.round((performance.now() - startedMs) / 1000)} s`;
+  if (finding === null) ok(`No bug found (${effort})`);
+  else {
+    print(findingText(finding));
+    bad(`Found a bug (${effort})`);
+  }
+  if (junit !== undefined) await writeText(junit, junitXml(report));
+  if (finding !== null && replay === null) {
+    await writeText(save, JSON.stringify({ format: failureFormat, faults: finding.faults }, null, 2) + "\n");
+    note(`to run it again, add --replay ${save}`);
+  }
+  return finding === null ? exitCode.ok : exitCode.violated;
+}
+
+function writeText(path: string, text: string): Promise<void> {
+  return writeUserFile(path, new Blob([text]).stream());
+}
+
+async function readFailure(file: string, steps: number): Promise<Fault[]> {
+  const content = await readUserFile(file);
+  const saved = record(await new Response(content).json().catch(() => null));
+  const faults = items(saved.faults).flatMap((each) => readFault(record(each)) ?? []);
+  if (saved.format !== failureFormat || !Array.isArray(saved.faults) || faults.length < saved.faults.length) {
+    throw usageError(`${file} is not a failure that this version of explore has saved`);
+  }
+  if (faults.some(({ step }) => step > steps)) {
+    throw usageError(`${file} belongs to a scenario with more than ${steps} steps`);
+  }
+  return faults;
+}

@@ -1,0 +1,60 @@
+import { envtestModes } from "../../cluster/envtest/modes.ts";
+import { duration, path, wholeNumber } from "../flags.ts";
+import { verb } from "../verb.ts";
+
+export const explore = verb({
+  name: "explore",
+  summary: "find an operator's bugs by running a scenario under crashes and API faults",
+  flags: {
+    setup: {
+      value: "<file>",
+      help: "the scenario, or a manifest whose objects are applied and deleted",
+      parse: path,
+      required: true,
+    },
+    runs: { value: "<n>", help: "number of runs with seeded faults", parse: wholeNumber, default: 50, max: 100_000 },
+    seed: { value: "<n>", help: "seed of the faults", parse: wholeNumber, default: 1 },
+    jobs: {
+      value: "<n>",
+      help: "runs at once; above 1 the operator must not listen on a fixed port",
+      parse: wholeNumber,
+      default: 1,
+      max: 64,
+    },
+    mode: {
+      value: "<mode>",
+      help: "what runs beside the apiserver, as for envtest",
+      choices: envtestModes,
+      default: "cleanup",
+    },
+    rest: {
+      value: "<duration>",
+      help: "time without writes that ends a step of a run without faults",
+      parse: duration,
+      default: 1_000,
+      defaultText: "1s",
+    },
+    settle: {
+      value: "<duration>",
+      help: "time without writes after which a wrong state is a failure",
+      parse: duration,
+      default: 5_000,
+      defaultText: "5s",
+    },
+    wait: {
+      value: "<duration>",
+      help: "time limit for the operator's start and for each step",
+      parse: duration,
+      default: 30_000,
+      defaultText: "30s",
+    },
+    save: { value: "<file>", help: "where to write a failure's faults", parse: path, default: "explore-failure.json" },
+    replay: { value: "<file>", help: "run only the faults of a saved failure", parse: path },
+    junit: { value: "<file>", help: "write a JUnit XML report", parse: path },
+  },
+  takes: { operator: { help: "the command that runs the operator, after --; it is given KUBECONFIG", many: true } },
+  passesThrough: true,
+  examples: ["deno task cluster explore --setup scenario.yaml -- ./bin/manager"],
+  notes: "The exit code is 4 if a bug was found.",
+  run: async (given) => (await import("../explore.ts")).exploreOperator(given),
+});

@@ -1,0 +1,129 @@
+import { failedError } from "../../cluster/errors.ts";
+import { mapLimit } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { crashPlans, type Fault, seededPlans, type StepActivity } from "./faults.ts";
+import { differenceText, type Finding, type Report, type RunRecord } from "./report.ts";
+import { type Baseline, type RunResult, runScenario, type RunSettings } from "./run.ts";
+import { differences, maskOf } from "./state.ts";
+
+export interface ExploreSettings extends RunSettings {
+  /** Of the runs with seeded faults. */
+  readonly runs: number;
+  readonly seed: number;
+  /** Runs at once. */
+  readonly jobs: number;
+  /** Run these faults and nothing else. */
+  readonly replay: readonly Fault[] | null;
+  /** @param isMilestone worth a line of its own */
+  readonly onProgress: (text: string, isMilestone: boolean) => void;
+}
+
+/** A seed fixes the faults but not the operator's threads, so a failure is tried again. */
+const reruns = 5;
+const shrinkTries = 2;
+/** controller-runtime starts its workers up to 100 ms after its caches are filled. */
+const pauseMsMin = 130;
+
+/** Stops at the first failure, and shrinks it. @throws CliError if the scenario cannot be run even without faults */
+export async function explore(settings: ExploreSettings, platform: Platform): Promise<Report> {
+  const { onProgress, replay, seed } = settings;
+  const records: RunRecord[] = [];
+  async function run(
+    phase: RunRecord["phase"],
+    faults: readonly Fault[],
+    baseline: Baseline | null,
+  ): Promise<RunResult> {
+    const startedMs = platform.clock.monotonic();
+    const result = await runScenario(settings, faults, baseline, platform);
+    records.push({
+      phase,
+      faults,
+      hasFailed: result.failure !== null,
+      seconds: (platform.clock.monotonic() - startedMs) / 1000,
+    });
+    return result;
+  }
+
+  onProgress("Running the scenario twice without faults", true);
+  const quiet: RunResult[] = [];
+  while (quiet.length < 2) {
+    const result = await run("quiet", [], null);
+    if (result.failure !== null) {
+      return { records, seed, masked: [], finding: { faults: [], result, failed: 1, tried: 1 } };
+    }
+    quiet.push(result);
+  }
+  const { baseline, steps } = baselineOf(quiet as [RunResult, RunResult], settings.restMs);
+  const report = (finding: Finding | null): Report => ({ records, seed, masked: [...baseline.masked], finding });
+
+  /** Null if the faults do no harm in any of the runs. */
+  async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {
+    const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => run("rerun", faults, baseline));
+    const failed = all.filter(({ failure }) => failure !== null);
+    const result = failed[0] ?? known;
+    return result && { faults, result, failed: failed.length + (known ? 1 : 0), tried: reruns + (known ? 1 : 0) };
+  }
+  if (replay !== null) return report(await confirm(replay, null));
+
+  for (
+    const [phase, plans] of [["crash", crashPlans(steps)], ["seeded", seededPlans(steps, seed, settings.runs)]] as const
+  ) {
+    const title = phase === "crash"
+      ? "Killing the operator after each write and during each step"
+      : `Injecting faults of seed ${seed}`;
+    onProgress(`${title}: ${plans.length} runs`, true);
+    const found: { faults: readonly Fault[]; result: RunResult }[] = [];
+    let done = 0;
+    await mapLimit(plans, settings.jobs, async (faults) => {
+      if (found.length > 0) return;
+      const result = await run(phase, faults, baseline);
+      if (result.failure !== null) found.push({ faults, result });
+      onProgress(`${++done} of ${plans.length} runs`, done % 25 === 0);
+    });
+    if (found[0] === undefined) continue;
+    let { faults, result } = found[0];
+    onProgress("Found a failure; removing the faults that it does not need, and running it again", true);
+    faults = faults.filter(({ step }) => step <= (result.failure?.step ?? 0));
+    for (const fault of faults) {
+      const fewer = faults.filter((each) => each !== fault);
+      for (let tries = 0; tries < shrinkTries && fewer.length > 0 && faults !== fewer; tries++) {
+        const smaller = await run("shrink", fewer, baseline);
+        if (smaller.failure !== null) [faults, result] = [fewer, smaller];
+      }
+    }
+    return report(await confirm(faults, result));
+  }
+  return report(null);
+}
+
+/** Fields that differ between two runs without faults, such as generated passwords, are not compared later. */
+function baselineOf(
+  [first, second]: [RunResult, RunResult],
+  restMs: number,
+): { baseline: Baseline; steps: StepActivity[] } {
+  if (first.steps.every(({ writes }) => writes === 0)) {
+    throw failedError("The operator wrote nothing during the scenario, so there is nothing to explore", {
+      hint: `check that it watches the scenario's namespace and kinds, or raise --rest if it is slow\n${first.output}`
+        .trimEnd(),
+    });
+  }
+  const varying = first.states.flatMap((state, step) => differences(state, second.states[step] ?? new Map()));
+  const objects = varying.filter(({ field }) => field === "");
+  if (objects.length > 0) {
+    throw failedError(`Two runs without faults made different objects:\n${differenceText(objects)}`, {
+      hint: "raise --rest if the operator had not finished, or list the kind under ignore in the scenario",
+    });
+  }
+  return {
+    baseline: {
+      states: first.states,
+      masked: new Set(varying.map(maskOf)),
+      watched: new Set(first.watched).intersection(second.watched),
+      pauseMs: Math.min(restMs, Math.max(pauseMsMin, 1.25 * Math.min(first.pauseMs, second.pauseMs))),
+    },
+    steps: first.steps.map(({ writes, notified }, step) => ({
+      writes: Math.max(writes, second.steps[step]?.writes ?? 0),
+      notified,
+    })),
+  };
+}

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import type { Json } from "../../api/json_value.ts";
+import { faultText, readFault, seededPlans } from "./faults.ts";
+import { junitXml } from "./report.ts";
+import { readScenario, stepText } from "./scenario.ts";
+import { differences, stateOf } from "./state.ts";
+
+function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
+  const uid = `${digit.repeat(8)}-0000-4000-8000-000000000000`;
+  const conditions = [{ type: "Ready", status: ready, lastTransitionTime: `2026-01-0${digit}T00:00:00Z` }, {
+    type: "Synced",
+  }];
+  return [
+    { kind: "Job", metadata: { name: `setup-${suffix}`, generateName: "setup-", uid, resourceVersion: digit } },
+    {
+      kind: "Site",
+      metadata: { name: "blog", generation: Number(digit) },
+      status: {
+        observedGeneration: Number(digit),
+        message: `job setup-${suffix} (${uid}) ran`,
+        conditions: digit === "1" ? conditions : conditions.toReversed(),
+      },
+    },
+    { kind: "Event", metadata: { name: digit } },
+  ];
+}
+
+Deno.test("states are equal but for generated names, UIDs, times, versions and the order of conditions", () => {
+  const expected = stateOf(objectsOfRun("abcde", "1", "True"), []);
+  assert.deepEqual(differences(expected, stateOf(objectsOfRun("vwxyz", "2", "True"), [])), []);
+  const wrong = [...objectsOfRun("vwxyz", "2", "False"), ...objectsOfRun("fghjk", "2", "").slice(0, 1)];
+  assert.deepEqual(differences(expected, stateOf(wrong, [])).map(({ object, field }) => `${object} ${field}`), [
+    "Job setup-* (2) ",
+    "Site blog status.conditions[Ready].status",
+  ]);
+  const ignored = [{ kind: "Job" }, { kind: "Site", field: "status.conditions" }];
+  assert.deepEqual(differences(stateOf(objectsOfRun("abcde", "1", "True"), ignored), stateOf(wrong, ignored)), []);
+});
+
+Deno.test("seededPlans() tries every fault, the same way for the same seed, and they can be read back", () => {
+  const steps = [{ writes: 0, notified: ["pods"] }, { writes: 3, notified: ["pods", "sites"] }];
+  const plans = seededPlans(steps, 7, 10);
+  assert.deepEqual(seededPlans(steps, 7, 10), plans);
+  assert.notDeepEqual(seededPlans(steps, 8, 10), plans);
+  assert.equal(new Set(plans.flat().filter(({ kind }) => kind !== "kill" && kind !== "down").map(faultText)).size, 10);
+  for (const fault of plans.flat()) assert.deepEqual(readFault(JSON.parse(JSON.stringify(fault))), fault);
+  assert.equal(readFault({ kind: "kill", step: 1 }), null);
+});
+
+Deno.test("readScenario() turns a plain manifest into steps, and names what is wrong with a scenario", async () => {
+  const file = await Deno.makeTempFile();
+  const read = (text: string) => Deno.writeTextFile(file, text).then(() => readScenario(file));
+  const object = (kind: string, name: string) => `{apiVersion: v1, kind: ${kind}, metadata: {name: ${name}}}`;
+  try {
+    const { setup, steps } = await read(`\ufeff${object("Namespace", "a")}\r\n---\r\n${object("Secret", "b")}\r\n`);
+    assert.deepEqual([setup.length, steps.map(stepText)], [1, ["apply Secret b", "delete Secret b"]]);
+    await assert.rejects(read("steps: [{aply: x.yaml}]"), /step 1 has the unknown field "aply"/);
+    await assert.rejects(read("steps: [{apply: missing.yaml}]"), /missing\.yaml/);
+    await assert.rejects(read("steps: [{apply: {apiVersion: v1, kind: Secret}}]"), /has no metadata.name/);
+    await assert.rejects(read(""), /no steps/);
+  } finally {
+    await Deno.remove(file);
+  }
+});
+
+Deno.test("junitXml() keeps an operator's text as text", () => {
+  const failure = { step: 1, reason: "crashes", differences: [] } as const;
+  const result = {
+    states: [],
+    steps: [],
+    watched: new Set<string>(),
+    pauseMs: 0,
+    story: [],
+    failure,
+    output: "</failure>\x1b&",
+  };
+  const xml = junitXml({ records: [], seed: 1, masked: [], finding: { faults: [], result, failed: 1, tried: 1 } });
+  assert.match(xml, /failures="1".*&lt;\/failure&gt;\?&amp;/s);
+});

@@ -1,0 +1,197 @@
+import { conflict, expired, internal, timeout } from "../../api/status.ts";
+import type { Exchange, Filter } from "../../apiserver/mod.ts";
+import type { ResourceRequest } from "../../apiserver/request_info.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
+import type { Platform } from "../../platform/mod.ts";
+import type { Fault, StepActivity } from "./faults.ts";
+
+/** The user of the operator's kubeconfig. Nobody else's requests are touched. */
+export const operatorUser = "operator";
+
+/** Writes that are no part of the operator's work. */
+const bookkeeping = /^(events|leases|(token|(self|local)?subject[a-z]*)reviews)$/;
+/** A stream's chunks are small, and the pump reads on while they are held back. */
+const heldChunksMax = 10_000;
+
+interface Watch {
+  readonly resource: string;
+  release(): void;
+  /** Ends the stream without what was held back. */
+  end(): void;
+}
+
+export interface InjectorDeps extends Pick<Platform, "clock" | "timers"> {
+  /** Kills the operator; resolves when it is gone. */
+  kill(): Promise<void>;
+  /** The name of the object of this kind that was created last. */
+  newest(kind: string): string | undefined;
+  /** Adds a line to the run's story. */
+  record(line: string): void;
+}
+
+/** The apiserver's filter that injects faults into the operator's requests, and observes them. */
+export class FaultInjector {
+  /** When the operator last wrote, opened a watch, or met a fault. */
+  lastActivityMs = 0;
+  /** The longest time that passed between two such moments within a step. */
+  longestPauseMs = 0;
+  /** Whether the running instance has sent any request. */
+  hasConnected = false;
+  /** `namespace/name` of the Leases that the operator has used. */
+  readonly leases = new Set<string>();
+  readonly #deps: InjectorDeps;
+  readonly #watches = new Set<Watch>();
+  readonly #held = new Set<string>();
+  /** Resources whose next resumed watch is told that its resourceVersion is too old. */
+  readonly #expired = new Set<string>();
+  #faults: readonly Fault[] = [];
+  #writes = 0;
+  #notified = new Set<string>();
+
+  constructor(deps: InjectorDeps) {
+    this.#deps = deps;
+  }
+
+  get activity(): StepActivity {
+    return { writes: this.#writes, notified: [...this.#notified] };
+  }
+
+  get watched(): Set<string> {
+    return new Set(this.#watches.values().map(({ resource }) => resource));
+  }
+
+  get isHolding(): boolean {
+    return this.#held.size > 0;
+  }
+
+  /** @param faults those of this step */
+  beginStep(faults: readonly Fault[]): void {
+    [this.#faults, this.#writes, this.#notified] = [faults, 0, new Set()];
+    this.lastActivityMs = this.#deps.clock.monotonic();
+    for (const fault of faults) {
+      if (!("resource" in fault) || this.#held.has(fault.resource)) continue;
+      this.#held.add(fault.resource);
+      this.#deps.record(`! events of ${fault.resource} stop reaching the operator`);
+    }
+  }
+
+  /** Ends the step's watch faults. */
+  releaseWatches(): void {
+    for (const resource of this.#held) {
+      const isBroken = this.#faults.some((each) => each.kind === "broken-watch" && each.resource === resource);
+      this.#deps.record(isBroken ? `! the watch of ${resource} expires` : `! the delayed events of ${resource} arrive`);
+      if (isBroken) this.#expired.add(resource);
+      this.#held.delete(resource);
+      for (const watch of this.#watches) if (watch.resource === resource) watch[isBroken ? "end" : "release"]();
+    }
+    this.lastActivityMs = this.#deps.clock.monotonic();
+  }
+
+  /** Forgets the connections of an instance that has ended. */
+  disconnect(): void {
+    for (const watch of this.#watches) watch.end();
+    this.#expired.clear();
+    this.hasConnected = false;
+    this.lastActivityMs = this.#deps.clock.monotonic();
+  }
+
+  readonly filter: Filter = async (exchange, next) => {
+    if (exchange.user.name !== operatorUser) return await next(exchange);
+    if (!this.hasConnected) this.lastActivityMs = this.#deps.clock.monotonic();
+    this.hasConnected = true;
+    const { info } = exchange;
+    if (info.kind !== "resource") return await next(exchange);
+    if (info.verb === "watch") return await this.#watch(exchange, info, next);
+    if (info.info.resource === "leases" && info.name !== "") this.leases.add(`${info.namespace}/${info.name}`);
+    const isWork = !["get", "list"].includes(info.verb) && !bookkeeping.test(info.info.resource) &&
+      !info.query.has("dryRun");
+    return await (isWork ? this.#write(exchange, info, next) : next(exchange));
+  };
+
+  #noteActivity(): void {
+    const now = this.#deps.clock.monotonic();
+    this.longestPauseMs = Math.max(this.longestPauseMs, now - this.lastActivityMs);
+    this.lastActivityMs = now;
+  }
+
+  async #write(exchange: Exchange, request: ResourceRequest, next: Parameters<Filter>[1]): Promise<Response> {
+    const { verb, info, name, subresource } = request;
+    const write = ++this.#writes;
+    const has = (kind: Fault["kind"]) =>
+      this.#faults.some((each) => each.kind === kind && "write" in each && each.write === write);
+    const record = (outcome: string, target = name) =>
+      this.#deps.record(
+        `write ${write}: ${verb} ${info.kind}${target && ` ${target}`}${subresource && `/${subresource}`}${outcome}`,
+      );
+    this.#noteActivity();
+    if (has("conflict")) {
+      const canConflict = verb === "update" || verb === "patch" && fromUtf8(exchange.body).includes("resourceVersion");
+      record("");
+      this.#deps.record(`! the write is refused with ${canConflict ? "a conflict" : "an internal error"}`);
+      throw canConflict ? conflict(info, name) : internal(new Error("injected by sauropod explore"));
+    }
+    const [outcome] = await Promise.allSettled([next(exchange)]);
+    if (outcome.status === "rejected") record(` (${outcome.reason?.status?.reason ?? "failed"})`);
+    // The name of a new object is in the body, which may be protobuf, or is generated.
+    else record("", name || verb === "create" && this.#deps.newest(info.kind) || "");
+    this.lastActivityMs = this.#deps.clock.monotonic();
+    if (has("kill")) {
+      this.#deps.record("! the operator is killed before it sees the response, and starts again");
+      await this.#deps.kill();
+    } else if (has("lost-response")) {
+      this.#deps.record("! the response is lost, and the operator sees a timeout");
+      throw timeout("the response was dropped by sauropod explore");
+    }
+    if (outcome.status === "rejected") throw outcome.reason;
+    return outcome.value;
+  }
+
+  async #watch(exchange: Exchange, { info, query }: ResourceRequest, next: Parameters<Filter>[1]): Promise<Response> {
+    const resource = info.group === "" ? info.resource : `${info.resource}.${info.group}`;
+    const isResumed = !["", "0"].includes(query.get("resourceVersion") ?? "") && !query.has("sendInitialEvents");
+    if (this.#expired.delete(resource) && isResumed) {
+      const error = expired("too old resource version");
+      // Only client-go asks for protobuf, and it understands the plain status as well.
+      if (exchange.request.headers.get("accept")?.includes("protobuf")) throw error;
+      return new Response(`${JSON.stringify({ type: "ERROR", object: error.status })}\n`, {
+        headers: { "content-type": "application/json" },
+      });
+    }
+    const response = await next(exchange);
+    this.#noteActivity();
+    return response.ok && response.body !== null
+      ? new Response(this.#relay(resource, response.body), response)
+      : response;
+  }
+
+  #relay(resource: string, source: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
+    const reader = source.getReader();
+    const pending: Uint8Array[] = [];
+    let sink: ReadableStreamDefaultController<Uint8Array> | undefined;
+    const stop = () => this.#watches.delete(watch) && Boolean(reader.cancel().catch(() => {}));
+    const watch: Watch = {
+      resource,
+      release: () => pending.splice(0).forEach((chunk) => sink?.enqueue(chunk)),
+      end: () => void (stop() && sink?.close()),
+    };
+    const pump = async () => {
+      for (
+        let next;
+        !(next = await reader.read()).done && this.#watches.has(watch) && pending.length < heldChunksMax;
+      ) {
+        // The apiserver reuses its buffers.
+        pending.push(next.value.slice());
+        this.#notified.add(resource);
+        if (!this.#held.has(resource)) watch.release();
+      }
+    };
+    this.#watches.add(watch);
+    return new ReadableStream({
+      start(controller) {
+        sink = controller;
+        pump().then(watch.end, watch.end);
+      },
+      cancel: () => void stop(),
+    });
+  }
+}

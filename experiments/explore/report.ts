@@ -1,0 +1,90 @@
+import { escapeHtml } from "../report_plots.ts";
+import { type Fault, faultText } from "./faults.ts";
+import type { Failure, RunResult } from "./run.ts";
+import type { Difference } from "./state.ts";
+
+export interface RunRecord {
+  readonly phase: "quiet" | "crash" | "seeded" | "shrink" | "rerun";
+  readonly faults: readonly Fault[];
+  readonly hasFailed: boolean;
+  readonly seconds: number;
+}
+
+export interface Finding {
+  readonly faults: readonly Fault[];
+  /** A run that failed with these faults. */
+  readonly result: RunResult;
+  readonly failed: number;
+  readonly tried: number;
+}
+
+export interface Report {
+  readonly records: readonly RunRecord[];
+  readonly seed: number;
+  /** Fields that were not compared because they differ without faults too. */
+  readonly masked: readonly string[];
+  readonly finding: Finding | null;
+}
+
+const differencesMax = 30;
+const storyLinesMax = 80;
+const valueLengthMax = 200;
+
+const verdicts: Readonly<Record<Failure["reason"], string>> = {
+  differs: "the objects differ from those of a run without faults",
+  restless: "the writes do not come to rest",
+  crashes: "the operator keeps crashing",
+};
+
+export function differenceText(all: readonly Difference[]): string {
+  const shown = (value = "absent") => value.length > valueLengthMax ? `${value.slice(0, valueLengthMax)}...` : value;
+  const lines = all.slice(0, differencesMax).map(({ object, field, expected, actual }) =>
+    field === ""
+      ? `  ${object} ${actual === undefined ? "is missing" : "should not exist"}`
+      : `  ${object}: ${field} is ${shown(actual)}, expected ${shown(expected)}`
+  );
+  return [...lines, ...all.length > lines.length ? [`  and ${all.length - lines.length} more`] : []].join("\n");
+}
+
+function verdictOf({ result: { failure } }: Finding): string {
+  return `${failure?.step ? `After step ${failure.step}` : "After the operator's start"}, ${
+    verdicts[failure?.reason ?? "differs"]
+  }`;
+}
+
+export function findingText(finding: Finding): string {
+  const { faults, result: { story, failure, output }, failed, tried } = finding;
+  // A long story keeps its steps and faults, and its first writes.
+  const lines = story.filter((line, index) => index < storyLinesMax || !line.startsWith("  write"));
+  return [
+    ...lines,
+    ...lines.length < story.length ? ["  (later writes are left out)"] : [],
+    "",
+    `${verdictOf(finding)}${failure?.differences.length ? `:\n${differenceText(failure.differences)}` : "."}`,
+    ...failure?.reason === "crashes" ? ["", "The operator's last output:", output.trimEnd()] : [],
+    "",
+    faults.length === 0
+      ? "No fault was injected."
+      : `Faults: ${faults.map(faultText).join(", ")}. With them ${failed} of ${tried} runs failed.`,
+  ].join("\n");
+}
+
+/** One test case for each run of the search. The finding is the one failure. */
+export function junitXml({ records, finding }: Report): string {
+  // deno-lint-ignore no-control-regex -- XML 1.0 cannot hold these characters, even escaped
+  const escape = (text: string) => escapeHtml(text.toWellFormed().replace(/[\x00-\x08\x0b-\x1f\ufffe\uffff]/g, "?"));
+  const nameOf = (faults: readonly Fault[]) => escape(faults.map(faultText).join(", ") || "no faults");
+  const cases = records.filter(({ hasFailed, phase }) => !hasFailed && phase !== "shrink").map((each, index) =>
+    `  <testcase classname="explore.${each.phase}" name="${index + 1}: ${nameOf(each.faults)}" time="${
+      each.seconds.toFixed(3)
+    }"/>`
+  );
+  if (finding !== null) {
+    cases.push(
+      `  <testcase classname="explore.failure" name="${nameOf(finding.faults)}">` +
+        `<failure message="${escape(verdictOf(finding))}">${escape(findingText(finding))}</failure></testcase>`,
+    );
+  }
+  const head = `<testsuite name="explore" tests="${cases.length}" failures="${finding === null ? 0 : 1}" errors="0">`;
+  return ['<?xml version="1.0" encoding="UTF-8"?>', head, ...cases, "</testsuite>", ""].join("\n");
+}

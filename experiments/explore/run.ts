@@ -1,0 +1,251 @@
+import type { Json } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { fromUtf8, utf8 } from "../../base/bytes.ts";
+import type { Transport } from "../../client/mod.ts";
+import { applyObject, deleteObject } from "../../cluster/config/apply_objects.ts";
+import type { EnvtestMode } from "../../cluster/envtest/modes.ts";
+import { startTestServer, type TestServer } from "../../cluster/envtest/server.ts";
+import type { TestKeys } from "../../cluster/envtest/standalone.ts";
+import { CliError, failedError } from "../../cluster/errors.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import type { Fault, StepActivity } from "./faults.ts";
+import { FaultInjector } from "./injector.ts";
+import { OperatorProcess } from "./operator_process.ts";
+import { type Scenario, type Step, stepText } from "./scenario.ts";
+import { type Difference, differences, isIgnoredKind, type State, stateOf } from "./state.ts";
+
+export interface RunSettings {
+  readonly scenario: Scenario;
+  readonly command: readonly string[];
+  readonly mode: EnvtestMode;
+  readonly keys: TestKeys;
+  /** For kubeconfigs. */
+  readonly directory: string;
+  /** Without faults, a step is over when nothing was written for this long. */
+  readonly restMs: number;
+  /** With faults, a wrong state is a failure when nothing was written for this long. */
+  readonly settleMs: number;
+  /** The limit for the operator's start, and for a step. */
+  readonly waitMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** What the runs without faults have shown. */
+export interface Baseline {
+  /** After each step. */
+  readonly states: readonly State[];
+  readonly masked: ReadonlySet<string>;
+  /** The operator is up when it watches these. */
+  readonly watched: ReadonlySet<string>;
+  /** A step with the right state is over when nothing was written for this long. */
+  readonly pauseMs: number;
+}
+
+export interface Failure {
+  readonly step: number;
+  readonly reason: "differs" | "restless" | "crashes";
+  readonly differences: readonly Difference[];
+}
+
+export interface RunResult extends Omit<Baseline, "masked"> {
+  readonly steps: readonly StepActivity[];
+  readonly failure: Failure | null;
+  /** What happened, a line each. Faults begin with "!". */
+  readonly story: readonly string[];
+  /** The end of the operator's output. */
+  readonly output: string;
+}
+
+const pollMs = 10;
+const crashesMax = 5;
+const storyLinesMax = 1_000;
+
+/** Runs the scenario once on a new test server. Without a baseline, any crash is an error. @throws CliError */
+export async function runScenario(
+  settings: RunSettings,
+  faults: readonly Fault[],
+  baseline: Baseline | null,
+  platform: Platform,
+): Promise<RunResult> {
+  const run = new Run(settings, baseline, platform);
+  const { keys, mode } = settings;
+  const server = await startTestServer(
+    { ...keys, mode, host: "127.0.0.1", port: 0, filter: run.injector.filter },
+    platform,
+  );
+  try {
+    await server.ready;
+    return await run.play(server, faults);
+  } finally {
+    await run.operator.kill();
+    run.injector.disconnect();
+    await server.stop();
+    await Deno.remove(run.kubeconfig).catch(() => {});
+  }
+}
+
+class Run {
+  readonly injector: FaultInjector;
+  readonly operator: OperatorProcess;
+  readonly kubeconfig: string;
+  readonly #settings: RunSettings;
+  readonly #baseline: Baseline | null;
+  readonly #platform: Platform;
+  readonly #story: string[] = [];
+  /** By their keys in the store: all that were written since the server was ready. */
+  readonly #objects = new Map<string, Json>();
+  readonly #newest = new Map<string, string>();
+  #state: State | null = null;
+  #lastChangeMs = 0;
+  #crashes = 0;
+  #stopping: Promise<void> = Promise.resolve();
+
+  constructor(settings: RunSettings, baseline: Baseline | null, platform: Platform) {
+    [this.#settings, this.#baseline, this.#platform] = [settings, baseline, platform];
+    this.kubeconfig = `${settings.directory}/${platform.random.uuid()}.json`;
+    this.operator = new OperatorProcess(settings.command, this.kubeconfig, platform);
+    this.injector = new FaultInjector({
+      ...platform,
+      kill: () => this.#kill(),
+      newest: (kind) => this.#newest.get(kind),
+      record: (line) => this.#record(line),
+    });
+  }
+
+  async play(server: TestServer, faults: readonly Fault[]): Promise<RunResult> {
+    const { scenario, keys } = this.#settings;
+    const transport: Transport = (path, { method, headers, body }) =>
+      server.admin.fetch(server.url + path, { method, headers, body: body?.slice() ?? null });
+    this.#follow(server);
+    await Deno.writeTextFile(this.kubeconfig, keys.kubeconfig(server.url), { mode: 0o600 });
+    await this.#perform({ apply: scenario.setup, delete: [] }, transport, false);
+    const [states, steps]: [State[], StepActivity[]] = [[], []];
+    let [watched, failure]: [Set<string>, Failure | null] = [new Set(), null];
+    for (let index = 0; index <= scenario.steps.length && failure === null; index++) {
+      const [step, own] = [scenario.steps[index - 1], faults.filter((fault) => fault.step === index)];
+      this.#story.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
+      if (own.some(({ kind }) => kind === "down")) {
+        this.#record("! the operator is down while this is applied, and then starts again");
+        await this.#kill();
+      }
+      this.injector.beginStep(own);
+      if (step !== undefined) await this.#perform(step, transport, true);
+      failure = await this.#awaitRest(index, transport);
+      states.push(this.#currentState());
+      steps.push(this.injector.activity);
+      if (index === 0) watched = this.injector.watched;
+    }
+    const { injector: { longestPauseMs }, operator: { output } } = this;
+    return { states, steps, watched, pauseMs: longestPauseMs, failure, story: this.#story, output };
+  }
+
+  #record(line: string): void {
+    if (this.#story.length < storyLinesMax) this.#story.push(`  ${line}`);
+  }
+
+  #follow({ store }: TestServer): void {
+    store.watch({ key: utf8("/registry/"), rangeEnd: utf8("/registry0") }, {
+      onEvents: (events) => {
+        for (const { type, kv } of events) {
+          const key = fromUtf8(kv.key);
+          const object: Json | null = type === "put" && kv.value[0] === 0x7b ? JSON.parse(fromUtf8(kv.value)) : null;
+          if (typeof object?.kind === "string" && !isIgnoredKind(object.kind, this.#settings.scenario.ignore)) {
+            this.#objects.set(key, object);
+            if (kv.version === 1) this.#newest.set(object.kind, key.slice(key.lastIndexOf("/") + 1));
+          } else if (!this.#objects.delete(key)) continue;
+          [this.#state, this.#lastChangeMs] = [null, this.#platform.clock.monotonic()];
+        }
+      },
+      onClose() {},
+    });
+  }
+
+  #currentState(): State {
+    return this.#state ??= stateOf([...this.#objects.values()], this.#settings.scenario.ignore);
+  }
+
+  #kill(): Promise<void> {
+    return this.#stopping = this.operator.kill().then(() => this.injector.disconnect());
+  }
+
+  /** Starts the operator unless it runs, as a kubelet would. False: it has crashed too often. */
+  async #keepRunning(transport: Transport): Promise<boolean> {
+    const { operator, injector } = this;
+    if (operator.exit !== null) {
+      if (this.#baseline === null) {
+        throw this.#operatorError(`ended with ${operator.exit} although no fault was injected`);
+      }
+      this.#record(`the operator ends with ${operator.exit}, and starts again`);
+      if (++this.#crashes > crashesMax) return false;
+      await this.#kill();
+    }
+    if (operator.isStarted) return true;
+    await this.#stopping;
+    // Its successor would wait for the Lease of its leader election to expire.
+    for (const [namespace = "", name = ""] of injector.leases.values().map((each) => each.split("/"))) {
+      await deleteObject(
+        { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { namespace, name } },
+        transport,
+      );
+    }
+    operator.start();
+    return true;
+  }
+
+  #operatorError(what: string): CliError {
+    const output = this.operator.output.trimEnd();
+    return failedError(`The operator ${what}`, {
+      hint: output === ""
+        ? "it printed nothing; it has to use the cluster that KUBECONFIG names"
+        : `its last output:\n${output}`,
+    });
+  }
+
+  async #perform(step: Step, transport: Transport, hasOperator: boolean): Promise<void> {
+    const { waitMs, signal } = this.#settings;
+    const write = async (object: KubeObject, send: typeof applyObject) => {
+      let refusal = "";
+      await poll(this.#platform, { timeoutMs: Math.min(waitMs, 10_000), intervalMs: pollMs, signal }, async () => {
+        const { message = "", isEarly = false } = await send(object, transport) ?? {};
+        refusal = message;
+        // The operator may serve the webhook itself.
+        const needsOperator = hasOperator && /failed calling webhook|conversion webhook/.test(message);
+        return !(needsOperator ? await this.#keepRunning(transport) : isEarly);
+      });
+      if (refusal === "") return;
+      throw failedError(`The scenario's ${object.kind} ${object.metadata?.name} was refused: ${refusal}`);
+    };
+    for (const object of step.delete) await write(object, deleteObject);
+    for (const object of step.apply) await write(object, applyObject);
+  }
+
+  async #awaitRest(step: number, transport: Transport): Promise<Failure | null> {
+    const { injector } = this;
+    const { restMs, settleMs, waitMs, signal } = this.#settings;
+    const { clock, timers } = this.#platform;
+    const baseline = this.#baseline;
+    const compare = () =>
+      baseline === null ? [] : differences(baseline.states[step] ?? new Map(), this.#currentState(), baseline.masked);
+    const startedMs = clock.monotonic();
+    for (;; await timers.sleep(pollMs, signal)) {
+      if (!await this.#keepRunning(transport)) return { step, reason: "crashes", differences: compare() };
+      const now = clock.monotonic();
+      const idleMs = now - Math.max(injector.lastActivityMs, this.#lastChangeMs);
+      const pauseMs = baseline?.pauseMs ?? restMs;
+      const isUp = injector.hasConnected && (baseline === null || baseline.watched.isSubsetOf(injector.watched));
+      if (injector.isHolding) {
+        // Events stay away until the operator has done all that it does without them.
+        if (injector.hasConnected && idleMs >= pauseMs || now - startedMs >= settleMs) injector.releaseWatches();
+      } else if (isUp && idleMs >= pauseMs && compare().length === 0) return null;
+      else if (isUp && baseline !== null && idleMs >= Math.max(settleMs, pauseMs)) {
+        return { step, reason: "differs", differences: compare() };
+      } else if (now - startedMs >= waitMs + (baseline === null ? restMs : 2 * settleMs)) {
+        if (!injector.hasConnected) throw this.#operatorError(`sent no request within ${waitMs / 1000} s`);
+        const found = compare();
+        if (found.length === 0 && idleMs >= pauseMs) return null;
+        return { step, reason: found.length > 0 ? "differs" : "restless", differences: found };
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+import { dig, isRecord, type Json, text } from "../../api/json_value.ts";
+
+/** Objects by `Kind namespace/name`, each as its fields' JSON by path. Whatever differs between equal runs is left out. */
+export type State = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
+/** Leaves out a kind, a field and all below it, or a field of a kind. */
+export interface Ignored {
+  readonly kind?: string | undefined;
+  readonly field?: string | undefined;
+}
+
+export interface Difference {
+  readonly object: string;
+  /** "" if the whole object is missing or surplus. */
+  readonly field: string;
+  readonly expected: string | undefined;
+  readonly actual: string | undefined;
+}
+
+const alwaysIgnored: readonly Ignored[] = [
+  ...["Event", "Lease", "IPAddress"].map((kind) => ({ kind })),
+  ...["resourceVersion", "generation", "managedFields"].map((field) => ({ field: `metadata.${field}` })),
+  { field: "metadata.annotations.deployment.kubernetes.io/revision" },
+  { field: "metadata.annotations.deprecated.daemonset.template.generation" },
+  { kind: "Node", field: "status" },
+  { kind: "Endpoints", field: "subsets" },
+  { kind: "EndpointSlice", field: "endpoints" },
+  ...["spec.nodeName", "status.containerStatuses", "status.initContainerStatuses"].map((field) => ({
+    kind: "Pod",
+    field,
+  })),
+];
+
+/** UIDs, times, and the addresses that the test server gives to Services and pods. */
+const arbitrary: readonly (readonly [RegExp, string])[] = [
+  [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uid>"],
+  [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g, "<time>"],
+  [/\b(10\.0\.0|100\.64\.\d+)\.\d+\b/g, "<address>"],
+];
+
+export function isIgnoredKind(kind: string, ignored: readonly Ignored[]): boolean {
+  return [...alwaysIgnored, ...ignored].some((each) => each.kind === kind && each.field === undefined);
+}
+
+/** Old ReplicaSets are a Deployment's history, which depends on timing. */
+function isHistory(object: Json): boolean {
+  return object.kind === "ReplicaSet" && dig(object, "spec", "replicas") === 0 &&
+    dig(object, "metadata", "ownerReferences") !== undefined;
+}
+
+export function stateOf(objects: readonly Json[], ignored: readonly Ignored[]): State {
+  const generated = new Map(objects.flatMap(({ metadata }): [string, string][] => {
+    const [name, prefix] = [text(dig(metadata, "name")), text(dig(metadata, "generateName"))];
+    // A StatefulSet's pods have a generateName too, but their ordinal is not random.
+    return prefix !== "" && /^[a-z0-9]{5}$/.test(name.slice(Math.min(prefix.length, 58))) ? [[name, `${prefix}*`]] : [];
+  }));
+  function normalize(value: string): string {
+    const named = generated.size === 0
+      ? value
+      : value.replace(/[a-z0-9][a-z0-9-]*/g, (word) => generated.get(word) ?? word);
+    return generated.get(value) ?? arbitrary.reduce((sofar, [pattern, name]) => sofar.replace(pattern, name), named);
+  }
+  const entries = objects.filter((each) => !isIgnoredKind(text(each.kind), ignored) && !isHistory(each)).map(
+    (object) => {
+      const [namespace, name] = ["namespace", "name"].map((field) => normalize(text(dig(object, "metadata", field))));
+      const skipped = [...alwaysIgnored, ...ignored].filter(({ kind = object.kind }) => kind === object.kind);
+      const fields = fieldsOf(object, new Set(skipped.flatMap(({ field }) => field ?? [])), normalize);
+      return { key: `${object.kind} ${namespace ? `${namespace}/` : ""}${name}`, fields };
+    },
+  );
+  // Objects whose names are generated from one prefix are numbered in the order of their content.
+  const contentOf = ({ fields }: typeof entries[number]) => JSON.stringify([...fields]);
+  return new Map(
+    [...Map.groupBy(entries, ({ key }) => key)].flatMap(([key, group]) =>
+      group.sort((a, b) => contentOf(a) < contentOf(b) ? -1 : 1)
+        .map(({ fields }, index) => [index === 0 ? key : `${key} (${index + 1})`, fields] as const)
+    ),
+  );
+}
+
+function fieldsOf(
+  object: Json,
+  skipped: ReadonlySet<string>,
+  normalize: (text: string) => string,
+): Map<string, string> {
+  const fields = new Map<string, string>();
+  function add(path: string, name: string, value: unknown): void {
+    if (skipped.has(path)) return;
+    if (Array.isArray(value)) {
+      for (const [index, item] of (name === "finalizers" ? value.toSorted() : value).entries()) {
+        add(`${path}[${name === "conditions" && text(dig(item, "type")) || index}]`, "", item);
+      }
+    } else if (isRecord(value)) {
+      for (const key of Object.keys(value).sort()) add(`${path}${path && "."}${normalize(key)}`, key, value[key]);
+    } else if (name === "observedGeneration") {
+      fields.set(path, value === dig(object, "metadata", "generation") ? "<current>" : "<outdated>");
+    } else if (name === "nodePort" || name === "healthCheckNodePort" || name === "resourceVersion") {
+      fields.set(path, `<${name}>`);
+    } else fields.set(path, JSON.stringify(typeof value === "string" ? normalize(value) : value));
+  }
+  add("", "", object);
+  return fields;
+}
+
+/** Names a field of an object for the `masked` of {@linkcode differences}. */
+export function maskOf({ object, field }: Pick<Difference, "object" | "field">): string {
+  return `${object} ${field}`;
+}
+
+export function differences(expected: State, actual: State, masked: ReadonlySet<string> = new Set()): Difference[] {
+  return [...new Set([...expected.keys(), ...actual.keys()])].sort().flatMap((object): Difference[] => {
+    const [before, after] = [expected.get(object), actual.get(object)];
+    if (before === undefined || after === undefined) {
+      return [{ object, field: "", expected: before && "present", actual: after && "present" }];
+    }
+    return [...new Set([...before.keys(), ...after.keys()])]
+      .filter((field) => before.get(field) !== after.get(field) && !masked.has(maskOf({ object, field })))
+      .map((field) => ({ object, field, expected: before.get(field), actual: after.get(field) }));
+  });
+}

@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { findTool, requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+
+const cwd = `${root}examples/operator`;
+const timeoutMs = 600_000;
+
+Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on controller-runtime"), async (t) => {
+  await using test = await TestHome.make();
+  const [operator, suite, saved] = [`${test.home}/operator`, `${test.home}/suite`, `${test.home}/failure.json`];
+  succeeded(await run("go", ["build", "-o", operator, "."], { cwd, timeoutMs }));
+  succeeded(await run("go", ["test", "-vet=off", "-c", "-o", suite, "."], { cwd, timeoutMs }));
+  const explore = (flags: string[], ...args: string[]) =>
+    test.cluster([
+      "explore",
+      "--setup",
+      "scenario.yaml",
+      "--jobs",
+      "3",
+      "--save",
+      saved,
+      ...flags,
+      "--",
+      operator,
+      ...args,
+    ], { cwd, timeoutMs });
+
+  await t.step("passes its envtest suite on the real binaries and on the stand-ins", async () => {
+    const env = {
+      TEST_ASSET_ETCD: findTool("etcd") ?? "",
+      TEST_ASSET_KUBE_APISERVER: findTool("kube-apiserver") ?? "",
+      KUBEBUILDER_CONTROLPLANE_START_TIMEOUT: "120s",
+    };
+    for (
+      const ran of [
+        await run(suite, ["-test.v"], { cwd, env, timeoutMs }),
+        await test.cluster(["envtest", "--", suite, "-test.v"], { cwd, timeoutMs }),
+      ]
+    ) {
+      assert.equal(succeeded(ran).match(/^--- PASS/gm)?.length, 4);
+      assert.doesNotMatch(ran.stderr, /warning:/);
+    }
+  });
+
+  await t.step("has no bug that explore finds", async () => {
+    succeeded(await explore(["--runs", "10", "--settle", "20s", "--junit", `${test.home}/junit.xml`]));
+    assert.match(await Deno.readTextFile(`${test.home}/junit.xml`), /failures="0".*explore\.seeded/s);
+  });
+
+  const planted = {
+    "stale-read":
+      /Job default\/blog-setup-\* \(2\) should not exist.*Faults: (lag|broken-watch) of jobs.batch in step 1\./s,
+    "missed-deletion": /site-index: data.blog is "listed", expected absent.*Faults: down in step 3\./s,
+    "crash-between-writes": /Secret default\/blog-token is missing.*Faults: kill at write \d in step 1\./s,
+  };
+  for (const [bug, story] of Object.entries(planted)) {
+    await t.step(`has the planted bug ${bug} found`, async () => {
+      const { code, stdout, stderr } = await explore(["--runs", "80", "--settle", "3s"], "--bug", bug);
+      assert.deepEqual([code, story.test(stdout)], [4, true], stdout + stderr);
+    });
+  }
+
+  await t.step("shows the last of them again from the saved file", async () => {
+    assert.equal((await explore(["--replay", saved, "--settle", "3s"], "--bug", "crash-between-writes")).code, 4);
+  });
+});
