@@ -4,6 +4,7 @@ import { cluster, endurance, scale } from "./cluster.ts";
 import { containers } from "./containers.ts";
 import { controllers } from "./controllers.ts";
 import { dashboard } from "./dashboard.ts";
+import { envtest } from "./envtest.ts";
 import { failover } from "./failover.ts";
 import { ingress } from "./ingress.ts";
 import { logs } from "./logs.ts";
@@ -26,4 +27,5 @@ export const benchmarks: readonly Verb[] = [
   ingress,
   logs,
   dashboard,
+  envtest,
 ];
