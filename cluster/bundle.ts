@@ -3,10 +3,9 @@
  * their sources in memory (docs/adr/0053). A bundle is named after the state of the sources, so an outdated one is never run;
  * where there is none, the sources are.
  */
-import { packagedEnvtestBundle } from "./envtest/modes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { utf8 } from "../base/bytes.ts";
-import { isCompiled } from "../platform/program/mod.ts";
+import { isCompiled, packagedEnvtestBundle } from "../platform/program/mod.ts";
 import { downloadMs, outputWithin } from "./deadlines.ts";
 import { exists } from "./host/files.ts";
 import type { Program } from "./program.ts";

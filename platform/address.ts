@@ -1,5 +1,5 @@
 import { joinHostPort } from "../base/ip.ts";
-import { type Address, NetworkError } from "./mod.ts";
+import { type Address, NetworkError } from "./network.ts";
 
 export type ParsedAddress =
   | { readonly kind: "unix"; readonly path: string }

@@ -12,6 +12,3 @@ export const controllersOfMode: Readonly<Record<Exclude<EnvtestMode, "api">, rea
   cleanup: ["garbagecollector", "namespace", "pvc-protection", "pv-protection"],
   full: ["*"],
 };
-
-/** The directory of the npm package that has the bundle of `cluster/entry/envtest.ts`. */
-export const packagedEnvtestBundle = "envtest";

@@ -13,3 +13,6 @@ export function programFile(name: string, module: string = import.meta.url): str
 export function isCompiled(module: string = import.meta.url): boolean {
   return module.endsWith(".js") && !/\.entry\/[^/]+$/.test(module);
 }
+
+/** The directory of the npm package that has the bundle of `cluster/entry/envtest.ts`. */
+export const packagedEnvtestBundle = "envtest";

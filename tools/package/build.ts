@@ -8,7 +8,7 @@ import { manualWords } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
 import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
 import { bundle } from "../../cluster/bundle.ts";
-import { packagedEnvtestBundle } from "../../cluster/envtest/modes.ts";
+import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildFile, ownProgram } from "../../cluster/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
