@@ -1,3 +1,6 @@
+/** Of a Dockerfile, in UTF-16 code units. */
+export const maxDockerfileLength = 1024 * 1024;
+
 /** Of one word with its variables put in: what the kernel takes as one argument. `ENV A=$A$A` doubles with every line. */
 export const maxWordLength = 128 * 1024;
 

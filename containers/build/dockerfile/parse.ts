@@ -79,7 +79,7 @@ class Reader {
     this.#statement = statement;
     this.#escape = escape;
     this.#notes = notes;
-    for (const { name, value } of statement.flags) this.#flags.set(name, [...this.#flags.get(name) ?? [], value]);
+    for (const { name, value } of statement.flags) this.#flags.getOrInsert(name, []).push(value);
   }
 
   fail(why: string): never {

@@ -123,3 +123,7 @@ Deno.test("parseDockerfile fails with a line of the text, whatever it is given",
     { seed: 12, numRuns: 1000 },
   );
 });
+
+Deno.test("parseDockerfile() refuses more than 1 MiB", () => {
+  throws(() => parseDockerfile(`FROM scratch\nENV A=${"a".repeat(2 ** 20)}`), /larger than 1 MiB/);
+});

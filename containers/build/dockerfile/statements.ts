@@ -1,6 +1,6 @@
 import { tryParseJson } from "../../../base/json.ts";
 import { BuildError } from "../errors.ts";
-import { maxInstructions } from "../limits.ts";
+import { maxDockerfileLength, maxInstructions } from "../limits.ts";
 import { removeQuotes, splitWords } from "./words.ts";
 
 /** Text that stands below an instruction, up to a line with its name: `COPY <<EOF /motd`. */
@@ -42,6 +42,7 @@ const withHeredocs = new Set(["ADD", "COPY", "RUN"]);
 
 /** The outermost form of a Dockerfile: lines, comments, directives. @throws {BuildError} */
 export function readStatements(text: string): Statements {
+  if (text.length > maxDockerfileLength) throw new BuildError(1, "the Dockerfile is larger than 1 MiB");
   const lines = text.replace(/^\ufeff/, "").split("\n").map((line) => line.endsWith("\r") ? line.slice(0, -1) : line);
   const escape = escapeOf(lines);
   const statements: Statement[] = [];
