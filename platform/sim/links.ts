@@ -9,10 +9,23 @@ export interface LinkOptions {
   readonly lossRate: number;
   /** Share of segments that break their connection instead of arriving. */
   readonly resetRate: number;
+  /** What one connection carries in one direction. Absent: no limit. */
+  readonly bytesPerMs?: number;
 }
 
 /** Linux's minimal retransmission timeout. */
 const resendMs = 200;
+/** Linux's timeout for a SYN, and the longest that it waits between two retransmissions. */
+export const synResendMs = 1_000;
+const resendMsMax = 120_000;
+
+/** The wait for the next retransmission of what has been lost for `lostMs`. Each wait is twice the one before. */
+export function nextResendMs(lostMs: number, initialMs = resendMs): number {
+  let atMs = initialMs;
+  for (let waitMs = initialMs; atMs <= lostMs; atMs += waitMs) waitMs = Math.min(2 * waitMs, resendMsMax);
+  return atMs - lostMs;
+}
+
 const sameHost: LinkOptions = { delayMs: 0.02, jitterMs: 0.02, lossRate: 0, resetRate: 0 };
 const defaultLink: LinkOptions = { delayMs: 0.1, jitterMs: 0.1, lossRate: 0, resetRate: 0 };
 
@@ -70,8 +83,16 @@ export class Links {
   /** How long the next segment takes, loss included. */
   delay(from: string, to: string): number {
     const link = this.#of(from, to);
-    const lost = link.lossRate > 0 && this.#random.next() < link.lossRate;
-    return link.delayMs + link.jitterMs * this.#random.next() + (lost ? resendMs : 0);
+    let lostMs = 0;
+    while (link.lossRate > 0 && lostMs < resendMsMax && this.#random.next() < link.lossRate) {
+      lostMs += nextResendMs(lostMs);
+    }
+    return link.delayMs + link.jitterMs * this.#random.next() + lostMs;
+  }
+
+  /** How long it takes to put so many bytes on the link. */
+  transmitMs(from: string, to: string, bytes: number): number {
+    return bytes / (this.#of(from, to).bytesPerMs ?? Infinity);
   }
 
   /** How long the next datagram takes; null when it gets lost. */

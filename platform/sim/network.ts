@@ -3,7 +3,7 @@ import { type Address, NetworkError, type PeerIdentity, type TlsIdentity } from 
 import { Arena } from "./arena.ts";
 import { readSimCertificate } from "./identity.ts";
 import type { Life, Machine } from "./life.ts";
-import type { Links } from "./links.ts";
+import { type Links, nextResendMs, synResendMs } from "./links.ts";
 import { Pipe, type PipeWorld } from "./pipe.ts";
 import type { Scheduler, TaskHandle } from "./scheduler.ts";
 
@@ -185,7 +185,7 @@ export class SimNetwork {
   constructor(options: NetworkOptions) {
     this.#options = options;
     const { scheduler, links, stallTimeoutMs } = options;
-    this.#pipes = { scheduler, links, stallTimeoutMs, parked: new Set() };
+    this.#pipes = { scheduler, links, stallTimeoutMs };
   }
 
   /** Registers and returns the address with its port filled in. */
@@ -209,13 +209,6 @@ export class SimNetwork {
     this.#options.scheduler.trace.addNumber(crc32c(bytes));
   }
 
-  /** Arms every pipe that a partition held. */
-  unpark(): void {
-    const held = [...this.#pipes.parked];
-    this.#pipes.parked.clear();
-    for (const pipe of held) pipe.arm();
-  }
-
   /** Dials. What is sent before the answer travels right behind the greeting; failure comes as `onClose`. */
   open(life: Life, address: Address, options: OpenOptions): Endpoint {
     const { scheduler, links, dialTimeoutMs } = this.#options;
@@ -227,11 +220,17 @@ export class SimNetwork {
       endpoint.fail(new NetworkError(`Cannot dial ${address}: timed out`, { notSent: true }));
     });
     const clogMs = Math.max(links.cloggedUntil(from, to), owner?.stalledUntilMs ?? 0) - scheduler.nowMs;
-    scheduler.schedule(Math.max(links.delay(from, to), clogMs), "dial", () => {
-      if (endpoint.closed || !life.alive) return;
-      if (owner !== null && (links.blocked(from, to) || (owner.life === null && !owner.answering))) return;
-      this.#arrive(endpoint, address, options, timeout);
-    });
+    const sendSyn = (delayMs: number, lostMs: number): void =>
+      void scheduler.schedule(delayMs, "dial", () => {
+        if (endpoint.closed || !life.alive) return;
+        const isOff = owner !== null && owner.life === null && !owner.answering;
+        if (!isOff && !links.blocked(from, to) && !links.blocked(to, from)) {
+          return this.#arrive(endpoint, address, options, timeout);
+        }
+        const waitMs = nextResendMs(lostMs, synResendMs);
+        sendSyn(waitMs, lostMs + waitMs);
+      });
+    sendSyn(Math.max(links.delay(from, to), clogMs), 0);
     return endpoint;
   }
 
@@ -241,7 +240,6 @@ export class SimNetwork {
     const back = (run: () => void): void => {
       const from = target?.life.machine.name ?? this.#owners.get(address)?.name ?? endpoint.life.machine.name;
       const to = endpoint.life.machine.name;
-      if (links.blocked(from, to)) return; // the answer gets lost, the dial times out
       scheduler.schedule(links.delay(from, to), "dial answer", () => {
         timeout.cancel();
         if (endpoint.life.alive) run();

@@ -1,6 +1,6 @@
 import { Deque } from "../../base/deque.ts";
 import type { Life } from "./life.ts";
-import type { Links } from "./links.ts";
+import { type Links, nextResendMs } from "./links.ts";
 import type { Scheduler } from "./scheduler.ts";
 
 interface Segment {
@@ -14,15 +14,13 @@ interface Segment {
 export interface PipeWorld {
   readonly scheduler: Scheduler;
   readonly links: Links;
-  /** A connection that could not deliver anything for so long is given up (TCP_USER_TIMEOUT). */
+  /** A connection that could not deliver anything for so long is given up. */
   readonly stallTimeoutMs: number;
-  /** Pipes that a partition holds; healing arms them again, in this order. */
-  readonly parked: Set<Pipe>;
 }
 
 /**
  * One direction of a reliable connection: segments arrive in order, each once, or not at all any more. A partition
- * holds them, as TCP would by resending; a machine that has gone answers with a reset once it answers again.
+ * holds them until the first retransmission after its end. A machine that has restarted answers that with a reset.
  */
 export class Pipe {
   readonly #world: PipeWorld;
@@ -30,6 +28,8 @@ export class Pipe {
   readonly #to: Life;
   readonly #queue = new Deque<Segment>();
   #lastAt = 0;
+  /** When the last segment has left the sender. */
+  #sentAt = 0;
   #armed = false;
   #paused = false;
   #closed = false;
@@ -57,10 +57,11 @@ export class Pipe {
     const { scheduler, links } = this.#world;
     const { from, to } = this.#names();
     if (links.resets(from, to)) return this.#break("connection reset");
-    this.#lastAt = Math.max(this.#lastAt, scheduler.nowMs + links.delay(from, to));
+    this.#sentAt = Math.max(this.#sentAt, scheduler.nowMs) + links.transmitMs(from, to, bytes);
+    this.#lastAt = Math.max(this.#lastAt, this.#sentAt + links.delay(from, to));
     this.#queue.push({ payload, bytes, at: this.#lastAt });
     this.#undeliveredBytes += bytes;
-    this.arm();
+    this.#arm();
   }
 
   pause(): void {
@@ -69,17 +70,16 @@ export class Pipe {
 
   resume(): void {
     this.#paused = false;
-    this.arm();
+    this.#arm();
   }
 
   close(): void {
     this.#closed = true;
     this.#undeliveredBytes = 0;
     this.#queue.clear();
-    this.#world.parked.delete(this);
   }
 
-  arm(): void {
+  #arm(): void {
     const head = this.#queue.at(0);
     if (head === undefined || this.#armed || this.#closed || this.#paused) return;
     this.#armed = true;
@@ -100,27 +100,28 @@ export class Pipe {
     const { links, scheduler } = this.#world;
     const { from, to } = this.#names();
     const machine = this.#to.machine;
-    if (links.blocked(from, to) || (!this.#to.alive && !machine.answering)) return this.#park();
+    if (links.blocked(from, to) || (!this.#to.alive && !machine.answering)) return this.#resendLater();
     this.#stalledSince = null;
     if (!this.#to.alive) return this.#break("connection reset by a restarted peer");
     const late = Math.max(links.cloggedUntil(from, to), machine.stalledUntilMs);
-    if (late > scheduler.nowMs) return this.arm();
+    if (late > scheduler.nowMs) return this.#arm();
     const segment = this.#queue.shift();
     if (segment === undefined) return;
     this.#undeliveredBytes -= segment.bytes;
-    this.arm();
+    this.#arm();
     this.onDeliver(segment.payload);
     if (this.#from.alive) this.onDrained();
   }
 
-  #park(): void {
-    const { scheduler, parked, stallTimeoutMs } = this.#world;
-    parked.add(this);
-    if (this.#stalledSince !== null) return;
-    const since = scheduler.nowMs;
-    this.#stalledSince = since;
-    scheduler.schedule(stallTimeoutMs, "stall timeout", () => {
-      if (this.#stalledSince === since && !this.#closed) this.#break("timed out");
+  #resendLater(): void {
+    const { scheduler, stallTimeoutMs } = this.#world;
+    const lostMs = scheduler.nowMs - (this.#stalledSince ??= scheduler.nowMs);
+    if (lostMs >= stallTimeoutMs) return this.#break("timed out");
+    this.#armed = true;
+    // A millisecond more, so that rounding never makes the same retransmission twice.
+    scheduler.schedule(Math.min(nextResendMs(lostMs), stallTimeoutMs - lostMs) + 1, "resend", () => {
+      this.#armed = false;
+      this.#deliver();
     });
   }
 

@@ -21,9 +21,9 @@ export interface WorldOptions {
   readonly seed: number;
   /** Wall clock at virtual time 0, milliseconds since the epoch. Default 2026-01-01. */
   readonly epochMs?: number;
-  /** Default 5000. */
+  /** Default 127 s, as on Linux (tcp_syn_retries). */
   readonly dialTimeoutMs?: number;
-  /** After so long without being able to deliver, a connection breaks. Default 15000. */
+  /** After so long without being able to deliver, a connection breaks. Default 925 s, as on Linux (tcp_retries2). */
   readonly stallTimeoutMs?: number;
   /** Default "warn". */
   readonly logLevel?: LogLevel;
@@ -68,7 +68,7 @@ export interface SimNetworkControl {
   partitionOneWay(from: readonly string[], to: readonly string[]): void;
   /** Nothing arrives for `durationMs`, then all of it does, in order. */
   clog(from: string, to: string, durationMs: number): void;
-  /** Ends every partition and clogging. */
+  /** Ends every partition and clogging. Connections go on at their next retransmission. */
   heal(): void;
 }
 
@@ -147,8 +147,8 @@ class SimWorld implements World {
     this.#net = new SimNetwork({
       scheduler: this.#scheduler,
       links: this.#links,
-      dialTimeoutMs: options.dialTimeoutMs ?? 5000,
-      stallTimeoutMs: options.stallTimeoutMs ?? 15_000,
+      dialTimeoutMs: options.dialTimeoutMs ?? 127_000,
+      stallTimeoutMs: options.stallTimeoutMs ?? 925_000,
     });
     this.network = this.#networkControl();
   }
@@ -205,10 +205,7 @@ class SimWorld implements World {
       },
       partitionOneWay: block,
       clog: (from, to, durationMs) => links.clog(from, to, this.nowMs + durationMs),
-      heal: () => {
-        links.unblockAll();
-        this.#net.unpark();
-      },
+      heal: () => links.unblockAll(),
     };
   }
 
@@ -233,7 +230,6 @@ class SimWorld implements World {
       machine.life = new Life(machine, scheduler, seeds.fork());
       machine.answering = true;
       platform = this.#createPlatform(machine, machine.life, disk, programs);
-      this.#net.unpark(); // what waited for a dead machine meets a reset now
       return platform;
     };
     start();

@@ -209,7 +209,7 @@ async function connect(world: World): Promise<Pair> {
   return { client, received, events };
 }
 
-Deno.test("partition() holds frames until heal() delivers them in order; new dials time out", async () => {
+Deno.test("partition() holds frames until a retransmission after heal() delivers them in order; new dials time out", async () => {
   const world = createWorld({ seed: 1, dialTimeoutMs: 500 });
   const { client, received, events } = await connect(world);
   world.network.partition(["a"], ["b"]);
@@ -217,8 +217,11 @@ Deno.test("partition() holds frames until heal() delivers them in order; new dia
   const { frames } = world.host("a").platform.network;
   await rejects(world.complete(frames.dial("tcp:b:1", {})), { name: "NetworkError", notSent: true });
   deepEqual(received, []);
+  await world.run(world.nowMs + 6_000);
   world.network.heal();
-  await world.run(world.nowMs + 10);
+  await world.run(world.nowMs + 6_000);
+  deepEqual(received, [], "retransmissions come after 0.2, 0.6, 1.4, 3, 6.2 and 12.6 s");
+  await world.run(world.nowMs + 200);
   deepEqual(received, ["1", "2", "3"]);
   deepEqual(events, []);
 });
@@ -253,7 +256,7 @@ Deno.test("partitionOneWay() stops one direction only", async () => {
   await world.run(world.nowMs + 100);
   deepEqual(echoed, ["b got x"]);
   world.network.heal();
-  await world.run(world.nowMs + 100);
+  await world.run(world.nowMs + 200);
   deepEqual(echoed, ["b got x", "a got x"]);
 });
 
@@ -289,7 +292,7 @@ Deno.test("A crashed process resets its connections; a silent crash only when th
   await silent.run(silent.nowMs + 1000);
   deepEqual(second.events, []);
   silent.host("b").restart();
-  await silent.run(silent.nowMs + 10);
+  await silent.run(silent.nowMs + 500);
   deepEqual(second.events, ["client: Connection lost: connection reset by a restarted peer"]);
 });
 

@@ -59,7 +59,6 @@ export async function runSeed(seed: number, options: SimOptions = {}): Promise<S
   const world = createWorld({
     seed,
     dialTimeoutMs: 1000,
-    stallTimeoutMs: 3000,
     ...(onLog === undefined ? {} : { logSink: onLog, logLevel: "debug" as const }),
   });
   try {
