@@ -25,51 +25,45 @@ function networkError(doing: string, error: unknown): NetworkError {
   });
 }
 
-async function dialTcp(host: string, port: number, tls: TlsIdentity | undefined): Promise<Wire> {
-  if (tls === undefined) {
-    const conn = await Deno.connect({ hostname: host, port });
-    conn.setNoDelay(true);
-    return denoWire(conn);
-  }
-  const conn = await Deno.connectTls({ hostname: host, port, caCerts: [tls.ca], cert: tls.cert, key: tls.key });
-  try {
-    await conn.handshake();
-    return denoWire(conn);
-  } catch (error) {
-    conn.close();
-    throw error;
-  }
-}
-
-/** Deno.connectTls checks the certificate against the name it dials; another name needs node:tls, loaded only then. */
-async function dialTlsNamed(host: string, port: number, tls: TlsIdentity, serverName: string): Promise<Wire> {
+/** With node:tls, loaded only now: Deno.connectTls can neither set TCP_NODELAY, nor be aborted, nor check another name. */
+async function dialTls(
+  host: string,
+  port: number,
+  tls: TlsIdentity,
+  { serverName, signal }: DialOptions,
+): Promise<Wire> {
   const { connect } = await import("node:tls");
   const { takeFlowControl } = await import("./tls_server.ts");
-  return await new Promise((resolve, reject) => {
-    const socket = connect({ host, port, servername: serverName, ca: tls.ca, cert: tls.cert, key: tls.key });
-    socket.once("error", reject);
-    socket.once("secureConnect", () => {
-      socket.off("error", reject);
-      socket.on("error", () => socket.destroy());
-      socket.setNoDelay(true);
-      if (socket.authorized === true) {
-        takeFlowControl(socket);
-        return resolve(nodeWire(socket));
-      }
-      socket.destroy();
-      reject(new NetworkError(`The certificate does not prove ${serverName}: ${String(socket.authorizationError)}`));
-    });
+  signal?.throwIfAborted();
+  const name = serverName === undefined || serverName === host ? {} : { servername: serverName };
+  const socket = connect({ host, port, ...name, ca: tls.ca, cert: tls.cert, key: tls.key });
+  const { promise, resolve, reject } = Promise.withResolvers<Wire>();
+  function fail(error: unknown): void {
+    socket.destroy();
+    reject(error);
+  }
+  const onAbort = () => fail(signal?.reason);
+  signal?.addEventListener("abort", onAbort, { once: true });
+  socket.on("error", fail);
+  socket.once("secureConnect", () => {
+    if (socket.authorized !== true) {
+      return fail(new Error(`the certificate does not prove ${serverName ?? host}: ${socket.authorizationError}`));
+    }
+    socket.setNoDelay(true);
+    takeFlowControl(socket);
+    resolve(nodeWire(socket));
   });
+  return await promise.finally(() => signal?.removeEventListener("abort", onAbort));
 }
 
 async function dialWire(address: Address, options: DialOptions): Promise<Wire> {
   const at = parseAddress(address);
   if (at.kind === "unix") return denoWire(await Deno.connect({ transport: "unix", path: at.path }));
-  const { tls, serverName } = options;
-  if (tls !== undefined && serverName !== undefined && serverName !== at.host) {
-    return await dialTlsNamed(at.host, at.port, tls, serverName);
-  }
-  return await dialTcp(at.host, at.port, tls);
+  const { tls, signal } = options;
+  if (tls !== undefined) return await dialTls(at.host, at.port, tls, options);
+  const conn = await Deno.connect({ hostname: at.host, port: at.port, ...signal && { signal } });
+  conn.setNoDelay(true);
+  return denoWire(conn);
 }
 
 /** Rejects at once when the signal aborts; a wire that comes later is destroyed. */

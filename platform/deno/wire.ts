@@ -1,6 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import { toError } from "../../base/errors.ts";
-import { readBufferBytes } from "../limits.ts";
+import { closeFlushMs, readBufferBytes } from "../limits.ts";
 import { writeAll } from "./streams.ts";
 
 /** A connected byte pipe below a frame connection: Deno's own socket, or node's where client certificates are asked for. */
@@ -88,7 +88,13 @@ export function nodeWire(socket: TLSSocket): Wire {
         socket.write(bytes, (error?: Error | null) => error ? reject(error) : resolve());
       });
     },
-    close: () => void socket.destroySoon(),
+    close() {
+      if (ended || socket.destroyed) return socket.destroySoon();
+      // Closing with unread data, such as a TLS session ticket, sends a reset, and the other end loses what it has not read.
+      const deadline = setTimeout(() => socket.destroy(), closeFlushMs);
+      socket.once("close", () => clearTimeout(deadline));
+      socket.end();
+    },
     destroy: () => void socket.destroy(),
   };
 }
