@@ -39,8 +39,7 @@ const removedMax = 4096;
 
 /**
  * Who belongs to the cluster at the applied index, and where they said they listen. Replicated: entries of kind `config`
- * change it, snapshots carry it. What a member was *started* with wins over the addresses in here, so a cluster can be
- * stopped and started elsewhere.
+ * change it, snapshots carry it. `MemberTable` weighs these addresses against those that a member was started with.
  */
 export class Directory {
   configuration: Configuration;
@@ -60,10 +59,9 @@ export class Directory {
     return this.#addresses.get(id);
   }
 
-  /** @param given addresses that this process was started with */
-  members(given: ReadonlyMap<string, MemberAddresses>): ClusterMember[] {
+  members(addressesOf: (id: string) => MemberAddresses | undefined): ClusterMember[] {
     return membersOf(this.configuration).map((id) => {
-      const { peerAddress = "", clientAddress = "" } = given.get(id) ?? this.#addresses.get(id) ?? {};
+      const { peerAddress = "", clientAddress = "" } = addressesOf(id) ?? {};
       return { id, peerAddress, clientAddress, isLearner: !isVoter(this.configuration, id) };
     });
   }

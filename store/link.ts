@@ -1,12 +1,13 @@
 import { backoffMs, withJitter } from "../base/backoff.ts";
-import type { Address, FrameConnection, Frames, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Address, FrameConnection, Platform, Timer } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { answer, asError, MessageReader, sendMessage, watchCode, watchFields } from "./messages.ts";
+import type { Routes } from "./routes.ts";
 import { type Revision, StoreError, type WatchRequest, type WatchSink } from "./types.ts";
 import { asArray, asBytes, asInteger, asText, decodeEvents, pack, unpack } from "./wire.ts";
 
 export interface LinkDeps extends Pick<Platform, "clock" | "timers" | "random"> {
-  readonly frames: Frames;
+  readonly routes: Routes;
 }
 
 /** What a member says of who leads. */
@@ -37,7 +38,7 @@ interface Pending {
 /** One client's connection to one member; dials again, with growing pauses, as long as it is open. */
 export class Link {
   readonly #endpoint: Address;
-  readonly #tls: TlsIdentity | undefined;
+  readonly #clusterId: string | undefined;
   readonly #deps: LinkDeps;
   readonly #changed: () => void;
   readonly #pending = new Map<number, Pending>();
@@ -54,9 +55,9 @@ export class Link {
   #redials = 0;
   #closed = false;
 
-  constructor(parts: { endpoint: Address; tls: TlsIdentity | undefined; deps: LinkDeps; changed: () => void }) {
+  constructor(parts: { endpoint: Address; clusterId: string | undefined; deps: LinkDeps; changed: () => void }) {
     this.#endpoint = parts.endpoint;
-    this.#tls = parts.tls;
+    this.#clusterId = parts.clusterId;
     this.#deps = parts.deps;
     this.#changed = parts.changed;
     void this.#dial();
@@ -126,8 +127,7 @@ export class Link {
     // A dial that hangs must not keep this member out for ever.
     const timer = this.#deps.timers.schedule(storeLimits.clientSilenceMs, () => abort.abort(new Error("timed out")));
     try {
-      const options = { signal: abort.signal, ...(this.#tls === undefined ? {} : { tls: this.#tls }) };
-      const connection = await this.#deps.frames.dial(this.#endpoint, options);
+      const connection = await this.#deps.routes.dial(this.#endpoint, abort.signal);
       if (this.#closed) return connection.close();
       this.#connect(connection);
     } catch {
@@ -226,6 +226,9 @@ export class Link {
         return pending?.reject(asError(asArray(message[2])));
       }
       case answer.leader: {
+        // Members of earlier releases do not name their store.
+        const isOther = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
+        if (isOther) return this.#drop("it belongs to another store");
         this.#news = { memberId: asText(message[2]), leaderId: asText(message[3]), term: asInteger(message[4]) };
         this.#redials = 0;
         return this.#changed();

@@ -14,6 +14,7 @@ import { Overflow, type OverflowFiles } from "../base/overflow.ts";
 import { Slabs } from "../base/slabs.ts";
 import { type Replica, type ReplicaTesting, startReplica } from "./replica/mod.ts";
 import type { ReplicaConfig } from "./replica/types.ts";
+import { Routes } from "./routes.ts";
 import { ClientServer } from "./serve.ts";
 import { NoSpaceMonitor } from "./no_space_monitor.ts";
 import type { Store, StoreStatus } from "./types.ts";
@@ -31,6 +32,8 @@ export interface MemberConfig extends Omit<ReplicaConfig, "logOverflow"> {
    * -persist). Absent: a new leader gives every lease its whole TTL again, etcd's default.
    */
   readonly leaseCheckpointIntervalMs?: number;
+  /** Default 1, as in etcd. */
+  readonly maxLearners?: number;
   /** Above so many bytes puts are refused and the NoSpace alarm goes on. Default 2 GiB. */
   readonly quotaBytes?: number;
 }
@@ -92,7 +95,7 @@ export async function startMember(
   const electionMs = config.timers.tickMs * config.timers.electionTicks;
   const front = new StoreFront({
     machine,
-    consensus: consensusOf(config.id, replica, platform.random),
+    consensus: consensusOf(config, replica, platform.random),
     deps: platform,
     config: {
       compaction: config.compaction ?? defaultCompaction,
@@ -125,10 +128,9 @@ export async function startMember(
     tell: (member, note) => replica.tell(member, note),
     timers: platform.timers,
   });
-  const server = new ClientServer({ front, timers: platform.timers, log: platform.log });
-  const listenOptions = config.tls === undefined ? {} : { tls: config.tls };
-  const listener = await platform.network.frames
-    .listen(own?.clientAddress ?? "", listenOptions, (connection) => server.accept(connection))
+  const server = new ClientServer({ front, timers: platform.timers, log: platform.log, clusterId: config.clusterId });
+  const listener = await new Routes(platform.network.frames, config)
+    .listen(own?.clientAddress ?? "", (connection) => server.accept(connection))
     .catch(async (error) => {
       server.close();
       front.close();
@@ -200,7 +202,7 @@ export async function startMember(
   };
 }
 
-function consensusOf(id: string, replica: Replica<CommandResult>, random: Random): Consensus {
+function consensusOf({ id, maxLearners }: MemberConfig, replica: Replica<CommandResult>, random: Random): Consensus {
   return {
     propose: (command, encoded, onAppended) => replica.propose(encoded ?? encodeCommand(command).slice(), onAppended),
     readIndex: () => replica.readIndex(),
@@ -211,6 +213,6 @@ function consensusOf(id: string, replica: Replica<CommandResult>, random: Random
       const { leaderId, term, appliedIndex, commitIndex, isLearner } = replica.status();
       return { memberId: id, leaderId: leaderId ?? "", term, appliedIndex, commitIndex, isLearner };
     },
-    membership: createMembership(id, replica, random),
+    membership: createMembership(id, replica, random, maxLearners),
   };
 }

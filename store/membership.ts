@@ -6,7 +6,7 @@ import type { Replica } from "./replica/mod.ts";
 import { type ClusterMember, type MemberAddRequest, type Membership, StoreError } from "./types.ts";
 
 /** etcd's default: one learner at a time, so that a leader feeds no more than one member from far behind. */
-const learnersMax = 1;
+const defaultMaxLearners = 1;
 /** A learner that has this share of the leader's log is ready to vote (etcd: readyPercent). */
 const readyShare = 0.9;
 
@@ -24,7 +24,12 @@ type Members = Pick<
 >;
 
 /** etcd's Cluster service over one member: all but `list` on the leader only, each change checked against who is up. */
-export function createMembership(self: string, replica: Members, random: Pick<Random, "bytes">): Membership {
+export function createMembership(
+  self: string,
+  replica: Members,
+  random: Pick<Random, "bytes">,
+  maxLearners = defaultMaxLearners,
+): Membership {
   const known = (id: string): ClusterMember => {
     const member = replica.members().find((each) => each.id === id);
     if (member === undefined) throw new StoreError("MemberNotFound", `Cannot find member ${id}`);
@@ -37,7 +42,10 @@ export function createMembership(self: string, replica: Members, random: Pick<Ra
     },
     add: async (request) => {
       await leading(self, replica);
-      const member = { ...newMember(request, replica.members(), random) };
+      const member = newMember(request, replica.members(), random);
+      if (member.isLearner && replica.members().filter((each) => each.isLearner).length >= maxLearners) {
+        throw new StoreError("TooManyLearners", `Cannot add a learner: there are ${maxLearners} already`);
+      }
       if (!member.isLearner) checkStarted(replica, [...voters(replica), member.id], member.id);
       const kind = member.isLearner ? "addLearner" : "addVoter";
       await replica.change([{ kind, id: member.id }], encodeChange([...replica.members(), member]));
@@ -105,9 +113,6 @@ function newMember(
   checkAddress(peerAddress, members);
   if (members.some((member) => member.id === id)) {
     throw new StoreError("MemberExists", `Cannot add ${id}: it is a member`);
-  }
-  if (isLearner && members.filter((member) => member.isLearner).length >= learnersMax) {
-    throw new StoreError("TooManyLearners", `Cannot add a learner: there are ${learnersMax} already`);
   }
   const chosen = id !== "" ? id : `member-${random.bytes(8).toHex()}`;
   return { id: chosen, peerAddress, clientAddress, isLearner };

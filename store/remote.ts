@@ -1,11 +1,12 @@
 import { errorMessage } from "../base/errors.ts";
 import type { TraceContext } from "../base/trace_context.ts";
-import type { Address, Network, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Address, Network, Platform, Timer } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { type LeaderHint, Link, LostError, type Reply } from "./link.ts";
 import { checkTxn } from "./mvcc/check.ts";
 import { errorOf } from "./front.ts";
 import { type Method, methods, questionFields, type Route, txnCommandOf } from "./protocol.ts";
+import { type RouteConfig, Routes } from "./routes.ts";
 import {
   type Alarm,
   type AlarmRequest,
@@ -25,7 +26,8 @@ import {
   type WatchRequest,
   type WatchSink,
 } from "./types.ts";
-export interface RemoteStoreConfig {
+
+export interface RemoteStoreConfig extends RouteConfig {
   /** Client addresses of the members. The first that is up serves serializable reads. */
   readonly endpoints: readonly Address[];
   /**
@@ -37,7 +39,8 @@ export interface RemoteStoreConfig {
   readonly only?: boolean;
   /** Asked while no leader can be reached: all of `endpoints` may have been replaced by now. */
   readonly currentEndpoints?: () => readonly Address[];
-  readonly tls?: TlsIdentity;
+  /** Members of another store, such as the one before a recovery, are ignored. Absent: any store will do. */
+  readonly clusterId?: string | undefined;
   /** How long a call may take, waiting for a leader included. */
   readonly requestTimeoutMs?: number;
 }
@@ -59,7 +62,8 @@ class RemoteStore implements Store {
   readonly #links: Link[] = [];
   readonly #endpoints = new Set<Address>();
   readonly #deps: RemoteStoreDeps;
-  readonly #tls: TlsIdentity | undefined;
+  readonly #routes: Routes;
+  readonly #clusterId: string | undefined;
   readonly #timeoutMs: number;
   readonly #watchRoute: Route;
   readonly #only: boolean;
@@ -78,16 +82,17 @@ class RemoteStore implements Store {
     this.#watchRoute = config.watchAt === "first" ? "any" : "leaderOrAny";
     this.#only = config.only ?? false;
     this.#currentEndpoints = config.currentEndpoints;
-    this.#tls = config.tls;
+    this.#routes = new Routes(deps.network.frames, config);
+    this.#clusterId = config.clusterId;
     for (const endpoint of config.endpoints) this.#connect(endpoint);
   }
 
   #connect(endpoint: Address): void {
     if (endpoint === "" || this.#endpoints.has(endpoint)) return;
     this.#endpoints.add(endpoint);
-    const { clock, timers, random, network } = this.#deps;
-    const deps = { clock, timers, random, frames: network.frames };
-    this.#links.push(new Link({ endpoint, tls: this.#tls, deps, changed: () => this.#onChange() }));
+    const { clock, timers, random } = this.#deps;
+    const deps = { clock, timers, random, routes: this.#routes };
+    this.#links.push(new Link({ endpoint, clusterId: this.#clusterId, deps, changed: () => this.#onChange() }));
   }
 
   readonly membership: Membership = {

@@ -11,6 +11,7 @@ export class ClientServer {
   readonly #front: StoreFront;
   readonly #timers: Timers;
   readonly #log: Log;
+  readonly #clusterId: string | undefined;
   readonly #answer: (question: readonly unknown[]) => Promise<unknown>;
   readonly #sessions = new Set<Session>();
   /** Events as bytes, made once for all watches that were handed the same list. */
@@ -18,7 +19,8 @@ export class ClientServer {
   #beat: Timer | null = null;
   #closed = false;
 
-  constructor(parts: { front: StoreFront; timers: Timers; log: Log }) {
+  constructor(parts: { front: StoreFront; timers: Timers; log: Log; clusterId?: string }) {
+    this.#clusterId = parts.clusterId;
     this.#front = parts.front;
     this.#answer = dispatcher(handlersOf(parts.front));
     this.#timers = parts.timers;
@@ -57,7 +59,14 @@ export class ClientServer {
 
   #leaderMessage(): Uint8Array {
     const { memberId, leaderId, term } = this.#front.statusNow();
-    return pack([answer.leader, 0, memberId, leaderId, term]);
+    return pack([
+      answer.leader,
+      0,
+      memberId,
+      leaderId,
+      term,
+      ...this.#clusterId === undefined ? [] : [this.#clusterId],
+    ]);
   }
 
   #scheduleBeat(): void {

@@ -9,6 +9,7 @@ export type PeerFrame =
   /** The first frame on a connection: who dials whom. */
   | {
     readonly kind: "hello";
+    /** The oldest protocol version that the sender speaks. */
     readonly version: number;
     readonly clusterId: string;
     readonly from: string;
@@ -29,17 +30,31 @@ export type PeerFrame =
   | { readonly kind: "chunkAck"; readonly point: SnapshotPoint; readonly received: number }
   /** From member to member past the log; may get lost. Short. */
   | { readonly kind: "note"; readonly data: Uint8Array }
-  /** The one answer to a hello: who dialled was removed from the cluster. */
-  | { readonly kind: "removed" };
+  /** Follows the hello: the newest protocol version that the sender speaks. */
+  | { readonly kind: "offer"; readonly version: number }
+  /** The response to an offer: the version of this connection. Without it, that is 4. */
+  | { readonly kind: "welcome"; readonly version: number }
+  /** Since version 5, in both directions of a connection between machines. */
+  | { readonly kind: "keepalive" }
+  /** Refuses a hello: its sender was removed from the cluster. */
+  | { readonly kind: "removed" }
+  /** Refuses a hello: its sender's store was replaced by a recovery or a restore. */
+  | { readonly kind: "superseded" }
+  /** Refuses a hello for another reason. A member of version 4 closes the connection at any frame that comes back. */
+  | { readonly kind: "refused"; readonly reason: string };
 
-/** Raised when frames change their layout. Members that differ do not talk. */
-export const protocolVersion = 4;
+/** Two members talk in the newest version that both speak. */
+export const protocolVersions = { oldest: 4, newest: 5 } as const;
 
 const hello = 1;
 const chunk = 2;
 const chunkAck = 3;
 const removed = 4;
 const note = 5;
+const welcome = 6;
+const keepalive = 7;
+const superseded = 8;
+const refused = 9;
 /** Message kinds, from 16 on; the place in this list is the wire code. Append only. */
 const kinds = [
   "preVote",
@@ -91,8 +106,21 @@ export function encodePeerFrame(frame: PeerFrame): Uint8Array<ArrayBuffer> {
       writer.u8(note);
       writer.bytes(frame.data);
       break;
+    case "offer":
+      // Written as the acknowledgement of a snapshot at index 0. None exists, so a member of version 4 ignores it.
+      return encodePeerFrame({ kind: "chunkAck", point: { index: 0, term: 0 }, received: frame.version });
+    case "welcome":
+      writer.u8(welcome);
+      writer.u32(frame.version);
+      break;
+    case "refused":
+      writer.u8(refused);
+      writer.text(frame.reason);
+      break;
+    case "keepalive":
     case "removed":
-      writer.u8(removed);
+    case "superseded":
+      writer.u8({ keepalive, removed, superseded }[frame.kind]);
       break;
   }
   return writer.finish();
@@ -188,12 +216,21 @@ function readFrame(reader: ByteReader, link: { from: MemberId; to: MemberId }): 
     }
     case chunkAck: {
       const point = { index: reader.counter(), term: reader.counter() };
-      return { kind: "chunkAck", point, received: reader.counter() };
+      const received = reader.counter();
+      return point.index === 0 ? { kind: "offer", version: received } : { kind: "chunkAck", point, received };
     }
     case note:
       return { kind: "note", data: reader.bytes() };
     case removed:
       return { kind: "removed" };
+    case welcome:
+      return { kind: "welcome", version: reader.u32() };
+    case keepalive:
+      return { kind: "keepalive" };
+    case superseded:
+      return { kind: "superseded" };
+    case refused:
+      return { kind: "refused", reason: reader.text() };
     default: {
       const message = readMessage(reader, kinds[code - firstKind], link);
       return message === null ? null : { kind: "message", message };

@@ -7,10 +7,23 @@ export const maxPeerBufferedBytes = 32 * 1024 * 1024;
 export const snapshotChunkBytes = 256 * 1024;
 /** Chunks sent and not yet acknowledged. */
 export const snapshotWindowChunks = 8;
+/** Between machines: the size of a chunk, and the smallest window. */
+export const pacedChunkBytes = 32 * 1024;
+/** Between machines, the window is what was acknowledged in so many ticks. That bounds the wait of a heartbeat behind it. */
+export const pacedWindowTicks = 4;
 /** The largest snapshot a member takes in. */
 export const maxSnapshotBytes = 2 * 1024 * 1024 * 1024;
 /** Ticks without an acknowledged chunk after which a transfer has failed. */
 export const snapshotStallTicks = 40;
+/** The same between machines, where several retransmissions in a row must not restart a long transfer. */
+export const pacedStallTicks = 200;
+/** Between machines, a dial is given up after this. Linux sends the SYN again after 1 s, so one leaves every second. */
+export const dialMs = 2_000;
+/** Between machines, each end of a connection sends a keepalive this often, and closes it after so long a silence. */
+export const keepaliveMs = 250;
+export const silenceMs = 2_000;
+/** Problems with peers that are remembered, so that each is logged once. */
+export const maxLoggedProblems = 64;
 /** Ticks an accepted connection may take to say who it is. */
 export const helloTicks = 40;
 /** Accepted connections that have not said who they are; further ones are closed. */

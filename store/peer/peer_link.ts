@@ -1,35 +1,54 @@
-import type { FrameConnection, Frames, TlsIdentity } from "../../platform/mod.ts";
-import { encodePeerFrame, type PeerFrame } from "./codec.ts";
-import { maxPeerBufferedBytes, redialTicksMax, redialTicksMin } from "./limits.ts";
+import { errorMessage } from "../../base/errors.ts";
+import type { Address, FrameConnection } from "../../platform/mod.ts";
+import type { Routes } from "../routes.ts";
+import type { Hello } from "./admission.ts";
+import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
+import { Keepalive } from "./keepalive.ts";
+import { dialMs, maxPeerBufferedBytes, redialTicksMax, redialTicksMin, silenceMs } from "./limits.ts";
 
 export interface PeerLinkOptions {
-  readonly frames: Frames;
-  readonly address: string;
-  readonly tls: TlsIdentity | undefined;
-  readonly hello: PeerFrame;
+  readonly routes: Routes;
+  readonly address: Address;
+  readonly tickMs: number;
+  readonly hello: Hello;
   /** There is a connection, and the peer will be told who dialled. */
   readonly onOpened: () => void;
-  /** The connection that was there has ended. */
-  readonly onLost: () => void;
-  /** The little that comes back on it. */
-  readonly onFrame: (bytes: Uint8Array) => void;
+  /** The connection that was there has ended. @param isSilent it was given up, and the peer may still run */
+  readonly onLost: (isSilent: boolean) => void;
+  /** The peer has refused the connection with this frame. */
+  readonly onRefused: (frame: PeerFrame) => void;
+  /** Why a peer on another machine cannot be reached. */
+  readonly onUnreachable: (reason: string) => void;
+  readonly onWelcome: () => void;
 }
 
 /** The connection this member dials to send to one peer; what comes the other way comes on the peer's own. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
+  #address: Address;
   #connection: FrameConnection | null = null;
   #dialing: AbortController | null = null;
+  /** Ticks since the current dial or connection began. */
+  #ageTicks = 0;
+  /** Null for a unix socket, whose end the kernel reports. */
+  #keepalive: Keepalive | null = null;
+  /** The peer has answered the offer, so it speaks version 5 or later. */
+  #isWelcome = false;
   #waitTicks = 0;
   #backoffTicks = redialTicksMin;
   #closed = false;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
+    this.#address = options.address;
   }
 
   get connected(): boolean {
     return this.#connection !== null;
+  }
+
+  get isRemote(): boolean {
+    return this.#options.routes.isRemote(this.#address);
   }
 
   /** @return false when the frame was dropped: not connected, or too much is queued */
@@ -48,15 +67,33 @@ export class PeerLink {
     return true;
   }
 
-  /** The peer has just dialled us, so it is there: try at once. */
-  hurry(): void {
+  /** The peer has just dialled us, so it is there: try at once. @param address where it listens, if it has proved its name */
+  hurry(address = this.#address): void {
+    this.#address = address;
     this.#backoffTicks = redialTicksMin;
     this.#waitTicks = 0;
     this.#dial();
   }
 
+  /** A frame came on the peer's own connection. From a peer of version 4, that is the only sign of life. */
+  heardOtherwise(): void {
+    if (!this.#isWelcome) this.#keepalive?.heard();
+  }
+
   tick(): void {
+    const { tickMs, onUnreachable } = this.#options;
+    this.#ageTicks++;
     if (this.#waitTicks > 0) this.#waitTicks--;
+    if (this.#dialing !== null && this.isRemote && this.#ageTicks * tickMs >= dialMs) {
+      this.#dialing.abort();
+      this.#dialing = null;
+      onUnreachable(`no connection to ${this.#address} within ${dialMs} ms`);
+    }
+    if (this.#keepalive?.tick(tickMs) && this.#isWelcome) this.send({ kind: "keepalive" });
+    if (this.#keepalive?.expired) {
+      if (this.#isWelcome) onUnreachable(`${this.#address} has been silent for ${silenceMs} ms`);
+      this.#drop(true);
+    }
     this.#dial();
   }
 
@@ -69,37 +106,62 @@ export class PeerLink {
 
   #dial(): void {
     if (this.#closed || this.#connection !== null || this.#dialing !== null || this.#waitTicks > 0) return;
-    const { frames, address, tls } = this.#options;
     const dialing = new AbortController();
     this.#dialing = dialing;
-    frames.dial(address, { ...(tls === undefined ? {} : { tls }), signal: dialing.signal }).then(
-      (connection) => this.#opened(connection),
-      () => this.#failed(),
+    this.#ageTicks = 0;
+    this.#options.routes.dial(this.#address, dialing.signal).then(
+      (connection) => dialing.signal.aborted ? connection.close() : this.#opened(connection),
+      (error) => {
+        if (dialing.signal.aborted) return;
+        this.#dialing = null;
+        this.#backOff();
+        if (this.isRemote) this.#options.onUnreachable(errorMessage(error));
+      },
     );
   }
 
-  #failed(): void {
-    this.#dialing = null;
+  #backOff(): void {
     this.#waitTicks = this.#backoffTicks;
     this.#backoffTicks = Math.min(redialTicksMax, this.#backoffTicks * 2);
   }
 
   #opened(connection: FrameConnection): void {
+    const { hello } = this.#options;
     this.#dialing = null;
-    if (this.#closed) return connection.close();
     this.#connection = connection;
-    this.#backoffTicks = redialTicksMin;
+    this.#ageTicks = 0;
+    this.#isWelcome = false;
+    this.#keepalive = this.isRemote ? new Keepalive() : null;
     connection.onFrame = (bytes) => {
-      this.#options.onFrame(bytes);
-      connection.close(); // what comes this way is a refusal
+      if (this.#connection === connection) this.#receive(decodePeerFrame(bytes, { from: hello.to, to: hello.from }));
     };
     connection.onClose = () => {
-      if (this.#connection !== connection) return;
-      this.#connection = null;
-      this.#waitTicks = redialTicksMin;
-      this.#options.onLost();
+      if (this.#connection === connection) this.#drop(false);
     };
-    connection.send(encodePeerFrame(this.#options.hello));
+    connection.send(encodePeerFrame(hello));
+    connection.send(encodePeerFrame({ kind: "offer", version: protocolVersions.newest }));
     this.#options.onOpened();
+  }
+
+  #receive(frame: PeerFrame | null): void {
+    this.#keepalive?.heard();
+    if (frame?.kind === "keepalive") return;
+    if (frame?.kind === "welcome") {
+      this.#isWelcome = true;
+      return this.#options.onWelcome();
+    }
+    if (frame !== null) this.#options.onRefused(frame);
+    this.#connection?.close();
+  }
+
+  #drop(isSilent: boolean): void {
+    const connection = this.#connection;
+    this.#connection = null;
+    this.#keepalive = null;
+    connection?.close();
+    // A connection that was refused, by TLS or by the peer, counts as a failed dial.
+    if (this.#isWelcome || this.#ageTicks >= redialTicksMax) this.#backoffTicks = redialTicksMin;
+    this.#backOff();
+    this.#options.onLost(isSilent);
   }
 }

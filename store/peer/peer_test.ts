@@ -7,7 +7,7 @@ import { noConfiguration } from "../raft/configuration.ts";
 import { raftLimits } from "../raft/limits.ts";
 import type { Message } from "../raft/messages.ts";
 import { maxCommandBytes } from "../replica/limits.ts";
-import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersion } from "./codec.ts";
+import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
 import {
   lingerTicks,
   maxPeerBufferedBytes,
@@ -50,10 +50,15 @@ const messages: readonly Message[] = [
 ];
 const frames: readonly PeerFrame[] = [
   ...messages.map((message) => ({ kind: "message", message }) as const),
-  { kind: "hello", version: protocolVersion, clusterId: "c", from: "a", to: "b", address: "tcp:a:2380" },
+  { kind: "hello", version: protocolVersions.oldest, clusterId: "c", from: "a", to: "b", address: "tcp:a:2380" },
   { kind: "chunk", term: 3, point: { index: 9, term: 2 }, total: 10, offset: 5, data: utf8("hello") },
   { kind: "chunkAck", point: { index: 9, term: 2 }, received: 10 },
   { kind: "removed" },
+  { kind: "offer", version: 5 },
+  { kind: "welcome", version: 5 },
+  { kind: "keepalive" },
+  { kind: "superseded" },
+  { kind: "refused", reason: "why" },
   { kind: "note", data: new Uint8Array([1, 2, 3]) },
 ];
 
@@ -134,13 +139,14 @@ Deno.test("Transport refuses strangers: another cluster, another addressee, no m
     onDropped: () => {},
     onSnapshotSent: () => {},
     onRemoved: () => {},
+    onSuperseded: () => {},
     wasRemoved: (member) => member === "gone",
     configurationIn: () => noConfiguration,
     loadSnapshot: () => Promise.resolve(null),
   };
   const { network, log } = world.host("a").platform;
   const transport = new Transport(
-    { clusterId: "c", id: "a", address: "tcp:a:2380", tls: undefined },
+    { clusterId: "c", id: "a", address: "tcp:a:2380", tickMs: 25 },
     { frames: network.frames, log },
     events,
   );
@@ -148,23 +154,31 @@ Deno.test("Transport refuses strangers: another cluster, another addressee, no m
   await world.complete(transport.start());
   const message: PeerFrame = { kind: "message", message: { kind: "timeoutNow", from: "b", to: "a", term: 1 } };
   const address = "tcp:b:2380";
-  const hello = { kind: "hello", version: protocolVersion, clusterId: "c", from: "b", to: "a", address } as const;
+  const hello = {
+    kind: "hello",
+    version: protocolVersions.oldest,
+    clusterId: "c",
+    from: "b",
+    to: "a",
+    address,
+  } as const;
   const attempts: [PeerFrame, boolean][] = [
     [{ ...hello, clusterId: "other" }, false],
     [{ ...hello, to: "b" }, false],
     [{ ...hello, from: "mallory", address: "" }, false],
-    [{ ...hello, version: protocolVersion + 1 }, false],
+    [{ ...hello, version: protocolVersions.newest + 1 }, false],
     [message, false],
     [hello, true],
   ];
   for (const [opening, welcome] of attempts) {
     const connection = await world.complete(world.host("b").platform.network.frames.dial("tcp:a:2380", {}));
-    let closed = false;
-    connection.onClose = () => void (closed = true);
+    let refused = false;
+    connection.onClose = () => void (refused = true);
+    connection.onFrame = (bytes) => void (refused = decodePeerFrame(bytes, link)?.kind === "refused");
     connection.send(encodePeerFrame(opening));
     connection.send(encodePeerFrame(message));
     await world.run(world.nowMs + 50);
-    deepEqual([closed, seen.length], [!welcome, welcome ? 1 : 0], JSON.stringify(opening));
+    deepEqual([refused, seen.length], [!welcome, welcome ? 1 : 0], JSON.stringify(opening));
   }
   const connection = await world.complete(world.host("b").platform.network.frames.dial("tcp:a:2380", {}));
   const told: (string | undefined)[] = [];
@@ -186,12 +200,13 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
     onDropped: () => {},
     onSnapshotSent: () => {},
     onRemoved: () => {},
+    onSuperseded: () => {},
     wasRemoved: () => false,
     configurationIn: () => noConfiguration,
     loadSnapshot: () => Promise.resolve(null),
   };
   const { network, log } = world.host("a").platform;
-  const config = { clusterId: "c", id: "a", address: "tcp:a:2380", tls: undefined };
+  const config = { clusterId: "c", id: "a", address: "tcp:a:2380", tickMs: 25 };
   const transport = new Transport(config, { frames: network.frames, log }, events);
   await world.complete(transport.start());
   const names = Array.from({ length: maxUnknownMembers + 1 }, (_, i) => `new${i}`);
@@ -201,7 +216,14 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
     await world.complete(frames.listen(address, {}, () => void dialled.push(name)));
     const connection = await world.complete(frames.dial("tcp:a:2380", {}));
     connection.send(
-      encodePeerFrame({ kind: "hello", version: protocolVersion, clusterId: "c", from: name, to: "a", address }),
+      encodePeerFrame({
+        kind: "hello",
+        version: protocolVersions.oldest,
+        clusterId: "c",
+        from: name,
+        to: "a",
+        address,
+      }),
     );
     connection.send(
       encodePeerFrame({ kind: "message", message: { kind: "timeoutNow", from: name, to: "a", term: 1 } }),
@@ -213,6 +235,8 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
   equal(transport.connected("new0"), true);
   transport.setPeers([{ id: "new1", peerAddress: "tcp:new1:2380" }]);
   for (let i = 0; i < lingerTicks + 2; i++) transport.tick();
+  transport.tick();
+  await world.run(world.nowMs + 50);
   equal(transport.connected("new0"), false);
   equal(transport.connected("new1"), true);
   await world.complete(transport.close());

@@ -1,7 +1,15 @@
 import { emptyBytes } from "../../base/bytes.ts";
 import type { SnapshotPoint, Term } from "../raft/messages.ts";
 import type { PeerFrame } from "./codec.ts";
-import { maxSnapshotBytes, snapshotChunkBytes, snapshotStallTicks, snapshotWindowChunks } from "./limits.ts";
+import {
+  maxSnapshotBytes,
+  pacedChunkBytes,
+  pacedStallTicks,
+  pacedWindowTicks,
+  snapshotChunkBytes,
+  snapshotStallTicks,
+  snapshotWindowChunks,
+} from "./limits.ts";
 
 /** One snapshot on its way to one member: a window of chunks, moved on by acknowledgements. Pure. */
 export class SnapshotSender {
@@ -12,8 +20,13 @@ export class SnapshotSender {
   #acknowledged = 0;
   #idleTicks = 0;
   #started = false;
+  readonly #isPaced: boolean;
+  /** What was acknowledged at each of the last ticks, the oldest first. */
+  readonly #history: number[] = [];
 
-  constructor(point: SnapshotPoint, term: Term, data: Uint8Array) {
+  /** @param isPaced the window follows the link's throughput, as it must between machines */
+  constructor(point: SnapshotPoint, term: Term, data: Uint8Array, isPaced = false) {
+    this.#isPaced = isPaced;
     this.point = point;
     this.#term = term;
     this.#data = data;
@@ -23,11 +36,12 @@ export class SnapshotSender {
     return this.#started && this.#acknowledged >= this.#data.length;
   }
   get stalled(): boolean {
-    return this.#idleTicks >= snapshotStallTicks;
+    return this.#idleTicks >= (this.#isPaced ? pacedStallTicks : snapshotStallTicks);
   }
 
   tick(): void {
     this.#idleTicks++;
+    if (this.#history.push(this.#acknowledged) > pacedWindowTicks) this.#history.shift();
   }
 
   acknowledge(point: SnapshotPoint, received: number): void {
@@ -43,10 +57,11 @@ export class SnapshotSender {
     const head = { kind: "chunk", term: this.#term, point, total: this.#data.length } as const;
     if (!this.#started && this.#data.length === 0) frames.push({ ...head, offset: 0, data: emptyBytes });
     this.#started = true;
-    while (
-      this.#sent < this.#data.length && this.#sent - this.#acknowledged < snapshotWindowChunks * snapshotChunkBytes
-    ) {
-      const data = this.#data.subarray(this.#sent, this.#sent + snapshotChunkBytes);
+    const chunkBytes = this.#isPaced ? pacedChunkBytes : snapshotChunkBytes;
+    const recentBytes = this.#isPaced ? this.#acknowledged - (this.#history[0] ?? 0) : Infinity;
+    const windowBytes = Math.min(Math.max(recentBytes, chunkBytes), snapshotWindowChunks * snapshotChunkBytes);
+    while (this.#sent < this.#data.length && this.#sent - this.#acknowledged < windowBytes) {
+      const data = this.#data.subarray(this.#sent, this.#sent + chunkBytes);
       frames.push({ ...head, offset: this.#sent, data });
       this.#sent += data.length;
     }

@@ -1,4 +1,4 @@
-import type { Address, FrameConnection, Frames, Listener, Log, TlsIdentity } from "../../platform/mod.ts";
+import type { Address, FrameConnection, Frames, Listener, Log } from "../../platform/mod.ts";
 import type {
   AppendMessage,
   Configuration,
@@ -7,17 +7,18 @@ import type {
   SnapshotMessage,
   SnapshotPoint,
 } from "../raft/messages.ts";
-import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersion } from "./codec.ts";
-import { helloTicks, lingerTicks, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
+import { isTcp, type RouteConfig, Routes } from "../routes.ts";
+import { type MemberIdentity, refusalOf } from "./admission.ts";
+import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
+import { Keepalive } from "./keepalive.ts";
+import { helloTicks, lingerTicks, maxLoggedProblems, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
 import { PeerLink } from "./peer_link.ts";
 import { SnapshotReceiver, SnapshotSender } from "./snapshot_transfer.ts";
 
-export interface TransportConfig {
-  readonly clusterId: string;
-  readonly id: MemberId;
+export interface TransportConfig extends MemberIdentity, RouteConfig {
   /** Where this member listens; undefined: nowhere, it has no peers. */
   readonly address: Address | undefined;
-  readonly tls: TlsIdentity | undefined;
+  readonly tickMs: number;
 }
 
 /** What the transport tells its member, synchronously. */
@@ -33,6 +34,8 @@ export interface TransportEvents {
   onSnapshotSent(member: MemberId, delivered: boolean): void;
   /** A peer says that this member was removed from the cluster. */
   onRemoved(): void;
+  /** A peer says that this member's store was replaced by another. */
+  onSuperseded(by: MemberId): void;
   wasRemoved(member: MemberId): boolean;
   /** Who belonged to the cluster at this snapshot. @throws RangeError when the bytes are no snapshot */
   configurationIn(snapshot: Uint8Array): Configuration;
@@ -47,6 +50,8 @@ interface Peer {
   sender: SnapshotSender | null;
   /** The newest connection the peer dialled. */
   incoming: FrameConnection | null;
+  /** Of that connection, once the peer has sent a keepalive on it. */
+  keepalive: Keepalive | null;
   /** It was removed, and may still hear of it, or is a guest: ticks left. Null for a member. */
   leavingTicks: number | null;
 }
@@ -56,27 +61,26 @@ export class Transport {
   readonly #config: TransportConfig;
   readonly #events: TransportEvents;
   readonly #log: Log;
-  readonly #frames: Frames;
+  readonly #routes: Routes;
   readonly #peers = new Map<MemberId, Peer>();
   /** Accepted connections without a hello yet, and the ticks each has left. */
   readonly #strangers = new Map<FrameConnection, number>();
-  #listener: Listener | null = null;
+  /** The member that each logged problem concerns, by the problem's text. */
+  readonly #problems = new Map<string, MemberId>();
+  #listener: Pick<Listener, "close"> | null = null;
   #closed = false;
 
   constructor(config: TransportConfig, deps: { frames: Frames; log: Log }, events: TransportEvents) {
     this.#config = config;
     this.#events = events;
     this.#log = deps.log;
-    this.#frames = deps.frames;
+    this.#routes = new Routes(deps.frames, config);
   }
 
   /** Listens, then dials the peers. */
   async start(): Promise<void> {
-    const { address, tls } = this.#config;
-    if (address !== undefined) {
-      const options = tls === undefined ? {} : { tls };
-      this.#listener = await this.#frames.listen(address, options, (connection) => this.#accept(connection));
-    }
+    const { address } = this.#config;
+    if (address !== undefined) this.#listener = await this.#routes.listen(address, (each) => this.#accept(each));
     for (const peer of this.#peers.values()) peer.link.tick();
   }
 
@@ -101,20 +105,24 @@ export class Transport {
   }
 
   #meet(id: MemberId, address: Address): Peer {
-    const { clusterId, id: from, tls, address: own = "" } = this.#config;
+    const { clusterId, id: from, tickMs, address: own = "" } = this.#config;
     const link = new PeerLink({
-      frames: this.#frames,
+      routes: this.#routes,
       address,
-      tls,
-      hello: { kind: "hello", version: protocolVersion, clusterId, from, to: id, address: own },
+      tickMs,
+      hello: { kind: "hello", version: protocolVersions.oldest, clusterId, from, to: id, address: own },
       onOpened: () => this.#closed || this.#events.onConnected(id),
-      onLost: () => this.#lost(id),
-      onFrame: (bytes) => {
-        const frame = decodePeerFrame(bytes, { from: id, to: from });
-        if (frame?.kind === "removed" && !this.#closed) this.#events.onRemoved();
+      onLost: (isSilent) => this.#lost(id, isSilent),
+      onRefused: (frame) => {
+        if (frame.kind === "removed") this.#events.onRemoved();
+        else if (frame.kind === "superseded") this.#events.onSuperseded(id);
+        else if (frame.kind === "refused") this.#warnOnce("a member refused this one", id, frame.reason);
       },
+      onUnreachable: (reason) => this.#warnOnce("cannot reach a member", id, reason),
+      onWelcome: () => this.#problems.forEach((member, problem) => member === id && this.#problems.delete(problem)),
     });
-    return { address, link, receiver: new SnapshotReceiver(), sender: null, incoming: null, leavingTicks: null };
+    const receiver = new SnapshotReceiver();
+    return { address, link, receiver, sender: null, incoming: null, keepalive: null, leavingTicks: null };
   }
 
   #forget(id: MemberId, peer: Peer): void {
@@ -158,6 +166,8 @@ export class Transport {
         continue;
       }
       peer.link.tick();
+      if (peer.keepalive?.tick(this.#config.tickMs)) peer.incoming?.send(encodePeerFrame({ kind: "keepalive" }));
+      if (peer.keepalive?.expired) this.#closeIncoming(peer);
       peer.sender?.tick();
       if (peer.sender?.stalled) this.#endTransfer(id, peer, false);
     }
@@ -173,19 +183,28 @@ export class Transport {
     await this.#listener?.close();
   }
 
-  #lost(id: MemberId): void {
+  #warnOnce(message: string, member: MemberId, reason: string): void {
+    const problem = `${message} ${member} ${reason}`;
+    if (this.#closed || this.#problems.has(problem)) return;
+    if (this.#problems.size >= maxLoggedProblems) this.#problems.clear();
+    this.#problems.set(problem, member);
+    this.#log.warn(message, { member, reason });
+  }
+
+  /** Silence is no proof that the peer has ended: the election timeout judges that, since it adapts to a slow machine. */
+  #lost(id: MemberId, isSilent = false): void {
     if (this.#closed) return;
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
     if (peer.sender !== null) this.#endTransfer(id, peer, false);
-    this.#events.onConnectionLost(id);
+    if (isSilent) this.#events.onDropped(id);
+    else this.#events.onConnectionLost(id);
   }
 
   // ---- incoming -----------------------------------------------------------------------------------------------
 
   #accept(connection: FrameConnection): void {
-    const secured = this.#config.tls === undefined || connection.peer !== null;
-    if (this.#closed || !secured || this.#strangers.size >= maxUnidentifiedConnections) return connection.close();
+    if (this.#closed || this.#strangers.size >= maxUnidentifiedConnections) return connection.close();
     this.#strangers.set(connection, helloTicks);
     connection.onClose = () => void this.#strangers.delete(connection);
     connection.onFrame = (bytes) => {
@@ -195,30 +214,47 @@ export class Transport {
   }
 
   #introduce(connection: FrameConnection, hello: PeerFrame | null): void {
-    const { clusterId, id } = this.#config;
-    const fits = hello?.kind === "hello" && hello.version === protocolVersion && hello.clusterId === clusterId &&
-      hello.to === id;
-    const from = fits ? hello.from : "";
-    const known = this.#peers.get(from);
-    if (known === undefined && this.#events.wasRemoved(from)) {
-      connection.onFrame = () => {};
-      this.#strangers.set(connection, helloTicks); // closed once that has arrived
-      return connection.send(encodePeerFrame({ kind: "removed" }));
-    }
-    const peer = known ?? (fits ? this.#host(from, hello.address) : null);
-    if (peer === null) {
-      this.#log.warn("refused a connection: not a member of this cluster", { remote: connection.remote });
+    if (hello?.kind !== "hello") {
+      this.#warnOnce("refused a connection", "", "it did not begin with a hello");
       return connection.close();
     }
-    peer.incoming?.close(); // the peer dials one at a time: the older one is dead, only not yet noticed
+    const { from, address } = hello;
+    const refusal = refusalOf(hello, connection.peer, this.#config);
+    if (refusal !== null) return this.#refuse(connection, from, refusal);
+    const known = this.#peers.get(from);
+    if (known === undefined && this.#events.wasRemoved(from)) {
+      return this.#refuse(connection, from, { kind: "removed" });
+    }
+    const peer = known ?? this.#host(from, address);
+    if (peer === null) return this.#refuse(connection, from, { kind: "refused", reason: "it is not a member" });
+    this.#closeIncoming(peer); // the peer dials one at a time: the older one is dead, only not yet noticed
     peer.incoming = connection;
     connection.onFrame = (bytes) => this.#receive(from, peer, connection, bytes);
     connection.onClose = () => {
       if (peer.incoming !== connection) return;
-      peer.incoming = null;
+      this.#closeIncoming(peer);
       this.#lost(from);
     };
-    peer.link.hurry();
+    // A member that missed the entry with a peer's new address could otherwise never answer it.
+    peer.link.hurry(connection.peer !== null && isTcp(address) ? address : undefined);
+  }
+
+  #refuse(connection: FrameConnection, from: MemberId, refusal: PeerFrame): void {
+    this.#warnOnce(
+      "refused a connection",
+      from,
+      refusal.kind === "refused" ? refusal.reason : `it was ${refusal.kind}`,
+    );
+    connection.onFrame = () => {};
+    this.#strangers.set(connection, helloTicks); // the peer closes it once the refusal has arrived
+    connection.send(encodePeerFrame(refusal));
+  }
+
+  #closeIncoming(peer: Peer): void {
+    const { incoming } = peer;
+    peer.incoming = null;
+    peer.keepalive = null;
+    incoming?.close();
   }
 
   /**
@@ -237,7 +273,16 @@ export class Transport {
   #receive(from: MemberId, peer: Peer, connection: FrameConnection, bytes: Uint8Array): void {
     if (this.#closed || peer.incoming !== connection) return;
     const frame = decodePeerFrame(bytes, { from, to: this.#config.id });
+    peer.keepalive?.heard();
+    peer.link.heardOtherwise();
     switch (frame?.kind) {
+      case "offer":
+        return connection.send(
+          encodePeerFrame({ kind: "welcome", version: Math.min(frame.version, protocolVersions.newest) }),
+        );
+      case "keepalive":
+        peer.keepalive ??= new Keepalive();
+        return;
       case "message":
         return this.#events.onMessage(frame.message);
       case "note":
@@ -259,7 +304,7 @@ export class Transport {
     const data = await this.#events.loadSnapshot(message.point).catch(() => null);
     if (this.#closed) return;
     if (data === null || !peer.link.connected) return this.#events.onSnapshotSent(message.to, false);
-    peer.sender = new SnapshotSender(message.point, message.term, data);
+    peer.sender = new SnapshotSender(message.point, message.term, data, peer.link.isRemote);
     this.#moveTransfer(message.to, peer);
   }
 

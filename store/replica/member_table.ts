@@ -2,6 +2,7 @@ import { configurationIn, Directory, type MemberAddresses } from "../directory.t
 import type { Transport } from "../peer/transport.ts";
 import { membersOf, noConfiguration, votersOnly } from "../raft/configuration.ts";
 import type { Configuration, Entry } from "../raft/messages.ts";
+import { isTcp } from "../routes.ts";
 import type { ClusterMember } from "../types.ts";
 import type { Storage } from "../wal/open.ts";
 import type { ReplicaConfig, ReplicaDeps } from "./types.ts";
@@ -17,6 +18,7 @@ interface Applying {
 /** The members and their addresses, as of the applied log. The transport's peers follow it. */
 export class MemberTable {
   readonly #id: string;
+  readonly #config: ReplicaConfig;
   readonly #directory: Directory;
   /** What this process was started with; it holds until the log says that the member has moved since. */
   readonly #given: Map<string, MemberAddresses>;
@@ -29,6 +31,7 @@ export class MemberTable {
 
   constructor(config: ReplicaConfig, { restored, firstConfiguration }: Storage) {
     this.#id = config.id;
+    this.#config = config;
     this.#given = new Map(config.members.map(({ id, ...addresses }) => [id, addresses]));
     this.#restoredIndex = restored.entries.at(-1)?.index ?? restored.snapshot.index;
     this.#first = firstConfiguration ?? configurationAtStart(config);
@@ -45,7 +48,19 @@ export class MemberTable {
   }
 
   members(): readonly ClusterMember[] {
-    return this.#directory.members(this.#given);
+    return this.#directory.members((id) => this.#addressesOf(id));
+  }
+
+  /**
+   * A machine knows where its own members listen, so that it can be stopped and started at another address. Of other
+   * machines its configuration may be stale. A unix socket in the log dates from the time before TLS.
+   */
+  #addressesOf(id: string): MemberAddresses | undefined {
+    const [given, logged] = [this.#given.get(id), this.#directory.addresses(id)];
+    if (given === undefined || logged === undefined) return given ?? logged;
+    const { tls, localAddresses } = this.#config;
+    const isLocal = id === this.#id || !isTcp(given.peerAddress) || localAddresses?.has(given.peerAddress) === true;
+    return tls !== undefined && !isLocal && isTcp(logged.peerAddress) ? logged : given;
   }
 
   wasRemoved(member: string): boolean {
@@ -89,7 +104,7 @@ export class MemberTable {
   meet(transport: Transport): void {
     const ids = new Set([...membersOf(this.#directory.configuration), ...this.#given.keys()]);
     const peers = [...ids].flatMap((id) => {
-      const peerAddress = (this.#given.get(id) ?? this.#directory.addresses(id))?.peerAddress;
+      const peerAddress = this.#addressesOf(id)?.peerAddress;
       const known = id !== this.#id && peerAddress !== undefined && !this.#directory.wasRemoved(id);
       return known ? [{ id, peerAddress }] : [];
     });

@@ -107,9 +107,8 @@ class RunningReplica<R> implements Replica<R> {
   }
 
   #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, memberTable: MemberTable): Transport {
-    const { clusterId, id, tls } = config;
     return new Transport(
-      { clusterId, id, address: memberTable.ownAddresses?.peerAddress, tls },
+      { ...config, address: memberTable.ownAddresses?.peerAddress, tickMs: config.timers.tickMs },
       { frames: deps.network.frames, log: deps.log },
       {
         onMessage: (message) => input(this.#state, () => this.#state.raft.step(message)),
@@ -123,6 +122,7 @@ class RunningReplica<R> implements Replica<R> {
         onSnapshotSent: (member, delivered) =>
           input(this.#state, () => this.#state.raft.snapshotSent(member, delivered)),
         onRemoved: () => input(this.#state, () => this.#leave()),
+        onSuperseded: (by) => this.#fail(superseded(config.id, by)),
         wasRemoved: (member) => memberTable.wasRemoved(member),
         configurationIn: (snapshot) => memberTable.configurationIn(snapshot),
         loadSnapshot: (point) => storage.snapshots.read(point),
@@ -327,4 +327,10 @@ function createCore(
 
 function removed(id: string, what: "start" | "go on"): StoreError {
   return new StoreError("MemberNotFound", `Cannot ${what}: ${id} was removed from the cluster`);
+}
+
+function superseded(id: string, by: string): StoreError {
+  const message =
+    `Cannot go on: ${by} says that the cluster was recovered or restored without ${id}, which must join again`;
+  return new StoreError("MemberNotFound", message);
 }

@@ -1,7 +1,8 @@
 import type { Overflow } from "../../base/overflow.ts";
-import type { Address, Platform, TlsIdentity } from "../../platform/mod.ts";
+import type { Address, Platform } from "../../platform/mod.ts";
 import type { ConfigurationChange } from "../raft/configuration.ts";
 import type { RaftConfig, RaftCore, RaftStatus } from "../raft/mod.ts";
+import type { RouteConfig } from "../routes.ts";
 import type { ClusterMember } from "../types.ts";
 import type { WatermarkConfig } from "../wal/watermark.ts";
 
@@ -23,12 +24,16 @@ export interface MachineSnapshot {
   close(): void;
 }
 
-export interface ReplicaConfig {
+export interface ReplicaConfig extends RouteConfig {
   readonly id: string;
+  /** Identifies the store: logs and peers with another id are refused. */
   readonly clusterId: string;
+  /** The stores that this one has replaced by a recovery or a restore. Their members are told to stop. */
+  readonly formerClusterIds?: readonly string[] | undefined;
   /**
-   * Where members listen: for those named here this holds, whatever they said before. When the data directory is new and
-   * `join` is not set they are also who belongs to the cluster: then the same on every member.
+   * The members' published addresses. With `tls`, a TCP address in the log wins for a member of another machine, and a
+   * member's certificate must have its id as the common name. When the data directory is new and `join` is not set
+   * they are also who belongs to the cluster: then the same on every member.
    */
   readonly members: readonly { readonly id: string; readonly peerAddress: Address; readonly clientAddress: Address }[];
   /** A new data directory belongs to a member that was, or will be, added to a running cluster. */
@@ -36,8 +41,6 @@ export interface ReplicaConfig {
   readonly dataDirectory: string;
   /** Makes the member refuse to start from a log that was lost or rolled back. */
   readonly watermark?: WatermarkConfig;
-  /** Required unless peer addresses are unix sockets. */
-  readonly tls?: TlsIdentity;
   readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
   /** Applied entries between snapshots. */
   readonly snapshotEntries?: number;

@@ -1,0 +1,31 @@
+import type { PeerIdentity } from "../../platform/mod.ts";
+import { type PeerFrame, protocolVersions } from "./codec.ts";
+
+export type Hello = Extract<PeerFrame, { kind: "hello" }>;
+export type Refusal = Extract<PeerFrame, { kind: "refused" | "superseded" }>;
+
+export interface MemberIdentity {
+  readonly clusterId: string;
+  readonly formerClusterIds?: readonly string[] | undefined;
+  readonly id: string;
+}
+
+/**
+ * Why a member refuses a hello, or null if it does not.
+ * @param certificate the subject that the sender has proved; null without TLS
+ */
+export function refusalOf(hello: Hello, certificate: PeerIdentity | null, self: MemberIdentity): Refusal | null {
+  const refused = (reason: string): Refusal => ({ kind: "refused", reason });
+  if (certificate !== null && certificate.commonName !== hello.from) {
+    return refused(`its certificate names ${certificate.commonName}, not ${hello.from}`);
+  }
+  if (hello.clusterId !== self.clusterId) {
+    if (self.formerClusterIds?.includes(hello.clusterId)) return { kind: "superseded" };
+    return refused(`it belongs to store ${hello.clusterId}, and ${self.id} to store ${self.clusterId}`);
+  }
+  const { oldest, newest } = protocolVersions;
+  if (hello.version > newest || hello.version < oldest) {
+    return refused(`it needs protocol version ${hello.version}, and ${self.id} speaks ${oldest} to ${newest}`);
+  }
+  return hello.to === self.id ? null : refused(`it dialled ${hello.to} at the address of ${self.id}`);
+}

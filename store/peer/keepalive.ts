@@ -1,0 +1,24 @@
+import { keepaliveMs, silenceMs } from "./limits.ts";
+
+/** The keepalive timers of one end of a connection. They count ticks, so a stall of this member is not held against the peer. */
+export class Keepalive {
+  #silentMs = 0;
+  #sinceSentMs = 0;
+
+  get expired(): boolean {
+    return this.#silentMs >= silenceMs;
+  }
+
+  heard(): void {
+    this.#silentMs = 0;
+  }
+
+  /** @return whether a keepalive frame is due */
+  tick(tickMs: number): boolean {
+    this.#silentMs += tickMs;
+    this.#sinceSentMs += tickMs;
+    if (this.#sinceSentMs < keepaliveMs) return false;
+    this.#sinceSentMs = 0;
+    return true;
+  }
+}
