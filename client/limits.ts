@@ -13,6 +13,8 @@ export const streamsPerWatchClient = 50;
 export const watchProbePeriodMs = 2_000;
 /** How long that answer may take before everything under way at the endpoint is given up. */
 export const watchProbeTimeoutMs = 3_000;
+/** The longest that a client takes to leave an apiserver that has fallen silent: the probe may have just been skipped. */
+export const silentApiServerMs = 2 * watchProbePeriodMs + watchProbeTimeoutMs;
 /** Answers 429 and 503 with Retry-After are retried this many times. */
 export const maxThrottleRetries = 5;
 /** The longest Retry-After that is obeyed, seconds; a longer one is cut to this. */

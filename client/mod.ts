@@ -35,3 +35,4 @@ export async function loadKubeconfig(text: string, context?: string): Promise<Re
   return (await import("./read_kubeconfig.ts")).readKubeconfig(text, context);
 }
 export { isUnexpected, reportFailure, stackOf } from "./object_failure.ts";
+export { silentApiServerMs } from "./limits.ts";

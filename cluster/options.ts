@@ -89,7 +89,7 @@ export const clusterOptions = {
   timers: {
     value: "<profile>",
     help: "timer profile for elections, heartbeats and evictions (docs/timers.md)",
-    choices: ["fast", "upstream"],
+    choices: ["fast", "network", "upstream"],
     default: "fast",
   },
   port: { value: "<port>", help: "port of the API on 127.0.0.1 (default: a free port)", parse: portNumber },

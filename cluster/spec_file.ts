@@ -98,7 +98,7 @@ function isSpec(value: unknown): value is ClusterSpec {
     (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&
     (fields.bug === undefined || storeBugs.some((bug) => bug === fields.bug)) &&
     workerRuntimes.some((runtime) => runtime === fields.runtime) &&
-    (fields.timers === "fast" || fields.timers === "upstream");
+    (fields.timers === "fast" || fields.timers === "network" || fields.timers === "upstream");
 }
 
 function isStoreMembers(value: unknown): boolean {

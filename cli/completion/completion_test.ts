@@ -9,7 +9,7 @@ const expected: readonly (readonly [line: string, offered: readonly string[]])[]
   ["cluster sta", ["start", "status"]],
   ["cluster member pro", ["promote"]],
   ["cluster up --workers 3 --ti", ["--timers"]],
-  ["cluster up --timers ", ["fast", "upstream"]],
+  ["cluster up --timers ", ["fast", "network", "upstream"]],
   ["cluster status --name ", ["alpha", "beta"]],
   ["cluster snapshot status mon", ["monday.snap"]],
   ["cluster chaos run leader", ["leader-kill"]],

@@ -12,6 +12,7 @@ import { withMetrics } from "./_serving.ts";
 
 const scalingTimers: Readonly<Record<TimerProfile, ScalingTimers>> = {
   fast: { scanMs: 500, unneededMs: 15_000, patienceMs: 120_000 },
+  network: { scanMs: 1_000, unneededMs: 30_000, patienceMs: 120_000 },
   upstream: { scanMs: 10_000, unneededMs: 600_000, patienceMs: 900_000 },
 };
 

@@ -1,5 +1,7 @@
+import { invariant } from "../../base/assert.ts";
+
 /** Every timing of a cluster, by profile. docs/timers.md explains each line; every published figure names its profile. */
-export type TimerProfile = "fast" | "upstream";
+export type TimerProfile = "fast" | "network" | "upstream";
 
 export interface ClusterTimers {
   readonly store: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
@@ -39,6 +41,20 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
     // A dead apiserver refuses connections and is left out at once; probes find one that hangs.
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
   },
+  // For several machines: no timeout is shorter than a few lost packets, and no closed connection reports a machine's end.
+  network: {
+    store: { tickMs: 50, heartbeatTicks: 1, electionTicks: 10 },
+    leaderElection: { leaseDurationMs: 7_000, renewDeadlineMs: 6_000, retryPeriodMs: 1_000 },
+    node: {
+      heartbeatMs: 1_000,
+      monitorPeriodMs: 500,
+      monitorGraceMs: 12_000,
+      podEvictionMs: 20_000,
+      pressureTransitionMs: 30_000,
+    },
+    apiServer: { endpointReconcileMs: 2_000 },
+    balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
+  },
   // etcd's and Kubernetes's own defaults.
   upstream: {
     store: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 },
@@ -54,6 +70,32 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
     balancer: { healthPeriodMs: 1_000, healthTimeoutMs: 3_000 },
   },
 };
+
+/** Linux's minimal retransmission timeout. */
+const retransmitMs = 200;
+/** The longest that a client takes to leave a silent apiserver. Not imported, because a store member loads no client. */
+export const silentApiServerMs = 7_000;
+
+/** Asserts what lets a cluster ride out the silent loss of a machine. `fast` does not meet this. */
+function assertSurvivesSilence({ store, leaderElection, node, balancer }: ClusterTimers): void {
+  const electionMs = store.tickMs * store.electionTicks;
+  // The timeout with its jitter, twice for a split vote.
+  const failoverMs = 2 * 1.5 * electionMs;
+  const balancerMs = balancer.healthPeriodMs + 2 * balancer.healthTimeoutMs;
+  invariant(store.tickMs * store.heartbeatTicks + 2 * retransmitMs < electionMs, "a lost packet causes no election");
+  invariant(
+    Math.max(silentApiServerMs, balancerMs) + failoverMs + 2 * node.heartbeatMs < node.monitorGraceMs,
+    "a kubelet reaches another apiserver before its node is judged",
+  );
+  invariant(
+    leaderElection.retryPeriodMs + failoverMs < leaderElection.renewDeadlineMs &&
+      leaderElection.renewDeadlineMs < leaderElection.leaseDurationMs,
+    "a leader keeps its Lease through an election of the store, and gives it up before another takes it",
+  );
+}
+
+assertSurvivesSilence(profiles.network);
+assertSurvivesSilence(profiles.upstream);
 
 export function timersOf(profile: TimerProfile): ClusterTimers {
   return profiles[profile];
