@@ -35,10 +35,12 @@ export function makeBundle(program: Program): Promise<boolean> {
   return makeNamedBundle(program, "", groups);
 }
 
-/** The directory with `envtest.js`, which stays until this is disposed of. Null: the sources have to be run. */
+export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
+
+/** The directory with the bundle of {@linkcode envtestEntries}, which stays until this is disposed of. Null: the sources have to be run. */
 export async function holdEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const directory = await makeNamedBundle(program, "-envtest", [["envtest"]]) ? bundleOf(program, "-envtest") : null;
+  const directory = await makeNamedBundle(program, "-envtest", [envtestEntries]) ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
   const handle = Deno.openSync(directory);
   handle.lockSync(false);

@@ -34,10 +34,15 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
   if (options.isSelfContained && bundle !== undefined) {
     ({ deno, bundle } = await copyProgram(bundle, `${directory}/.sauropod`));
   }
-  const entry = bundle === undefined
-    ? [`--config=${ownProgram.file("deno.json")}`, ownProgram.file("cluster/entry/envtest.ts")]
-    : ["--no-config", `${bundle}/envtest.js`];
-  const run = [deno, "run", "--allow-all", "--quiet", "--no-check", "--no-lock", engineFlags, ...entry].map(shellWord);
+  function commandOf(name: string): string {
+    const entry = name === "etcd" ? "envtest_etcd" : "envtest";
+    const module = bundle === undefined
+      ? [`--config=${ownProgram.file("deno.json")}`, ownProgram.file(`cluster/entry/${entry}.ts`)]
+      : ["--no-config", `${bundle}/${entry}.js`];
+    return [deno, "run", "--allow-all", "--quiet", "--no-check", "--no-lock", engineFlags, ...module, name].map(
+      shellWord,
+    ).join(" ");
+  }
   // Suites change HOME, and Deno would lose its cache of packages and compiled code.
   const cache = ["HOME", "XDG_CACHE_HOME", "DENO_DIR"].map((name) => {
     const value = Deno.env.get(name);
@@ -49,7 +54,7 @@ export async function writeAssets(directory: string, options: AssetOptions): Pro
       // envtest passes some flags only if the help names them, so it names none.
       `case "$1" in -h | --help | --version) echo "Sauropod's stand-in for ${name}"; exit 0 ;; esac`,
       ...cache,
-      `DENO_NO_UPDATE_CHECK=1 exec ${run.join(" ")} ${name} "$PPID" "\${${modeVariable}:-${options.mode}}" ` +
+      `DENO_NO_UPDATE_CHECK=1 exec ${commandOf(name)} "$PPID" "\${${modeVariable}:-${options.mode}}" ` +
       `${shellWord(logFile)} "$@"`,
     ];
     // Renamed into place, since a suite may be running the old script.

@@ -7,7 +7,7 @@ import { manualPage } from "../../cli/man.ts";
 import { manualWords } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
 import { buildPage, builtPageDirectory, pageDirectory } from "../../cluster/dashboard_page.ts";
-import { bundle } from "../../cluster/bundle.ts";
+import { bundle, envtestEntries } from "../../cluster/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildFile, ownProgram } from "../../cluster/program.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
@@ -77,7 +77,7 @@ async function build(root: string): Promise<string> {
   );
   await bundleAddOns(root, target);
   await Deno.mkdir(`${target}/${packagedEnvtestBundle}`);
-  if (!await bundle(ownProgram, ["envtest"], `${target}/${packagedEnvtestBundle}`)) {
+  if (!await bundle(ownProgram, envtestEntries, `${target}/${packagedEnvtestBundle}`)) {
     throw new Error("Cannot bundle envtest");
   }
   await write("sauropod.1", manualPage(verbs, { ...manualWords, version: settings.version }));
