@@ -11,7 +11,8 @@ export async function chosenCluster(name: string, sources: Sources): Promise<str
   if (names.length === 0 || names.includes(name)) return name;
   if (names.length === 1) return names[0] ?? name;
   // Loaded when needed: it brings the YAML library.
-  const { contextName, currentContext } = await import("../cluster/kubeconfig/kubeconfig_file.ts");
+  const { contextNameOf, currentContext } = await import("../cluster/kubeconfig/kubeconfig_file.ts");
   const current = await currentContext();
-  return names.find((each) => contextName(each) === current) ?? name;
+  for (const each of names) if (await contextNameOf(each) === current) return each;
+  return name;
 }

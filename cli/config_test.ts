@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { readConfiguration } from "../cluster/config/read.ts";
 import { schemaOf } from "../cluster/config/schema.ts";
 import { defaultsOf, runVerb } from "./frame.ts";
-import { configurable, up } from "./verbs/up.ts";
+import { configurable } from "./up_flags.ts";
+import { up } from "./verbs/up.ts";
 import { verb } from "./verb.ts";
 
 const examples = new URL("../examples/", import.meta.url);

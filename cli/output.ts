@@ -11,7 +11,11 @@ import { printable } from "./printable.ts";
 const encoder = new TextEncoder();
 const command = ownCommand();
 
+/** Set by `kind --quiet`, for the commands that it starts too: nothing is written to stderr. */
+export const quietVariable = "SAUROPOD_QUIET";
+
 function writeAll(stream: { writeSync(bytes: Uint8Array): number }, text: string): void {
+  if (stream === Deno.stderr && Deno.env.get(quietVariable) === "1") return;
   let bytes = encoder.encode(text);
   try {
     while (bytes.length > 0) bytes = bytes.subarray(stream.writeSync(bytes));

@@ -1,3 +1,4 @@
+import { finishExchange } from "../cluster/lifecycle/exchange.ts";
 import { failedError } from "../cluster/errors.ts";
 import { withStore } from "../cluster/reshape/members.ts";
 import { absolute } from "../cluster/user_file.ts";
@@ -80,6 +81,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   }
   const restored = await told(() => readState(platform.disk, path));
   await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
+  await finishExchange(spec.name, platform);
   const former = await told(() => reseedStore(platform.disk, dataDirectory(spec.name), restored));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
   noteForeignAddresses(spec, restored);
@@ -124,7 +126,7 @@ function json(file: string, summary: BackupSummary): string {
 }
 
 /** What a user can act on is a sentence, not a stack. */
-async function told<T>(work: () => Promise<T>): Promise<T> {
+export async function told<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

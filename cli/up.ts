@@ -3,6 +3,7 @@ import { createCluster, type CreateOptions, resumeCluster } from "../cluster/lif
 import { readManifests } from "../cluster/config/bootstrap.ts";
 import { type ClusterExtras, type ImageSource, noExtras } from "../cluster/config/types.ts";
 import { exitCode, failedError } from "../cluster/errors.ts";
+import { contextName } from "../cluster/kubeconfig/kubeconfig_file.ts";
 import { fallbackNotice } from "../cluster/lifecycle/host_warnings.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import type { BringUpOptions, Progress } from "../cluster/lifecycle/wait_ready.ts";
@@ -47,7 +48,8 @@ export async function up(options: UpOptions): Promise<void> {
   await report(spec, options.output, performance.now() - startedAt);
 }
 
-async function fetchImages(images: readonly ImageSource[]): Promise<void> {
+/** Loads and pulls images, in a user namespace where that is needed. */
+export async function fetchImages(images: readonly ImageSource[]): Promise<void> {
   if (images.length === 0) return;
   const [{ reexecInUserNamespace }, { sourceOf, withImages }] = await Promise.all([
     import("../cluster/rootless/namespace_root.ts"),
@@ -97,9 +99,7 @@ async function reportText(spec: ClusterSpec, tookMs: number): Promise<void> {
   print(text);
   if (spec.joined !== undefined) return progress(`Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}`);
   progress(
-    `Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}. kubectl context: sauropod-${spec.name} (${
-      balancerUrl(spec)
-    })`,
+    `Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}. kubectl context: ${contextName(spec)} (${balancerUrl(spec)})`,
   );
   if (spec.workers > 0 && hasPodNetwork(spec)) progress(`Runtime ${spec.runtime}: pods run any image`);
   if (hasOtherMachines(spec)) progress("deno task cluster token create lets other machines join");

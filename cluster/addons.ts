@@ -76,7 +76,7 @@ export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promis
 /** A kind that was only just defined is not served at once. */
 const newKind = { tries: 200, pauseMs: 50 };
 
-async function createIfMissing([info, object]: Manifest, client: RestClient): Promise<void> {
+export async function createIfMissing([info, object]: Manifest, client: RestClient): Promise<void> {
   const { name = "", namespace } = object.metadata ?? {};
   for (let tries = 1;; tries++) {
     try {

@@ -155,16 +155,19 @@ export async function removeDirectory(name: string, platform: Platform): Promise
   await Deno.remove(directory).catch(() => {});
 }
 
-async function emptyDirectory(directory: string, { disk }: Platform): Promise<void> {
+async function emptyDirectory(directory: string, platform: Platform): Promise<void> {
   for (const entry of await entriesOf(directory) ?? []) {
-    if (markers.includes(entry)) continue;
-    const path = `${directory}/${entry}`;
-    await disk.remove(path, { recursive: true }).catch(async (error) => {
-      // Files of rootless containers may belong to ids that only the user's namespaces have.
-      const isDenied = error instanceof DiskError && error.kind === "permission";
-      if (!isDenied || !await removeInUserNamespace(path)) throw error;
-    });
+    if (!markers.includes(entry)) await removeTree(`${directory}/${entry}`, platform);
   }
+}
+
+/** Removes what may hold files of containers. Idempotent. @throws when something is mounted below it */
+export async function removeTree(path: string, { disk }: Platform): Promise<void> {
+  await disk.remove(path, { recursive: true }).catch(async (error) => {
+    // Files of rootless containers may belong to ids that only the user's namespaces have.
+    const isDenied = error instanceof DiskError && error.kind === "permission";
+    if (!isDenied || !await removeInUserNamespace(path)) throw error;
+  });
 }
 
 /** Null: the cluster is complete. */

@@ -48,6 +48,8 @@ export const layout = {
   config: "config",
   /** One directory for each PVC that the cluster provisions itself. */
   volumes: "volumes",
+  /** The files of a `backup restore`, until the cluster has started from them. */
+  restore: "restore",
   run: "run",
   logs: "logs",
   state: "run/state.json",

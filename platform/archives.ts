@@ -72,6 +72,8 @@ export interface FileTree {
   /** An attribute such as `security.capability`. */
   setExtended(path: string, name: string, value: Uint8Array): void;
   stat(path: string): TreeEntry | null;
+  /** The directory at `path` as a tree. Where somebody else writes, descending by one name at a time follows no link. */
+  openDirectory(path: string): FileTree;
   /** Sorted. */
   list(path: string): string[];
   readLink(path: string): string;

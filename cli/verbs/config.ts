@@ -2,7 +2,7 @@ import { chosenCluster } from "../chosen_cluster.ts";
 import { fileFlag, nameFlag, outputFlag, path, waitFlag } from "../flags.ts";
 import { ok } from "../output.ts";
 import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
-import { configurable } from "./up.ts";
+import { configurable } from "../up_flags.ts";
 
 const configView = verb({
   name: "view",

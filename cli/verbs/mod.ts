@@ -1,5 +1,6 @@
 import type { Verb, VerbGroup } from "../verb.ts";
 import { addonsVerbs } from "./addons.ts";
+import { backupVerbs } from "./backup.ts";
 import { chaosVerbs } from "./chaos.ts";
 import { completion } from "./completion.ts";
 import { configVerbs } from "./config.ts";
@@ -13,6 +14,7 @@ import { events } from "./events.ts";
 import { explore } from "./explore.ts";
 import { imageVerbs } from "./image.ts";
 import { join } from "./join.ts";
+import { kind } from "./kind.ts";
 import { kubeconfig } from "./kubeconfig.ts";
 import { kubectl } from "./kubectl.ts";
 import { leave } from "./leave.ts";
@@ -68,9 +70,11 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   tokenVerbs,
   join,
   leave,
+  backupVerbs,
   snapshotVerbs,
   chaosVerbs,
   envtest,
+  kind,
   explore,
   completion(() => verbs),
   version,

@@ -52,7 +52,7 @@ export async function applyBootstrap(
   { nodes, objects }: { readonly nodes: readonly NodeSettings[]; readonly objects: readonly ManifestObject[] },
   platform: Platform,
 ): Promise<void> {
-  const settings = settingsByName(nodes);
+  const settings = settingsByName(nodes, spec);
   if (settings.size > 0) {
     const client = adminClient(spec, platform);
     await Promise.all(

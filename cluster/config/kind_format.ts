@@ -119,7 +119,9 @@ function readMount(draft: Draft, tree: Tree): NodeMount {
 
 /** Nodes are this machine: what would be mounted where it is already, is there, and nothing is anywhere else. */
 export function requireSamePath(draft: Draft, { tree, hostPath, containerPath, isRead }: NodeMount): void {
-  if (isRead === true || hostPath === containerPath) return;
+  if (isRead === true) return;
+  // An isolated node would not see it.
+  if (hostPath === containerPath) return draft.set("isolateNodes", false, tree);
   const way = `pods see this machine's own files: name ${hostPath} in their hostPath volumes, and leave this out`;
   draft.refuse(tree, way);
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { wholeNumber } from "../../base/values/mod.ts";
 import { leafVerbs } from "../../cli/verbs/testing.ts";
-import { configurable } from "../../cli/verbs/up.ts";
+import { configurable } from "../../cli/up_flags.ts";
 import type { Flag } from "../flag_types.ts";
 import { readConfiguration } from "./read.ts";
 

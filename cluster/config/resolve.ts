@@ -1,5 +1,7 @@
 import { dashed } from "../../base/values/mod.ts";
 import type { Flags } from "../flag_types.ts";
+import { workerName } from "../model/addresses.ts";
+import type { ClusterSpec } from "../model/spec.ts";
 import type { Configuration, NodeSettings } from "./types.ts";
 
 /** What each flag of `up` comes to, and who said so: `--workers`, `SAUROPOD_WORKERS`, `cluster.yaml, line 7`, `default`. */
@@ -50,9 +52,12 @@ export function alignNodes(
 }
 
 /** Those with settings, by the names that nodes get. */
-export function settingsByName(nodes: readonly NodeSettings[]): ReadonlyMap<string, NodeSettings> {
-  const named = (isHollow: boolean, prefix: string) =>
-    nodes.filter((node) => node.isHollow === isHollow).map((node, i) => [`${prefix}-${i + 1}`, node] as const);
-  const all = [...named(false, "worker"), ...named(true, "hollow")];
+export function settingsByName(
+  nodes: readonly NodeSettings[],
+  spec: Pick<ClusterSpec, "workerNames"> = {},
+): ReadonlyMap<string, NodeSettings> {
+  const named = (isHollow: boolean, nameOf: (number: number) => string) =>
+    nodes.filter((node) => node.isHollow === isHollow).map((node, i) => [nameOf(i + 1), node] as const);
+  const all = [...named(false, (number) => workerName(spec, number)), ...named(true, (number) => `hollow-${number}`)];
   return new Map(all.filter(([, { labels, taints }]) => Object.keys(labels).length + taints.length > 0));
 }

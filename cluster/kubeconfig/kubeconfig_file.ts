@@ -18,9 +18,15 @@ import { withKubeconfigLock } from "./lock.ts";
 import { readTextMap, YamlTextError } from "./splice.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
+import { readSpec } from "../spec_file.ts";
 
-export function contextName(name: string): string {
-  return `sauropod-${name}`;
+export function contextName({ name, kindName }: Pick<ClusterSpec, "name" | "kindName">): string {
+  return kindName === undefined ? `sauropod-${name}` : `kind-${kindName}`;
+}
+
+/** Also of a cluster that is not made yet, or whose spec is damaged. */
+export async function contextNameOf(name: string): Promise<string> {
+  return contextName(await readSpec(name).catch(() => null) ?? { name });
 }
 
 /** As kubectl finds it: the first file that names one decides. "" for none. */
@@ -35,7 +41,7 @@ export async function currentContext(): Promise<string> {
 async function contextOf(spec: ClusterSpec): Promise<KubeContext> {
   const read = (file: string) => Deno.readTextFile(`${dataDirectory(spec.name)}/${layout.pki}/${file}`);
   return {
-    name: contextName(spec.name),
+    name: contextName(spec),
     server: balancerUrl(spec),
     ca: await read("ca.crt"),
     cert: await read("admin.crt"),
@@ -54,13 +60,16 @@ export async function kubeconfigText(spec: ClusterSpec, server = balancerUrl(spe
 }
 
 /** Writes the cluster's own file and, with `merge`, its context, made current, into the user's kubeconfig. */
-export async function writeKubeconfig(spec: ClusterSpec, options: { readonly merge: boolean }): Promise<void> {
+export async function writeKubeconfig(
+  spec: ClusterSpec,
+  options: { readonly merge: boolean; readonly server?: string },
+): Promise<void> {
   await writeTextAtomic(`${dataDirectory(spec.name)}/${layout.kubeconfig}`, await kubeconfigText(spec));
   if (!options.merge) return;
   const paths = kubeconfigPaths();
   const path = await pathForNew(paths);
   if (path === undefined) return;
-  const context = await contextOf(spec);
+  const context = { ...await contextOf(spec), server: options.server ?? balancerUrl(spec) };
   // One file alone has it: kubectl reads the first that does.
   for (const other of paths) if (other !== path) await takeFrom(other, spec.name).catch(() => {});
   await mergeInto(path, context, spec.name, layout.kubeconfigUndo);
@@ -85,7 +94,7 @@ async function mergeInto(path: string, context: KubeContext, name: string, recor
  */
 export async function requireMergeable(name: string, spec: ClusterSpec | null): Promise<void> {
   const context = spec === null
-    ? { name: contextName(name), server: "", ca: "", cert: "", key: "" }
+    ? { name: await contextNameOf(name), server: "", ca: "", cert: "", key: "" }
     : await contextOf(spec);
   for (const path of [await pathForNew(kubeconfigPaths()), callersKubeconfig()]) {
     if (path === undefined) continue;
@@ -132,7 +141,7 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
       // Of a file that cannot be read it is known only from the record whether the context ever was in it.
       const isReadable = await readKubeconfig(path).then(() => true, () => false);
       if (!isReadable && !merged.includes(await realPath(path))) continue;
-      problems.push(`${error.message}. It may still name the context ${contextName(name)}`);
+      problems.push(`${error.message}. It may still name the context ${await contextNameOf(name)}`);
     }
   }
   return problems;
@@ -141,15 +150,16 @@ export async function removeKubeconfig(name: string): Promise<string[]> {
 /** Clusters of different homes may have one name and share a kubeconfig. Their CA certificates tell them apart. */
 async function isAnothersContext(path: string, name: string): Promise<boolean> {
   const text = await readKubeconfig(path);
-  if (text === null || !text.includes(contextName(name))) return false;
-  const theirs = change(path, () => authorityOf(text, contextName(name)));
+  const context = await contextNameOf(name);
+  if (text === null || !text.includes(context)) return false;
+  const theirs = change(path, () => authorityOf(text, context));
   const ours = await readTextIfPresent(`${dataDirectory(name)}/${layout.pki}/ca.crt`);
   return theirs !== null && theirs !== btoa(ours ?? "");
 }
 
 async function takeFrom(path: string, name: string): Promise<void> {
   // Looked at first without the lock: what never had the context is not touched at all.
-  if (!(await readKubeconfig(path))?.includes(contextName(name))) return;
+  if (!(await readKubeconfig(path))?.includes(await contextNameOf(name))) return;
   await withKubeconfigLock(path, async () => {
     const { text, without, isOurs } = await look(path, name);
     if (without === null || without === text) return;
@@ -191,7 +201,8 @@ async function look(
   const real = await realPath(path);
   const merged = (await readRecords(dataDirectory(name))).find((record) => record.path === real);
   if (text === null) return { text, without: null, isOurs: true };
-  const without = change(path, () => takeContext(text, contextName(name), merged?.undo ?? null));
+  const context = await contextNameOf(name);
+  const without = change(path, () => takeContext(text, context, merged?.undo ?? null));
   return { text, without, isOurs: merged?.isOurs ?? false };
 }
 

@@ -1,6 +1,7 @@
 import type { Platform } from "../../platform/mod.ts";
 import { applyAddOns } from "../addons.ts";
 import { adminClient } from "../api_access.ts";
+import { discardRestore, finishExchange } from "./exchange.ts";
 import { applyBootstrap } from "../config/bootstrap.ts";
 import { stretchDeadlines } from "../deadlines.ts";
 import { applySpec } from "./cluster_control.ts";
@@ -17,6 +18,7 @@ import {
   writeCreation,
 } from "../directory.ts";
 import { CliError, notReadyError } from "../errors.ts";
+import { publishWellKnownObjects } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
 import {
   askStatus,
@@ -143,7 +145,10 @@ async function publish(
   platform: Platform,
 ): Promise<void> {
   if (spec.joined !== undefined) return;
-  if (isNew) await applyAddOns(spec, adminClient(spec, platform));
+  if (isNew) {
+    await applyAddOns(spec, adminClient(spec, platform));
+    await publishWellKnownObjects(spec, adminClient(spec, platform));
+  }
   await writeKubeconfig(spec, { merge });
 }
 
@@ -163,11 +168,19 @@ async function finishCreation(spec: ClusterSpec, bootstrap: Bootstrap, platform:
  * it finishes what an interrupted command has left undone.
  */
 export async function resumeCluster(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
-  const startedAt = performance.now();
   stretchDeadlines(options.waitMs);
   await requireSpec(name);
+  using _lock = await lockLifecycle(name);
+  await finishExchange(name, platform);
+  const spec = await resumeLocked(name, options, platform);
+  await discardRestore(name, options, platform);
+  return spec;
+}
+
+/** {@linkcode resumeCluster} for a caller that holds the lifecycle lock. */
+export async function resumeLocked(name: string, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  const startedAt = performance.now();
   using held = new DisposableStack();
-  held.use(await lockLifecycle(name));
   let spec = await requireSpec(name);
   const creation = await readCreation(name);
   if (creation?.step === "prepare") {
@@ -226,7 +239,8 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
   return await removeLocked(name, platform);
 }
 
-async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
+/** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
+export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
   const spec = await readSpec(name).catch(() => null);
   const farewell = spec?.joined === undefined
     ? null

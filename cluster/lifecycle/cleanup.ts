@@ -6,7 +6,7 @@ import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout } from "../home.ts";
 import { removeClusterCgroup } from "../host/cluster_cgroup.ts";
 import { workerNetworkOf } from "../network/pod_network.ts";
-import { cgroupNameOf, workerName, workerNumbers } from "../model/addresses.ts";
+import { cgroupNameOf, workerName, workerNumberOf, workerNumbers } from "../model/addresses.ts";
 import { endProcesses, identify, signalProcess } from "../host/processes.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { runtimeOf } from "../model/runtimes.ts";
@@ -24,17 +24,7 @@ export async function sweepContainers(
   name: string,
   { graceMs, isPlain }: { readonly graceMs: number; readonly isPlain: boolean } = { graceMs: 0, isPlain: false },
 ): Promise<void> {
-  const marker = `SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`;
-  const parents = new Map<number, number>();
-  const marked = new Set<number>();
-  for (const pid of runningPids()) {
-    try {
-      parents.set(pid, parentOf(pid));
-      if (Deno.readTextFileSync(`/proc/${pid}/environ`).includes(marker)) marked.add(pid);
-    } catch {
-      continue; // Gone, or another user's: of a container that has stepped down from root, say, whose parent is ours.
-    }
-  }
+  const { parents, marked } = readProcessTable(name);
   const found: ProcessId[] = [];
   for (const [pid, parent] of parents) {
     if (!marked.has(pid) && !marked.has(parent)) continue;
@@ -46,6 +36,22 @@ export async function sweepContainers(
   if (graceMs > 0) await endProcesses(programs, graceMs);
   for (const { pid } of found) signalProcess(pid, "SIGKILL");
   await endProcesses(found, endGraceMs);
+}
+
+/** Every process's parent, and the processes that carry the cluster's mark (see {@linkcode sweepContainers}). */
+export function readProcessTable(name: string): { parents: Map<number, number>; marked: Set<number> } {
+  const marker = `SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`;
+  const parents = new Map<number, number>();
+  const marked = new Set<number>();
+  for (const pid of runningPids()) {
+    try {
+      parents.set(pid, parentOf(pid));
+      if (Deno.readTextFileSync(`/proc/${pid}/environ`).includes(marker)) marked.add(pid);
+    } catch {
+      continue; // Gone, or another user's: of a container that has stepped down from root, say, whose parent is ours.
+    }
+  }
+  return { parents, marked };
 }
 
 /** Limits and mounts that containers had on the machine. Idempotent. */
@@ -64,9 +70,9 @@ export async function removeRuntimeState(spec: ClusterSpec, platform: Platform):
 export async function removeFormerWorkers(spec: ClusterSpec, platform: Platform): Promise<void> {
   const own = dataDirectory(spec.name);
   for (const file of await platform.disk.list(`${own}/${layout.pki}`)) {
-    const number = Number(/^worker-(\d+)\.crt$/.exec(file)?.[1] ?? 0);
+    const number = file.endsWith(".crt") ? workerNumberOf(spec, file.slice(0, -".crt".length)) : 0;
     if (number === 0 || spec.joined !== undefined || workerNumbers(spec).includes(number)) continue;
-    const node = workerName(number);
+    const node = workerName(spec, number);
     const directory = `${own}/data/kubelet-${node}`;
     await removeLimitsAndMounts(spec, { node, directory }, platform);
     const network = await workerNetworkOf(spec, workerOf(spec, number), `${directory}/network`, platform);

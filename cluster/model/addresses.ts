@@ -36,8 +36,13 @@ export function workerNumbers(spec: ClusterSpec): readonly number[] {
   return spec.workerNumbers ?? Array.from({ length: spec.workers }, (_, i) => i + 1);
 }
 
-export function workerName(number: number): string {
-  return `worker-${number}`;
+export function workerName({ workerNames }: Pick<ClusterSpec, "workerNames">, number: number): string {
+  return workerNames?.[number - 1] ?? `worker-${number}`;
+}
+
+/** The inverse of {@linkcode workerName}; 0 for another name. */
+export function workerNumberOf({ workerNames = [] }: Pick<ClusterSpec, "workerNames">, name: string): number {
+  return workerNames.indexOf(name) + 1 || Number(/^worker-(\d+)$/.exec(name)?.[1] ?? 0);
 }
 
 /** The numbers of the store's members, in ascending order. */
@@ -104,7 +109,7 @@ export function nodeOfPod(spec: ClusterSpec, address: string): string | null {
   const [, worker = "", host = ""] = /^\d+\.\d+\.(\d+)\.(\d+)$/.exec(address) ?? [];
   const isPod = hasPodNetwork(spec) && address.startsWith(`${podPrefix(spec)}.`) && Number(worker) < serviceBlock;
   if (!isPod || host === "1") return null;
-  return spec.joined?.number === Number(worker) ? spec.joined.node : `worker-${worker}`;
+  return spec.joined?.number === Number(worker) ? spec.joined.node : workerName(spec, Number(worker));
 }
 
 /** The one server that all hollow nodes share. */

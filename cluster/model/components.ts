@@ -219,7 +219,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     ports: [kubeletPort],
     certificates: (spec) =>
       workerNumbers(spec).map((number) => {
-        const node = workerName(number);
+        const node = workerName(spec, number);
         return serving(client(node, `system:node:${node}`, "system:nodes"), nodeAddress(spec, number - 1), node);
       }),
     wave: "clients",

@@ -27,6 +27,10 @@ export interface ClusterSpec extends StoredOptions {
   readonly workers: number;
   /** Which they are, by the number in their names; absent: from 1 on. */
   readonly workerNumbers?: readonly number[];
+  /** The Nodes' names of the first workers, from number 1 on; the others are called `worker-NUMBER`. */
+  readonly workerNames?: readonly string[];
+  /** Its name for `cluster kind`, which made it. That command sees no other cluster. */
+  readonly kindName?: string;
   /** How many control planes it began with; absent: as many as it has. */
   readonly firstControlPlanes?: number;
   readonly runtime: WorkerRuntime;
@@ -102,7 +106,7 @@ export interface PortMapping {
   readonly listenAddress: string;
   readonly hostPort: number;
   readonly nodePort: number;
-  /** `worker-1`; absent: any that answers. */
+  /** `worker-1`, whatever its Node is called; absent: any that answers. */
   readonly node?: string;
 }
 

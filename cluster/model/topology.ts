@@ -124,7 +124,7 @@ export function workersOf(spec: ClusterSpec): Worker[] {
 /** A worker of the first machine, whether or not it is in the spec now. */
 export function workerOf(spec: ClusterSpec, number: number): Worker {
   const index = number - 1;
-  return { node: workerName(number), number, address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
+  return { node: workerName(spec, number), number, address: nodeAddress(spec, index), podCidr: podCidr(spec, index) };
 }
 
 /** An instance per control plane or per store member, whether or not it is in the spec now. */

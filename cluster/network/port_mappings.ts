@@ -93,6 +93,6 @@ export function withMappings(
 }
 
 function targetsOf(spec: ClusterSpec, { node, nodePort }: PortMapping): string[] {
-  return workersOf(spec).filter((worker) => node === undefined || node === worker.node)
+  return workersOf(spec).filter((worker) => node === undefined || node === `worker-${worker.number}`)
     .map(({ address }) => `tcp:${address}:${nodePort}`);
 }

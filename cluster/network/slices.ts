@@ -113,6 +113,13 @@ export function claimGivenSlice(
   });
 }
 
+/** Registers the slice that a restored cluster has brought with it. */
+export async function recordSlice(name: string, slice: number): Promise<void> {
+  await withLock(`${homeDirectory()}/slices.lock`, async () => {
+    await record(await readRegister(), name, { slice, [Symbol.dispose]: () => {} });
+  });
+}
+
 async function record(register: Register, name: string, claim: SliceClaim): Promise<SliceClaim> {
   try {
     await writeTextAtomic(registerPath(), JSON.stringify({ ...register, [name]: claim.slice }, null, 2) + "\n");

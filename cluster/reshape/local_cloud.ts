@@ -2,7 +2,7 @@
 import type { RestClient } from "../../client/mod.ts";
 import type { CloudProvider, Instance, Pool } from "../../controllers/cloud/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { numberInName, workerName, workerNumbers } from "../model/addresses.ts";
+import { numberInName, workerName, workerNumberOf, workerNumbers } from "../model/addresses.ts";
 import { addWorkers, freeWorkerNumbers, removeWorkers, reshape } from "./mod.ts";
 import type { CloudSpec, ClusterSpec } from "../model/spec.ts";
 
@@ -24,18 +24,20 @@ export function localCloud(cloud: CloudSpec, deps: LocalCloudDeps): CloudProvide
     providerId: `${cloud.name}://${cluster}/${name}`,
     type,
     region: cloud.name,
-    zone: `${cloud.name}-${zones[(numberInName(name) - 1) % zones.length]}`,
+    zone: `${cloud.name}-${zones[((workerNumberOf(deps.readSpec(), name) || numberInName(name)) - 1) % zones.length]}`,
   });
   return {
     name: cloud.name,
     instance(name) {
       const spec = deps.readSpec();
-      if (workerNumbers(spec).map(workerName).includes(name)) return Promise.resolve(describe(name));
+      if (workerNumbers(spec).map((number) => workerName(spec, number)).includes(name)) {
+        return Promise.resolve(describe(name));
+      }
       const isHollow = /^hollow-[1-9]\d*$/.test(name) && numberInName(name) <= spec.hollowNodes;
       return Promise.resolve(isHollow ? describe(name, "hollow") : undefined);
     },
     ...(cloud.workers === undefined ? {} : {
-      pool: { ...cloud.workers, ...workerPool((number) => describe(workerName(number)), deps) },
+      pool: { ...cloud.workers, ...workerPool((number) => describe(workerName(deps.readSpec(), number)), deps) },
     }),
   };
 }
@@ -51,7 +53,12 @@ function workerPool(describe: (number: number) => Instance, deps: LocalCloudDeps
       const vacancies = freeWorkerNumbers(spec, nodes).map(describe);
       return Promise.resolve({ instances: workerNumbers(spec).map(describe), vacancies });
     },
-    create: (names) => reshape(name, options, (reshaping) => addWorkers(reshaping, names.map(numberInName))),
+    create: (names) =>
+      reshape(
+        name,
+        options,
+        (reshaping) => addWorkers(reshaping, names.map((node) => workerNumberOf(reshaping.spec, node))),
+      ),
     remove: (names) => reshape(name, options, (reshaping) => removeWorkers(reshaping, names, { force: false })),
   };
 }

@@ -19,7 +19,13 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, leavin
   const { spec, client } = reshaping;
   checkCounts({ ...spec, workers });
   const present = workerNumbers(spec);
-  if (workers < present.length) return await removeWorkers(reshaping, present.slice(workers).map(workerName), leaving);
+  if (workers < present.length) {
+    return await removeWorkers(
+      reshaping,
+      present.slice(workers).map((number) => workerName(spec, number)),
+      leaving,
+    );
+  }
   await requireReshapable(reshaping);
   const added = freeWorkerNumbers(spec, (await client.list<Node>(nodes)).items).slice(0, workers - present.length);
   if (present.length + added.length < workers) {
@@ -31,27 +37,30 @@ export async function scaleWorkers(reshaping: Reshaping, workers: number, leavin
 /** In ascending order. Machines that have joined have names and ranges too. */
 export function freeWorkerNumbers(spec: ClusterSpec, all: readonly Readonly<Node>[]): number[] {
   const taken = new Set(all.flatMap((node) => [node.metadata?.name, node.spec?.podCIDR]));
-  for (const number of workerNumbers(spec)) taken.add(workerName(number));
+  for (const number of workerNumbers(spec)) taken.add(workerName(spec, number));
   return Array.from({ length: maxWorkers }, (_, i) => i + 1)
-    .filter((number) => !taken.has(workerName(number)) && !taken.has(workerOf(spec, number).podCidr));
+    .filter((number) => !taken.has(workerName(spec, number)) && !taken.has(workerOf(spec, number).podCidr));
 }
 
 /** Resolves when their Nodes are Ready. */
 export async function addWorkers(reshaping: Reshaping, added: readonly number[]): Promise<void> {
-  const all = [...new Set([...workerNumbers(reshaping.spec), ...added])].sort((a, b) => a - b);
+  const { spec } = reshaping;
+  const all = [...new Set([...workerNumbers(spec), ...added])].sort((a, b) => a - b);
   await applySpecChange(reshaping, { workers: all.length, workerNumbers: all });
-  await nodesReady(reshaping, added.map(workerName));
-  reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${added.map(workerName).join(", ")}`);
+  const names = added.map((number) => workerName(spec, number));
+  await nodesReady(reshaping, names);
+  reshaping.tell(added.length === 0 ? `workers: ${all.length}` : `added ${names.join(", ")}`);
 }
 
 /** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */
 export async function removeWorkers(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
   const { spec, platform: { disk }, tell } = reshaping;
   const present = workerNumbers(spec);
-  const stranger = names.find((name) => !present.map(workerName).includes(name));
+  const known = present.map((number) => workerName(spec, number));
+  const stranger = names.find((name) => !known.includes(name));
   if (stranger !== undefined) {
     throw usageError(
-      `This machine has no worker "${stranger}": it has ${present.map(workerName).join(", ") || "none"}`,
+      `This machine has no worker "${stranger}": it has ${known.join(", ") || "none"}`,
       { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
     );
   }
@@ -74,7 +83,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
     }
     return null;
   });
-  const staying = present.filter((number) => !names.includes(workerName(number)));
+  const staying = present.filter((number) => !names.includes(workerName(spec, number)));
   await applySpecChange(reshaping, { workers: staying.length, workerNumbers: staying });
   tell(`removed ${names.join(", ")}`);
 }

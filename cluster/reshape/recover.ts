@@ -1,5 +1,6 @@
 import { DiskError, type Platform } from "../../platform/mod.ts";
 import { inspectMember, type MemberHealth, readSurvivor, StoreError } from "../../store/mod.ts";
+import { finishExchange } from "../lifecycle/exchange.ts";
 import { lockLifecycle } from "../directory.ts";
 import { failedError } from "../errors.ts";
 import { dataDirectory } from "../home.ts";
@@ -38,6 +39,7 @@ export async function recoverStore(
   const root = dataDirectory(name);
   const { disk } = platform;
   using _lock = await lockLifecycle(name);
+  await finishExchange(name, platform);
   const spec = await requireSpec(name);
   const names = requireMembers(spec, from);
   const runs = await askStatus(name, platform) !== null;
@@ -66,6 +68,18 @@ function requireMembers(spec: ClusterSpec, from: string | undefined): string[] {
   }
   if (from === undefined || names.includes(from)) return names;
   throw failedError(`The store has no member "${from}"`, { hint: `its members are ${names.join(", ")}` });
+}
+
+/** The most recent log of a stopped store. It has every acknowledged write. @throws CliError without an intact majority */
+export async function latestLog(spec: ClusterSpec, platform: Platform): Promise<ReturnType<typeof logOf>> {
+  const members = await inspect(spec, platform);
+  const intact = members.filter(({ problem }) => problem === null);
+  if (intact.length * 2 <= members.length) {
+    throw failedError(members.flatMap(({ problem }) => problem ?? []).join(". "), {
+      hint: `deno task cluster recover --name ${spec.name}`,
+    });
+  }
+  return logOf(spec, chooseSurvivor(spec, intact, undefined), platform);
 }
 
 function logOf(spec: ClusterSpec, member: string, { disk }: Platform): Parameters<typeof readSurvivor>[0] {

@@ -4,3 +4,6 @@ export type { HostPlatform } from "./host_platform.ts";
 export type { RegistrySettings } from "./remote/open.ts";
 export { createImageStore, type ImageStoreOptions, type ImageStoreParts } from "./store.ts";
 export { unpackerMain, type UnpackerProgram } from "./unpacker.ts";
+export { TarReader, type TarSink } from "./tar/reader.ts";
+export { blockBytes, paddingOf, type TarEntry, TarError } from "./tar/types.ts";
+export { encodeEntry, plainEntry, tarEnd, textOfTar } from "./tar/writer.ts";

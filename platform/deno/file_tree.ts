@@ -6,9 +6,12 @@ import { errnoOf, type Libc, openLibc } from "./libc.ts";
 /** From the kernel's headers; those used here are the same on every architecture that Deno runs on. */
 const writeNew = 0o2000301; // O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC
 const readOnly = 0o2000000; // O_RDONLY | O_CLOEXEC
+const noWait = 0o4000; // O_NONBLOCK: opening a FIFO would wait for its writer
 const noFollow = 0x100; // AT_SYMLINK_NOFOLLOW
 const removeDirectory = 0x200; // AT_REMOVEDIR
 const basicStats = 0x7ff; // STATX_BASIC_STATS
+// O_DIRECTORY and O_NOFOLLOW
+const [onlyDirectory, noLink] = Deno.build.arch === "aarch64" ? [0o40000, 0o100000] : [0o200000, 0o400000];
 const [mknodat, getdents] = Deno.build.arch === "aarch64" ? [33, 61] : [259, 217];
 
 const kinds: Readonly<Record<number, TreeKind>> = {
@@ -55,19 +58,34 @@ export function openFileTree(directory: string): FileTree {
   const library = openLibc();
   const libc = library.symbols;
   const base = toLatin1(new TextEncoder().encode(directory));
-  const fail = (doing: string, path: string): never => {
-    const errno = errnoOf(libc);
-    const [kind, text] = errors[errno] ?? ["io", `error ${errno}`];
-    const shown = new TextDecoder().decode(fromLatin1(path));
-    throw new DiskError(kind, `Cannot ${doing} ${directory}/${shown}: ${text}`);
-  };
   const root = libc.openat(-100, cString(base), readOnly, 0);
   try {
-    if (root < 0) fail("open", "");
+    if (root < 0) throw failure(libc, "open", base);
   } catch (error) {
     library.close();
     throw error;
   }
+  return treeAt(libc, { root, base, shown: base }, () => library.close());
+}
+
+function failure(libc: Libc, doing: string, path: string): DiskError {
+  const errno = errnoOf(libc);
+  const [kind, text] = errors[errno] ?? ["io", `error ${errno}`];
+  return new DiskError(kind, `Cannot ${doing} ${new TextDecoder().decode(fromLatin1(path))}: ${text}`);
+}
+
+interface OpenDirectory {
+  readonly root: number;
+  /** Its path for the calls that take no descriptor. */
+  readonly base: string;
+  /** Its path in messages. */
+  readonly shown: string;
+}
+
+function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () => {}): FileTree {
+  const fail = (doing: string, path: string): never => {
+    throw failure(libc, doing, `${shown}/${path}`);
+  };
   const relative = (path: string) => cString(path === "" ? "." : path);
   const absolute = (path: string) => cString(`${base}/${path}`);
   const privileged = Deno.uid() === 0;
@@ -155,6 +173,11 @@ export function openFileTree(directory: string): FileTree {
       if (libc.statx(root, relative(path), noFollow, basicStats, buffer) === 0) return entryOf(buffer);
       return errnoOf(libc) === 2 ? null : fail("stat", path);
     },
+    openDirectory(path) {
+      const opened = libc.openat(root, relative(path), readOnly | onlyDirectory | noLink, 0);
+      if (opened < 0) fail("open", path);
+      return treeAt(libc, { root: opened, base: `/proc/self/fd/${opened}`, shown: `${shown}/${path}` });
+    },
     list,
     readLink(path) {
       const buffer = new Uint8Array(4096);
@@ -174,7 +197,7 @@ export function openFileTree(directory: string): FileTree {
       return found;
     },
     read(path, offset, length) {
-      const descriptor = libc.openat(root, relative(path), readOnly, 0);
+      const descriptor = libc.openat(root, relative(path), readOnly | noLink | noWait, 0);
       if (descriptor < 0) fail("open", path);
       try {
         const bytes = new Uint8Array(length);
@@ -196,7 +219,7 @@ export function openFileTree(directory: string): FileTree {
     },
     close() {
       libc.close(root);
-      library.close();
+      onClose();
     },
   };
 }

@@ -18,7 +18,7 @@ function failure(kind: DiskErrorKind, doing: string, path: string): DiskError {
 }
 
 /** A tree in memory that says of every file what was said to it: owners and devices without a machine's root. */
-export function createSimTree(options: { readonly privileged: boolean }): FileTree {
+export function createSimTree(options: { readonly privileged: boolean }, top?: File): FileTree {
   let inodes = 0;
   const make = (kind: TreeKind, target = "", major = 0, minor = 0): File => ({
     kind,
@@ -36,7 +36,7 @@ export function createSimTree(options: { readonly privileged: boolean }): FileTr
     extended: new Map(),
     children: new Map(),
   });
-  const root = make("directory");
+  const root = top ?? make("directory");
 
   /** Parts on the way may be nothing but directories: a real disk would follow links, and whoever calls must not rely on it. */
   function find(path: string): File | null {
@@ -125,6 +125,7 @@ export function createSimTree(options: { readonly privileged: boolean }): FileTr
         sizeBytes: kind === "link" ? target.length : bytes.length,
       };
     },
+    openDirectory: (path) => createSimTree(options, existing("open", path)),
     list: (path) => [...existing("list", path).children.keys()].sort(),
     readLink: (path) => existing("read link", path).target,
     readExtended: (path) => new Map(existing("read", path).extended),

@@ -2,7 +2,7 @@ import type { Disk } from "../../platform/mod.ts";
 import { Directory } from "../directory.ts";
 import { SettledSnapshot } from "../mvcc/snapshot.ts";
 import { votersOnly } from "../raft/configuration.ts";
-import { type LeaseId, StoreError } from "../types.ts";
+import { type KeyValue, type LeaseId, StoreError } from "../types.ts";
 import { segmentBytes as defaultSegmentBytes } from "../wal/limits.ts";
 import { openStorage } from "../wal/open.ts";
 import { backupBlocks, type BackupSummary, readBackup } from "./format.ts";
@@ -25,27 +25,35 @@ export interface SeedState {
   readonly parts: () => AsyncIterable<Uint8Array>;
 }
 
-/** Reads a whole backup and says what a new cluster begins with. @throws StoreError as `readBackup`, as do the parts */
-export async function readState(disk: Disk, path: string): Promise<RestoredState> {
+/**
+ * Reads a whole backup and says what a new cluster begins with.
+ * @param rewrite gives the value that a key is to have @throws StoreError as `readBackup`, as do the parts
+ */
+export async function readState(
+  disk: Disk,
+  path: string,
+  rewrite: (kv: KeyValue) => Uint8Array = ({ value }) => value,
+): Promise<RestoredState> {
   const leases = new Map<LeaseId, number>();
   const summary = await readBackup(disk, path, (block) => {
     // They come last, and go first in a snapshot.
     if (block.kind === "leases") { for (const { id, ttlSeconds } of block.leases) leases.set(id, ttlSeconds); }
   });
   const revision = summary.revision + revisionBump;
-  return { summary, revision, parts: () => partsOf(disk, path, { revision, leases }) };
+  return { summary, revision, parts: () => partsOf(disk, path, { revision, leases }, rewrite) };
 }
 
 async function* partsOf(
   disk: Disk,
   path: string,
   about: { readonly revision: number; readonly leases: ReadonlyMap<LeaseId, number> },
+  rewrite: (kv: KeyValue) => Uint8Array,
 ): AsyncGenerator<Uint8Array> {
   const snapshot = new SettledSnapshot(about);
   for await (const block of backupBlocks(disk, path)) {
     if (block.kind !== "pairs") continue;
     for (const kv of block.pairs) {
-      const part = snapshot.add(kv);
+      const part = snapshot.add({ ...kv, value: rewrite(kv) });
       if (part !== null) yield part;
     }
   }

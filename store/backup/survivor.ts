@@ -10,6 +10,7 @@ import { type KeyValue, StoreError } from "../types.ts";
 import { type LogLocation, readStorage } from "../wal/open.ts";
 import { checkWatermark, readWatermark, type WatermarkConfig } from "../wal/watermark.ts";
 import { decodeCommand } from "../wire.ts";
+import { type BackupHeader, BackupWriter } from "./format.ts";
 import { revisionBump, type SeedState } from "./restore.ts";
 
 /** Reads a member's data directory without changing it, to begin a new cluster from it. */
@@ -41,7 +42,7 @@ export async function inspectMember(location: LogLocation, watermark: WatermarkC
  * The state after all entries of the log, also those that the member did not know to be committed: a follower hears of
  * a commit after the client does. @throws StoreError Corrupt, DiskError
  */
-export async function readSurvivor(location: LogLocation): Promise<SeedState & { readonly keys: number }> {
+async function readContent(location: LogLocation) {
   const storage = await readStorage(location);
   if (storage === null) throw new StoreError("Corrupt", `Cannot use the log at ${location.directory}: it is missing`);
   const { snapshotData, entries } = storage.restored;
@@ -54,7 +55,13 @@ export async function readSurvivor(location: LogLocation): Promise<SeedState & {
     if (!isTombstone(latest)) kvs.push(latest);
   });
   const leases = new Map(mvcc.leases.ids().map((id) => [id, mvcc.leases.ttlSeconds(id) ?? 0]));
-  const revision = mvcc.revision + revisionBump;
+  return { kvs, leases, revision: mvcc.revision };
+}
+
+/** What a new cluster begins with. @throws StoreError Corrupt, DiskError */
+export async function readSurvivor(location: LogLocation): Promise<SeedState & { readonly keys: number }> {
+  const { kvs, leases, ...content } = await readContent(location);
+  const revision = content.revision + revisionBump;
   async function* parts(): AsyncGenerator<Uint8Array> {
     const snapshot = new SettledSnapshot({ revision, leases });
     for (const kv of kvs) {
@@ -64,4 +71,21 @@ export async function readSurvivor(location: LogLocation): Promise<SeedState & {
     yield snapshot.end();
   }
   return { revision, parts, keys: kvs.length };
+}
+
+/** Writes the file that `saveBackup` makes of a running store. @throws StoreError Corrupt, DiskError */
+export async function saveSurvivor(
+  location: LogLocation,
+  { path, ...header }: Omit<BackupHeader, "revision"> & { readonly path: string },
+): Promise<void> {
+  const { kvs, leases, revision } = await readContent(location);
+  const file = await location.disk.open(path, { create: true, truncate: true });
+  try {
+    const writer = new BackupWriter(file);
+    await writer.header({ ...header, revision });
+    await writer.pairs(kvs);
+    await writer.end([...leases].map(([id, ttlSeconds]) => ({ id, ttlSeconds })));
+  } finally {
+    file.close();
+  }
 }

@@ -53,7 +53,7 @@ import { peekText } from "../../base/json_peek.ts";
 import { prng } from "../../base/prng.ts";
 import { ProtobufError } from "../../base/protobuf.ts";
 import { decodeRequest } from "../../cluster/supervisor/control.ts";
-import { configurable } from "../../cli/verbs/up.ts";
+import { configurable } from "../../cli/up_flags.ts";
 import { readConfiguration } from "../../cluster/config/read.ts";
 import { Reading } from "../../cluster/config/reading.ts";
 import { readSchedulerFormat } from "../../cluster/config/scheduler_format.ts";

@@ -28,7 +28,7 @@ const libraries = [
 ] as const;
 
 /** What is started by its path. */
-const programs = /^(cluster\/main|cluster\/npm\/launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+)\.ts$/;
+const programs = /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+)\.ts$/;
 
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);

@@ -1,0 +1,110 @@
+/** The commands of kind that find, describe and delete clusters. */
+import { delimiter } from "node:path";
+import { failedError, usageError } from "../../cluster/errors.ts";
+import {
+  findKindCluster,
+  isHalfDeleted,
+  type KindCluster,
+  kindClusters,
+  ownNameOf,
+  requireKindCluster,
+} from "../../cluster/kind/names.ts";
+import { contextName, kubeconfigText, writeKubeconfig } from "../../cluster/kubeconfig/kubeconfig_file.ts";
+import { removeCluster } from "../../cluster/lifecycle/bring_up.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import { balancerUrl, kubernetesServiceAddress } from "../../cluster/model/addresses.ts";
+import { workersOf } from "../../cluster/model/topology.ts";
+import { directoryState } from "../../cluster/directory.ts";
+import { absolute } from "../../cluster/user_file.ts";
+import { note, print, progress } from "../output.ts";
+
+/** Makes `--kubeconfig` the one kubeconfig of this process. */
+export function useKubeconfig(file: string | undefined): void {
+  if (file === undefined) return;
+  const path = absolute(file);
+  if (path.includes(delimiter)) throw usageError(`--kubeconfig takes one file, with no "${delimiter}" in its path`);
+  Deno.env.set("KUBECONFIG", path);
+}
+
+export function nodesOf(cluster: KindCluster): string[] {
+  return workersOf(cluster).map(({ node }) => node);
+}
+
+/** As Go's `%q` prints a list. */
+function quoted(names: readonly string[]): string {
+  return `[${names.map((name) => JSON.stringify(name)).join(" ")}]`;
+}
+
+export async function deleteCluster(name: string, kubeconfig: string | undefined): Promise<void> {
+  useKubeconfig(kubeconfig);
+  progress(`Deleting cluster ${JSON.stringify(name)} ...`);
+  await remove(name);
+}
+
+/** @param names null: all */
+export async function deleteClusters(names: readonly string[] | null, kubeconfig: string | undefined): Promise<void> {
+  useKubeconfig(kubeconfig);
+  const chosen = names ?? (await kindClusters()).map(({ kindName }) => kindName);
+  for (const name of chosen) await remove(name);
+  progress(`Deleted clusters: ${quoted(chosen)}`);
+}
+
+/** A cluster that does not exist is no error. Only a spec that names it as kind's allows a deletion. */
+async function remove(kindName: string): Promise<void> {
+  const cluster = await findKindCluster(kindName);
+  const name = cluster?.name ?? ownNameOf(kindName);
+  if (cluster === null && !await isHalfDeleted(kindName)) {
+    if (await directoryState(name) === "cluster") {
+      note(
+        `"${name}" is left alone, since it is not known as kind's: deno task cluster down --name ${name} removes it`,
+      );
+    }
+    return;
+  }
+  for (const problem of await removeCluster(name, toolPlatform())) note(problem);
+  if (cluster !== null) progress(`Deleted nodes: ${quoted(nodesOf(cluster))}`);
+}
+
+export async function getClusters(): Promise<void> {
+  const names = (await kindClusters()).map(({ kindName }) => kindName).sort();
+  if (names.length === 0) progress("No kind clusters found.");
+  for (const name of names) print(name);
+}
+
+/** @param name null: of all clusters */
+export async function getNodes(name: string | null): Promise<void> {
+  const nodes = (await kindClusters()).filter(({ kindName }) => name === null || kindName === name).flatMap(nodesOf);
+  for (const node of nodes) print(node);
+  if (nodes.length > 0) return;
+  progress(
+    name === null ? "No kind nodes for any cluster." : `No kind nodes found for cluster ${JSON.stringify(name)}.`,
+  );
+}
+
+function serverOf(cluster: KindCluster, isInternal: boolean): string {
+  return isInternal ? `https://${kubernetesServiceAddress(cluster)}:443` : balancerUrl(cluster);
+}
+
+export async function getKubeconfig(name: string, isInternal: boolean): Promise<void> {
+  const cluster = await requireKindCluster(name);
+  print(await kubeconfigText(cluster, serverOf(cluster, isInternal)));
+}
+
+export async function exportKubeconfig(
+  flags: { readonly name: string; readonly kubeconfig: string | undefined; readonly internal: boolean },
+): Promise<void> {
+  useKubeconfig(flags.kubeconfig);
+  const cluster = await requireKindCluster(flags.name);
+  await writeKubeconfig(cluster, { merge: true, server: serverOf(cluster, flags.internal) });
+  progress(`Set kubectl context to "${contextName(cluster)}"`);
+}
+
+export async function exportLogsTo(name: string, directory: string | undefined, version: string): Promise<void> {
+  const cluster = await findKindCluster(name);
+  if (cluster === null) throw failedError(`unknown cluster "${name}"`);
+  const target = directory ?? await Deno.makeTempDir({ prefix: "kind-logs-" });
+  progress(`Exporting logs for cluster "${name}" to:`);
+  print(target);
+  await (await import("../../cluster/kind/logs.ts")).exportLogs(cluster, target);
+  await Deno.writeTextFile(`${target}/kind-version.txt`, version);
+}

@@ -1,0 +1,103 @@
+/** `kind create cluster`: `up` with kind's defaults, names and messages. */
+import { readManifests } from "../../cluster/config/bootstrap.ts";
+import { controlPlaneRole } from "../../cluster/config/node_fields.ts";
+import { alignNodes, byDefault } from "../../cluster/config/resolve.ts";
+import type { ConfigurationRecord } from "../../cluster/config/view.ts";
+import { CliError, failedError } from "../../cluster/errors.ts";
+import { checkKindName, findKindCluster, nodeNamesOf, ownNameOf } from "../../cluster/kind/names.ts";
+import { contextName } from "../../cluster/kubeconfig/kubeconfig_file.ts";
+import { createCluster } from "../../cluster/lifecycle/bring_up.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import { hasOwnPodNetwork } from "../../cluster/model/runtimes.ts";
+import { ownVersions } from "../../cluster/supervisor/versions.ts";
+import { configured, keepRecord } from "../config.ts";
+import { defaultsOf } from "../frame.ts";
+import { note, ok, progress } from "../output.ts";
+import { readProfiles } from "../scheduler_config.ts";
+import { fetchImages, show, undoOnInterrupt } from "../up.ts";
+import { configurable, requestOf, type UpFlags } from "../up_flags.ts";
+import { useKubeconfig } from "./clusters.ts";
+
+export interface CreateFlags {
+  /** Undefined: the file's, else `kind`. */
+  readonly name: string | undefined;
+  readonly config: string | undefined;
+  readonly image: string | undefined;
+  readonly retain: boolean;
+  readonly wait: number | undefined;
+  readonly kubeconfig: string | undefined;
+}
+
+/** kind's `--wait` may be short or absent, since running out of it is no failure there. */
+const minWaitMs = 120_000;
+
+export async function create(flags: CreateFlags): Promise<void> {
+  try {
+    await createAsKind(flags);
+  } catch (cause) {
+    if (!(cause instanceof CliError)) throw cause;
+    throw failedError(`failed to create cluster: ${cause.message}`, { hint: cause.hint, cause });
+  }
+}
+
+async function createAsKind(flags: CreateFlags): Promise<void> {
+  useKubeconfig(flags.kubeconfig);
+  const { record, kindName } = await configure(flags);
+  if (await findKindCluster(kindName) !== null) {
+    throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`);
+  }
+  progress(`Creating cluster "${kindName}" ...`);
+  if (flags.image) note(`The node image ${flags.image} is not used: Kubernetes is ${ownVersions.kubernetes}`);
+  // Each value was made by the reader of its flag.
+  const given = record.values as UpFlags;
+  const { nodes, ports, images, manifests } = record.furnishing;
+  const objects = await readManifests(manifests);
+  await fetchImages(images);
+  const schedulerProfiles = given.schedulerConfig === undefined ? undefined : await readProfiles(given.schedulerConfig);
+  const interrupt = undoOnInterrupt(flags.retain, "Interrupted: removing the cluster");
+  const spec = await createCluster(
+    { ...requestOf(given), schedulerProfiles, ports, kindName, workerNames: nodeNamesOf(kindName, nodes) },
+    {
+      waitMs: Math.max(flags.wait ?? 0, given.wait, minWaitMs),
+      retain: flags.retain,
+      bootstrap: { nodes, objects },
+      mergeKubeconfig: true,
+      seed: () => keepRecord(given.name, record),
+      onProgress: (event) => event.kind === "ready" ? undefined : show(event),
+      onClaimed: interrupt.onClaimed,
+    },
+    toolPlatform(),
+  ).finally(interrupt.disarm);
+  ok(`Ready after ${(performance.now() / 1000).toFixed(1)}s`);
+  const file = flags.kubeconfig === undefined ? "" : ` --kubeconfig ${flags.kubeconfig}`;
+  progress(`Set kubectl context to "${contextName(spec)}"\nYou can now use your cluster with:\n`);
+  progress(`kubectl cluster-info --context ${contextName(spec)}${file}`);
+}
+
+/** The file and the variables of `up` count, as they do there. What they leave open is as in kind. */
+async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRecord; kindName: string }> {
+  const { given, sources } = defaultsOf(configurable);
+  // SAUROPOD_NAME is meant for the other verbs.
+  const others = new Map([...sources].filter(([name]) => name !== "name"));
+  const { values, origins, furnishing } = await configured(configurable, given, others, flags.config);
+  const isOpen = (name: string) => origins[name] === byDefault;
+  const kindName = checkKindName(flags.name ?? (isOpen("name") ? "kind" : String(values.name)));
+  // No fallback to the process runtime: a suite's images would not run there.
+  const runtime = values.runtime === "auto" ? "container" : (values as UpFlags).runtime;
+  const isIsolable = runtime !== "auto" && hasOwnPodNetwork({ runtime }) && values.cniConfDir === undefined;
+  if (isIsolable && values.isolateNodes === false && !isOpen("isolateNodes")) {
+    note(`Nodes share this machine's files and ports (${origins.isolateNodes})`);
+  }
+  const defaults = {
+    controlPlanes: 1,
+    workers: 1,
+    allInOne: (values.controlPlanes ?? 1) === 1,
+    isolateNodes: isIsolable,
+    timers: "upstream",
+  };
+  const open = Object.entries(defaults).filter(([name]) => isOpen(name));
+  const all: Record<string, unknown> = { ...values, ...Object.fromEntries(open), runtime, name: ownNameOf(kindName) };
+  const single = [{ isHollow: false, labels: { [controlPlaneRole]: "" }, taints: [] }];
+  const nodes = alignNodes(furnishing.nodes.length > 0 ? furnishing.nodes : single, all as UpFlags);
+  return { kindName, record: { values: all, origins, furnishing: { ...furnishing, nodes } } };
+}

@@ -1,0 +1,81 @@
+/** `kind load`. The images go into the user's image store, which all nodes share. */
+import { fromUtf8 } from "../../base/bytes.ts";
+import { downloadMs, outputWithin } from "../../cluster/deadlines.ts";
+import { failedError } from "../../cluster/errors.ts";
+import { mayExist } from "../../cluster/host/files.ts";
+import { findOnPath } from "../../cluster/host/find_program.ts";
+import { requireKindCluster } from "../../cluster/kind/names.ts";
+import { withImages } from "../image.ts";
+import { note, progress } from "../output.ts";
+import { fetchImages } from "../up.ts";
+import { nodesOf } from "./clusters.ts";
+
+interface Target {
+  readonly name: string;
+  readonly nodes: readonly string[] | undefined;
+}
+
+async function requireTarget({ name, nodes = [] }: Target): Promise<void> {
+  const known = nodesOf(await requireKindCluster(name));
+  const unknown = nodes.find((node) => !known.includes(node));
+  if (unknown !== undefined) throw failedError(`unknown node: "${unknown}"`);
+}
+
+export async function loadArchives(paths: readonly string[], target: Target): Promise<void> {
+  await requireTarget(target);
+  for (const path of paths) if (path !== "-" && !await mayExist(path)) throw failedError(`There is no file ${path}`);
+  await fetchImages(paths.map((path) => ({ path })));
+}
+
+export async function loadFromEngine(images: readonly string[], target: Target): Promise<void> {
+  await requireTarget(target);
+  const provider = Deno.env.get("KIND_EXPERIMENTAL_PROVIDER") || undefined;
+  const engines: string[] = [];
+  for (const each of provider === undefined ? ["docker", "podman", "nerdctl"] : [provider]) {
+    if (await findOnPath(each) !== null) engines.push(each);
+  }
+  const directory = await Deno.makeTempDir({ prefix: "sauropod-images-" });
+  try {
+    for (const image of new Set(images)) await loadImage(image, engines, `${directory}/image.tar`);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}
+
+async function loadImage(image: string, engines: readonly string[], archive: string): Promise<void> {
+  // This also refuses what is no image name, before an engine could take it for a flag.
+  const present = await withImages((store) => store.find(image));
+  const refusals: string[] = [];
+  for (const engine of engines) {
+    const call = (...args: string[]) => outputWithin(engine, downloadMs, engine, { args, stdin: "null" });
+    const inspected = await call("image", "inspect", "-f", "{{ .Id }}", image);
+    if (!inspected.success) {
+      refusals.push(`${engine}: ${fromUtf8(inspected.stderr).trim()}`);
+      continue;
+    }
+    const id = `sha256:${fromUtf8(inspected.stdout).trim().replace(/^sha256:/, "")}`;
+    if (present?.id === id) {
+      return progress(`Image: "${image}" with ID "${id}" found to be already present on all nodes.`);
+    }
+    progress(`Image: "${image}" with ID "${id}" not yet present, loading...`);
+    await Deno.remove(archive).catch(() => {}); // Podman does not overwrite
+    const saved = await call("save", "-o", archive, image);
+    if (!saved.success) throw failedError(`${engine} cannot save ${image}: ${fromUtf8(saved.stderr).trim()}`);
+    await fetchImages([{ path: archive }]);
+    // Podman calls its own builds localhost/NAME. An engine's ID may also be that of an index, which is not kept.
+    return await withImages(async (store) => {
+      const loaded = await store.find(id);
+      if (loaded !== null && loaded.id !== (await store.find(image))?.id && !id.includes(image)) {
+        await store.tag(id, image);
+      }
+    });
+  }
+  if (present === null) {
+    throw failedError(`image: "${image}" not present locally`, {
+      hint: refusals.join("\n   ") ||
+        "no docker, podman or nerdctl is on the PATH; deno task cluster image build needs none",
+    });
+  }
+  for (const refusal of refusals) note(refusal);
+  progress(`Image: "${image}" with ID "${present.id}" is in no engine; the one in Sauropod's image store is used.`);
+}

@@ -1,0 +1,49 @@
+/** `cluster kind`: kind's command line. Every failure exits with 1, and is a line that begins with `ERROR:`. */
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { runVerb } from "../frame.ts";
+import { note, print, progress, quietVariable } from "../output.ts";
+import type { Verb, VerbGroup } from "../verb.ts";
+import { kindVerbs, kindVersion } from "./verbs.ts";
+
+const program = { name: "kind", summary: "Sauropod's stand-in for kind: local clusters without Docker." };
+
+export async function runKind(given: readonly string[]): Promise<number> {
+  const { args, isQuiet } = normalized(given);
+  if (isQuiet) Deno.env.set(quietVariable, "1");
+  if (args[0] === "--version") {
+    print(`kind version ${kindVersion}`);
+    return exitCode.ok;
+  }
+  const code = await runVerb(kindVerbs.map(withKindErrors), args.length === 0 ? ["--help"] : args, program);
+  return code === exitCode.ok ? code : exitCode.failed;
+}
+
+/** Takes out the flags that may stand anywhere, and rewrites the forms that Go's pflag reads and commander does not. */
+export function normalized(given: readonly string[]): { readonly args: string[]; readonly isQuiet: boolean } {
+  const args: string[] = [];
+  let isQuiet = false;
+  for (let i = 0; i < given.length; i++) {
+    const word = given[i] ?? "";
+    if (word === "--") return { args: [...args, ...given.slice(i)], isQuiet };
+    const [, flag, value = "true"] =
+      /^(-q|--quiet|--retain|--internal|--all|--all-clusters|-A)(?:=(true|false|[01tf]))?$/i.exec(word) ?? [];
+    const isOn = /^[t1]/i.test(value);
+    if (flag === "-q" || flag === "--quiet") isQuiet = isOn;
+    else if (flag !== undefined) args.push(...isOn ? [flag] : []);
+    else if (/^(-v|--verbosity)$/.test(word) && /^\d+$/.test(given[i + 1] ?? "")) i++;
+    else if (!/^(-v=?|--verbosity=)\d+$/.test(word)) args.push(word.replace(/^-n=/, "--name="));
+  }
+  return { args, isQuiet };
+}
+
+function withKindErrors<T extends Verb | VerbGroup>(each: T): T {
+  if ("verbs" in each) return { ...each, verbs: each.verbs.map(withKindErrors) };
+  const run: Verb["run"] = (...given) =>
+    each.run(...given).catch((error) => {
+      if (!(error instanceof CliError)) throw error;
+      progress(`ERROR: ${error.message}`);
+      if (error.hint !== undefined) note(error.hint);
+      return exitCode.failed;
+    });
+  return { ...each, run };
+}

@@ -1,0 +1,79 @@
+/** Whether the cluster of a backup can run on this machine, and with which spec. Nothing here changes anything. */
+import { omitUndefined } from "../../base/objects.ts";
+import { chooseRuntime } from "../choose_runtime.ts";
+import { failedError } from "../errors.ts";
+import { findCriAddress } from "../lifecycle/provision.ts";
+import { clusterCidr, serviceCidr } from "../model/addresses.ts";
+import { hasPodNetwork, runtimeOf } from "../model/runtimes.ts";
+import { type ClusterSpec, isRootless } from "../model/spec.ts";
+import { readRoutedCidrs } from "../network/pod_network.ts";
+import { overlap } from "../network/ranges.ts";
+import { reserveSlice } from "../network/slices.ts";
+import { clusterNames, readSpec } from "../spec_file.ts";
+
+export interface Destination {
+  readonly name: string;
+  /** The cluster that is replaced. */
+  readonly present: ClusterSpec | null;
+  readonly tell: (line: string) => void;
+}
+
+/** @throws CliError */
+export async function adaptSpec(saved: ClusterSpec, { name, present, tell }: Destination): Promise<ClusterSpec> {
+  const hasAddress = Deno.networkInterfaces().some(({ address }) => address === saved.listen);
+  if (saved.listen !== undefined && !hasAddress) {
+    tell(`This machine does not have the address ${saved.listen}: other machines cannot reach the restored cluster`);
+  }
+  const spec = omitUndefined({
+    ...saved,
+    ...await isolationFor(saved),
+    name,
+    // A member of the former store, should one still run somewhere, is refused.
+    storeId: crypto.randomUUID(),
+    listen: hasAddress ? saved.listen : undefined,
+    // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
+    kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
+    // Kubeconfigs that were handed out stay valid.
+    port: present?.clusterId === saved.clusterId ? present.port : saved.port,
+  });
+  await requireFreeAddresses(spec, present);
+  return spec;
+}
+
+/** Root may restore an ordinary user's backup, and the other way round. */
+async function isolationFor(saved: ClusterSpec) {
+  if (!hasPodNetwork(saved)) return {};
+  const { obstacles, isRootless, hasNftables } = await chooseRuntime(saved.runtime);
+  const { usesCriSocket } = runtimeOf(saved);
+  if (isRootless && (usesCriSocket || saved.cni !== undefined)) {
+    throw failedError("The backup's cluster uses a CRI runtime or CNI plug-ins, which need root");
+  }
+  if (obstacles.length > 0) {
+    throw failedError("The backup's cluster runs containers, which cannot run here", { hint: obstacles.join(". ") });
+  }
+  if (usesCriSocket) await findCriAddress(saved.criAddress);
+  return { enclosed: isRootless || undefined, proxyMode: hasNftables ? saved.proxyMode : undefined };
+}
+
+/** Objects and certificates hold the cluster's addresses, so it cannot take others. */
+async function requireFreeAddresses(spec: ClusterSpec, present: ClusterSpec | null): Promise<void> {
+  const taken = (range: string, user: string, hint: string) =>
+    failedError(`The backup's cluster has the addresses ${range}, which ${user} uses`, { hint });
+  const block = `127.${spec.slice}.0.0/16`;
+  for (const other of await clusterNames()) {
+    if (other === spec.name || (await readSpec(other))?.slice !== spec.slice) continue;
+    throw taken(block, `cluster "${other}"`, `remove that one, or restore over it: --name ${other} --replace`);
+  }
+  if (present?.slice !== spec.slice) {
+    using reservation = reserveSlice(spec.slice);
+    if (reservation === null) throw taken(block, "a cluster of another home or user", "stop that one first");
+  }
+  if (!hasPodNetwork(spec) || isRootless(spec)) return;
+  const rangesOf = (each: ClusterSpec) => [clusterCidr(each), serviceCidr(each)];
+  const own = present === null || !hasPodNetwork(present) ? [] : rangesOf(present);
+  // A broader route, such as a VPN's, yields to the cluster's.
+  const routed = (await readRoutedCidrs())
+    .filter((route) => Number(route.split("/")[1]) >= 16 && !own.some((range) => overlap(range, route)));
+  const range = rangesOf(spec).find((each) => routed.some((route) => overlap(route, each)));
+  if (range !== undefined) throw taken(range, "this machine", "ip route show table all says for what");
+}

@@ -1,0 +1,184 @@
+import type { Pod } from "../../api/gen/types.ts";
+import { pods } from "../../api/resources.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { poll } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { readState, seedMember } from "../../store/mod.ts";
+import { adminClient } from "../api_access.ts";
+import { memberDirectory, storeIdOf } from "../components/store_data.ts";
+import { defaultWaitMs } from "../deadlines.ts";
+import { claimDirectory, directoryState, lockLifecycle, readCreation, writeCreation } from "../directory.ts";
+import { failedError, notReadyError, usageError } from "../errors.ts";
+import { dataDirectory, ensureHome } from "../home.ts";
+import { requireMergeable } from "../kubeconfig/kubeconfig_file.ts";
+import { removeLocked, resumeLocked } from "../lifecycle/bring_up.ts";
+import { askStatus, removeRoutes, stopProcesses } from "../lifecycle/lifecycle.ts";
+import type { BringUpOptions } from "../lifecycle/wait_ready.ts";
+import { storeMembers, storeName } from "../model/addresses.ts";
+import { isReady } from "../model/ready.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { workersOf } from "../model/topology.ts";
+import { checkName, readSpec, writeSpec } from "../spec_file.ts";
+import { adaptSpec } from "./adapt.ts";
+import type { Backup } from "./archive.ts";
+import * as exchange from "../lifecycle/exchange.ts";
+import { runFileJob } from "./file_jobs.ts";
+import { entryNames } from "./format.ts";
+import { ObjectRewriter } from "./objects.ts";
+import { findImages, liesInCluster } from "./save.ts";
+
+export interface RestoreOptions extends BringUpOptions {
+  readonly name: string;
+  /** Also replace a cluster that the backup was not taken of. */
+  readonly replace: boolean;
+  readonly loadImages: (archive: string) => Promise<void>;
+}
+
+export interface Restored {
+  readonly spec: ClusterSpec;
+  /** The UIDs of the pods that were Ready when the backup was taken. */
+  readonly readyPods: ReadonlySet<string>;
+}
+
+/** Starts the cluster of a verified backup. If that fails, the cluster of this name is as it was before, or absent. */
+export async function restoreCluster(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const name = checkName(options.name);
+  if (await liesInCluster(await Deno.realPath(backup.path), name)) {
+    throw usageError(`Move ${backup.path} out of the cluster's directory, which the restore replaces`);
+  }
+  const isPresent = await directoryState(name) === "cluster";
+  return await (isPresent ? restoreInPlace : restoreAsNew)(backup, options, platform);
+}
+
+function teller({ onProgress }: RestoreOptions): (line: string) => void {
+  return (line) => onProgress({ kind: "log", line });
+}
+
+async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const { name } = options;
+  // What an interrupted command has left counts as this cluster's own.
+  const present = await readSpec(name).catch(() => null);
+  const spec = await adaptSpec(backup.spec, { name, present, tell: teller(options) });
+  await requireMergeable(name, null);
+  await ensureHome();
+  const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+  using _lock = await claimDirectory(name, tidy, platform);
+  try {
+    const readyPods = await stage(backup, spec, options, platform);
+    await exchange.commitStaging(name, platform);
+    await writeCreation(name, null);
+    const started = await resumeLocked(name, options, platform);
+    await exchange.discardRestore(name, options, platform);
+    return { spec: started, readyPods };
+  } catch (error) {
+    await removeLocked(name, platform).catch(() => {}); // what failed first says more
+    throw error;
+  }
+}
+
+async function restoreInPlace(backup: Backup, options: RestoreOptions, platform: Platform): Promise<Restored> {
+  const { name } = options;
+  using lock = await lockLifecycle(name);
+  if (!await lock.isCurrent()) return await restoreCluster(backup, options, platform);
+  await exchange.finishExchange(name, platform);
+  const present = await readSpec(name).catch(() => null);
+  await requireReplaceable(backup, present, options);
+  const spec = await adaptSpec(backup.spec, { name, present, tell: teller(options) });
+  await requireMergeable(name, null);
+  const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
+  const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
+    await exchange.discardStaging(name, platform).catch(() => {});
+    throw error;
+  });
+  const stop = async () => {
+    await stopProcesses(name, platform);
+    await removeRoutes(name, platform);
+  };
+  await stop();
+  await exchange.commitStaging(name, platform);
+  try {
+    const started = await resumeLocked(name, options, platform);
+    await exchange.discardRestore(name, options, platform);
+    return { spec: started, readyPods };
+  } catch (error) {
+    const tell = teller(options);
+    tell("The restored cluster did not start: going back to the data from before");
+    await stop();
+    await exchange.revertExchange(name, platform);
+    const quietly = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
+    if (wasRunning) await resumeLocked(name, quietly, platform).catch((other) => tell(errorMessage(other)));
+    throw error;
+  }
+}
+
+async function requireReplaceable(backup: Backup, present: ClusterSpec | null, options: RestoreOptions): Promise<void> {
+  const { name, replace } = options;
+  if (present?.joined !== undefined) {
+    throw failedError(`This machine has joined cluster "${name}"`, {
+      hint: "run leave first, or choose another --name",
+    });
+  }
+  if (await readCreation(name) !== null) {
+    throw notReadyError(`The creation of cluster "${name}" has not finished`, {
+      hint: `deno task cluster down --name ${name} removes it`,
+    });
+  }
+  if (present?.clusterId !== backup.spec.clusterId && !replace) {
+    throw failedError(`Cluster "${name}" is not the one that ${backup.path} was taken of`, {
+      hint: "--replace deletes its objects and volumes, and restores the backup in their place",
+    });
+  }
+  await exchange.requireExchangeable(name);
+}
+
+/** Lays out all files of the restored cluster beside the present ones, which may be in use. */
+async function stage(
+  { path, manifest }: Backup,
+  spec: ClusterSpec,
+  options: RestoreOptions,
+  platform: Platform,
+): Promise<ReadonlySet<string>> {
+  const { disk } = platform;
+  const staging = await exchange.makeStaging(spec.name, platform);
+  await runFileJob(spec, { action: "unpack", directory: staging, file: path });
+  const workers = new Set(workersOf(spec).map(({ node }) => node));
+  const objects = new ObjectRewriter(
+    { from: manifest.directory, to: dataDirectory(spec.name) },
+    (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
+  );
+  const state = await readState(disk, `${staging}/${entryNames.store}`, (kv) => objects.rewrite(kv));
+  const memberIds = storeMembers(spec).map(storeName);
+  for (const id of memberIds) {
+    const member = { clusterId: storeIdOf(spec), id, memberIds, dataDirectory: memberDirectory(staging, id) };
+    await seedMember(member, state, disk);
+  }
+  await writeSpec(staging, spec);
+  const differing = async () => {
+    const here = await findImages(manifest.images.map(({ name }) => name), platform);
+    return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));
+  };
+  if (manifest.withImages && (await differing()).length > 0) {
+    await options.loadImages(`${staging}/${entryNames.images}`);
+  }
+  const missing = (await differing()).map(({ name }) => name);
+  if (missing.length > 0) teller(options)(`These images are missing here, or have changed: ${missing.join(", ")}`);
+  for (const each of [entryNames.manifest, entryNames.store, entryNames.images]) {
+    await disk.remove(`${staging}/${each}`);
+  }
+  return objects.readyPods;
+}
+
+/** Waits until the pods that were Ready are so again, or have ended. @returns `namespace/name` of those that are not */
+export async function waitForPods({ spec, readyPods }: Restored, timeoutMs: number, platform: Platform) {
+  const client = adminClient(spec, platform);
+  const isLate = (pod: Readonly<Pod>) =>
+    readyPods.has(pod.metadata?.uid ?? "") && !isReady(pod) &&
+    !["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
+  let late: readonly Readonly<Pod>[] = [];
+  // Each poll lists all pods, so a large cluster is asked less often.
+  await poll(platform, { timeoutMs, intervalMs: 50 + readyPods.size }, async () => {
+    late = (await client.list<Pod>(pods)).items.filter(isLate);
+    return late.length === 0;
+  });
+  return late.map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`);
+}
