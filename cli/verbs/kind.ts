@@ -1,4 +1,3 @@
-import { wholeNumber } from "../flags.ts";
 import { verb } from "../verb.ts";
 
 export const kind = verb({
@@ -6,7 +5,7 @@ export const kind = verb({
   summary: "answer as kind does: create cluster, delete cluster, get, export, load, version",
   flags: {
     quiet: { help: "write nothing to standard error", short: "-q" },
-    verbosity: { value: "<n>", help: "accepted and ignored", short: "-v", parse: wholeNumber },
+    verbosity: { value: "<n>", help: "accepted and ignored", short: "-v" },
     version: { help: "print the version of kind that it answers as" },
   },
   takes: { args: { help: "kind's command and flags", optional: true, many: true } },
