@@ -9,7 +9,7 @@ export const deadEndpointMs = 2_000;
  * waits for ever without an error, so a further client (hence a further connection) is opened well before.
  */
 export const streamsPerWatchClient = 50;
-/** An endpoint with open watches that said nothing for this long is asked whether it lives. */
+/** An endpoint is probed when its watches have been silent, or a request has waited, for this long. */
 export const watchProbePeriodMs = 2_000;
 /** How long that answer may take before everything under way at the endpoint is given up. */
 export const watchProbeTimeoutMs = 3_000;

@@ -79,7 +79,8 @@ interface Endpoint {
  * Requests to whichever apiserver answers. The last good endpoint is tried first; when its connection fails, the next
  * one at once. A GET is then repeated there; a write only if it was certainly not sent, else the call rejects with
  * {@linkcode TransportError} "unknown". Answers 429 and 503 that name a Retry-After are retried a bounded number of times.
- * Watches (`init.stream`) have connections of their own and are ended when their apiserver stops answering probes.
+ * Watches (`init.stream`) have connections of their own. An apiserver whose watches are silent, or whose response is late, is
+ * probed; if it does not answer, everything under way there is ended.
  */
 export function createTransport(options: TransportOptions, deps: TransportDeps): ClosableTransport {
   const pool = new EndpointPool(options, deps);
@@ -190,8 +191,13 @@ class EndpointPool {
     const client = watch?.client ?? (endpoint.unary ??= this.#client());
     const controller = new AbortController();
     const timeoutMs = stream ? limits.watchOpenTimeoutMs : this.#options.requestTimeoutMs ?? limits.requestTimeoutMs;
-    const timer = this.#deps.timers.schedule(timeoutMs, () => {
-      controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
+    const giveUp = () => controller.abort(new NetworkError(`No answer from ${endpoint.url} within ${timeoutMs} ms`));
+    // Where another endpoint could take over, a probe tells a slow request from a silent apiserver.
+    const probeMs = this.#endpoints.length > 1 ? Math.min(limits.watchProbePeriodMs, timeoutMs) : timeoutMs;
+    let timer = this.#deps.timers.schedule(probeMs, () => {
+      if (!endpoint.probing && this.#endpoints.length > 1) void this.#probe(endpoint);
+      if (probeMs === timeoutMs) giveUp();
+      else timer = this.#deps.timers.schedule(timeoutMs - probeMs, giveUp);
     });
     const onAbort = () => controller.abort(init.signal?.reason);
     init.signal?.addEventListener("abort", onAbort, { once: true });
@@ -353,7 +359,7 @@ class EndpointPool {
       if (this.#closed) return;
       // A life sign on a watch meanwhile outweighs a slow probe.
       if (this.#deps.clock.monotonic() - endpoint.lastHeard < limits.watchProbeTimeoutMs) return;
-      this.#deps.log.warn("apiserver stopped responding; moving its watches to another", {
+      this.#deps.log.warn("apiserver stopped responding; moving to another", {
         endpoint: endpoint.url,
         error: String(error),
       });

@@ -216,3 +216,15 @@ Deno.test("createTransport() counts requests by code, method and host, and times
   const timed = samples.get("rest_client_request_duration_seconds_count");
   assert.equal(timed?.get('host="a",verb="GET"'), 2, "the watch has no latency");
 });
+
+Deno.test("createTransport() leaves a silent apiserver in time and closes its connection, also without a watch", async () => {
+  const { time, transport, hosts, sent, get, open } = setUp({ a: ok, b: ok, c: ok });
+  await get();
+  const [connection] = open;
+  hosts[sent[0]?.slice(-1) ?? ""] = () => new Promise(() => {});
+  let status = 0;
+  get().then((response) => status = response.status, () => {});
+  await time.advance(limits.silentApiServerMs);
+  assert.deepEqual([status, connection && open.has(connection)], [200, false]);
+  transport.close();
+});
