@@ -191,6 +191,7 @@ function controllersBySource(
       nodeLifecycle &&
       nodeLifecycleController(
         informers,
+        client,
         { periodMs, graceMs, podEvictionMs, hollowSlowness, isKubeletRunning },
         platform,
       ),

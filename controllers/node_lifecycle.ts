@@ -1,7 +1,8 @@
 import type { Lease, Node, Taint } from "../api/gen/types.ts";
+import { leases as leasesInfo } from "../api/resources.ts";
 import { hollowNodeLabel } from "../api/simulated.ts";
 import type { Platform } from "../platform/mod.ts";
-import { keyOf } from "../client/mod.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
 import { type Action, decide, sooner } from "./core/action.ts";
 import {
   addsNoExecuteTaint,
@@ -15,6 +16,7 @@ import {
 import { evictionIntervalMs, surveyZones, type ZoneHealth, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { lookUp } from "./look_up.ts";
 import { nodeMetrics } from "./node_metrics.ts";
 import { onLatest } from "./owned.ts";
 import type { Controller, Enqueue } from "./runner.ts";
@@ -31,6 +33,8 @@ interface Memory {
   signAt: number;
   /** From when its silence counts: `signAt`, or later where the silence was not the node's fault. */
   seenAt: number;
+  /** The Lease's renewTime when it was last read from the API. */
+  liveRenewTime?: string | undefined;
   /** How many times the usual grace it has. */
   slowness: number;
   /** Lost or tainted: it is looked at in every period. */
@@ -41,6 +45,7 @@ interface Memory {
 /** @param timers `periodMs`: how often a node that is lost or tainted is looked at besides */
 export function nodeLifecycleController(
   informers: Informers,
+  client: RestClient,
   timers: NodeTimers & {
     readonly periodMs: number;
     readonly hollowSlowness?: (() => number) | undefined;
@@ -83,7 +88,7 @@ export function nodeLifecycleController(
     );
     if (memory.sign !== sign) {
       // After a time in which nobody was heard the fault was probably ours: the others get time to be heard as well.
-      if (now - heardAt > timers.graceMs / 2) { for (const each of memories.values()) each.seenAt = now; }
+      if (now - heardAt > timers.graceMs / 2) restartGrace();
       heardAt = now;
       memory.slowness = node.metadata?.labels?.[hollowNodeLabel] === "true" ? timers.hollowSlowness?.() ?? 1 : 1;
       memory.sign = sign;
@@ -92,6 +97,21 @@ export function nodeLifecycleController(
     const taints = new Set(evictingTaints(node).map(taintText));
     for (const taint of taints) if (!memory.taintedAt.has(taint)) memory.taintedAt.set(taint, now);
     for (const taint of [...memory.taintedAt.keys()]) if (!taints.has(taint)) memory.taintedAt.delete(taint);
+  }
+
+  function restartGrace(): void {
+    const now = clock.monotonic();
+    for (const each of memories.values()) each.seenAt = now;
+  }
+
+  /** The silence may be that of this process's watch, so the API is asked before a node is judged (kubernetes#138698). */
+  async function confirmSilence(name: string, memory: Memory, now: number): Promise<void> {
+    const node = nodes.get(name);
+    if (node === undefined || !isReady(node) || !isLost(node, now)) return;
+    const renewTime = (await lookUp<Lease>(client, leasesInfo, name, leaseNamespace))?.spec?.renewTime;
+    const known = [undefined, memory.liveRenewTime, leases.get(`${leaseNamespace}/${name}`)?.spec?.renewTime];
+    if (!known.includes(renewTime)) memory.seenAt = clock.monotonic();
+    memory.liveRenewTime = renewTime;
   }
 
   /** A busy machine is not a dead one: a kubelet that is known to run gets more time, up to upstream's grace period. */
@@ -149,7 +169,11 @@ export function nodeLifecycleController(
   return {
     name: "nodelifecycle",
     queueName: "node_lifecycle_controller",
-    keys: () => [rollCall, ...nodes.list().map(keyOf)],
+    keys() {
+      // A leader that returns was probably without the API, and so were the kubelets.
+      restartGrace();
+      return [rollCall, ...nodes.list().map(keyOf)];
+    },
     subscribe(enqueue) {
       wake = enqueue;
       nodes.subscribe({
@@ -179,19 +203,20 @@ export function nodeLifecycleController(
       if (key === rollCall) return await context.execute(decide([], callRoll()));
       const events = news.get(key);
       if (events !== undefined && news.delete(key)) await context.execute(decide(events));
-      const node = nodes.get(key);
-      if (node === undefined) return;
       notice(key);
       const memory = memories.get(key);
       if (memory === undefined) return;
       const now = clock.monotonic();
       excuse(key, memory, now);
+      await confirmSilence(key, memory, now);
+      const node = nodes.get(key);
+      if (node === undefined) return;
       // With every node silent, this process may be the one that is cut off: wait twice as long before saying so.
       const lost = isLost(node, now);
       const evictionHeld = lost && isNobodyWell(now);
       const troubled = lost || memory.taintedAt.size > 0;
       memory.isTroubled = troubled;
-      const silentForMs = (now - memory.seenAt) / memory.slowness;
+      const silentForMs = Math.max(0, now - memory.seenAt) / memory.slowness;
       const decision = reconcileNode(
         {
           node,

@@ -9,6 +9,7 @@ import { admin, start, type StartOptions, type TestServer } from "../../apiserve
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Component, Metrics } from "../../platform/mod.ts";
 import { inProcess } from "./in_process.ts";
@@ -42,6 +43,8 @@ export class World implements AsyncDisposable {
   readonly volumes = new Set<string>();
   /** What GET answers in place of an extension API server, by path and query. */
   readonly served = new Map<string, unknown>();
+  /** Watches of Leases drop the events that contain one of these texts. */
+  readonly withheld = new Set<string>();
   #seed = 0;
 
   readonly #gates: readonly FeatureGate[];
@@ -64,7 +67,13 @@ export class World implements AsyncDisposable {
       if (isCut()) return Promise.reject(new Error("cut off"));
       if (options.method !== "GET") writes.push(`${options.method} ${path}`);
       if (this.served.has(path)) return Promise.resolve(Response.json(this.served.get(path)));
-      return call(path, options);
+      if (!path.includes("/leases") || options.stream !== true) return call(path, options);
+      const filter = new TransformStream<Uint8Array, Uint8Array>({
+        transform: (chunk, sink) => {
+          if (!this.withheld.values().some((text) => fromUtf8(chunk).includes(text))) sink.enqueue(chunk);
+        },
+      });
+      return call(path, options).then((response) => new Response(response.body?.pipeThrough(filter), response));
     };
   }
 

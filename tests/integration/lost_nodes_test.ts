@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
+import { hasCondition } from "../../api/conditions.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
 import { isPodActive } from "../../api/pods.ts";
 import { deployments, nodes, pods } from "../../api/resources.ts";
 import { web, World } from "./controllers_world.ts";
@@ -42,4 +43,35 @@ Deno.test("a silent node whose kubelet runs keeps its pods, for upstream's grace
   assert.deepEqual(await occupied(), ["n2"]);
   await world.pass(31_000);
   assert.deepEqual(await occupied(), []);
+});
+
+async function notReady(world: World): Promise<string[]> {
+  const all = await world.list<Node>(nodes);
+  return all.flatMap((node) => hasCondition(node, "Ready") ? [] : node.metadata?.name ?? "");
+}
+
+Deno.test("a node is not called NotReady while only the controller's watch misses its heartbeats", async () => {
+  await using world = await World.begin();
+  for (const name of ["n1", "n2", "n3"]) await world.addNode(name);
+  await world.pass(1_000);
+  world.withheld.add('"name":"n1"');
+  await world.pass(10_000);
+  assert.deepEqual(await notReady(world), []);
+  world.living.delete("n1");
+  await world.pass(10_000);
+  assert.deepEqual(await notReady(world), ["n1"]);
+});
+
+Deno.test("after an outage of the API, nodes get their whole grace to be heard again", async () => {
+  await using world = await World.begin();
+  const names = ["n1", "n2", "n3"];
+  for (const name of names) await world.addNode(name);
+  const manager = world.managers.get("cm-1") ?? assert.fail();
+  world.living.clear();
+  manager.cut = true;
+  await world.pass(12_000);
+  manager.cut = false;
+  await world.until(() => manager.role === "leader", "it leads again");
+  await world.pass(2_000);
+  assert.deepEqual(await notReady(world), []);
 });
