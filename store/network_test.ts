@@ -89,6 +89,19 @@ Deno.test("a member is back within 2 s after a partition of 3 minutes", async ()
   await machines.agree(ids, 2_000);
 });
 
+Deno.test("no election is held at a round trip of 20 ms and 1 % loss", async () => {
+  const machines = new Machines(Number(Deno.env.get("LOSS_SEED") ?? 1));
+  machines.world.network.setDefaultLink({ delayMs: 10, jitterMs: 2, lossRate: 0.01 });
+  await machines.startAll();
+  const { term } = machines.status("a");
+  const store = machines.client();
+  for (let second = 0; second < 60 * Number(Deno.env.get("LOSS_MINUTES") ?? 2); second++) {
+    await machines.put(store, "key");
+    await machines.wait(1_000);
+  }
+  deepEqual(ids.map((id) => machines.status(id).term), [term, term, term]);
+});
+
 Deno.test("a snapshot over 10 Mbit/s leaves its receiver the leader's heartbeats", async () => {
   const machines = new Machines();
   const config = { snapshotEntries: 4 };

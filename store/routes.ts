@@ -8,6 +8,8 @@ export interface RouteConfig {
    * dials such an address uses the socket.
    */
   readonly localAddresses?: ReadonlyMap<Address, Address> | undefined;
+  /** For the simulator, in which a unix socket leads to another host too. */
+  readonly isAllRemote?: boolean;
 }
 
 /** How members and their clients reach a published address: by a unix socket on this machine, otherwise by TCP. */
@@ -22,7 +24,7 @@ export class Routes {
 
   /** Whether a connection to `address` crosses a network, where it can fall silent without closing. */
   isRemote(address: Address): boolean {
-    return isTcp(this.#resolve(address));
+    return this.#config.isAllRemote === true || isTcp(this.#resolve(address));
   }
 
   dial(address: Address, signal: AbortSignal): Promise<FrameConnection> {

@@ -37,7 +37,7 @@ const noRoutes: PodRoutes = { open: async () => null, close: async () => {}, adm
  */
 export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
   async store(context) {
-    const member = await startStoreInstance(context, { segmentBytes });
+    const member = await startStoreInstance(context, { segmentBytes, isAllRemote: true });
     return { component: member, member, leads: () => member.status().leaderId === context.instance.name };
   },
   async apiserver(context) {

@@ -24,7 +24,7 @@ const detailMs = 1_000;
 
 export async function startStoreInstance(
   { spec, instance, timers, platform, reportRole }: InstanceContext,
-  { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes"> & { readonly tracer?: Tracer },
+  { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes" | "isAllRemote"> & { readonly tracer?: Tracer },
 ): Promise<Member> {
   const { bug } = spec;
   if (bug !== undefined) platform.log.warn("TEST-ONLY: this store is wrong on purpose", { bug });

@@ -2,6 +2,7 @@ import { deepEqual, equal, notEqual, ok, rejects } from "node:assert/strict";
 import { configMaps } from "../../api/resources.ts";
 import { startSimCluster } from "../../cluster/sim/mod.ts";
 import { runStory } from "./cluster_story.ts";
+import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 
 Deno.test("a simulated cluster replaces a dead node's pods after its store leader and an apiserver died; the same seed does the same", async () => {
@@ -84,4 +85,9 @@ Deno.test("the supervisor of a simulated cluster releases a crashed leader's Lea
   const leads = () =>
     cluster.machines.some(({ kind, name, leads }) => kind === "scheduler" && leads && name !== crashed);
   await cluster.until(leads, { within: "300ms" });
+});
+
+Deno.test("machines lose power and are cut off: no write is lost, and no healthy node is called NotReady", async () => {
+  // One machine loses power, one is cut off, and the quorum goes.
+  for (const seed of [3, 7]) await runMachinesSeed(seed);
 });
