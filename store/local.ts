@@ -1,7 +1,7 @@
 import { type CompactionPolicy, defaultCompaction } from "./auto_compaction.ts";
 import { type Consensus, createMachine, type FrontDeps, StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
-import type { Store } from "./types.ts";
+import type { Revision, Store } from "./types.ts";
 
 /** The parts of the platform that an in-memory store uses. */
 export type LocalStoreDeps = FrontDeps;
@@ -13,21 +13,27 @@ export interface LocalStore extends Store {
   snapshotBytes(): Uint8Array;
 }
 
+export interface LocalStoreOptions {
+  readonly compaction?: CompactionPolicy;
+  readonly quotaBytes?: number;
+  /** The state to start from. */
+  readonly snapshot?: Uint8Array | undefined;
+  /** The revision of the empty store. Default 1. */
+  readonly revision?: number | undefined;
+}
+
 /**
  * The whole store in memory, in one process: the machine, watches and leases of a member, without a log. Nothing outlives
  * it. It holds timers only while there are leases to expire or watches to catch up; `close` ends them.
  */
 export function createLocalStore(
   deps: LocalStoreDeps,
-  options: {
-    readonly compaction?: CompactionPolicy;
-    readonly quotaBytes?: number;
-    readonly snapshot?: Uint8Array | undefined;
-  } = {},
+  options: LocalStoreOptions = {},
 ): LocalStore {
   const parts = createMachine(() => {
     throw new TypeError("A store without a log decodes nothing");
   });
+  if (options.revision !== undefined) parts.mvcc.reset(options.revision as Revision, options.revision);
   if (options.snapshot !== undefined) parts.machine.restore(options.snapshot);
   let applied = 0;
   const term = 1;

@@ -26,6 +26,8 @@ export interface TestServerOptions {
   readonly featureGates?: readonly FeatureGate[];
   /** The store's state to start from. */
   readonly snapshot?: Uint8Array | undefined;
+  /** The revision that an empty store starts at. */
+  readonly revision?: number;
   readonly filter?: ServerDeps["filter"];
 }
 
@@ -46,7 +48,7 @@ export async function startTestServer(options: TestServerOptions, platform: Plat
     tls: { ...tls, clientCertificates: true, ...config.frontProxy && { proxyCa: config.frontProxy.ca } },
     handler: async (request, context) => (await started.promise)(request, context),
   });
-  const store = createLocalStore(platform, { snapshot: options.snapshot });
+  const store = createLocalStore(platform, { snapshot: options.snapshot, revision: options.revision });
   let kubelet: HttpHandler = () => new Response("No kubelet runs in this mode", { status: 503 });
   const server = createApiServer({
     name: "envtest",

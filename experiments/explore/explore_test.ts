@@ -3,7 +3,7 @@ import type { Json } from "../../api/json_value.ts";
 import { faultText, readFault, seededPlans } from "./faults.ts";
 import { junitXml } from "./report.ts";
 import { readScenario, stepText } from "./scenario.ts";
-import { differences, stateOf } from "./state.ts";
+import { differences, firstRevision, stateOf } from "./state.ts";
 
 function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
   const uid = `${digit.repeat(8)}-0000-4000-8000-000000000000`;
@@ -17,7 +17,7 @@ function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
       metadata: { name: "blog", generation: Number(digit) },
       status: {
         observedGeneration: Number(digit),
-        message: `job setup-${suffix} (${uid}) ran`,
+        message: `job setup-${suffix} (${uid}) ran at ${firstRevision + Number(digit)}`,
         conditions: digit === "1" ? conditions : conditions.toReversed(),
       },
     },

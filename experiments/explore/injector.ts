@@ -115,13 +115,16 @@ export class FaultInjector {
   }
 
   async #write(exchange: Exchange, request: ResourceRequest, next: Parameters<Filter>[1]): Promise<Response> {
-    const { verb, info, name, subresource } = request;
+    const { verb, info, namespace, name, subresource } = request;
     const write = ++this.#writes;
     const has = (kind: Fault["kind"]) =>
       this.#faults.some((each) => each.kind === kind && "write" in each && each.write === write);
+    const where = namespace === "" || namespace === "default" ? "" : ` in ${namespace}`;
     const record = (outcome: string, target = name) =>
       this.#deps.record(
-        `write ${write}: ${verb} ${info.kind}${target && ` ${target}`}${subresource && `/${subresource}`}${outcome}`,
+        `write ${write}: ${verb} ${info.kind}${target && ` ${target}`}${
+          subresource && `/${subresource}`
+        }${where}${outcome}`,
       );
     this.#noteActivity();
     if (has("conflict")) {

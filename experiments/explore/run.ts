@@ -13,7 +13,7 @@ import type { Fault, StepActivity } from "./faults.ts";
 import { FaultInjector } from "./injector.ts";
 import { OperatorProcess } from "./operator_process.ts";
 import { type Scenario, type Step, stepText } from "./scenario.ts";
-import { type Difference, differences, isIgnoredKind, type State, stateOf } from "./state.ts";
+import { type Difference, differences, firstRevision, isIgnoredKind, type State, stateOf } from "./state.ts";
 
 export interface RunSettings {
   readonly scenario: Scenario;
@@ -71,7 +71,7 @@ export async function runScenario(
   const run = new Run(settings, baseline, platform);
   const { keys, mode } = settings;
   const server = await startTestServer(
-    { ...keys, mode, host: "127.0.0.1", port: 0, filter: run.injector.filter },
+    { ...keys, mode, host: "127.0.0.1", port: 0, revision: firstRevision, filter: run.injector.filter },
     platform,
   );
   try {

@@ -31,9 +31,13 @@ const alwaysIgnored: readonly Ignored[] = [
   })),
 ];
 
-/** UIDs, times, and the addresses that the test server gives to Services and pods. */
+/** Operators copy resourceVersions into annotations and statuses. From this revision on, they can be recognised there. */
+export const firstRevision = 731_000_000;
+
+/** UIDs, resourceVersions, times, and the addresses that the test server gives to Services and pods. */
 const arbitrary: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uid>"],
+  [/\b7310\d{5}\b/g, "<resourceVersion>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g, "<time>"],
   [/\b(10\.0\.0|100\.64\.\d+)\.\d+\b/g, "<address>"],
 ];
@@ -94,9 +98,9 @@ function fieldsOf(
       for (const key of Object.keys(value).sort()) add(`${path}${path && "."}${normalize(key)}`, key, value[key]);
     } else if (name === "observedGeneration") {
       fields.set(path, value === dig(object, "metadata", "generation") ? "<current>" : "<outdated>");
-    } else if (name === "nodePort" || name === "healthCheckNodePort" || name === "resourceVersion") {
+    } else if (name === "nodePort" || name === "healthCheckNodePort") {
       fields.set(path, `<${name}>`);
-    } else fields.set(path, JSON.stringify(typeof value === "string" ? normalize(value) : value));
+    } else fields.set(path, typeof value === "string" ? JSON.stringify(normalize(value)) : normalize(String(value)));
   }
   add("", "", object);
   return fields;
