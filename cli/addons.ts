@@ -7,11 +7,10 @@ import { addOnList } from "../cluster/addon_list.ts";
 import { applyAddOns, canRun, objectsOf, requireRunnable } from "../cluster/addons.ts";
 import { adminClient } from "../cluster/api_access.ts";
 import { failedError, notReadyError, usageError } from "../cluster/errors.ts";
-import { dataDirectory } from "../cluster/home.ts";
-import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { askStatus, liveControl, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { type AddOn, addOns } from "../cluster/model/add_ons.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
-import { changeSpec } from "../cluster/spec_file.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
+import { changeSettings } from "../cluster/machines/follower.ts";
 import { note, ok, print, progress, table } from "./output.ts";
 
 const pollMs = 250;
@@ -19,9 +18,9 @@ const pollMs = 250;
 /** The administrator's client. @throws {CliError} where there is no API to ask as such */
 export async function runningApi(spec: ClusterSpec): Promise<RestClient> {
   if (spec.storeOnly === true) throw usageError(`Cluster "${spec.name}" is a store without an API`);
-  if (spec.joined !== undefined) {
+  if (isWorkerOnly(spec)) {
     throw usageError(`This machine has only joined cluster "${spec.name}"`, {
-      hint: "run this on the machine that made it",
+      hint: "run this on a machine with a control plane",
     });
   }
   const platform = toolPlatform();
@@ -87,9 +86,9 @@ export async function disableAddOn(spec: ClusterSpec, name: AddOn): Promise<void
 
 async function record(spec: ClusterSpec, name: AddOn, enabled: boolean): Promise<void> {
   if ((spec.addOns?.includes(name) ?? false) === enabled) return;
-  await changeSpec(dataDirectory(spec.name), (now) => {
-    return { ...now, addOns: addOns.filter((each) => each === name ? enabled : now.addOns?.includes(each)) };
-  });
+  await changeSettings(liveControl(spec.name), (now) => ({
+    addOns: addOns.filter((each) => each === name ? enabled : now.addOns?.includes(each)),
+  }));
   const { afterChange } = addOnList[name];
   if (afterChange !== undefined) note(afterChange);
 }

@@ -5,7 +5,7 @@ import { homeDirectory } from "../cluster/home.ts";
 import { askStatus, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { checkName, clusterNames, readSpec } from "../cluster/spec_file.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
 import { bad, note, ok, print, progress, table } from "./output.ts";
 
 /** Ends a cluster and removes all it made. @param name null: every cluster; one that fails does not spare the others */
@@ -43,7 +43,7 @@ export async function stop(spec: ClusterSpec): Promise<void> {
 interface ListedCluster {
   readonly name: string;
   readonly state: "Ready" | "NotReady" | "Stopped";
-  /** On this machine: 0 where it has joined the cluster of another. */
+  /** On this machine: 0 where it has joined as a worker. */
   readonly controlPlanes: number;
   readonly workers: number;
   readonly runtime: string;
@@ -58,7 +58,11 @@ export async function list(output: "text" | "json"): Promise<void> {
     const spec = await readSpec(name);
     if (spec === null) continue;
     const state = await askStatus(name, platform).then((status): ListedCluster["state"] => {
-      return status === null ? "Stopped" : status.components.every((each) => each.ready) ? "Ready" : "NotReady";
+      return status === null || spec.isRemoved
+        ? "Stopped"
+        : status.components.every((each) => each.ready)
+        ? "Ready"
+        : "NotReady";
     }, (error): "NotReady" => {
       if (!(error instanceof DeadlineError)) throw error;
       note(error.message);
@@ -67,10 +71,10 @@ export async function list(output: "text" | "json"): Promise<void> {
     rows.push({
       name,
       state,
-      controlPlanes: spec.joined === undefined ? spec.controlPlanes : 0,
+      controlPlanes: isWorkerOnly(spec) ? 0 : spec.controlPlanes,
       workers: spec.workers + spec.hollowNodes,
       runtime: spec.runtime,
-      apiServer: spec.joined === undefined ? balancerUrl(spec) : `https://${spec.joined.server}`,
+      apiServer: isWorkerOnly(spec) ? `https://${spec.joined?.server}` : balancerUrl(spec),
       directory: `${homeDirectory()}/${name}`,
     });
   }

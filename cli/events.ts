@@ -7,7 +7,7 @@ import { readLogLine, type TimelineEvent } from "./events/happening.ts";
 import { readEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
 import { followLogs } from "./logs.ts";
 import { note, print, table } from "./output.ts";
 import { printable } from "./printable.ts";
@@ -80,10 +80,10 @@ function followApi(spec: ClusterSpec, platform: Platform) {
     if (happening !== null) found.push(happening);
   };
   informer.subscribe({ added: add, updated: (_, event) => add(event) });
-  // A machine that has joined may not read them.
-  if (spec.joined === undefined) informer.start();
+  // A worker may not read them.
+  if (!isWorkerOnly(spec)) informer.start();
   return {
-    synced: spec.joined === undefined ? informer.synced : Promise.resolve(),
+    synced: isWorkerOnly(spec) ? Promise.resolve() : informer.synced,
     stop: () => informer.stop(),
     next: () => found.splice(0),
   };

@@ -1,9 +1,20 @@
-import { usageError } from "../cluster/errors.ts";
+import { poll } from "../platform/async/mod.ts";
+import type { Platform } from "../platform/mod.ts";
+import { defaultWaitMs } from "../cluster/deadlines.ts";
+import { dataDirectory, layout } from "../cluster/home.ts";
+import { entriesOf } from "../cluster/host/files.ts";
+import { failedError, usageError } from "../cluster/errors.ts";
 import { joinCluster } from "../cluster/lifecycle/bring_up.ts";
-import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { liveControl, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import { refreshRoster } from "../cluster/machines/follower.ts";
+import type { MachineRow } from "../cluster/machines/overview.ts";
+import { removeMachine } from "../cluster/machines/removal.ts";
+import { isCertificateKey } from "../cluster/machines/shared_keys.ts";
 import { parseToken } from "../cluster/machines/token.ts";
+import { ownMachine } from "../cluster/model/roster.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { down } from "./down.ts";
+import { machinesText, readMachines } from "./machine.ts";
 import { note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
 import { show, undoOnInterrupt } from "./up.ts";
@@ -12,6 +23,8 @@ export interface JoinOptions {
   readonly server: string;
   readonly token: string;
   readonly discoveryTokenCaCertHash: readonly string[];
+  readonly controlPlane: boolean;
+  readonly certificateKey: string | undefined;
   readonly nodeName: string | undefined;
   readonly name: string;
   readonly waitMs: number;
@@ -27,13 +40,30 @@ export async function join(options: JoinOptions): Promise<void> {
   const platform = toolPlatform();
   const { onClaimed, disarm } = undoOnInterrupt(retain, "Interrupted: leaving the cluster again");
   const spec = await joinCluster(request, { waitMs, retain, onProgress: show, onClaimed }, platform).finally(disarm);
+  const machines = options.controlPlane ? await settledMachines(spec, platform) : null;
   if (options.output === "json") return print(JSON.stringify(await statusJson(spec, platform), null, 2));
   print((await statusTable(spec, platform)).text);
+  if (machines !== null) print(`\n${machinesText(machines)}`);
   const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
-  progress(`${nodeName} is a worker of the cluster at ${request.server}, after ${seconds} s`);
+  const role = machines === null ? "a worker" : "a control plane";
+  progress(`${nodeName} is ${role} of the cluster at ${request.server}, after ${seconds} s`);
+  if (machines?.length === 2) note(`${nodeName} has a copy of the data, and votes once a third machine has joined`);
 }
 
-function readTarget({ server, token: text, discoveryTokenCaCertHash: hashes }: JoinOptions) {
+/** The join is complete; this only waits a moment for the promotions that follow it, so as to show their result. */
+async function settledMachines(spec: ClusterSpec, platform: Platform): Promise<MachineRow[]> {
+  let machines: MachineRow[] = [];
+  await poll(platform, { timeoutMs: 15_000, intervalMs: 250 }, async () => {
+    machines = await readMachines(spec);
+    const ready = machines.filter(({ state }) => state === "Ready");
+    const votes = ({ members }: MachineRow) => members.length === 1 && members[0]?.role !== "learner";
+    return ready.some(({ name }) => name === spec.joined?.node) && (ready.length < 3 || ready.every(votes));
+  });
+  return machines;
+}
+
+function readTarget(options: JoinOptions) {
+  const { server, token: text, discoveryTokenCaCertHash: hashes, controlPlane, certificateKey } = options;
   const hint = "deno task cluster token create, on the cluster's machine, prints the whole command";
   const refuse = (what: string) => usageError(what, { hint });
   if (!/^\d+\.\d+\.\d+\.\d+:\d+$/.test(server)) throw refuse(`Invalid server "${server}": expected ADDRESS:PORT`);
@@ -43,11 +73,19 @@ function readTarget({ server, token: text, discoveryTokenCaCertHash: hashes }: J
   if (hashes.length === 0 || wrong !== undefined) {
     throw refuse(`Invalid --discovery-token-ca-cert-hash "${wrong ?? ""}": expected sha256: and 64 hexadecimal digits`);
   }
-  return { server, token, hashes };
+  if (controlPlane !== (certificateKey !== undefined)) {
+    throw refuse("--control-plane and --certificate-key go together");
+  }
+  if (certificateKey !== undefined && !isCertificateKey(certificateKey)) {
+    throw refuse("Invalid --certificate-key: expected 64 hexadecimal digits");
+  }
+  return { server, token, hashes, certificateKey };
 }
 
-/** `cluster leave`: what `down` does, for those who look for the opposite of joining. */
+/** `cluster leave`: what `down` does, but a control plane's files are only deleted once the cluster does without them. */
 export async function leave(spec: ClusterSpec): Promise<void> {
+  const own = ownMachine(spec);
+  if (own !== undefined) return await leaveControlPlane(spec, own.name);
   if (spec.joined === undefined) {
     throw usageError(`Cluster "${spec.name}" lives on this machine`, {
       hint: `deno task cluster down --name ${spec.name} removes it`,
@@ -57,4 +95,18 @@ export async function leave(spec: ClusterSpec): Promise<void> {
   await down(spec.name);
   ok(`${node} has left the cluster at ${server}`);
   note("its pods are recreated on other nodes if they have a controller");
+}
+
+async function leaveControlPlane({ name }: ClusterSpec, machine: string): Promise<void> {
+  const volumes = `${dataDirectory(name)}/${layout.volumes}`;
+  if ((await entriesOf(volumes) ?? []).some((entry) => !entry.startsWith("."))) {
+    throw failedError(`The data of local volumes are on this machine, in ${volumes}`, {
+      hint: `delete their claims first; deno task cluster down --name ${name} leaves the cluster and deletes them`,
+    });
+  }
+  const control = liveControl(name);
+  await refreshRoster(control);
+  if (!(await control.readSpec()).isRemoved) await removeMachine(control, machine, defaultWaitMs);
+  await down(name);
+  ok(`${machine} has left the cluster`);
 }

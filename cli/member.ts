@@ -8,6 +8,7 @@ import {
   replaceMember,
 } from "../cluster/reshape/members.ts";
 import { reshape } from "../cluster/reshape/reshaping.ts";
+import { replaceListedMember } from "../cluster/reshape/several_machines.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { ok, print, table } from "./output.ts";
 
@@ -43,6 +44,10 @@ export async function memberRemove(spec: ClusterSpec, name: string): Promise<voi
 }
 
 export async function memberReplace({ name: cluster }: ClusterSpec, name: string, waitMs: number): Promise<void> {
-  const successor = await reshape(cluster, { waitMs, tell: ok }, (it) => replaceMember(it, name, waitMs));
+  const successor = await reshape(
+    cluster,
+    { waitMs, tell: ok },
+    (it) => it.spec.roster === undefined ? replaceMember(it, name, waitMs) : replaceListedMember(it, name),
+  );
   ok(`${successor} has replaced ${name}, whose data stay in data/${name}`);
 }

@@ -17,6 +17,7 @@ import { dataDirectory } from "../cluster/home.ts";
 import { askStatus, liveControl, requireRunning, stopProcesses, toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import { serviceCidr, storeMembers, storeName } from "../cluster/model/addresses.ts";
+import { requireOthersStopped } from "../cluster/machines/overview.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { memberDirectory, reseedStore } from "../cluster/components/store_data.ts";
 import { note, print, progress } from "./output.ts";
@@ -80,6 +81,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
     });
   }
   const restored = await told(() => readState(platform.disk, path));
+  await requireOthersStopped(spec, platform);
   await stopProcesses(spec.name, platform); // members that a killed supervisor has left running
   await finishExchange(spec.name, platform);
   const former = await told(() => reseedStore(platform.disk, dataDirectory(spec.name), restored));

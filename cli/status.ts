@@ -7,6 +7,7 @@ import { externalStorePki } from "../cluster/components/external_store.ts";
 import { describeFaults } from "../cluster/faults/names.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { askFaults, askStatus } from "../cluster/lifecycle/lifecycle.ts";
+import type { MachineRow } from "../cluster/machines/overview.ts";
 import { electionLeases } from "../cluster/model/components.ts";
 import { memberProblems } from "../cluster/components/member_problems.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
@@ -35,6 +36,8 @@ export interface ClusterStatus {
   readonly components: readonly ComponentRow[];
   /** Where each component is scraped, also where one process holds them all. */
   readonly metrics: readonly { readonly component: string; readonly url: string }[];
+  /** The machines with control planes; only on those of a cluster that has been opened to several. */
+  readonly machines?: readonly MachineRow[];
 }
 
 const apiTimeoutMs = 2_000;
@@ -85,6 +88,7 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
       return { name, kind, node, pid, address, role, ready };
     }),
     metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
+    ...(spec.machineId === undefined ? {} : { machines: await (await import("./machine.ts")).readMachines(spec) }),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Secret } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
-import { secrets } from "../api/resources.ts";
+import { configMaps, secrets } from "../api/resources.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import { fromUtf8 } from "../base/bytes.ts";
 import { isAlreadyExists, isNotFound } from "../client/mod.ts";
@@ -10,18 +10,34 @@ import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { authorityHash } from "../cluster/machines/authority_hash.ts";
 import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
-import { joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
+import { joinConfig, joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
+import { collectKeys, encryptKeys, keyObjects } from "../cluster/machines/shared_keys.ts";
 import { hasOtherMachines } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
 import { note, ok, print, table } from "./output.ts";
 
 /** `cluster token`: who may join from another machine. */
 
-export async function tokenCreate(
-  spec: ClusterSpec,
-  { ttlMs, description, output }: { ttlMs: number; description: string; output: "text" | "json" },
-): Promise<void> {
+export interface TokenOptions {
+  readonly ttlMs: number | undefined;
+  readonly description: string;
+  readonly controlPlane: boolean;
+  readonly waitMs: number;
+  readonly output: "text" | "json";
+}
+
+const hourMs = 3_600_000;
+
+export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Promise<void> {
+  const { controlPlane, ttlMs = (controlPlane ? 2 : 24) * hourMs, description, waitMs, output } = options;
   const address = requireReachable(spec);
+  if (controlPlane && (ttlMs === 0 || ttlMs > 24 * hourMs)) {
+    throw usageError("A token with --control-plane opens all the cluster's keys, so its --ttl is at most 24h");
+  }
+  if (controlPlane) {
+    const { openToControlPlanes, reshape } = await import("../cluster/reshape/mod.ts");
+    await reshape(spec.name, { waitMs, tell: note }, (it) => openToControlPlanes(it, Deno.hostname().toLowerCase()));
+  }
   const platform = toolPlatform();
   const client = adminClient(spec, platform);
   const ca = await Deno.readTextFile(`${dataDirectory(spec.name)}/${layout.pki}/ca.crt`);
@@ -31,14 +47,24 @@ export async function tokenCreate(
       if (!isAlreadyExists(error)) throw error;
     });
   }
+  // The settings may have changed since the first token.
+  await client.patch(configMaps, joinConfig, "merge", { data: { cluster: JSON.stringify(sharedSpec(spec)) } });
   const token = newToken((count) => platform.random.bytes(count));
   const endsAt = ttlMs === 0 ? null : platform.clock.now() + ttlMs;
-  await client.create(secrets, tokenSecret(token, { endsAt, description }));
+  const owner = await client.create(secrets, tokenSecret(token, { endsAt, description }));
+  const certificateKey = controlPlane ? platform.random.bytes(32).toHex() : undefined;
+  if (certificateKey !== undefined) {
+    const encrypted = await encryptKeys(await collectKeys(spec), certificateKey);
+    for (const [info, object] of keyObjects(token, owner, encrypted)) await client.create(info, object);
+  }
   const hash = await authorityHash(ca);
-  const command = `deno task cluster join ${server} --token ${tokenText(token)} --discovery-token-ca-cert-hash ${hash}`;
+  const command =
+    `deno task cluster join ${server} --token ${tokenText(token)} --discovery-token-ca-cert-hash ${hash}` +
+    (certificateKey === undefined ? "" : ` --control-plane --certificate-key ${certificateKey}`);
   if (output === "json") {
     const expires = endsAt === null ? null : new Date(endsAt).toISOString();
-    return print(JSON.stringify({ token: tokenText(token), server, caCertHash: hash, expires, command }, null, 2));
+    const fields = { token: tokenText(token), server, caCertHash: hash, certificateKey, expires, command };
+    return print(JSON.stringify(fields, null, 2));
   }
   note(`On the other machine, as root${endsAt === null ? "" : `, until ${new Date(endsAt).toISOString()}`}:`);
   print(command);

@@ -1,6 +1,6 @@
 import { usageError } from "../cluster/errors.ts";
 import type { Flags, Parsed, Sources } from "../cluster/flag_types.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
 import { requireSpec } from "../cluster/spec_file.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
@@ -95,7 +95,7 @@ export function verb<const F extends Flags = None, const A extends Arguments = N
 /** A verb about one cluster that exists: `--name` says which, and the action is handed it. */
 export function clusterVerb<const F extends Flags = None, const A extends Arguments = None>(
   definition: Definition<F, A> & {
-    /** Also where this machine has only joined the cluster of another. */
+    /** Also where this machine has joined the cluster as a worker. */
     readonly onWorkers?: true;
     /** It may delete something, so without `--name` it means `default` and no other cluster. */
     readonly destroys?: true;
@@ -109,7 +109,7 @@ export function clusterVerb<const F extends Flags = None, const A extends Argume
     async run(given, sources) {
       const name = String(given.name);
       const cluster = await requireSpec(destroys === true ? name : await chosenCluster(name, sources));
-      if (cluster.joined !== undefined && onWorkers !== true) {
+      if (cluster.joined !== undefined && isWorkerOnly(cluster) && onWorkers !== true) {
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
         throw usageError(what, { hint: `there, ${definition.name} works` });
       }

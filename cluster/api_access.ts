@@ -4,7 +4,7 @@ import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { stretched } from "./deadlines.ts";
 import { dataDirectory, layout } from "./home.ts";
 import { balancerUrl } from "./model/addresses.ts";
-import type { ClusterSpec } from "./model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "./model/spec.ts";
 
 const responseMs = 10_000;
 
@@ -22,8 +22,12 @@ export function adminTransport(spec: ClusterSpec, platform: Platform): Transport
 }
 
 export function adminTls(spec: ClusterSpec): TlsIdentity {
-  const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(spec.name)}/${layout.pki}/${file}`);
-  // A machine that has joined is nobody's administrator: it sees what its node may.
-  const who = spec.joined?.node ?? "admin";
-  return { ca: read("ca.crt"), cert: read(`${who}.crt`), key: read(`${who}.key`) };
+  // A worker is nobody's administrator: it sees what its node may.
+  return identityOf(spec, isWorkerOnly(spec) ? spec.joined?.node ?? "" : "admin");
+}
+
+/** A certificate of the cluster's `pki/`, with its key and its CA certificate. */
+export function identityOf({ name }: ClusterSpec, who: string, authority = "ca"): TlsIdentity {
+  const read = (file: string) => Deno.readTextFileSync(`${dataDirectory(name)}/${layout.pki}/${file}`);
+  return { ca: read(`${authority}.crt`), cert: read(`${who}.crt`), key: read(`${who}.key`) };
 }

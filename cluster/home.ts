@@ -140,11 +140,15 @@ export async function withLock<T>(path: string, body: () => Promise<T>): Promise
   return await body();
 }
 
-/** Readers see the old or the new text, never half. */
-export async function writeTextAtomic(path: string, text: string, mode = 0o600): Promise<void> {
+/** Readers see the old or the new text, never half. @param isSynced also after a power failure */
+export async function writeTextAtomic(path: string, text: string, mode = 0o600, isSynced = false): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
     await Deno.writeTextFile(temporary, text, { mode });
+    if (isSynced) {
+      using file = await Deno.open(temporary);
+      await file.sync();
+    }
     await Deno.rename(temporary, path);
   } catch (error) {
     await Deno.remove(temporary).catch(() => {});

@@ -3,7 +3,7 @@ import { portNumber, unwrapped, wholeNumber } from "../base/values/mod.ts";
 import type { Flag, Parsed } from "./flag_types.ts";
 import { maxControlPlanes, maxHollowNodes, maxWorkers } from "./model/limits.ts";
 import { workerRuntimes } from "./model/runtimes.ts";
-import { controllerSelection, gateNames, path } from "./value_types.ts";
+import { controllerSelection, gateNames, hostNames, path } from "./value_types.ts";
 
 /**
  * The options of a new cluster. One entry here is a flag of `up`, its environment variable, a field of configuration files
@@ -97,6 +97,12 @@ export const clusterOptions = {
     value: "<address>",
     help: "also serve the API on this address of the host, so that other machines can join",
     parse: unwrapped,
+    isStored: true,
+  },
+  tlsSan: {
+    value: "<names>",
+    help: "comma-separated DNS names and IPv4 addresses to add to the API's certificate, e.g. of a load balancer",
+    parse: hostNames,
     isStored: true,
   },
   registry: {

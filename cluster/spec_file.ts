@@ -61,7 +61,7 @@ export async function requireSpec(name: string): Promise<ClusterSpec> {
 
 /** @param directory the cluster's own */
 export async function writeSpec(directory: string, spec: ClusterSpec): Promise<void> {
-  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n");
+  await writeTextAtomic(`${directory}/${layout.spec}`, JSON.stringify(spec, null, 2) + "\n", 0o600, true);
 }
 
 /** Of two changes at once, the second sees the first. @returns what was written */
@@ -93,7 +93,8 @@ export function parseSpec(text: string, path: string): ClusterSpec {
 function isSpec(value: unknown): value is ClusterSpec {
   const fields = record(value);
   const isCount = (field: string) => Number.isSafeInteger(fields[field]) && Number(fields[field]) >= 0;
-  return fields.version === 1 && typeof fields.name === "string" && typeof fields.clusterId === "string" &&
+  return (fields.version === 1 || fields.version === 2) && typeof fields.name === "string" &&
+    typeof fields.clusterId === "string" &&
     ["controlPlanes", "workers", "hollowNodes", "slice", "port"].every(isCount) &&
     (fields.storeMembers === undefined || isStoreMembers(fields.storeMembers)) &&
     (fields.bug === undefined || storeBugs.some((bug) => bug === fields.bug)) &&

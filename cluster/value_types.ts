@@ -1,5 +1,6 @@
 import { controllerNames } from "../api/controller_names.ts";
 import { type FeatureGate, featureGates } from "../api/feature_gates.ts";
+import { isIpv4 } from "../api/names.ts";
 import * as values from "../base/values/mod.ts";
 import type { Flag } from "./flag_types.ts";
 import { type AddOn, addOns } from "./model/add_ons.ts";
@@ -45,6 +46,16 @@ export function gateNames(text: string): FeatureGate[] {
   });
 }
 
+/** `api.example.org,192.168.1.10` */
+export function hostNames(text: string): string[] {
+  const names = values.nameList(text.toLowerCase());
+  const isName = (name: string) =>
+    /^[\d.]+$/.test(name) ? isIpv4(name) : /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/.test(name);
+  const wrong = names.find((name) => !isName(name));
+  if (wrong !== undefined) throw new values.ValueError(`"${wrong}" is neither a DNS name nor an IPv4 address`);
+  return names;
+}
+
 /** `*,-ttl` or `namespace,garbagecollector`; `none` or nothing selects no controller. */
 export function controllerSelection(text: string): string[] {
   const items = text.split(/[\s,]+/).filter((item) => !["", "none"].includes(item));
@@ -69,6 +80,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [values.portNumber, { schema: { type: "integer", minimum: 1, maximum: 65_535 }, write: asItIs }],
   [values.nameList, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
   [controllerSelection, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
+  [hostNames, { schema: { type: "array", items: { type: "string" } }, write: asItIs }],
   [gateNames, { schema: { type: "array", items: { enum: featureGates } }, write: asItIs }],
   [addOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: asItIs }],
   [duration, {

@@ -1,3 +1,4 @@
+import { isWorkerOnly } from "../../cluster/model/spec.ts";
 import { type DashboardOptions, startDashboard, Upstream } from "../../addons/dashboard/mod.ts";
 import { notReadyError, usageError } from "../../cluster/errors.ts";
 import { onSignals } from "../../cluster/host/processes.ts";
@@ -49,7 +50,7 @@ export async function serveDashboard({ name, kubeconfig, context, port, url }: D
 
 async function runningCluster(name: string, platform: Platform): Promise<ClusterSpec> {
   const spec = await requireSpec(name);
-  if (spec.joined !== undefined) {
+  if (spec.joined !== undefined && isWorkerOnly(spec)) {
     throw usageError(`Cluster "${name}" lives on ${spec.joined.server}`, {
       hint: "run this there, or give its kubeconfig with --kubeconfig",
     });

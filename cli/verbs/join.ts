@@ -3,7 +3,7 @@ import { verb } from "../verb.ts";
 
 export const join = verb({
   name: "join",
-  summary: "join this machine, as a worker, to a cluster on another machine",
+  summary: "join this machine to a cluster on another machine, as a worker or with a control plane",
   takes: { server: { help: "ADDRESS:PORT of the cluster's API server" } },
   flags: {
     token: { value: "<token>", help: "bootstrap token, from deno task cluster token create", required: true },
@@ -13,6 +13,8 @@ export const join = verb({
       parse: names,
       required: true,
     },
+    controlPlane: { help: "also run a store member, apiserver, scheduler and controller manager here" },
+    certificateKey: { value: "<key>", help: "key that decrypts the cluster's keys, for --control-plane" },
     nodeName: { value: "<name>", help: "name of this machine's Node", defaultText: "its hostname" },
     name: { ...nameFlag, help: "local name for the cluster" },
     wait: waitFlag,

@@ -9,7 +9,9 @@ export const kubeconfig = clusterVerb({
   summary: "print the cluster's kubeconfig, or merge it into yours",
   flags: {
     path: { help: "print the path of the cluster's own kubeconfig file" },
-    outside: { help: "print a kubeconfig for other machines, with the address of up --listen" },
+    outside: {
+      help: "print a kubeconfig for other machines, with the first name of up --tls-san, or the address of up --listen",
+    },
     merge: { help: "merge the cluster's context into $KUBECONFIG or ~/.kube/config" },
   },
   async run(cluster, { path, merge, outside }) {
@@ -20,8 +22,8 @@ export const kubeconfig = clusterVerb({
   },
 });
 
-function outsideUrl({ name, listen, port }: ClusterSpec): string {
-  if (listen !== undefined) return `https://${listen}:${port}`;
+function outsideUrl({ name, tlsSan = [], listen, port }: ClusterSpec): string {
+  if (listen !== undefined) return `https://${tlsSan[0] ?? listen}:${port}`;
   throw usageError(`Cluster "${name}" does not listen for other machines`, {
     hint: "make one that does: deno task cluster up --listen ADDRESS",
   });

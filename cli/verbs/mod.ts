@@ -20,6 +20,7 @@ import { kubectl } from "./kubectl.ts";
 import { leave } from "./leave.ts";
 import { list } from "./list.ts";
 import { logs } from "./logs.ts";
+import { machineVerbs } from "./machine.ts";
 import { memberVerbs } from "./member.ts";
 import { nodeVerbs } from "./node.ts";
 import { open } from "./open.ts";
@@ -70,6 +71,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   tokenVerbs,
   join,
   leave,
+  machineVerbs,
   backupVerbs,
   snapshotVerbs,
   chaosVerbs,

@@ -2,6 +2,7 @@ import { exitCode } from "../../cluster/errors.ts";
 import { outputFlag, stretchFlag } from "../flags.ts";
 import { print } from "../output.ts";
 import { clusterVerb } from "../verb.ts";
+import { isWorkerOnly } from "../../cluster/model/spec.ts";
 import { definitionOf } from "../../cluster/model/components.ts";
 
 export const status = clusterVerb({
@@ -15,12 +16,14 @@ export const status = clusterVerb({
       import("../../cluster/lifecycle/lifecycle.ts"),
     ]);
     const platform = toolPlatform();
+    if (cluster.isRemoved) (await import("../../cluster/lifecycle/bring_up.ts")).requireMembership(cluster);
     if (watch) await (await import("../watch_status.ts")).watchStatus(cluster, platform);
     const state = await statusJson(cluster, platform);
     if (output === "json") print(JSON.stringify(state, null, 2));
     else {
       const { text } = await statusTable(cluster, platform);
-      print(cluster.joined === undefined ? `${text}\n\n${etcdctlHint(cluster)}` : text);
+      const machines = state.machines && (await import("../machine.ts")).machinesText(state.machines);
+      print([text, machines, isWorkerOnly(cluster) ? undefined : etcdctlHint(cluster)].filter(Boolean).join("\n\n"));
     }
     return state.components.every((each) => each.ready || definitionOf(each).isOptional)
       ? exitCode.ok

@@ -1,4 +1,4 @@
-import { duration, outputFlag } from "../flags.ts";
+import { duration, outputFlag, waitFlag } from "../flags.ts";
 import { clusterVerb, type VerbGroup } from "../verb.ts";
 
 const tokenCreate = clusterVerb({
@@ -9,14 +9,15 @@ const tokenCreate = clusterVerb({
       value: "<duration>",
       help: "lifetime of the token; 0 for no expiry",
       parse: duration,
-      default: 86_400_000,
-      defaultText: "24h",
+      defaultText: "24h; with --control-plane 2h",
     },
+    controlPlane: { help: "admit machines with a control plane; the first time, this restarts the control plane here" },
     description: { value: "<text>", help: "a note on the token's purpose", default: "" },
+    wait: waitFlag,
     output: outputFlag,
   },
-  run: async (cluster, { ttl, description, output }) =>
-    (await import("../token.ts")).tokenCreate(cluster, { ttlMs: ttl, description, output }),
+  run: async (cluster, { ttl, wait, ...given }) =>
+    (await import("../token.ts")).tokenCreate(cluster, { ...given, ttlMs: ttl, waitMs: wait }),
 });
 
 const tokenList = clusterVerb({

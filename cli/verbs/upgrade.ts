@@ -7,11 +7,13 @@ export const upgrade = clusterVerb({
   summary: "upgrade a running cluster to this version, one process at a time",
   onWorkers: true,
   flags: { all: { help: "also restart the balancer, which closes every connection to the API" }, wait: waitFlag },
-  notes: "A stopped cluster needs no upgrade: start runs this version on its data.",
-  async run({ name, controlPlanes, allInOne = false, joined }, { all, wait }) {
+  notes:
+    "A stopped cluster needs no upgrade: start runs this version on its data. With several machines, run it on each, " +
+    "control planes first.",
+  async run({ name, controlPlanes, allInOne = false, joined, roster }, { all, wait }) {
     const { reshape, upgrade } = await import("../../cluster/reshape/mod.ts");
     await reshape(name, { waitMs: wait, tell: ok }, (reshaping) => {
-      if (joined === undefined && (controlPlanes === 1 || allInOne)) {
+      if (joined === undefined && (roster?.machines.length ?? 1) === 1 && (controlPlanes === 1 || allInOne)) {
         note("There is only one apiserver, so the API will be briefly unavailable");
       }
       return upgrade(reshaping, { all });

@@ -1,9 +1,13 @@
 /** Whether the cluster of a backup can run on this machine, and with which spec. Nothing here changes anything. */
 import { omitUndefined } from "../../base/objects.ts";
 import { chooseRuntime } from "../choose_runtime.ts";
+import { storeIdOf } from "../components/store_data.ts";
 import { failedError } from "../errors.ts";
+import { toolPlatform } from "../lifecycle/lifecycle.ts";
 import { findCriAddress } from "../lifecycle/provision.ts";
+import { requireOthersStopped } from "../machines/overview.ts";
 import { clusterCidr, serviceCidr } from "../model/addresses.ts";
+import { recoveredRoster, withMachine } from "../model/roster.ts";
 import { hasPodNetwork, runtimeOf } from "../model/runtimes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readRoutedCidrs } from "../network/pod_network.ts";
@@ -37,7 +41,21 @@ export async function adaptSpec(saved: ClusterSpec, { name, present, tell }: Des
     port: present?.clusterId === saved.clusterId ? present.port : saved.port,
   });
   await requireFreeAddresses(spec, present);
-  return spec;
+  // A store that is restored here replaces the one of all machines, which must not be a working one.
+  for (const each of [present, hasAddress ? saved : null]) {
+    if (each !== null) await requireOthersStopped(each, toolPlatform());
+  }
+  return asOnlyMachine(spec, storeIdOf(saved));
+}
+
+/** As after `recover`: the cluster's other control-plane machines no longer belong to it. */
+function asOnlyMachine(spec: ClusterSpec, formerStoreId: string): ClusterSpec {
+  const { roster, machineId = "", listen = "127.0.0.1", port } = spec;
+  if (roster === undefined) return spec;
+  const moved = withMachine(roster, machineId, { address: listen, apiPort: port });
+  const { isRemoved: _, ...kept } = spec;
+  const formerStoreIds = [...spec.formerStoreIds ?? [], formerStoreId];
+  return { ...kept, formerStoreIds, roster: recoveredRoster(moved, machineId, Date.now()) };
 }
 
 /** Root may restore an ordinary user's backup, and the other way round. */

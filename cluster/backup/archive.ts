@@ -14,6 +14,7 @@ import {
 } from "../../containers/mod.ts";
 import { type CliError, failedError } from "../errors.ts";
 import { fieldsOf } from "../json.ts";
+import { ownMachine } from "../model/roster.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { parseSpec } from "../spec_file.ts";
 import { entryNames, formatVersion, isManifest, type Manifest, maxDocumentBytes } from "./format.ts";
@@ -158,7 +159,10 @@ function requireKnownFormat(path: string, manifest: unknown): void {
 function hasSafeNames({ clusterId, workerNames = [], workerNumbers = [], ports = [], ...spec }: ClusterSpec): boolean {
   if (![workerNames, workerNumbers, ports].every(Array.isArray)) return false;
   const addresses = ports.flatMap((each) => [record(each).listenAddress, record(each).hostPort]);
-  const parts = [clusterId, spec.firstControlPlanes ?? 1, ...workerNames, ...workerNumbers, ...addresses];
+  const own = ownMachine(spec);
+  const joined = spec.joined === undefined ? [] : [spec.joined.node, spec.joined.number];
+  const numbered = [...own?.controlPlanes ?? [], ...own?.members.map(({ number }) => number) ?? [], ...joined];
+  const parts = [clusterId, spec.firstControlPlanes ?? 1, ...workerNames, ...workerNumbers, ...addresses, ...numbered];
   return parts.every((each) => /^[a-z0-9][a-z0-9.-]*$/.test(String(each))) && spec.slice <= 255 &&
-    spec.joined === undefined && spec.store === undefined;
+    (spec.joined === undefined || own !== undefined) && spec.store === undefined;
 }

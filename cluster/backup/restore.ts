@@ -16,7 +16,7 @@ import { askStatus, removeRoutes, stopProcesses } from "../lifecycle/lifecycle.t
 import type { BringUpOptions } from "../lifecycle/wait_ready.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
 import { isReady } from "../model/ready.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { workersOf } from "../model/topology.ts";
 import { checkName, readSpec, writeSpec } from "../spec_file.ts";
 import { adaptSpec } from "./adapt.ts";
@@ -113,7 +113,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
 
 async function requireReplaceable(backup: Backup, present: ClusterSpec | null, options: RestoreOptions): Promise<void> {
   const { name, replace } = options;
-  if (present?.joined !== undefined) {
+  if (present !== null && isWorkerOnly(present)) {
     throw failedError(`This machine has joined cluster "${name}"`, {
       hint: "run leave first, or choose another --name",
     });

@@ -15,8 +15,10 @@ import { FirstToAnswer } from "./first_to_answer.ts";
 export interface BalancerConfig {
   /** `tcp:127.0.0.1:6443`, `unix:run/api.sock`: clients come by any of them. */
   readonly listen: readonly string[];
-  /** Each apiserver: where it takes TCP and the URL that its health is asked at. */
-  readonly backends: readonly { readonly address: string; readonly url: string }[];
+  /** Addresses for other machines. They lead only to local backends, so that two balancers cannot form a loop. */
+  readonly listenOutside?: readonly string[];
+  /** Each apiserver, or another machine's balancer: where it takes TCP and the URL that its health is asked at. */
+  readonly backends: readonly { readonly address: string; readonly url: string; readonly isRemote?: boolean }[];
   /** Which there are by now; asked as often as their health. Absent: always the same. */
   readonly currentBackends?: () => BalancerConfig["backends"];
   /** PEM of the authority that signed the apiservers' certificates. */
@@ -27,6 +29,9 @@ export interface BalancerConfig {
 interface Backend {
   readonly address: string;
   readonly url: string;
+  readonly isRemote?: boolean;
+  /** It is no longer among the current backends, and only keeps its connections. */
+  isGone?: boolean;
   healthy: boolean;
   /** Monotonic milliseconds of its last life sign: an answer to a probe, whatever it says, or a byte to any client. */
   heardAt: number;
@@ -83,17 +88,22 @@ export function startBalancer(
     }
   }
 
-  /** Healthy ones first, by turns; then the rest: an unknown backend is better than none. */
-  function candidates(): Backend[] {
+  /**
+   * Healthy ones first, by turns; then the rest: an unknown backend is better than none. Local ones are preferred, since
+   * their connections outlive the loss of another machine.
+   */
+  function candidates(isOutside: boolean): Backend[] {
     const turn = next++;
-    const rotated = backends.map((_, i) => backends[(turn + i) % backends.length] as Backend);
-    return [...rotated.filter((each) => each.healthy), ...rotated.filter((each) => !each.healthy)];
+    const rank = ({ healthy, isGone, isRemote }: Backend) => (healthy ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
+    const ranks = Map.groupBy(backends.filter(({ isRemote }) => !(isOutside && isRemote)), rank);
+    return [...ranks].sort(([a], [b]) => a - b)
+      .flatMap(([, equal]) => equal.map((_, i) => equal[(turn + i) % equal.length] as Backend));
   }
 
-  async function accept(client: ByteConnection): Promise<void> {
+  async function accept(client: ByteConnection, isOutside: boolean): Promise<void> {
     const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
     if (open >= sessionsMax) return client.close();
-    const untried = candidates();
+    const untried = candidates(isOutside);
     const first = await dialFirst(untried);
     if (first === null) return client.close();
     let { backend } = first;
@@ -171,14 +181,17 @@ export function startBalancer(
   function follow(current: BalancerConfig["backends"]): void {
     const isAmong = (list: typeof current, { url }: typeof current[number]) => list.some((each) => each.url === url);
     const added = current.filter((each) => !isAmong(backends, each)).map(newBackend);
-    backends = [...backends.filter((each) => each.sessions.size > 0 || isAmong(current, each)), ...added];
+    for (const backend of backends) backend.isGone = !isAmong(current, backend);
+    backends = [...backends.filter((each) => each.sessions.size > 0 || !each.isGone), ...added];
     for (const backend of added) void probe(backend);
   }
 
   const listeners: Listener[] = [];
   async function start(): Promise<void> {
-    for (const address of config.listen) {
-      listeners.push(await network.streams.listen(address, {}, (client) => void accept(client)));
+    const { listen, listenOutside = [] } = config;
+    for (const address of [...listen, ...listenOutside]) {
+      const isOutside = listenOutside.includes(address);
+      listeners.push(await network.streams.listen(address, {}, (client) => void accept(client, isOutside)));
     }
     await Promise.all(backends.map(probe));
   }

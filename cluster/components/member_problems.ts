@@ -1,5 +1,6 @@
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
+import { otherMachines } from "../model/roster.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 
 /** A store member that refuses to run on its data leaves the reason in a file, and removes it when it starts again. */
@@ -30,6 +31,7 @@ export function repairHint(spec: ClusterSpec, member: string, damaged: number): 
   const members = storeMembers(spec).length;
   const replace = `deno task cluster member replace ${member} --name ${spec.name}`;
   const recover = `deno task cluster recover --name ${spec.name}`;
+  if (otherMachines(spec).length > 0) return `${replace}; if most members are lost: ${recover} on a machine with data`;
   if (damaged >= members) {
     return `${recover}; if no log can be read: deno task cluster snapshot restore --replace FILE --name ${spec.name}`;
   }

@@ -4,6 +4,7 @@ import { seedMember, type SeedState, type WatermarkConfig } from "../../store/mo
 import { layout } from "../home.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
 import { changeSpec, parseSpec } from "../spec_file.ts";
+import { recoveredRoster } from "../model/roster.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 
 /** Where the store's members keep their data inside a cluster's directory (`root`), and how all of it is exchanged. */
@@ -57,7 +58,7 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
     await removeStaging(disk, root);
     throw error;
   }
-  const changed = await changeSpec(root, (current) => ({ ...current, storeId }));
+  const changed = await changeSpec(root, (current) => withStoreId(current, storeId));
   // The new id must be durable before any directory is exchanged.
   const file = await disk.open(specPath, {});
   await file.sync().finally(() => file.close());
@@ -66,6 +67,14 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
   for (const id of memberIds) setAside.push(...await installStaged(disk, root, changed, id));
   await removeStaging(disk, root);
   return setAside;
+}
+
+/** The new store has only this machine's members, so the other machines are no longer the cluster's. */
+function withStoreId(spec: ClusterSpec, storeId: string): ClusterSpec {
+  const { isRemoved: _, ...kept } = spec;
+  if (spec.roster === undefined) return { ...spec, storeId };
+  const formerStoreIds = [...spec.formerStoreIds ?? [], storeIdOf(spec)];
+  return { ...kept, storeId, formerStoreIds, roster: recoveredRoster(spec.roster, spec.machineId ?? "", Date.now()) };
 }
 
 /** Finishes a committed `reseedStore` for one member; otherwise does nothing. @returns what it set aside */

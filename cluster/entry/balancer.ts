@@ -2,7 +2,8 @@ import type { Component } from "../../platform/mod.ts";
 import { type BalancerConfig, startBalancer } from "../components/balancer.ts";
 import { layout } from "../home.ts";
 import { maxControlPlanes } from "../model/limits.ts";
-import { hasControlPlane, tcpEndpoint, topologyOf } from "../model/topology.ts";
+import { ownMachine } from "../model/roster.ts";
+import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
 import { withMappings } from "../network/port_mappings.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
@@ -15,9 +16,10 @@ export async function balancer(entry: Entry): Promise<Component> {
   const balancer = startBalancer({
     listen: [
       tcpEndpoint(instance).address,
-      ...(isRootless(spec) ? [`unix:${layout.apiSocket}`] : outside),
+      ...(isRootless(spec) ? [`unix:${layout.apiSocket}`] : []),
       ...remoteApiServerAddresses(spec),
     ],
+    listenOutside: isRootless(spec) ? [] : outside,
     backends: backendsOf(spec),
     currentBackends: () => backendsOf(currentSpec()),
     ca: readPkiFile("ca.crt"),
@@ -29,19 +31,21 @@ export async function balancer(entry: Entry): Promise<Component> {
 /** The apiservers of this machine, and the balancers of other machines that have some. */
 function backendsOf(spec: ClusterSpec): BalancerConfig["backends"] {
   const { local, machines } = topologyOf(spec);
-  const urls = machines.filter(hasControlPlane).flatMap((machine) =>
-    machine === local
-      ? machine.instances.filter(({ kind }) => kind === "apiserver").map(({ address }) => address)
-      : [`https://${machine.address}:${machine.apiPort}`]
-  );
-  return urls.map((url) => ({ url, address: tcpEndpoint({ address: url }).address }));
+  return machines.filter(hasControlPlane).flatMap((machine) => {
+    const isRemote = machine !== local;
+    const urls = isRemote
+      ? [`https://${machine.address}:${machine.apiPort}`]
+      : machine.instances.filter(({ kind }) => kind === "apiserver").map(({ address }) => address);
+    return urls.map((url) => ({ url, address: tcpEndpoint({ address: url }).address, isRemote }));
+  });
 }
 
-/** Whoever dials an apiserver of another machine reaches this balancer. That machine may get more at any time. */
+/** Whoever dials an apiserver of another machine reaches this balancer. More of them may come at any time. */
 function remoteApiServerAddresses(spec: ClusterSpec): string[] {
-  const { local, machines } = topologyOf({ ...spec, controlPlanes: maxControlPlanes });
-  return machines.flatMap((machine) => machine === local ? [] : machine.instances)
-    .filter(({ kind }) => kind === "apiserver").map((each) => tcpEndpoint(each).address);
+  if (spec.joined === undefined && spec.roster === undefined) return [];
+  const own = ownMachine(spec)?.controlPlanes ?? [];
+  return Array.from({ length: maxControlPlanes }, (_, number) => number).filter((number) => !own.includes(number))
+    .map((number) => tcpEndpoint(numberedInstance(spec, "apiserver", number)).address);
 }
 
 if (import.meta.main) await runEntry(balancer);

@@ -1,13 +1,26 @@
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
+import { liveControl } from "../lifecycle/lifecycle.ts";
 import type { PodRoutes } from "../machines/controller.ts";
+import { followRoster } from "../machines/follower.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 
 export function machines(entry: Entry): Component {
-  return startMachinesInstance(entry, podRoutesOf(entry), certificates);
+  const { spec, platform } = entry;
+  const instance = startMachinesInstance(entry, podRoutesOf(entry), certificates);
+  if (spec.roster === undefined && spec.joined === undefined) return instance;
+  const stopped = new AbortController();
+  void followRoster(liveControl(spec.name, platform), stopped.signal);
+  return {
+    ready: instance.ready,
+    stop() {
+      stopped.abort();
+      return instance.stop();
+    },
+  };
 }
 
 function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRoutes {

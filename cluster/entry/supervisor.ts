@@ -1,3 +1,4 @@
+import { poll } from "../../platform/async/mod.ts";
 import { createDenoPlatform, forgetStart } from "../../platform/deno/mod.ts";
 import { EntryFiles } from "../bundle.ts";
 import { superviseRelay } from "../rootless/relay.ts";
@@ -9,7 +10,7 @@ import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify, onSignals, recordProcess } from "../host/processes.ts";
 import { denoRun, ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { changeSpec, readOwnSpec } from "../spec_file.ts";
 import { startSupervisor } from "../supervisor/supervisor.ts";
 import { components, entryOf } from "../model/components.ts";
@@ -32,7 +33,12 @@ const supervisor = startSupervisor({
   wanted: () => processesOf(readOwnSpec()),
   inherited: await takeHandover(Deno.cwd()),
   // Here, and not in the CLI: a rootless cluster's links and mounts are in this process's namespaces.
-  cleanUp: async () => (await import("../lifecycle/cleanup.ts")).removeFormerWorkers(readOwnSpec(), platform),
+  async cleanUp() {
+    const { removeFormerWorkers, sweepContainers } = await import("../lifecycle/cleanup.ts");
+    const current = readOwnSpec();
+    // The cluster runs the pods of a removed machine elsewhere.
+    await (current.isRemoved ? sweepContainers(current.name) : removeFormerWorkers(current, platform));
+  },
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
     void import("../reshape/members.ts")
@@ -71,15 +77,28 @@ const certificates = startCertificateRenewal(
     const { renewInKubeconfigs } = await import("../kubeconfig/kubeconfig_file.ts");
     await renewInKubeconfigs(Deno.cwd(), certificates)
       .catch((error) => platform.log.error("cannot renew the kubeconfig", { error: String(error) }));
+    await using _turn = wasTooLate ? null : await awaitTurn();
     await supervisor.restart(wasTooLate ? "together" : "rolling");
   },
   platform,
   await renewalOf(spec),
 );
 
+/** Machines that joined together renew together. The old certificates last for months, so this one can wait a day. */
+async function awaitTurn(): Promise<AsyncDisposable | null> {
+  if (readOwnSpec().machineId === undefined) return null;
+  const [{ lockRestarts }, { liveControl }] = await Promise.all([
+    import("../machines/restart_lock.ts"),
+    import("../lifecycle/lifecycle.ts"),
+  ]);
+  const control = liveControl(spec.name, platform);
+  const tryLock = () => lockRestarts(control, 60_000).then((lock) => ({ lock }), () => null);
+  return (await poll(platform, { timeoutMs: 86_400_000, intervalMs: 60_000 }, tryLock))?.lock ?? null;
+}
+
 /** Undefined: by the authorities that are here. */
 async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertificates | undefined> {
-  if (joined === undefined) return undefined;
+  if (joined === undefined || !isWorkerOnly(spec)) return undefined;
   const [{ renewByRequest }, { adminClient }] = await Promise.all([
     import("../machines/renewal.ts"),
     import("../api_access.ts"),

@@ -17,7 +17,7 @@ import {
   requireUnusedName,
   writeCreation,
 } from "../directory.ts";
-import { CliError, notReadyError } from "../errors.ts";
+import { CliError, failedError, notReadyError } from "../errors.ts";
 import { publishWellKnownObjects } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../kubeconfig/kubeconfig_file.ts";
 import {
@@ -32,6 +32,7 @@ import {
 import { dataDirectory, ensureHome, layout } from "../home.ts";
 import { hostWarnings, requireContainers } from "./host_warnings.ts";
 import { balancerUrl } from "../model/addresses.ts";
+import { otherMachines } from "../model/roster.ts";
 import { processesOf } from "../model/topology.ts";
 import { lostMappings } from "../network/port_mappings.ts";
 import { keepProgram } from "../program.ts";
@@ -40,7 +41,7 @@ import { renewCertificates } from "../pki/renewal.ts";
 import type { JoinRequest } from "../machines/join.ts";
 import { reserveSlice } from "../network/slices.ts";
 import { checkName, readSpec, requireSpec } from "../spec_file.ts";
-import { type ClusterSpec, isRootless } from "../model/spec.ts";
+import { type ClusterSpec, isRootless, isWorkerOnly } from "../model/spec.ts";
 import { withFreePort } from "../network/taken_addresses.ts";
 import { withNodeLeasesRenewed } from "./node_leases.ts";
 import { type BringUpOptions, waitReady } from "./wait_ready.ts";
@@ -71,7 +72,7 @@ export async function createCluster(
   return await create(request.name, (claims) => provision(request, claims), options, platform);
 }
 
-/** Makes this machine a worker of a cluster that lives on another; resolves when its Node is Ready. */
+/** Adds this machine to a cluster that was created on another; resolves when its Node is Ready. */
 export async function joinCluster(
   request: JoinRequest,
   options: CreateOptions,
@@ -79,8 +80,11 @@ export async function joinCluster(
 ): Promise<ClusterSpec> {
   // Loaded when needed, as all that only machines of several have use for.
   const { provisionJoined } = await import("../machines/join.ts");
-  const prepare = (claims: Claims) => provisionJoined(request, claims, platform);
-  return await create(request.name, prepare, { ...options, mergeKubeconfig: false }, platform);
+  const mergeKubeconfig = request.certificateKey !== undefined;
+  if (mergeKubeconfig) await requireMergeable(checkName(request.name), null);
+  const prepare = (claims: Claims) =>
+    provisionJoined(request, claims, options.waitMs, liveControl(request.name, platform));
+  return await create(request.name, prepare, { ...options, mergeKubeconfig }, platform);
 }
 
 async function create(
@@ -117,7 +121,7 @@ async function create(
     await launchSupervisor(spec, platform);
     await waitReady(spec, startedAt, options, platform);
     await reportHostWarnings(spec, options, platform);
-    await publish(spec, { isNew: true, merge: options.mergeKubeconfig }, platform);
+    await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, platform);
   } catch (error) {
     // What cannot be taken away now must not hide why; `down` tries again.
     if (!options.retain) await undo().catch(() => {});
@@ -138,18 +142,42 @@ async function prepareProgram(name: string, { onProgress }: BringUpOptions, { ti
   }
 }
 
-/** Installs the add-ons of a new cluster, and writes its kubeconfig. A machine that has joined has neither. */
+/** Installs the add-ons of a new cluster, or commits a control plane's join, and writes the kubeconfig. */
 async function publish(
   spec: ClusterSpec,
-  { isNew, merge }: { readonly isNew: boolean; readonly merge: boolean },
+  { isNew, merge, waitMs }: { readonly isNew: boolean; readonly merge: boolean; readonly waitMs: number },
   platform: Platform,
 ): Promise<void> {
-  if (spec.joined !== undefined) return;
-  if (isNew) {
+  if (isWorkerOnly(spec)) return;
+  if (isNew && spec.joined === undefined) {
     await applyAddOns(spec, adminClient(spec, platform));
     await publishWellKnownObjects(spec, adminClient(spec, platform));
   }
   await writeKubeconfig(spec, { merge });
+  if (!isNew || spec.joined === undefined) return;
+  await (await import("../machines/control_plane_join.ts")).finishJoin(spec, waitMs, platform);
+}
+
+/** Learns what has changed while this machine was off, before its members or kubelets can act on an old roster. */
+async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
+  if (otherMachines(spec).length === 0) return spec;
+  const { refreshRoster } = await import("../machines/follower.ts");
+  if (!await refreshRoster(liveControl(spec.name, platform))) {
+    const line = "No other machine serves the API: it needs a majority of the store's voters to be started";
+    options.onProgress({ kind: "log", line });
+  }
+  return await requireSpec(spec.name);
+}
+
+/** @throws CliError on a machine that its cluster has removed */
+export function requireMembership({ name, isRemoved }: ClusterSpec): void {
+  if (!isRemoved) return;
+  throw failedError(
+    `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
+    {
+      hint: `deno task cluster down --name ${name} deletes its outdated data, after which it can join again`,
+    },
+  );
 }
 
 /** A manifest that the API refuses is reported once: the cluster runs, and its user applies the corrected file. */
@@ -194,6 +222,8 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     held.use(reserveSlice(spec.slice)); // Where it is taken, `withFreePort` says by which address.
     // It may have been stopped for years: its authority is at hand, its port perhaps another's.
     await renewCertificates(`${dataDirectory(name)}/${layout.pki}`, platform.clock.now());
+    spec = await withCurrentRoster(spec, options, platform);
+    requireMembership(spec);
     const { port } = spec;
     spec = await withFreePort(spec);
     if (spec.port !== port) {
@@ -201,10 +231,11 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
       options.onProgress({ kind: "log", line });
     }
     for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
-    if (spec.joined === undefined) await requireMergeable(name, spec);
+    if (!isWorkerOnly(spec)) await requireMergeable(name, spec);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
   } else {
+    requireMembership(spec);
     if (isRootless(spec)) await launchPortForwarder(name, platform);
     await applySpec(liveControl(name, platform), options.waitMs);
   }
@@ -217,7 +248,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     () => waitReady(spec, startedAt, options, platform),
   );
   await reportHostWarnings(spec, options, platform);
-  await publish(spec, { isNew: creation !== null, merge: true }, platform);
+  await publish(spec, { isNew: creation !== null, merge: true, waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
 }
@@ -242,9 +273,9 @@ export async function removeCluster(name: string, platform: Platform): Promise<r
 /** {@linkcode removeCluster} for a caller that holds the lifecycle lock. */
 export async function removeLocked(name: string, platform: Platform): Promise<readonly string[]> {
   const spec = await readSpec(name).catch(() => null);
-  const farewell = spec?.joined === undefined
+  const farewell = (spec?.joined ?? spec?.roster) === undefined
     ? null
-    : await (await import("../machines/join.ts")).deregisterNode(spec, platform);
+    : await (await import("../machines/removal.ts")).deregisterMachine(liveControl(name, platform));
   await stopProcesses(name, platform);
   const problems = await removeKubeconfig(name);
   await removeData(name, platform);

@@ -22,7 +22,7 @@ export interface ClusterControl {
   /** The processes that the supervisor runs for a spec. */
   processesOf(spec: ClusterSpec): readonly Instance[];
   /** This and the next two throw a CliError when no supervisor answers. */
-  status(): Promise<Pick<ControlResponse & { op: "status" }, "components" | "versions">>;
+  status(): Promise<Pick<ControlResponse & { op: "status" }, "components" | "versions" | "rosterFormat">>;
   /** Brings what runs to what the spec says now. */
   reload(): Promise<void>;
   /** Gives a component a new process, which may not be ready yet. */

@@ -9,6 +9,7 @@ import type { ComponentStatus } from "../supervisor/control.ts";
 import { CliError, failedError, notReadyError } from "../errors.ts";
 import { askStatus, failureDetails } from "./lifecycle.ts";
 import { memberProblems } from "../components/member_problems.ts";
+import { machineAnnotation } from "../machines/spec.ts";
 import { processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { definitionOf } from "../model/components.ts";
@@ -46,7 +47,8 @@ export async function waitReady(
   const { joined } = spec;
   const wanted = spec.workers + spec.hollowNodes;
   const seconds = Math.round(options.waitMs / 1000);
-  const isAwaited = ({ metadata }: Readonly<Node>) => joined === undefined || metadata?.name === joined.node;
+  const isAwaited = ({ metadata }: Readonly<Node>) =>
+    joined === undefined ? metadata?.annotations?.[machineAnnotation] === undefined : metadata?.name === joined.node;
   let ready = 0;
   const isUsable = await poll(platform, { timeoutMs: deadline - performance.now(), intervalMs: pollMs }, async () => {
     const list = await client.list<Node>(nodeResource).catch(() => null);

@@ -20,6 +20,8 @@ export interface PodRoutes {
 export interface MachineControllerConfig {
   readonly identity: MachineIdentity;
   readonly routes: PodRoutes;
+  /** Whether this machine admits others now. Absent on a worker, which never does. */
+  readonly isLeader?: () => boolean;
   /** What `cluster status` says. */
   readonly report: (detail: string) => void;
 }
@@ -34,15 +36,14 @@ const renewMs = 10_000;
 const retryMs = 1_000;
 
 /**
- * Maintains the routes between the pods of the cluster's machines. On the first machine it also allocates pod CIDRs to
+ * Maintains the routes between the pods of the cluster's machines. On one machine it also allocates pod CIDRs to
  * joining machines, approves their serving certificates, and deletes the Nodes of machines that leave.
  */
 export function startMachineController(
-  { identity, routes, report }: MachineControllerConfig,
+  { identity, routes, isLeader, report }: MachineControllerConfig,
   deps: ControllerDeps,
-): Component {
+): Component & { readonly wake: () => void } {
   const { client, timers, log } = deps;
-  const isHome = identity.joinedAs === null;
   const nodes = createInformer<Node & KubeObject>(client, nodeResource, {}, deps);
   const requests = createInformer<CertificateSigningRequest & KubeObject>(client, certificateSigningRequests, {}, deps);
   let open = new Map<string, Neighbour>();
@@ -54,7 +55,7 @@ export function startMachineController(
 
   async function settle(): Promise<void> {
     const { assignments, leaving, neighbours } = planMachines(nodes.list(), identity);
-    if (isHome) {
+    if (isLeader?.()) {
       for (const { node, podCidr } of assignments) {
         await client.patch(nodeResource, { name: node }, "merge", { spec: { podCIDR: podCidr, podCIDRs: [podCidr] } });
         log.info("a machine joins", { node, podCidr });
@@ -111,14 +112,15 @@ export function startMachineController(
     });
   }
 
+  function changed(): void {
+    if (nodes.hasSynced) wake();
+  }
+
   async function start(): Promise<void> {
-    const changed = () => {
-      if (nodes.hasSynced) wake();
-    };
     const updated = (old: Readonly<Node>, now: Readonly<Node>) => isOfInterest(old, now) && changed();
     nodes.subscribe({ added: changed, updated, deleted: changed });
     nodes.start();
-    if (isHome) {
+    if (isLeader !== undefined) {
       requests.subscribe({ added: changed });
       requests.start();
       await requests.synced;
@@ -129,6 +131,7 @@ export function startMachineController(
 
   return {
     ready: start(),
+    wake: changed,
     async stop() {
       isStopped = true;
       timer?.cancel();

@@ -28,22 +28,31 @@ const lookMs = 200;
 const answerMs = 10_000;
 const signaturePrefix = "jws-kubeconfig-";
 
-/** The authority by which the cluster's servers are known, PEM. @throws {CliError} */
+export interface Discovered {
+  /** The authority by which the cluster's servers are known, PEM. */
+  readonly ca: string;
+  /** By how much this machine's clock is ahead of the cluster's, to the second. */
+  readonly clockAheadMs: number;
+}
+
+/** @throws {CliError} */
 export async function discoverAuthority(
   { server, token, hashes }: JoinTarget,
   deps: Pick<Platform, "clock" | "timers"> & { readonly callHttps: CallHttps },
-): Promise<string> {
+): Promise<Discovered> {
   const signed = await poll(deps, { timeoutMs: signedWithinMs, intervalMs: lookMs }, async () => {
-    const data = dig(await readClusterInfo(server, deps.callHttps), "data");
+    const { info, date } = await readClusterInfo(server, deps.callHttps);
+    const data = dig(info, "data");
+    const clockAheadMs = deps.clock.now() - Date.parse(date) || 0;
     const signature = text(dig(data, signaturePrefix + token.id));
-    return signature !== "" && { signature, kubeconfig: text(dig(data, "kubeconfig")) };
+    return signature !== "" && { signature, clockAheadMs, kubeconfig: text(dig(data, "kubeconfig")) };
   });
   if (signed === undefined) throw unknownToken(token);
   await requireSigned(signed.kubeconfig, signed.signature, token);
-  return await requireHash(authorityIn(signed.kubeconfig, server), hashes);
+  return { ca: await requireHash(authorityIn(signed.kubeconfig, server), hashes), clockAheadMs: signed.clockAheadMs };
 }
 
-async function readClusterInfo(server: string, callHttps: CallHttps): Promise<unknown> {
+async function readClusterInfo(server: string, callHttps: CallHttps): Promise<{ info: unknown; date: string }> {
   const answer = await callHttps({
     url: `https://${server}${clusterInfoPath}`,
     method: "GET",
@@ -58,9 +67,18 @@ async function readClusterInfo(server: string, callHttps: CallHttps): Promise<un
     });
   });
   const body = await answer.text();
-  if (answer.ok) return JSON.parse(body);
+  if (answer.ok) return { info: JSON.parse(body), date: answer.headers.get("date") ?? "" };
   throw notReadyError(`The cluster at ${server} takes no other machines yet`, {
     hint: "on the cluster's machine, deno task cluster token create prints the join command",
+  });
+}
+
+/** @throws {CliError} */
+export function requireClockWithin(limitMs: number, { clockAheadMs }: Discovered): void {
+  if (Math.abs(clockAheadMs) <= limitMs) return;
+  const difference = `${Math.round(Math.abs(clockAheadMs) / 1000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
+  throw failedError(`This machine's clock is ${difference} the cluster's, and the limit is ${limitMs / 1000} s`, {
+    hint: "synchronize the clocks, for example with timedatectl set-ntp true",
   });
 }
 

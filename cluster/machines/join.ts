@@ -1,23 +1,29 @@
 import type { ConfigMap } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { configMaps } from "../../api/resources.ts";
-import { ApiError, createRestClient, createTransport } from "../../client/mod.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import { ApiError } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { callHttps } from "../../platform/deno/mod.ts";
-import type { Platform, TlsIdentity } from "../../platform/mod.ts";
-import { adminTls } from "../api_access.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../choose_runtime.ts";
-import { failedError, usageError } from "../errors.ts";
-import { layout } from "../home.ts";
+import { failedError, notReadyError, usageError } from "../errors.ts";
+import { layout, writeTextAtomic } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
 import { clusterCidr } from "../model/addresses.ts";
 import type { Claims } from "../lifecycle/provision.ts";
 import { overlap } from "../network/ranges.ts";
 import { claimGivenSlice, pickPort } from "../network/slices.ts";
+import { isFree } from "../network/taken_addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { writeSpec } from "../spec_file.ts";
-import { discoverAuthority, type JoinTarget, unknownToken } from "./discovery.ts";
+import type { MachineControl } from "./control.ts";
+import { type Candidate, enterRoster, issueAdmin, requireAdmissible, withdraw } from "./control_plane_join.ts";
+import { discoverAuthority, type JoinTarget, requireClockWithin, unknownToken } from "./discovery.ts";
+import { prepareMembers, rosterAt, withRoster } from "./follower.ts";
+import { directClient, type Published } from "./roster_object.ts";
+import { fetchKeys, installKeys } from "./shared_keys.ts";
 import { announceLeaving, awaitRange, makeNode, requireFreeName, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfig, joinedSpec, type SharedSpec } from "./join_objects.ts";
@@ -26,62 +32,120 @@ export interface JoinRequest extends JoinTarget {
   /** Of the cluster, on this machine. */
   readonly name: string;
   readonly nodeName: string;
+  /** With it, the machine also gets a control plane. */
+  readonly certificateKey?: string | undefined;
 }
 
-const farewellMs = 5_000;
+/** Control planes issue certificates and tokens for each other, and compare deadlines. */
+const controlPlaneSkewMs = 60_000;
+/** Certificates are backdated by this much. */
+const workerSkewMs = 300_000;
 
 /**
  * Makes this machine a worker's: certificates by request, a range for its pods, and a directory from which the worker's
- * processes are started like any cluster's. @throws {CliError}
+ * processes are started like any cluster's. With a certificate key it also gets the cluster's keys, and a place in the
+ * roster. @throws {CliError}
  */
-export async function provisionJoined(request: JoinRequest, claims: Claims, platform: Platform): Promise<ClusterSpec> {
-  const { name, nodeName, server, token } = request;
+export async function provisionJoined(
+  request: JoinRequest,
+  claims: Claims,
+  waitMs: number,
+  control: MachineControl,
+): Promise<ClusterSpec> {
+  const { platform } = control;
+  const { name, nodeName, server, token, certificateKey } = request;
   checkNodeName(nodeName);
   const { hasNftables } = await requireIsolation();
-  const ca = await discoverAuthority(request, { ...platform, callHttps });
-  const dial = (tls: Partial<TlsIdentity>, bearer?: string): RestClient => {
-    const proof = bearer === undefined ? {} : { token: bearer };
-    const transport = createTransport({ endpoints: [`https://${server}`], tls, ...proof }, platform);
-    return createRestClient(transport, { encoding: "json", userAgent: "sauropod-join" });
-  };
-  const guest = dial({ ca }, tokenText(token));
-  const shared = await readSharedSpec(guest, request);
+  const discovered = await discoverAuthority(request, { ...platform, callHttps });
+  const { ca } = discovered;
+  if (certificateKey !== undefined) requireClockWithin(controlPlaneSkewMs, discovered);
+  using guest = directClient([server], { tls: { ca }, token: tokenText(token) }, platform);
+  const shared = await readSharedSpec(guest, request).catch((error) => {
+    requireClockWithin(workerSkewMs, discovered);
+    throw error;
+  });
+  const keys = certificateKey === undefined ? null : await fetchKeys(guest, token, certificateKey);
+  // A cluster of an earlier version does not let the token read it.
+  let published = await rosterAt(server, guest).catch((error) =>
+    error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
+  );
+  const address = await ownAddress(server);
+  const candidate = { name: nodeName, address };
+  if (keys === null) requireNoControlPlane(published, nodeName);
+  else if (published === null) throw notReadyError(`The machine at ${server} is not in its cluster's list of machines`);
+  else await requireAdmissible(published.roster, candidate, platform);
   await requireFreeName(guest, nodeName);
 
   const directory = await claims.directory();
   const wanted = [clusterCidr(shared), ...shared.serviceCidr === undefined ? [] : [shared.serviceCidr]];
   const other = (await readUsedCidrs()).find((used) => wanted.some((each) => overlap(each, used))) ?? null;
   claims.hold(await claimGivenSlice(name, shared.slice, () => other, wanted.join(" and ")));
-  const pki = `${directory}/${layout.pki}`;
-  await Deno.mkdir(pki, { mode: 0o700 });
-  const write = (file: string, text: string) => Deno.writeTextFile(`${pki}/${file}`, text, { mode: 0o600 });
+  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
+  await using onFailure = new AsyncDisposableStack();
+  const port = keys === null ? pickPort(undefined) : apiPortLike(server, address);
+  let controlPlane: Partial<ClusterSpec> = {};
+  if (keys !== null) {
+    await installKeys(directory, keys);
+    const admin = directClient([server], { tls: { ca, ...await issueAdmin(keys) } }, platform);
+    const machineId = platform.random.uuid().slice(0, 13);
+    onFailure.defer(() => withdraw(admin, machineId).then(() => {}, () => {}));
+    published = await enterRoster(admin, { ...candidate, id: machineId, apiPort: port }, waitMs, platform);
+    const { schedulerProfiles } = keys;
+    controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
+  }
+  const number = await registerNode({ ...candidate, server, ca, directory }, guest, platform);
+  const own = { ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server } }), ...controlPlane };
+  const spec = published === null ? own : withRoster(own, published);
+  await prepareMembers(control, [], spec);
+  await writeSpec(directory, spec);
+  onFailure.move(); // From here on, removing the directory tells the cluster.
+  return await withBestProxyMode(spec, hasNftables);
+}
+
+/** Creates the Node, and gets its certificates. @returns the worker's number */
+async function registerNode(
+  { name: node, address, server, ca, directory }: Candidate & Record<"server" | "ca" | "directory", string>,
+  guest: RestClient,
+  platform: Platform,
+): Promise<number> {
+  const write = (file: string, text: string) => writeTextAtomic(`${directory}/${layout.pki}/${file}`, text);
   // Loaded here: no other verb needs to ask for certificates.
   const { requestCertificate } = await import("./certificates.ts");
-  const own = await requestCertificate(guest, { node: nodeName, purpose: "client" }, platform);
+  const own = await requestCertificate(guest, { node, purpose: "client" }, platform);
   // Its proxy has no other identity.
-  for (const file of [nodeName, "proxy"]) {
+  for (const file of [node, "proxy"]) {
     await write(`${file}.crt`, own.cert);
     await write(`${file}.key`, own.key);
   }
   await write("ca.crt", ca);
-  const client = dial({ ca, ...own });
-  await makeNode(client, { name: nodeName, address: await ownAddress(server) }, platform.timers);
-  let number: number;
+  using client = directClient([server], { tls: { ca, ...own } }, platform);
+  await makeNode(client, { name: node, address }, platform.timers);
   try {
-    const podCidr = await awaitRange(client, nodeName, platform);
-    number = workerNumberOf(podCidr);
+    const podCidr = await awaitRange(client, node, platform);
     const addresses = [podCidr.replace(/0\/24$/, "1")];
-    const serving = await requestCertificate(client, { node: nodeName, purpose: "server", addresses }, platform);
-    await write(`${nodeName}-serving.crt`, serving.cert);
-    await write(`${nodeName}-serving.key`, serving.key);
+    const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
+    await write(`${node}-serving.crt`, serving.cert);
+    await write(`${node}-serving.key`, serving.key);
+    return workerNumberOf(podCidr);
   } catch (error) {
     // Else the next try would find its own name taken.
-    await announceLeaving(client, nodeName).catch(() => {});
+    await announceLeaving(client, node).catch(() => {});
     throw error;
   }
-  const spec = joinedSpec(shared, { name, port: pickPort(undefined), joined: { node: nodeName, number, server } });
-  await writeSpec(directory, spec);
-  return await withBestProxyMode(spec, hasNftables);
+}
+
+/** The same port on every machine, where that is free, so that one name or address can lead to any of them. */
+function apiPortLike(server: string, address: string): number {
+  const port = Number(server.split(":")[1]);
+  return isFree(address, port) && isFree("127.0.0.1", port) ? port : pickPort(undefined);
+}
+
+/** The Node of a control-plane machine that is down is not Ready, and yet its name is not free. */
+function requireNoControlPlane(published: Published | null, name: string): void {
+  if (!published?.roster.machines.some((each) => each.name === name && !each.isFirst)) return;
+  throw failedError(`The cluster has a control-plane machine ${name} already`, {
+    hint: "choose another name with --node-name",
+  });
 }
 
 function checkNodeName(name: string): void {
@@ -117,20 +181,4 @@ async function ownAddress(server: string): Promise<string> {
   const [hostname = "", port = ""] = server.split(":");
   using connection = await Deno.connect({ hostname, port: Number(port) });
   return (connection.localAddr as Deno.NetAddr).hostname; // a TCP connection's address
-}
-
-/** Tells the cluster that this machine will not come back. @returns what to do where it cannot be told; null: it knows */
-export async function deregisterNode(spec: ClusterSpec, platform: Platform): Promise<string | null> {
-  if (spec.joined === undefined) return null;
-  const { node, server } = spec.joined;
-  try {
-    const tls = adminTls(spec);
-    const endpoints = [`https://${server}`];
-    const transport = createTransport({ endpoints, tls, requestTimeoutMs: farewellMs }, platform);
-    const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-join" });
-    await announceLeaving(client, node);
-    return null;
-  } catch {
-    return `The cluster at ${server} could not be notified. On its machine, run: kubectl delete node ${node}`;
-  }
 }

@@ -7,8 +7,8 @@ import {
   roleBindings,
   roles,
 } from "../../api/resources.ts";
-import { rangesOf } from "../network/ranges.ts";
-import type { ClusterSpec } from "../model/spec.ts";
+import { type ClusterSettings, type ClusterSpec, settingsOf } from "../model/spec.ts";
+import { rosterConfig } from "./roster_object.ts";
 import { joinerGroup } from "./token.ts";
 
 /**
@@ -24,15 +24,12 @@ export const joinConfig = { namespace: "kube-system", name: "sauropod-join" } as
 const nodesGroup = "system:nodes";
 
 /** What a joining machine is told; the rest of its spec is its own. */
-export type SharedSpec =
-  & Pick<ClusterSpec, "clusterId" | "controlPlanes" | "timers" | "slice" | "podCidr" | "serviceCidr">
-  & {
-    readonly addOns: NonNullable<ClusterSpec["addOns"]>;
-  };
+export type SharedSpec = ClusterSettings & Pick<ClusterSpec, "controlPlanes">;
 
-export function sharedSpec(spec: ClusterSpec | SharedSpec): SharedSpec {
-  const { clusterId, controlPlanes, timers, slice, addOns = [] } = spec;
-  return { clusterId, controlPlanes, timers, slice, addOns, ...rangesOf(spec) };
+export function sharedSpec(spec: SharedSpec): SharedSpec {
+  // Earlier versions join by this too, and know no `network` profile. The roster's settings have it.
+  const timers = spec.timers === "network" ? "fast" : spec.timers;
+  return { addOns: [], ...settingsOf(spec), timers, controlPlanes: spec.controlPlanes };
 }
 
 /** The spec of a machine that has joined. */
@@ -51,6 +48,7 @@ export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [
   });
   const discovery = "kubeadm:bootstrap-signer-clusterinfo";
   const config = "sauropod:join";
+  const machines = "sauropod:read-machines";
   const getNodes = "kubeadm:get-nodes";
   const signing = "system:certificates.k8s.io:certificatesigningrequests";
   return [
@@ -60,6 +58,10 @@ export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [
     [roleBindings, binding(discovery, "Role", discovery, ["User", "system:anonymous"], clusterInfo.namespace)],
     [roles, reader(config, joinConfig)],
     [roleBindings, binding(config, "Role", config, ["Group", joinerGroup], joinConfig.namespace)],
+    [roles, reader(machines, rosterConfig)],
+    ...[joinerGroup, nodesGroup].map((group, i) =>
+      [roleBindings, binding(`${machines}-${i}`, "Role", machines, ["Group", group], rosterConfig.namespace)] as const
+    ),
     [clusterRoles, {
       metadata: { name: getNodes },
       rules: [{ apiGroups: [""], resources: ["nodes"], verbs: ["get"] }],
@@ -78,7 +80,7 @@ export function joinObjects(kubeconfig: string, shared: SharedSpec): (readonly [
   ];
 }
 
-function binding(
+export function binding(
   name: string,
   kind: "Role" | "ClusterRole",
   role: string,

@@ -3,7 +3,7 @@ import { detachedJws } from "../../controllers/mod.ts";
 import type { HttpsCall, Timers } from "../../platform/mod.ts";
 import { createAuthority } from "../pki/authority.ts";
 import { authorityHash } from "./authority_hash.ts";
-import { discoverAuthority } from "./discovery.ts";
+import { discoverAuthority, requireClockWithin } from "./discovery.ts";
 import { highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
@@ -36,10 +36,11 @@ Deno.test("planMachines() gives each machine that joins a range of its own, and 
   });
   const home = { node: "worker-1", podCidr: "10.64.1.0/24", machine: "192.168.1.1" };
   assert.deepEqual(planMachines(nodes, { ...first, joinedAs: "b" }), {
-    assignments: [],
+    assignments: planMachines(nodes, first).assignments,
     leaving: ["gone"],
     neighbours: [home],
   });
+  assert.deepEqual(planMachines(nodes, { ...first, homeAddress: null, joinedAs: "b" }).neighbours, []);
   const asC = planMachines([...nodes, node("c", "10.64.236.0/24", "192.168.1.3")], { ...first, joinedAs: "c" });
   assert.deepEqual(asC.neighbours, [home, b]);
 });
@@ -87,9 +88,10 @@ Deno.test("discoverAuthority() believes an authority that the token has signed a
   const calls: HttpsCall[] = [];
   const discover = (over: { status?: number; data?: Record<string, string>; hash?: string }) => {
     const data = { kubeconfig, "jws-kubeconfig-abcdef": signature, ...over.data };
+    const headers = { date: new Date(600_000).toUTCString() };
     const callHttps = (call: HttpsCall) => {
       calls.push(call);
-      return Promise.resolve(new Response(JSON.stringify({ data }), { status: over.status ?? 200 }));
+      return Promise.resolve(new Response(JSON.stringify({ data }), { status: over.status ?? 200, headers }));
     };
     let nowMs = 0;
     const clock = { now: () => nowMs, monotonic: () => nowMs };
@@ -100,7 +102,10 @@ Deno.test("discoverAuthority() believes an authority that the token has signed a
       timers,
     });
   };
-  assert.equal(await discover({}), authority.cert);
+  const { ca, clockAheadMs } = await discover({});
+  assert.equal(ca, authority.cert);
+  assert.throws(() => requireClockWithin(60_000, { ca, clockAheadMs }), /clock is 600 s behind the cluster's/);
+  requireClockWithin(600_000, { ca, clockAheadMs });
   await assert.rejects(discover({ hash: "sha256:0" }), /has the hash sha256:.*, and not sha256:0/);
   await assert.rejects(discover({ data: { "jws-kubeconfig-abcdef": `${signature}x` } }), /second half differs/);
   await assert.rejects(discover({ data: { "jws-kubeconfig-abcdef": "" } }), /knows no token abcdef/);

@@ -5,8 +5,8 @@ import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 export interface MachineIdentity {
   /** The first two bytes of every pod's address: `10.64`. */
   readonly podPrefix: string;
-  /** At which other machines reach the one that the cluster was made on. */
-  readonly homeAddress: string;
+  /** At which other machines reach the one that the cluster was made on; null: it has left. */
+  readonly homeAddress: string | null;
   /** Of this machine's Node, where it has joined; null: the cluster was made here. */
   readonly joinedAs: string | null;
 }
@@ -20,7 +20,7 @@ export interface Neighbour {
 }
 
 export interface MachinePlan {
-  /** Nodes that have no range yet, and which they are to have; the cluster's first machine alone gives them. */
+  /** Nodes that have no range yet, and which they are to have. */
   readonly assignments: readonly { readonly node: string; readonly podCidr: string }[];
   readonly leaving: readonly string[];
   readonly neighbours: readonly Neighbour[];
@@ -47,9 +47,9 @@ export function planMachines(
     else if (podCidr !== "") {
       // Simulated nodes' pods have addresses that nobody dials.
       if (!podCidr.startsWith(`${podPrefix}.`) || node === joinedAs) continue;
-      if (joinedFrom === undefined && joinedAs === null) continue;
-      neighbours.push({ node, podCidr, machine: joinedFrom ?? homeAddress });
-    } else if (joinedFrom !== undefined && joinedAs === null) {
+      const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
+      if (machine !== null) neighbours.push({ node, podCidr, machine });
+    } else if (joinedFrom !== undefined) {
       const number = firstFree((each) => taken.has(rangeOf(each)));
       if (number === null) continue;
       taken.add(rangeOf(number));

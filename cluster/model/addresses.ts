@@ -1,4 +1,5 @@
 import { type ClusterSpec, isRootless } from "./spec.ts";
+import { ownMachine } from "./roster.ts";
 import { hasCniNetwork, hasPodNetwork } from "./runtimes.ts";
 
 export const apiServerPort = 6443;
@@ -45,14 +46,21 @@ export function workerNumberOf({ workerNames = [] }: Pick<ClusterSpec, "workerNa
   return workerNames.indexOf(name) + 1 || Number(/^worker-(\d+)$/.exec(name)?.[1] ?? 0);
 }
 
-/** The numbers of the store's members, in ascending order. */
+/** The numbers of the store's members on this machine, in ascending order. */
 export function storeMembers(spec: ClusterSpec): number[] {
-  if (spec.joined !== undefined) return []; // They are on the cluster's own machine.
+  const own = ownMachine(spec);
+  if (own !== undefined || spec.joined !== undefined) return own?.members.map(({ number }) => number) ?? [];
   return spec.storeMembers?.numbers.toSorted((a, b) => a - b) ?? firstStoreMembers(spec);
+}
+
+/** Of this machine's control planes. A worker has those of the first machine, which its balancer stands in for. */
+export function controlPlaneNumbers(spec: ClusterSpec): readonly number[] {
+  return ownMachine(spec)?.controlPlanes ?? Array.from({ length: spec.controlPlanes }, (_, i) => i);
 }
 
 /** Of those that the cluster began with. */
 export function firstStoreMembers(spec: ClusterSpec): number[] {
+  if (spec.joined !== undefined) return [];
   return Array.from({ length: spec.firstControlPlanes ?? spec.controlPlanes }, (_, i) => i);
 }
 

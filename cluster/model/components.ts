@@ -17,9 +17,12 @@ import {
   proxyMetricsPort,
   reservationPort,
   storeMembers,
+  storeName,
   workerName,
   workerNumbers,
 } from "./addresses.ts";
+import { maxControlPlanes } from "./limits.ts";
+import { ownMachine } from "./roster.ts";
 import type { ClusterSpec } from "./spec.ts";
 
 /** In the order in which instances are started and listed. */
@@ -51,8 +54,8 @@ type Endpoint = (spec: ClusterSpec, number: number) => string;
 
 export interface ComponentDefinition {
   /**
-   * What there is one instance of it for. A machine that has joined a cluster runs only the kinds per `machine` and per
-   * `worker`. A `host` is no component itself: it is a process that runs all the others.
+   * What there is one instance of it for. The kinds per `cluster` run on the first machine, and a machine that has joined
+   * as a worker runs only those per `machine` and per `worker`. A `host` is no component itself: it is a process that runs all the others.
    */
   readonly per: "control plane" | "store member" | "worker" | "cluster" | "machine" | "host";
   /** Whether a cluster has this component. Default: always. */
@@ -133,8 +136,10 @@ function onControlPlane(port: number): Endpoint {
   return (spec, number) => `https://${apiServerHost(spec, number)}:${port}`;
 }
 
+/** Among several machines, a connection to any of these addresses may reach any apiserver. */
 function controlPlaneHosts(spec: ClusterSpec): string[] {
-  return Array.from({ length: spec.controlPlanes }, (_, i) => apiServerHost(spec, i));
+  const length = spec.roster === undefined ? spec.controlPlanes : maxControlPlanes;
+  return Array.from({ length }, (_, i) => apiServerHost(spec, i));
 }
 
 function client(file: string, commonName: string, ...organizations: string[]): CertificateDefinition {
@@ -153,6 +158,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     peerAddress: (_, number) => `unix:run/store-${number}.peer.sock`,
     metricsOrigin: (spec, number) => `http://${etcdHost(spec, number)}:${storeMetricsPort}`,
     ports: [storeMetricsPort],
+    certificates: memberCertificates,
     wave: "servers",
     shutdown: "last",
     upgrade: "first",
@@ -218,7 +224,8 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     metricsOrigin: kubeletUrl,
     ports: [kubeletPort],
     certificates: (spec) =>
-      workerNumbers(spec).map((number) => {
+      // A machine that has joined asks the cluster for them.
+      (spec.joined === undefined ? workerNumbers(spec) : []).map((number) => {
         const node = workerName(spec, number);
         return serving(client(node, `system:node:${node}`, "system:nodes"), nodeAddress(spec, number - 1), node);
       }),
@@ -288,7 +295,15 @@ function apiNames(spec: ClusterSpec): string[] {
     "kubernetes.default.svc.cluster.local",
     ...controlPlaneHosts(spec),
     ...(spec.listen === undefined ? [] : [spec.listen]),
+    ...spec.tlsSan ?? [],
   ];
+}
+
+/** Members of different machines know each other by the common name. */
+function memberCertificates(spec: ClusterSpec): CertificateDefinition[] {
+  const own = ownMachine(spec);
+  return own?.members.map(({ number }) => storeName(number))
+    .map((name) => ({ ...serving(client(name, name), own.address), authority: "etcd-ca" })) ?? [];
 }
 
 function etcdCertificates(spec: ClusterSpec): CertificateDefinition[] {

@@ -4,6 +4,7 @@ import type { StoreOptions } from "../components/store_options.ts";
 import type { JoinedMachine } from "../machines/spec.ts";
 import type { StoredOptions } from "../options.ts";
 import type { AddOn } from "./add_ons.ts";
+import type { RosterFields } from "./roster.ts";
 import type { WorkerRuntime } from "./runtimes.ts";
 import type { TimerProfile } from "./timers.ts";
 
@@ -14,14 +15,16 @@ export type StoreBug = typeof storeBugs[number];
 export type ProxyMode = "nft" | "userspace";
 
 /** What a cluster is: written by `up`, read by every process of it. Everything else is derived (`topology.ts`). */
-export interface ClusterSpec extends StoredOptions {
-  /** Of this file's shape. */
-  readonly version: 1;
+export interface ClusterSpec extends StoredOptions, RosterFields {
+  /** Of this file's shape. With a roster it is 2, so that versions that know of one control-plane machine refuse it. */
+  readonly version: 1 | 2;
   readonly name: string;
   /** Random; a store member refuses peers of another cluster. */
   readonly clusterId: string;
   /** Takes the place of `clusterId` for the store once that was recovered or restored in place. */
   readonly storeId?: string;
+  /** The ids that `recover` has replaced. Their members, on other machines, are told so. */
+  readonly formerStoreIds?: readonly string[];
   /** Stores, apiservers, controller managers and schedulers: this many of each. Odd. */
   readonly controlPlanes: number;
   readonly workers: number;
@@ -86,8 +89,53 @@ export interface ClusterSpec extends StoredOptions {
   readonly ports?: readonly PortMapping[];
   /** The balancer's port on 127.0.0.1: the one address in the kubeconfig. */
   readonly port: number;
-  /** The cluster lives on another machine, and this one has joined it. */
+  /** The cluster was created on another machine, and this one has joined it. */
   readonly joined?: JoinedMachine;
+}
+
+/** The fields in which the machines of one cluster differ. All others are its settings, which a machine gets when it joins. */
+const machineFields = [
+  "version",
+  "name",
+  "controlPlanes",
+  "firstControlPlanes",
+  "workers",
+  "workerNumbers",
+  "workerNames",
+  "kindName",
+  "hollowNodes",
+  "runtime",
+  "containerObstacle",
+  "criAddress",
+  "cni",
+  "enclosed",
+  "allInOne",
+  "proxyMode",
+  "cloud",
+  "store",
+  "storeMembers",
+  // They may hold the keys of extenders, so they travel with the cluster's keys.
+  "schedulerProfiles",
+  "registryPort",
+  "ports",
+  "port",
+  "listen",
+  "joined",
+  "roster",
+  "machineId",
+  "isRemoved",
+] as const satisfies readonly (keyof ClusterSpec)[];
+
+export type ClusterSettings = Omit<ClusterSpec, typeof machineFields[number]>;
+
+export function settingsOf(spec: ClusterSettings): ClusterSettings {
+  const own = new Set<string>(machineFields);
+  return Object.fromEntries(Object.entries(spec).filter(([field]) => !own.has(field))) as ClusterSettings;
+}
+
+/** Whether this machine has joined a cluster without a control plane. It has no keys but its Node's. */
+export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" | "machineId">): boolean {
+  return joined !== undefined && machineId === undefined;
 }
 
 /** Whether the whole cluster runs in an ordinary user's own user, mount and network namespaces (docs/rootless.md). */

@@ -3,10 +3,11 @@
  * definitions. Other code looks addresses up here, and does not compute them.
  */
 import { must } from "../../base/assert.ts";
-import { nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
+import { controlPlaneNumbers, nodeAddress, podCidr, storeMembers, workerName, workerNumbers } from "./addresses.ts";
 import { type ComponentKind, componentKinds, components } from "./components.ts";
 import { maxControlPlanes } from "./limits.ts";
-import type { ClusterSpec } from "./spec.ts";
+import { otherMachines, ownMachine, publishedMember } from "./roster.ts";
+import { type ClusterSpec, isWorkerOnly } from "./spec.ts";
 
 /** A Kubernetes Node with a kubelet of its own on this machine. */
 export interface Worker {
@@ -64,7 +65,16 @@ const firstMachineName = "control-plane";
 export function topologyOf(spec: ClusterSpec): Topology {
   const { joined, listen = null, port } = spec;
   const instances = localInstances(spec);
-  const local = { name: joined?.node ?? firstMachineName, address: listen, apiPort: port, instances };
+  const name = ownMachine(spec)?.name ?? joined?.node ?? firstMachineName;
+  const local = { name, address: listen, apiPort: port, instances };
+  if (spec.roster !== undefined) {
+    const others = otherMachines(spec).filter(({ state }) => state === "ready");
+    const machines = others.map(({ name, address, apiPort, controlPlanes }) => {
+      const instances = controlPlanes.map((number) => numberedInstance(spec, "apiserver", number));
+      return { name, address, apiPort, instances };
+    });
+    return { local, machines: [...machines, local] };
+  }
   if (joined === undefined) return { local, machines: [local] };
   const server = tcpEndpoint({ address: `https://${joined.server}` });
   const apiServers = sharedInstances(spec, "apiserver");
@@ -92,15 +102,36 @@ export function tcpEndpoint({ address }: Pick<Instance, "address">): TcpEndpoint
   return { host, port: Number(port), address: `tcp:${host}:${port}` };
 }
 
+/** Where this machine's components find the API. The apiservers of other machines are behind its balancer. */
 export function apiServerUrls(spec: ClusterSpec): string[] {
-  return instancesOfKind(spec, "apiserver").map(({ address }) => address);
+  const urls = sharedInstances(spec, "apiserver").map(({ address }) => address);
+  return spec.machineId === undefined ? urls : [...urls, instance(spec, "balancer", "balancer").address];
+}
+
+/** The members of all machines, at the addresses that the store publishes. Those of this machine come first. */
+export function raftMembersOf(spec: ClusterSpec): ReturnType<typeof raftMemberOf>[] {
+  const own = ownMachine(spec);
+  if (own === undefined) return instancesOfKind(spec, "store").map(raftMemberOf);
+  return [own, ...otherMachines(spec)].flatMap((each) => each.members.map((member) => publishedMember(each, member)));
+}
+
+/** For each published address of a member on this machine, its unix socket. */
+export function localMemberAddresses(spec: ClusterSpec): Map<string, string> {
+  const own = ownMachine(spec);
+  return new Map(
+    own?.members.flatMap((member) => {
+      const published = publishedMember(own, member);
+      const local = raftMemberOf(numberedInstance(spec, "store", member.number));
+      return [[published.peerAddress, local.peerAddress], [published.clientAddress, local.clientAddress]] as const;
+    }),
+  );
 }
 
 /** The members' client addresses. @param nearest the number of the member that comes first */
 export function storeClientAddresses(spec: ClusterSpec, nearest = 0): string[] {
-  const members = instancesOfKind(spec, "store");
-  const at = Math.max(0, members.findIndex(({ number }) => number >= nearest));
-  return [...members.slice(at), ...members.slice(0, at)].map(({ address }) => address);
+  const members = raftMembersOf(spec);
+  const at = Math.max(0, storeMembers(spec).findIndex((number) => number >= nearest));
+  return [...members.slice(at), ...members.slice(0, at)].map(({ clientAddress }) => clientAddress);
 }
 
 /** A member as the store's membership records it. */
@@ -152,7 +183,11 @@ export function processesOf(spec: ClusterSpec): readonly Instance[] {
 
 function isEnabled(spec: ClusterSpec, kind: ComponentKind): boolean {
   const { per, isRaftMember = false, isEnabled } = components[kind];
-  if (spec.joined !== undefined && per !== "machine" && per !== "worker") return false;
+  if (spec.isRemoved) return false;
+  if (isWorkerOnly(spec) && per !== "machine" && per !== "worker") return false;
+  if (spec.joined !== undefined && per === "cluster") return false;
+  // Its kubelets would register again the Nodes that are being deleted.
+  if (ownMachine(spec)?.state === "leaving" && (per === "worker" || per === "cluster")) return false;
   if (spec.storeOnly === true && !isRaftMember) return false;
   return isEnabled?.(spec) ?? true;
 }
@@ -162,7 +197,7 @@ function sharedInstances(spec: ClusterSpec, kind: ComponentKind): Instance[] {
   const numbered = (number: number) => numberedInstance(spec, kind, number);
   switch (components[kind].per) {
     case "control plane":
-      return Array.from({ length: spec.controlPlanes }, (_, number) => numbered(number));
+      return controlPlaneNumbers(spec).map(numbered);
     case "store member":
       return spec.store === undefined ? storeMembers(spec).map(numbered) : [];
     case "cluster":

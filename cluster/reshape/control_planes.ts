@@ -1,6 +1,6 @@
 import { failedError } from "../errors.ts";
 import { replaceComponent } from "../lifecycle/cluster_control.ts";
-import { addMember, listMembers, removeMember } from "./members.ts";
+import { addMember, listMembers, removeMember, requireOneMachine } from "./members.ts";
 import { firstStoreMembers, numberInName, storeMembers, storeName } from "../model/addresses.ts";
 import { checkCounts } from "../lifecycle/provision.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
@@ -8,6 +8,7 @@ import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.
 /** Gives a running cluster so many members, apiservers, schedulers and controller managers. */
 export async function scaleControlPlanes(reshaping: Reshaping, controlPlanes: number): Promise<void> {
   const { spec, waitMs, tell } = reshaping;
+  requireOneMachine(spec);
   checkCounts({ ...spec, controlPlanes });
   if (spec.allInOne === true) {
     const message =

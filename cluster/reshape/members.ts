@@ -1,5 +1,6 @@
 import { poll } from "../../platform/async/mod.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../store/mod.ts";
+import { identityOf } from "../api_access.ts";
 import { defaultWaitMs } from "../deadlines.ts";
 import { failedError, notReadyError } from "../errors.ts";
 import {
@@ -14,7 +15,8 @@ import { firstStoreMembers, maxStoreNumber, storeMembers, storeName } from "../m
 import { components } from "../model/components.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { watermarkPath } from "../components/store_data.ts";
-import { gatewayUrl, type Instance, numberedInstance, raftMemberOf, storeClientAddresses } from "../model/topology.ts";
+import { gatewayUrl, type Instance, numberedInstance, raftMemberOf } from "../model/topology.ts";
+import { storeAccess } from "../components/store_access.ts";
 
 /** Members of the store that come and go while the cluster runs: a place in the log, a process, and an etcd gateway each. */
 
@@ -38,8 +40,11 @@ function withMembers(spec: ClusterSpec, change: (members: StoreMembers) => Store
 
 /** The change of the spec, which every process reads when it starts, that takes a member out. @param name `store-3` */
 export function withoutMember(name: string): (spec: ClusterSpec) => ClusterSpec {
-  return (spec) =>
-    withMembers(spec, ({ numbers, next }) => ({ numbers: numbers.filter((each) => storeName(each) !== name), next }));
+  const change = ({ numbers, next }: StoreMembers) => ({
+    numbers: numbers.filter((each) => storeName(each) !== name),
+    next,
+  });
+  return (spec) => spec.roster === undefined ? withMembers(spec, change) : spec;
 }
 
 /**
@@ -50,6 +55,7 @@ export async function addMember(
   control: ClusterControl,
   options: JoinOptions,
 ): Promise<{ readonly name: string; readonly endpoint: string | null }> {
+  requireOneMachine(await control.readSpec());
   return await withMembership(control, async (store) => {
     const present = await store.membership.list();
     const recorded = await readRecord<number>(control, addingRecord);
@@ -166,6 +172,7 @@ export async function hasQuorum(control: ClusterControl): Promise<boolean> {
 
 /** Takes a member out, whichever it is, and ends its process and its gateway. Its data stay where they are. */
 export async function removeMember(control: ClusterControl, name: string): Promise<void> {
+  requireOneMachine(await control.readSpec());
   await withMembership(control, async (store, spec) => {
     // An interrupted call may have removed it from the store and not from the spec.
     const isInSpec = storeMembers(spec).map(storeName).includes(name);
@@ -179,6 +186,7 @@ export async function removeMember(control: ClusterControl, name: string): Promi
 
 /** Lets a learner vote. */
 export async function promoteMember(control: ClusterControl, name: string): Promise<void> {
+  requireOneMachine(await control.readSpec());
   await withMembership(control, (store) => store.membership.promote(name));
 }
 
@@ -192,6 +200,14 @@ export async function listMembers(control: ClusterControl): Promise<MemberRow[]>
   return await withMembership(control, async (store, spec) => {
     const [members, { leaderId }] = await Promise.all([store.membership.list(), store.status()]);
     return members.map((each) => ({ ...each, leader: each.id === leaderId, endpoint: gatewayUrl(spec, each.id) }));
+  });
+}
+
+/** @throws CliError where the roster decides on members and control planes */
+export function requireOneMachine({ name, roster }: ClusterSpec): void {
+  if (roster === undefined) return;
+  throw failedError(`The control planes and store members of cluster "${name}" come and go with its machines`, {
+    hint: "token create --control-plane adds one; leave and machine remove take one away",
   });
 }
 
@@ -225,9 +241,10 @@ export async function caughtUp(
 
 /** Hands `work` a client of the cluster's own members. */
 export async function withStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
-  const endpoints = storeClientAddresses(await control.readSpec());
+  const spec = await control.readSpec();
+  const access = storeAccess(spec, (who, authority) => identityOf(spec, who, authority));
   return await control.inDirectory(() => {
-    const store = connectStore({ endpoints }, control.platform);
+    const store = connectStore(access, control.platform);
     return work(store).finally(() => store.close());
   });
 }

@@ -8,7 +8,7 @@ import { isReady } from "../model/ready.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { workerOf } from "../model/topology.ts";
 import { drain, podsOn, unlessGone } from "./drain.ts";
-import { applySpecChange, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
+import { applySpecChange, requireFirstMachine, requireReshapable, type Reshaping, waitFor } from "./reshaping.ts";
 
 /** Nodes of this machine that come and go while the cluster runs. */
 
@@ -16,6 +16,7 @@ type Leaving = Parameters<typeof drain>[2];
 
 /** Gives the cluster so many workers: new ones take the lowest free numbers, those with the highest go first. */
 export async function scaleWorkers(reshaping: Reshaping, workers: number, leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
   const { spec, client } = reshaping;
   checkCounts({ ...spec, workers });
   const present = workerNumbers(spec);
@@ -54,6 +55,7 @@ export async function addWorkers(reshaping: Reshaping, added: readonly number[])
 
 /** Drains workers, then takes away their Nodes, processes, networks and files. Volumes of claims are the cluster's, and stay. */
 export async function removeWorkers(reshaping: Reshaping, names: readonly string[], leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
   const { spec, platform: { disk }, tell } = reshaping;
   const present = workerNumbers(spec);
   const known = present.map((number) => workerName(spec, number));
@@ -89,6 +91,7 @@ export async function removeWorkers(reshaping: Reshaping, names: readonly string
 }
 
 export async function scaleHollowNodes(reshaping: Reshaping, hollowNodes: number, leaving: Leaving): Promise<void> {
+  requireFirstMachine(reshaping);
   const { spec, tell } = reshaping;
   checkCounts({ ...spec, hollowNodes });
   await requireReshapable(reshaping);

@@ -8,6 +8,8 @@ import { askStatus, liveControl, stopProcesses } from "../lifecycle/lifecycle.ts
 import { problemPath } from "../components/member_problems.ts";
 import { hasQuorum } from "./members.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
+import { requireOthersStopped } from "../machines/overview.ts";
+import { otherMachines } from "../model/roster.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { requireSpec } from "../spec_file.ts";
 import { installStaged, memberDirectory, reseedStore, storeIdOf, watermarkOf } from "../components/store_data.ts";
@@ -45,7 +47,11 @@ export async function recoverStore(
   const runs = await askStatus(name, platform) !== null;
   if (!runs) { for (const member of names) await installStaged(disk, root, spec, member); }
   const members = await inspect(spec, platform);
-  if (!isNeeded(spec, members, from, runs && await hasQuorum(liveControl(name, platform)))) return null;
+  const serves = runs && await hasQuorum(liveControl(name, platform));
+  // Among several machines, what is lost is the others.
+  if (!serves && otherMachines(spec).some(({ members }) => members.length > 0)) {
+    await requireOthersStopped(spec, platform);
+  } else if (!isNeeded(spec, members, from, serves)) return null;
   chooseSurvivor(spec, members, from);
   await stopProcesses(name, platform, containerGraceMs);
   const survivor = chooseSurvivor(spec, await inspect(spec, platform), from); // logs grow until the members end

@@ -44,6 +44,14 @@ export async function requireReshapable({ spec, status }: Reshaping): Promise<vo
   });
 }
 
+/** @throws CliError on a machine that has joined, which has exactly one worker */
+export function requireFirstMachine({ spec }: Reshaping): void {
+  if (spec.joined === undefined) return;
+  throw failedError(`This machine has joined cluster "${spec.name}" with one node, ${spec.joined.node}`, {
+    hint: "other machines join to add nodes, and leave to remove theirs",
+  });
+}
+
 /** Writes fields into the spec and brings the processes to it; resolves when the new ones are ready. */
 export async function applySpecChange(reshaping: Reshaping, fields: Partial<ClusterSpec>): Promise<void> {
   const { processesOf, waitMs } = reshaping;

@@ -1,5 +1,6 @@
 import type { ProfileSettings } from "../../scheduler/mod.ts";
 import { replaceComponent } from "../lifecycle/cluster_control.ts";
+import { otherMachines } from "../model/roster.ts";
 import { processesOf } from "../model/topology.ts";
 import { applySpecChange, requireReshapable, type Reshaping } from "./reshaping.ts";
 
@@ -15,4 +16,6 @@ export async function configureSchedulers(
     if (kind === "scheduler") await replaceComponent(reshaping, name, waitMs);
   }
   tell(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
+  const others = otherMachines(spec).map(({ name }) => name);
+  if (others.length > 0) tell(`only on this machine: run the same command on ${others.join(", ")}`);
 }

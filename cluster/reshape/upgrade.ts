@@ -14,6 +14,7 @@ import {
   recordedProcesses,
   requireRunning,
 } from "../lifecycle/lifecycle.ts";
+import { lockRestarts } from "../machines/restart_lock.ts";
 import { caughtUp } from "./members.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
@@ -21,7 +22,7 @@ import { findOnPath } from "../host/find_program.ts";
 import { withNodeLeasesRenewed } from "../lifecycle/node_leases.ts";
 import type { Reshaping } from "./reshaping.ts";
 import { definitionOf } from "../model/components.ts";
-import { isRootless } from "../model/spec.ts";
+import { isRootless, isWorkerOnly } from "../model/spec.ts";
 
 const endMs = 5_000;
 
@@ -34,10 +35,11 @@ export async function upgrade(reshaping: Reshaping, { all }: { readonly all: boo
   const { spec, platform, tell } = reshaping;
   const { name } = spec;
   await prepare(reshaping);
+  await using _lock = await lockRestarts(reshaping, reshaping.waitMs);
   const components = await replaceSupervisor(reshaping);
   tell("supervisor");
   await replaceComponents(reshaping, components, all);
-  if (spec.joined === undefined) await rollAddOns(reshaping);
+  if (!isWorkerOnly(spec)) await rollAddOns(reshaping);
   if (all && isRootless(spec)) {
     await endRecorded(name, [layout.forwarderRespawnPid, layout.forwarderPid]);
     await launchPortForwarder(name, platform);

@@ -57,6 +57,8 @@ export type ControlResponse =
     readonly supervisorPid: number;
     /** Absent: of a supervisor that was started before it said so. */
     readonly versions?: Versions;
+    /** The format of rosters that it understands; absent: none. */
+    readonly rosterFormat?: number;
     readonly components: readonly ComponentStatus[];
   }
   /** `silent`: components that run and have not said that they know of it. */

@@ -3,6 +3,7 @@ import { describeFaults } from "../faults/names.ts";
 import type { FaultPublisher } from "../faults/publisher.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
 import { ProcessHost } from "./process_host.ts";
+import { rosterFormat } from "../model/roster.ts";
 import { ownVersions } from "./versions.ts";
 
 const connectionsMax = 1_024;
@@ -55,7 +56,13 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
         respond({ op: "faults", ...result });
       }, refuse);
     case "status":
-      return respond({ op: "status", supervisorPid: Deno.pid, versions: ownVersions, components: host.statuses() });
+      return respond({
+        op: "status",
+        supervisorPid: Deno.pid,
+        versions: ownVersions,
+        rosterFormat,
+        components: host.statuses(),
+      });
     case "reload":
       return void target.reload().then(done, refuse);
     case "replace":

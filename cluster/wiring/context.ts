@@ -17,7 +17,7 @@ export interface InstanceContext {
   /** The cluster's own directory, which is also the working directory. */
   readonly dataDirectory: string;
   /** The certificate and key that the component definitions name so, with their CA certificate. */
-  readonly identity: (name: string) => TlsIdentity;
+  readonly identity: (name: string, authority?: string) => TlsIdentity;
   /** Tells the supervisor a new role; a no-op when nobody supervises. */
   readonly reportRole: (role: string, detail?: string) => void;
 }

@@ -11,10 +11,12 @@ import {
   StoreError,
   storeLimits,
 } from "../../store/mod.ts";
+import { storeAccess } from "../components/store_access.ts";
 import { installStaged, storeIdOf, watermarkOf } from "../components/store_data.ts";
 import { memberOptions } from "../components/store_options.ts";
 import { firstStoreMembers } from "../model/addresses.ts";
-import { instancesOfKind, raftMemberOf, storeClientAddresses } from "../model/topology.ts";
+import { maxControlPlanes } from "../model/limits.ts";
+import { localMemberAddresses, raftMembersOf, storeClientAddresses } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
 
 /** Telling of a new leader waits until the first writes through it are answered. */
@@ -23,7 +25,7 @@ const roleDelayMs = 50;
 const detailMs = 1_000;
 
 export async function startStoreInstance(
-  { spec, instance, timers, platform, reportRole }: InstanceContext,
+  { spec, instance, timers, platform, identity, reportRole }: InstanceContext,
   { tracer, ...hostConfig }: Pick<MemberConfig, "segmentBytes" | "isAllRemote"> & { readonly tracer?: Tracer },
 ): Promise<Member> {
   const { bug } = spec;
@@ -34,7 +36,13 @@ export async function startStoreInstance(
     {
       clusterId: storeIdOf(spec),
       id: instance.name,
-      members: instancesOfKind(spec, "store").map(raftMemberOf),
+      members: raftMembersOf(spec),
+      ...(spec.roster === undefined ? {} : {
+        tls: identity(instance.name, "etcd-ca"),
+        localAddresses: localMemberAddresses(spec),
+        formerClusterIds: spec.formerStoreIds ?? [],
+        maxLearners: maxControlPlanes,
+      }),
       join: !firstStoreMembers(spec).includes(instance.number),
       dataDirectory: `data/${instance.name}`,
       // A store that is wrong on purpose must get to show it.
@@ -67,7 +75,7 @@ export function wasRemoved(error: unknown): boolean {
 }
 
 /** A client of the cluster's own members, which asks the nearest first. */
-export function connectMembers({ spec, currentSpec, instance, platform }: InstanceContext): Store {
+export function connectMembers({ spec, currentSpec, instance, identity, platform }: InstanceContext): Store {
   const currentEndpoints = () => storeClientAddresses(currentSpec());
-  return connectStore({ endpoints: storeClientAddresses(spec, instance.number), currentEndpoints }, platform);
+  return connectStore({ ...storeAccess(spec, identity, instance.number), currentEndpoints }, platform);
 }

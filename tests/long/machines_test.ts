@@ -1,0 +1,29 @@
+import assert from "node:assert/strict";
+import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
+import { Network, readySince, Writer } from "../machines/network.ts";
+
+asRootInOwnNetwork(import.meta.url, () => {
+  Deno.test("a cluster grows to three machines, loses the first without losing a write, and goes on without it", async () => {
+    await using network = await Network.make();
+    const [a, b, c] = [await network.add("a"), await network.add("b"), await network.add("c")];
+    await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--encrypt-secrets");
+    const command = await a.invite("--control-plane");
+    const wrongKey = await b.run([...command.slice(0, -1), "0".repeat(64), "--node-name", "b"]);
+    assert.match(wrongKey.stderr, /--certificate-key is not the one/);
+    assert.match(await b.join(command), /store-1 \(learner\).*votes once a third machine has joined/s);
+    await c.join(command);
+    await c.untilSurvivesAnyLoss();
+
+    using client = b.client();
+    const before = await readySince(client);
+    await using writer = new Writer(client);
+    await writer.untilMore();
+    await a.powerOff();
+    await writer.untilMore();
+    assert.match((await c.run(["leave"])).stderr, /Cannot remove c: the store would have no quorum/);
+    assert.match(await c.ok("machine", "remove", Deno.hostname().toLowerCase()), /does not survive the loss of b or c/);
+    await writer.assertNoneLost(client);
+    assert.deepEqual(await readySince(client), { b: before["b"], c: before["c"] });
+    assert.match((await a.powerOn()).stderr, /no longer belongs to cluster "a"/);
+  });
+});
