@@ -1,4 +1,5 @@
 import { items, record } from "../api/json_value.ts";
+import { errorMessage } from "../base/errors.ts";
 import type { EnvtestMode } from "../cluster/envtest/modes.ts";
 import { createTestKeys } from "../cluster/envtest/standalone.ts";
 import { CliError, exitCode, usageError } from "../cluster/errors.ts";
@@ -39,7 +40,11 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
   const replay = request.replay === undefined ? null : await readFailure(request.replay, scenario.steps.length);
   if (junit !== undefined) await requireWritableFile(junit);
   const interrupted = new AbortController();
-  using _signals = onSignals(() => interrupted.abort(new CliError(exitCode.interrupted, "Interrupted")));
+  using _signals = onSignals(() => interrupted.abort(new CliError(exitCode.interrupted, "Interrupted")), [
+    "SIGINT",
+    "SIGTERM",
+    "SIGHUP",
+  ]);
   const directory = await Deno.makeTempDir({ prefix: "sauropod-explore-" });
   const line = progressLine();
   const startedMs = performance.now();
@@ -74,8 +79,11 @@ export async function exploreOperator(request: ExploreRequest): Promise<number> 
   }
   if (junit !== undefined) await writeText(junit, junitXml(report));
   if (finding !== null && replay === null) {
-    await writeText(save, JSON.stringify({ format: failureFormat, faults: finding.faults }, null, 2) + "\n");
-    note(`to run it again, add --replay ${save}`);
+    const saved = JSON.stringify({ format: failureFormat, faults: finding.faults });
+    await writeText(save, `${saved}\n`).then(
+      () => note(`to run it again, add --replay ${save}`),
+      (error) => note(`${errorMessage(error)}; to run it again, give --replay a file with ${saved}`),
+    );
   }
   return finding === null ? exitCode.ok : exitCode.violated;
 }

@@ -16,6 +16,6 @@ export async function runInForeground(
   }
   // Ctrl-C reaches the whole foreground process group by itself.
   using _interrupt = onSignals(() => {}, ["SIGINT"]);
-  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM"]);
+  using _terminate = onSignals(() => child.kill("SIGTERM"), ["SIGTERM", "SIGHUP"]);
   return (await child.status).code;
 }

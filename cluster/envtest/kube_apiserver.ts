@@ -17,7 +17,7 @@ import { type ApiServerFlags, type FlagName, readApiServerFlags } from "./flags.
 import type { EnvtestMode } from "./modes.ts";
 import { startTestServer } from "./server.ts";
 
-const etcdTimeoutMs = 5_000;
+const etcdTimeoutMs = 15_000;
 
 /** The stand-in for kube-apiserver. @param warn is told each setting that has no effect */
 export async function startKubeApiServer(
@@ -39,12 +39,21 @@ export async function startKubeApiServer(
   };
   const etcd = platform.network.http.client({ http2: false, direct: true });
   // A real etcd, or none, has no snapshot for us: the store then starts empty.
-  const callEtcd = (init: RequestInit) =>
-    etcd.fetch(`${flags.list("etcd-servers")[0]}${snapshotPath}`, {
-      ...init,
-      signal: AbortSignal.timeout(etcdTimeoutMs),
-    })
-      .then(async (response) => response.status === 200 ? await response.bytes() : undefined, () => undefined);
+  async function callEtcd(init: RequestInit): Promise<Uint8Array | undefined> {
+    const [url] = flags.list("etcd-servers");
+    if (url === undefined) return undefined;
+    try {
+      const response = await etcd.fetch(url + snapshotPath, { ...init, signal: AbortSignal.timeout(etcdTimeoutMs) });
+      const body = await response.bytes();
+      return response.status === 200 ? body : undefined;
+    } catch (error) {
+      // A suite may stop etcd first, so only a failure at the start is worth a word.
+      if (init.method === undefined) {
+        warn(`starting with an empty store, since etcd did not answer: ${errorMessage(error)}`);
+      }
+      return undefined;
+    }
+  }
   const server = await startTestServer({
     mode,
     host: flags.last("bind-address") ?? "127.0.0.1",
@@ -96,7 +105,11 @@ function configOf(
     allowsEverything,
     authentication: {
       // Upstream turns anonymous requests off when it authorizes everything.
-      anonymous: { enabled: flags.last("anonymous-auth") !== "false" && !allowsEverything, paths: [], health: true },
+      anonymous: {
+        enabled: !/^(false|f|0)$/i.test(flags.last("anonymous-auth") ?? "") && !allowsEverything,
+        paths: [],
+        health: true,
+      },
       ...has("token-auth-file") && { tokens: parseTokenFile(readFile(flags, "token-auth-file")) },
       ...has("authentication-config") &&
         parseAuthenticationConfiguration(parseYaml(readFile(flags, "authentication-config")).value),

@@ -61,7 +61,10 @@ async function startChild(
     void exited.then(() => resolve(undefined));
   });
   if (ready === undefined) throw new Error(errors.trim() || "The cluster's process ended before it was ready");
-  const access = await loadKubeconfig(await readFile(ready.kubeconfig, "utf8"));
+  const access = await readFile(ready.kubeconfig, "utf8").then((text) => loadKubeconfig(text)).catch((error) => {
+    child.stdin.end();
+    throw error;
+  });
   const transport = createTransport(access, createNodePlatform({ component: "sauropod" }));
   // A test that forgets to stop the cluster can still exit, and the child then cleans up.
   const handles: { ref?(): unknown; unref?(): unknown; destroyed?: boolean }[] = [

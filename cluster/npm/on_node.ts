@@ -3,7 +3,7 @@ import { startClusterInChild, startEnvtest } from "./child_cluster.ts";
 
 export * as resources from "../../api/resources.ts";
 
-export const Cluster = {
+export const Cluster: { up: typeof startClusterInChild; envtest: typeof startEnvtest; sim(): Promise<never> } = {
   up: startClusterInChild,
   envtest: startEnvtest,
   sim: (): Promise<never> => Promise.reject(new Error("Cluster.sim runs on Deno only")),

@@ -59,6 +59,11 @@ export async function explore(settings: ExploreSettings, platform: Platform): Pr
   /** Null if the faults do no harm in any of the runs. */
   async function confirm(faults: readonly Fault[], known: RunResult | null): Promise<Finding | null> {
     const all = await mapLimit(Array.from({ length: reruns }), settings.jobs, () => run("rerun", faults, baseline));
+    if (known === null && faults.length > 0 && all.every(({ injected }) => injected === 0)) {
+      throw failedError("None of the saved faults took place: the operator no longer makes those requests", {
+        hint: "explore again without --replay",
+      });
+    }
     const failed = all.filter(({ failure }) => failure !== null);
     const result = failed[0] ?? known;
     return result && { faults, result, failed: failed.length + (known ? 1 : 0), tried: reruns + (known ? 1 : 0) };

@@ -3,7 +3,7 @@ import type { Json } from "../../api/json_value.ts";
 import { faultText, readFault, seededPlans } from "./faults.ts";
 import { junitXml } from "./report.ts";
 import { readScenario, stepText } from "./scenario.ts";
-import { differences, firstRevision, stateOf } from "./state.ts";
+import { differences, firstRevision, maskOf, stateOf } from "./state.ts";
 
 function objectsOfRun(suffix: string, digit: string, ready: string): Json[] {
   const uid = `${digit.repeat(8)}-0000-4000-8000-000000000000`;
@@ -35,6 +35,19 @@ Deno.test("states are equal but for generated names, UIDs, times, versions and t
   ]);
   const ignored = [{ kind: "Job" }, { kind: "Site", field: "status.conditions" }];
   assert.deepEqual(differences(stateOf(objectsOfRun("abcde", "1", "True"), ignored), stateOf(wrong, ignored)), []);
+});
+
+Deno.test("a repeated condition, a CRD named like an ignored kind, and a missing masked field all count", () => {
+  const count = (before: Json[], after: Json[], masked?: Set<string>) =>
+    differences(stateOf(before, []), stateOf(after, []), masked).length;
+  const site = (...types: string[]) => [{ kind: "Site", status: { conditions: types.map((type) => ({ type })) } }];
+  assert.equal(count(site("Ready"), site("Ready", "Ready")), 1);
+  assert.equal(count([], [{ apiVersion: "ipam.example.com/v1", kind: "IPAddress" }]), 1);
+  assert.equal(count([], [{ apiVersion: "networking.k8s.io/v1", kind: "IPAddress" }]), 0);
+  const secret = (data: Json) => [{ kind: "Secret", data }];
+  const masked = new Set(differences(stateOf(secret({ key: "a" }), []), stateOf(secret({ key: "b" }), [])).map(maskOf));
+  assert.equal(count(secret({ key: "a" }), secret({ key: "c" }), masked), 0);
+  assert.equal(count(secret({ key: "a" }), secret({}), masked), 1);
 });
 
 Deno.test("seededPlans() tries every fault, the same way for the same seed, and they can be read back", () => {
@@ -70,6 +83,7 @@ Deno.test("junitXml() keeps an operator's text as text", () => {
     steps: [],
     watched: new Set<string>(),
     pauseMs: 0,
+    injected: 0,
     story: [],
     failure,
     output: "</failure>\x1b&",

@@ -9,7 +9,7 @@ import type { Fault, StepActivity } from "./faults.ts";
 export const operatorUser = "operator";
 
 /** Writes that are no part of the operator's work. */
-const bookkeeping = /^(events|leases|(token|(self|local)?subject[a-z]*)reviews)$/;
+const bookkeeping = /^((events\.k8s\.io)?\/events|coordination\.k8s\.io\/leases|auth(entic|oriz)ation\.k8s\.io\/.*)$/;
 /** A stream's chunks are small, and the pump reads on while they are held back. */
 const heldChunksMax = 10_000;
 
@@ -35,6 +35,8 @@ export class FaultInjector {
   lastActivityMs = 0;
   /** The longest time that passed between two such moments within a step. */
   longestPauseMs = 0;
+  /** How many faults have met a write or a watch. */
+  injected = 0;
   /** Whether the running instance has sent any request. */
   hasConnected = false;
   /** `namespace/name` of the Leases that the operator has used. */
@@ -71,6 +73,7 @@ export class FaultInjector {
     for (const fault of faults) {
       if (!("resource" in fault) || this.#held.has(fault.resource)) continue;
       this.#held.add(fault.resource);
+      if (this.watched.has(fault.resource)) this.injected++;
       this.#deps.record(`! events of ${fault.resource} stop reaching the operator`);
     }
   }
@@ -102,8 +105,11 @@ export class FaultInjector {
     const { info } = exchange;
     if (info.kind !== "resource") return await next(exchange);
     if (info.verb === "watch") return await this.#watch(exchange, info, next);
-    if (info.info.resource === "leases" && info.name !== "") this.leases.add(`${info.namespace}/${info.name}`);
-    const isWork = !["get", "list"].includes(info.verb) && !bookkeeping.test(info.info.resource) &&
+    if (info.info.group === "coordination.k8s.io" && info.name !== "") {
+      this.leases.add(`${info.namespace}/${info.name}`);
+    }
+    const isWork = !["get", "list"].includes(info.verb) &&
+      !bookkeeping.test(`${info.info.group}/${info.info.resource}`) &&
       !info.query.has("dryRun");
     return await (isWork ? this.#write(exchange, info, next) : next(exchange));
   };
@@ -127,6 +133,7 @@ export class FaultInjector {
         }${where}${outcome}`,
       );
     this.#noteActivity();
+    if (has("conflict") || has("kill") || has("lost-response")) this.injected++;
     if (has("conflict")) {
       const canConflict = verb === "update" || verb === "patch" && fromUtf8(exchange.body).includes("resourceVersion");
       record("");

@@ -34,6 +34,8 @@ const verdicts: Readonly<Record<Failure["reason"], string>> = {
   differs: "the objects differ from those of a run without faults",
   restless: "the writes do not come to rest",
   crashes: "the operator keeps crashing",
+  hangs: "the operator sends no request since it was started again",
+  refused: "a write of the scenario is refused",
 };
 
 export function differenceText(all: readonly Difference[]): string {
@@ -61,7 +63,9 @@ export function findingText(finding: Finding): string {
     ...lines.length < story.length ? ["  (later writes are left out)"] : [],
     "",
     `${verdictOf(finding)}${failure?.differences.length ? `:\n${differenceText(failure.differences)}` : "."}`,
-    ...failure?.reason === "crashes" ? ["", "The operator's last output:", output.trimEnd()] : [],
+    ...failure?.reason === "crashes" || failure?.reason === "hangs"
+      ? ["", "The operator's last output:", output.trimEnd()]
+      : [],
     "",
     faults.length === 0
       ? "No fault was injected."

@@ -13,7 +13,7 @@ import type { Fault, StepActivity } from "./faults.ts";
 import { FaultInjector } from "./injector.ts";
 import { OperatorProcess } from "./operator_process.ts";
 import { type Scenario, type Step, stepText } from "./scenario.ts";
-import { type Difference, differences, firstRevision, isIgnoredKind, type State, stateOf } from "./state.ts";
+import { type Difference, differences, firstRevision, isIgnored, type State, stateOf } from "./state.ts";
 
 export interface RunSettings {
   readonly scenario: Scenario;
@@ -44,13 +44,15 @@ export interface Baseline {
 
 export interface Failure {
   readonly step: number;
-  readonly reason: "differs" | "restless" | "crashes";
+  readonly reason: "differs" | "restless" | "crashes" | "hangs" | "refused";
   readonly differences: readonly Difference[];
 }
 
 export interface RunResult extends Omit<Baseline, "masked"> {
   readonly steps: readonly StepActivity[];
   readonly failure: Failure | null;
+  /** How many of the faults took place. A write with that number may not come. */
+  readonly injected: number;
   /** What happened, a line each. Faults begin with "!". */
   readonly story: readonly string[];
   /** The end of the operator's output. */
@@ -127,17 +129,20 @@ class Run {
       this.#story.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
       if (own.some(({ kind }) => kind === "down")) {
         this.#record("! the operator is down while this is applied, and then starts again");
+        this.injector.injected++;
         await this.#kill();
       }
       this.injector.beginStep(own);
-      if (step !== undefined) await this.#perform(step, transport, true);
-      failure = await this.#awaitRest(index, transport);
+      const isPerformed = step === undefined || await this.#perform(step, transport, true);
+      failure = isPerformed
+        ? await this.#awaitRest(index, transport)
+        : { step: index, reason: "refused", differences: [] };
       states.push(this.#currentState());
       steps.push(this.injector.activity);
       if (index === 0) watched = this.injector.watched;
     }
-    const { injector: { longestPauseMs }, operator: { output } } = this;
-    return { states, steps, watched, pauseMs: longestPauseMs, failure, story: this.#story, output };
+    const { injector: { longestPauseMs, injected }, operator: { output } } = this;
+    return { states, steps, watched, pauseMs: longestPauseMs, failure, injected, story: this.#story, output };
   }
 
   #record(line: string): void {
@@ -150,7 +155,7 @@ class Run {
         for (const { type, kv } of events) {
           const key = fromUtf8(kv.key);
           const object: Json | null = type === "put" && kv.value[0] === 0x7b ? JSON.parse(fromUtf8(kv.value)) : null;
-          if (typeof object?.kind === "string" && !isIgnoredKind(object.kind, this.#settings.scenario.ignore)) {
+          if (typeof object?.kind === "string" && !isIgnored(object, this.#settings.scenario.ignore)) {
             this.#objects.set(key, object);
             if (kv.version === 1) this.#newest.set(object.kind, key.slice(key.lastIndexOf("/") + 1));
           } else if (!this.#objects.delete(key)) continue;
@@ -202,7 +207,8 @@ class Run {
     });
   }
 
-  async #perform(step: Step, transport: Transport, hasOperator: boolean): Promise<void> {
+  /** False: a write was refused that succeeds without faults. */
+  async #perform(step: Step, transport: Transport, hasOperator: boolean): Promise<boolean> {
     const { waitMs, signal } = this.#settings;
     const write = async (object: KubeObject, send: typeof applyObject) => {
       let refusal = "";
@@ -213,11 +219,15 @@ class Run {
         const needsOperator = hasOperator && /failed calling webhook|conversion webhook/.test(message);
         return !(needsOperator ? await this.#keepRunning(transport) : isEarly);
       });
-      if (refusal === "") return;
-      throw failedError(`The scenario's ${object.kind} ${object.metadata?.name} was refused: ${refusal}`);
+      if (refusal === "") return true;
+      const message = `The scenario's ${object.kind} ${object.metadata?.name} was refused: ${refusal}`;
+      if (this.#baseline === null || !hasOperator) throw failedError(message);
+      this.#record(message);
+      return false;
     };
-    for (const object of step.delete) await write(object, deleteObject);
-    for (const object of step.apply) await write(object, applyObject);
+    for (const object of step.delete) if (!await write(object, deleteObject)) return false;
+    for (const object of step.apply) if (!await write(object, applyObject)) return false;
+    return true;
   }
 
   async #awaitRest(step: number, transport: Transport): Promise<Failure | null> {
@@ -241,6 +251,7 @@ class Run {
       else if (isUp && baseline !== null && idleMs >= Math.max(settleMs, pauseMs)) {
         return { step, reason: "differs", differences: compare() };
       } else if (now - startedMs >= waitMs + (baseline === null ? restMs : 2 * settleMs)) {
+        if (!injector.hasConnected && baseline !== null) return { step, reason: "hangs", differences: compare() };
         if (!injector.hasConnected) throw this.#operatorError(`sent no request within ${waitMs / 1000} s`);
         const found = compare();
         if (found.length === 0 && idleMs >= pauseMs) return null;

@@ -42,8 +42,16 @@ const arbitrary: readonly (readonly [RegExp, string])[] = [
   [/\b(10\.0\.0|100\.64\.\d+)\.\d+\b/g, "<address>"],
 ];
 
-export function isIgnoredKind(kind: string, ignored: readonly Ignored[]): boolean {
-  return [...alwaysIgnored, ...ignored].some((each) => each.kind === kind && each.field === undefined);
+/** The API groups of the kinds above. A CRD may have a kind of the same name. */
+const builtInVersion = /^((events|coordination|networking|discovery)\.k8s\.io\/)?[^/]*$/;
+
+function rulesFor(object: Json, ignored: readonly Ignored[]): Ignored[] {
+  const always = alwaysIgnored.filter(({ kind }) => kind === undefined || builtInVersion.test(text(object.apiVersion)));
+  return [...always, ...ignored].filter(({ kind = object.kind }) => kind === object.kind);
+}
+
+export function isIgnored(object: Json, ignored: readonly Ignored[]): boolean {
+  return rulesFor(object, ignored).some(({ field }) => field === undefined);
 }
 
 /** Old ReplicaSets are a Deployment's history, which depends on timing. */
@@ -64,10 +72,10 @@ export function stateOf(objects: readonly Json[], ignored: readonly Ignored[]): 
       : value.replace(/[a-z0-9][a-z0-9-]*/g, (word) => generated.get(word) ?? word);
     return generated.get(value) ?? arbitrary.reduce((sofar, [pattern, name]) => sofar.replace(pattern, name), named);
   }
-  const entries = objects.filter((each) => !isIgnoredKind(text(each.kind), ignored) && !isHistory(each)).map(
+  const entries = objects.filter((each) => !isIgnored(each, ignored) && !isHistory(each)).map(
     (object) => {
       const [namespace, name] = ["namespace", "name"].map((field) => normalize(text(dig(object, "metadata", field))));
-      const skipped = [...alwaysIgnored, ...ignored].filter(({ kind = object.kind }) => kind === object.kind);
+      const skipped = rulesFor(object, ignored);
       const fields = fieldsOf(object, new Set(skipped.flatMap(({ field }) => field ?? [])), normalize);
       return { key: `${object.kind} ${namespace ? `${namespace}/` : ""}${name}`, fields };
     },
@@ -91,8 +99,12 @@ function fieldsOf(
   function add(path: string, name: string, value: unknown): void {
     if (skipped.has(path)) return;
     if (Array.isArray(value)) {
+      const types = new Set<string>();
       for (const [index, item] of (name === "finalizers" ? value.toSorted() : value).entries()) {
-        add(`${path}[${name === "conditions" && text(dig(item, "type")) || index}]`, "", item);
+        // A condition that is there twice is listed by its position.
+        const type = name === "conditions" ? text(dig(item, "type")) : "";
+        add(`${path}[${type === "" || types.has(type) ? index : type}]`, "", item);
+        types.add(type);
       }
     } else if (isRecord(value)) {
       for (const key of Object.keys(value).sort()) add(`${path}${path && "."}${normalize(key)}`, key, value[key]);
@@ -106,9 +118,9 @@ function fieldsOf(
   return fields;
 }
 
-/** Names a field of an object for the `masked` of {@linkcode differences}. */
-export function maskOf({ object, field }: Pick<Difference, "object" | "field">): string {
-  return `${object} ${field}`;
+/** Names a difference for the `masked` of {@linkcode differences}. A masked value must still be there. */
+export function maskOf({ object, field, expected, actual }: Difference): string {
+  return `${object} ${field}${expected === undefined || actual === undefined ? " (present or not)" : ""}`;
 }
 
 export function differences(expected: State, actual: State, masked: ReadonlySet<string> = new Set()): Difference[] {
@@ -118,7 +130,10 @@ export function differences(expected: State, actual: State, masked: ReadonlySet<
       return [{ object, field: "", expected: before && "present", actual: after && "present" }];
     }
     return [...new Set([...before.keys(), ...after.keys()])]
-      .filter((field) => before.get(field) !== after.get(field) && !masked.has(maskOf({ object, field })))
-      .map((field) => ({ object, field, expected: before.get(field), actual: after.get(field) }));
+      .map((field) => ({ object, field, expected: before.get(field), actual: after.get(field) }))
+      .filter((each) =>
+        each.expected !== each.actual && !masked.has(maskOf(each)) &&
+        !masked.has(maskOf({ ...each, actual: undefined }))
+      );
   });
 }
