@@ -46,10 +46,15 @@ function testInChild(file: string, reason: string | null): void {
       env: { [ownNetworkVariable]: "own", NO_COLOR: "1" },
     }).output();
     const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("\n");
-    if (!success) throw new Error(output);
+    if (!success || !ranToItsEnd(output)) throw new Error(output);
     console.log(output.trim().split("\n").slice(0, -1).join("\n"));
     for (const name of ignoredTests(output)) await t.step({ name, ignore: true, fn() {} });
   });
+}
+
+/** `deno test` also exits with 0 when a module or a test calls `Deno.exit(0)`, and the tests after it never ran. */
+export function ranToItsEnd(output: string): boolean {
+  return /^ok \| \d+ passed/m.test(output) && !/^(note|warning) .*called `?Deno\.exit\(/m.test(output);
 }
 
 /** The names of the ignored tests and steps in the output of `deno test`. */

@@ -61,6 +61,7 @@ const slowest: readonly string[] = [
   "tests/long/observing_test.ts",
   "tests/long/storage_test.ts",
   "tests/long/etcd_test.ts",
+  "tests/long/backup_test.ts",
   "tests/long/bench_cluster_test.ts",
   "tests/long/recovery_test.ts",
   "tests/long/dashboard_test.ts",

@@ -1,5 +1,5 @@
 import { pathToFileURL } from "node:url";
-import { ownNetworkVariable, unshareArgs } from "../../containers/testing/own_network.ts";
+import { ownNetworkVariable, ranToItsEnd, unshareArgs } from "../../containers/testing/own_network.ts";
 import { cliFlags, processesUnder, run } from "../../tests/e2e/harness.ts";
 import { repositoryRoot } from "../files.ts";
 import type { Job } from "./plan.ts";
@@ -68,7 +68,7 @@ export async function runJob(job: Job, { root, fileTimeoutMs, signal }: JobOptio
   follow();
   if (timedOut) output += `\n${file} was killed after ${fileTimeoutMs / 1000} s, in the last test named above\n`;
   const problem = await cleanUp(directory).then(() => "", (error) => `\nCannot remove ${directory}: ${error}\n`);
-  return { succeeded: success && problem === "", output: output + problem, secondsByFile };
+  return { succeeded: success && ranToItsEnd(output) && problem === "", output: output + problem, secondsByFile };
 }
 
 /** Writes a module that loads the files one after another. @returns its path */

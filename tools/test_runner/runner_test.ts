@@ -53,6 +53,16 @@ Deno.test("runJob() reports passes, skips and failures, and only the failed file
   }
 });
 
+Deno.test("runJob() fails a job whose tests did not all run, although Deno exits with 0", async () => {
+  const failing = `Deno.test("wrong", () => { throw new Error("never run"); });`;
+  const exits = ["Deno.exit(0);", `Deno.test({ name: "exits", sanitizeExit: false, fn: () => Deno.exit(0) });`];
+  for (const [i, exit] of exits.entries()) {
+    const { output, succeeded } = await runFiles({ "a_test.ts": exit + failing }, { sharesIsolate: i === 0 });
+    assert.equal(countsOf(output, succeeded).failed, 1, output);
+    assert.match(failureOf(output), /Deno\.exit/);
+  }
+});
+
 Deno.test("runJob() kills a file at its deadline, names the test, and removes its processes and files", {
   ignore: Deno.build.os !== "linux",
 }, async () => {
