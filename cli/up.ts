@@ -57,7 +57,7 @@ export async function fetchImages(images: readonly ImageSource[]): Promise<void>
   ]);
   for (const image of images) {
     const [verb, name] = "path" in image ? ["load", image.path] : ["pull", image.name];
-    const code = await reexecInUserNamespace(["image", verb, name]);
+    const code = await reexecInUserNamespace(["image", verb, name], "null");
     if (code !== null && code !== exitCode.ok) throw failedError(`There is no image ${name}`);
     if (code !== null) continue;
     await withImages(async (store) => {

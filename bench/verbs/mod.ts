@@ -9,6 +9,7 @@ import { failover } from "./failover.ts";
 import { ingress } from "./ingress.ts";
 import { logs } from "./logs.ts";
 import { network } from "./network.ts";
+import { restore } from "./restore.ts";
 import { scheduling } from "./scheduling.ts";
 import { store } from "./store.ts";
 
@@ -28,4 +29,5 @@ export const benchmarks: readonly Verb[] = [
   logs,
   dashboard,
   envtest,
+  restore,
 ];

@@ -13,7 +13,6 @@ import { ownVersions } from "../../cluster/supervisor/versions.ts";
 import { configured, keepRecord } from "../config.ts";
 import { defaultsOf } from "../frame.ts";
 import { note, ok, progress } from "../output.ts";
-import { readProfiles } from "../scheduler_config.ts";
 import { fetchImages, show, undoOnInterrupt } from "../up.ts";
 import { configurable, requestOf, type UpFlags } from "../up_flags.ts";
 import { useKubeconfig } from "./clusters.ts";
@@ -53,7 +52,9 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
   const { nodes, ports, images, manifests } = record.furnishing;
   const objects = await readManifests(manifests);
   await fetchImages(images);
-  const schedulerProfiles = given.schedulerConfig === undefined ? undefined : await readProfiles(given.schedulerConfig);
+  const schedulerProfiles = given.schedulerConfig === undefined
+    ? undefined
+    : await (await import("../scheduler_config.ts")).readProfiles(given.schedulerConfig);
   const interrupt = undoOnInterrupt(flags.retain, "Interrupted: removing the cluster");
   const spec = await createCluster(
     { ...requestOf(given), schedulerProfiles, ports, kindName, workerNames: nodeNamesOf(kindName, nodes) },

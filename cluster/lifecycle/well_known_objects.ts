@@ -15,6 +15,8 @@ const componentLabels = {
   "kube-proxy": "k8s-app",
 } as const;
 
+const image = "sauropod.dev/pause:1";
+
 /** Makes what is missing in a new cluster. */
 export async function publishWellKnownObjects(spec: ClusterSpec, client: RestClient): Promise<void> {
   if (spec.registryPort !== undefined) await createIfMissing([configMaps, registryHosting(spec.registryPort)], client);
@@ -25,7 +27,11 @@ export async function publishWellKnownObjects(spec: ClusterSpec, client: RestCli
     Object.entries(componentLabels).map(async ([name, label]) => {
       await createIfMissing([pods, placeholder(name, label)], client);
       // Scripts wait for all pods of kube-system to be Ready.
-      const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+      const status = {
+        phase: "Running",
+        conditions: [{ type: "Ready", status: "True" }],
+        containerStatuses: [{ name, image, imageID: "", ready: true, restartCount: 0, state: { running: {} } }],
+      };
       await client.patch(pods, { name, namespace: "kube-system", subresource: "status" }, "merge", { status });
     }),
   );
@@ -47,7 +53,7 @@ function placeholder(name: string, label: string): Pod {
     spec: {
       schedulerName: "none",
       automountServiceAccountToken: false,
-      containers: [{ name, image: "sauropod.dev/pause:1" }],
+      containers: [{ name, image }],
     },
   };
 }

@@ -20,6 +20,8 @@ const freeText = ["description", "buildArg"];
 function goodValues(test: TestHome, verb: string): Readonly<Record<string, string>> {
   const files = inputs(test);
   const file: Readonly<Record<string, string>> = {
+    "backup restore": files.backup,
+    "backup save": `${test.home}/saved`,
     "config scheduler": files.scheduler,
     "image load": files.archive,
     "image save": `${test.home}/saved`,
@@ -51,7 +53,8 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
 function badValues(test: TestHome, verb: string, name: string, taker: Flag | Argument): string[] {
   if (freeText.includes(name)) return [];
   if (taker.parse === path) {
-    const isOutput = /save|chaos run/.test(verb);
+    // `backup save` replaces only backups.
+    const isOutput = /(image|snapshot) save|chaos run/.test(verb);
     return ["", `${test.home}/no/such/file`, `${test.home}/inputs`, ...isOutput ? [] : [inputs(test).garbage]];
   }
   if (creating.includes(verb) && name !== "name") return candidates;

@@ -36,6 +36,7 @@ spec:
 export function inputs({ home }: TestHome) {
   return {
     archive: `${home}/inputs/image.tar`,
+    backup: `${home}/inputs/backup`,
     context: `${home}/inputs/context`,
     garbage: `${home}/inputs/garbage`,
     manifest: `${home}/inputs/objects.yaml`,
@@ -62,6 +63,7 @@ export async function populate(test: TestHome): Promise<void> {
   await test.ok("rollout", "status", "deployment/precious", "--timeout=50s");
   await Deno.writeTextFile(await volumeFile(test), "precious");
   await test.clusterOk("snapshot", "save", files.snapshot);
+  await test.clusterOk("backup", "save", files.backup);
 }
 
 async function volumeFile(test: TestHome): Promise<string> {

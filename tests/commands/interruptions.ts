@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { verifyBackup } from "../../cluster/backup/archive.ts";
+import { exists } from "../../cluster/host/files.ts";
 import { readTree } from "../../cluster/testing.ts";
 import { type Ran, succeeded, type TestHome } from "../e2e/harness.ts";
 import { assertIntact, inputs, shape } from "./fixture.ts";
@@ -12,6 +14,8 @@ export interface Scenario {
   readonly before?: () => Promise<unknown>;
   /** It adds one more each time: `start` alone follows it, and the result is whole, with the change or without. */
   readonly isCumulative?: true;
+  /** The cluster that `start` is for; by default `other` if the command names it, else `default`. */
+  readonly cluster?: string;
   /** Asserts that the command has had its whole effect. */
   readonly check: () => Promise<unknown>;
   /** Back to the fixture's state. */
@@ -82,6 +86,7 @@ export function scenarios(test: TestHome): Scenario[] {
       after: does(["scale", "control-planes", "1"]),
     };
   };
+  const laterFile = `${test.home}/clusters/default/volumes/later`;
   const recover = ["recover", "--from", ""];
 
   return [
@@ -188,6 +193,59 @@ export function scenarios(test: TestHome): Scenario[] {
       },
     },
     {
+      title: "backup save",
+      before: () => Deno.copyFile(files.backup, `${test.home}/saved`),
+      command: ["backup", "save", `${test.home}/saved`, "--with-images"],
+      check: async () => assert.ok(verifyBackup(`${test.home}/saved`).manifest.withImages),
+      after: () => Deno.remove(`${test.home}/saved`),
+    },
+    {
+      title: "backup restore",
+      before: () => test.ok("create", "configmap", "later"),
+      command: ["backup", "restore", files.backup],
+      check: async () => assert.doesNotMatch(await test.ok("get", "configmaps"), /later/),
+    },
+    {
+      title: "backup restore, then start",
+      async before() {
+        await test.ok("create", "configmap", "later");
+        await Deno.writeTextFile(laterFile, "");
+      },
+      command: ["backup", "restore", files.backup],
+      isCumulative: true,
+      async check() {
+        const hasObject = /later/.test(await test.ok("get", "configmaps"));
+        assert.equal(exists(laterFile), hasObject, "the store and the volumes are of different times");
+        await test.ok("delete", "configmap", "later", "--ignore-not-found");
+      },
+      after: () => Deno.remove(laterFile).catch(() => {}),
+    },
+    {
+      title: "backup restore when empty",
+      before: does(["down"]),
+      command: ["backup", "restore", files.backup],
+      check: assertWhole,
+    },
+    {
+      title: "kind create cluster",
+      before: does(["kind", "delete", "cluster", ...other]),
+      command: ["kind", "create", "cluster", ...other],
+      cluster: "kind-other",
+      check: () => test.ok("--context=kind-other", "get", "node/other-control-plane"),
+      after: does(["kind", "delete", "cluster", ...other], ["kubeconfig", "--merge"]),
+    },
+    {
+      title: "kind delete cluster",
+      before: does(["kind", "create", "cluster", ...other]),
+      command: ["kind", "delete", "cluster", ...other],
+      async check() {
+        assert.doesNotMatch(await test.clusterOk("kind", "get", "clusters"), /other/);
+        for (const file of ["kubeconfig", "clusters/slices.json"]) {
+          assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-other/);
+        }
+      },
+    },
+    {
       title: "member add",
       before: does(["scale", "control-planes", "1"]),
       command: ["member", "add"],
@@ -211,7 +269,7 @@ export function scenarios(test: TestHome): Scenario[] {
 
 /** @param step from 1 @returns false: the command has fewer steps, and ran to its end */
 export async function interrupt(test: TestHome, scenario: Scenario, step: number): Promise<boolean> {
-  const { command, before, isCumulative, check } = scenario;
+  const { command, before, isCumulative, check, cluster = command.includes("other") ? "other" : "default" } = scenario;
   const run = (args: readonly string[], env = {}): Promise<Ran> => test.cluster(args, { env, timeoutMs: 180_000 });
   await before?.();
   const preload = ["--preload", new URL("kill_at.ts", import.meta.url).pathname];
@@ -223,7 +281,7 @@ export async function interrupt(test: TestHome, scenario: Scenario, step: number
     const again = wasKilled && isCumulative !== true ? await run(command) : first;
     said.push(again.stderr);
     assert.doesNotMatch(again.stderr, /\n\s+at /, "a stack trace");
-    if (again.code !== 0) await test.clusterOk("start", "--name", command.includes("other") ? "other" : "default");
+    if (again.code !== 0) await test.clusterOk("start", "--name", cluster);
     await check();
     await test.clusterOk("kubeconfig", "--merge", "--name", "default");
     await assertIntact(test);

@@ -255,6 +255,20 @@ asRootInOwnNetwork(import.meta.url, () => {
         },
       );
 
+      await withRanges("a backup gives the files of other users back to them", async () => {
+        const volume = `${home}/.sauropod/default/volumes/mine`;
+        await Deno.mkdir(volume, { recursive: true });
+        await Deno.writeTextFile(`${volume}/file`, "own", { mode: 0o600 });
+        await Deno.chown(`${volume}/..`, Number(id), Number(id));
+        for (const path of [volume, `${volume}/file`]) await Deno.chown(path, 700_000_998, 700_000_998);
+        await cluster("backup", "save", `${home}/backup`);
+        await Deno.writeTextFile(`${volume}/file`, "later");
+        await cluster("backup", "restore", `${home}/backup`);
+        assert.equal(await Deno.readTextFile(`${volume}/file`), "own");
+        assert.equal((await Deno.stat(`${volume}/file`)).uid, 700_000_998);
+        await assert.rejects(Deno.stat(`${home}/.sauropod/default/restore`), Deno.errors.NotFound);
+      });
+
       await t.step("after stop and start it is back", async () => {
         await cluster("stop");
         assert.deepEqual(await processesOfUser(), []);

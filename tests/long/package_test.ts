@@ -3,6 +3,7 @@ import { EnvtestDriver } from "../../cluster/envtest/testing.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
+import { runAction } from "./github_action.ts";
 
 /** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
 
@@ -79,6 +80,12 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
   await t.step("from its file, without a download", async () => {
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
     await runPod("first");
+    const profiles = `${test.home}/scheduler.yaml`;
+    await Deno.writeTextFile(
+      profiles,
+      "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n",
+    );
+    await sauropod(project, "config", "scheduler", profiles); // a verb that loads the scheduler's .wasm
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
   });
 
@@ -105,6 +112,15 @@ Deno.test(skipIf(missing, "the npm package runs pods outside the checkout"), asy
       timeoutMs: 300_000,
     });
     assert.match(succeeded(ran), /^# pass 3$/m);
+  });
+
+  await t.step("the GitHub Action installs it as kind, and creates a cluster", async () => {
+    const inputs = { package: `${repository}/${file}`, kubeconfig: "of the job", prepare_host: "false" };
+    const written = await runAction(inputs, { cwd: test.home, env });
+    assert.equal(written.GITHUB_ENV, `KUBECONFIG=${test.home}/of the job`);
+    const nodes = await test.ok("--kubeconfig", `${test.home}/of the job`, "get", "nodes", "-o", "name");
+    assert.equal(nodes, "node/chart-testing-control-plane\n");
+    await inside(test.home, `${written.GITHUB_PATH}/kind`, "delete", "cluster", "--name", "chart-testing");
   });
 
   await sauropod(project, "envtest", "--dir", `${test.home}/envtest`);

@@ -1,0 +1,51 @@
+name: Sauropod cluster
+description: Starts a Kubernetes-compatible cluster without Docker, and puts a stand-in for kind on the PATH.
+inputs:
+  cluster_name:
+    description: The cluster's name. Its kubectl context is kind-NAME.
+    default: chart-testing
+  config:
+    description: Path of a configuration file in kind's format.
+    default: ""
+  kubeconfig:
+    description: Path of the kubeconfig to write. Later steps get it as KUBECONFIG.
+    default: ""
+  wait:
+    description: How long to wait for the nodes, if longer than 2m.
+    default: 60s
+  registry:
+    description: Whether the cluster runs an image registry.
+    default: "false"
+  registry_port:
+    description: The registry's port on localhost.
+    default: "5000"
+  install_only:
+    description: Whether to install the programs and create no cluster.
+    default: "false"
+  prepare_host:
+    description: Whether to run "sauropod doctor --fix --yes", which uses sudo to allow user namespaces.
+    default: "true"
+  package:
+    description: The package to install, as npm takes it. By default it is built from this action's repository.
+    default: ""
+outputs:
+  LOCAL_REGISTRY:
+    description: The registry's address, if there is one.
+    value: ${{ steps.start.outputs.LOCAL_REGISTRY }}
+runs:
+  using: composite
+  steps:
+    - id: start
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/start.sh"
+      # Through the environment, so that no input is ever read as shell code.
+      env:
+        INPUT_CLUSTER_NAME: ${{ inputs.cluster_name }}
+        INPUT_CONFIG: ${{ inputs.config }}
+        INPUT_KUBECONFIG: ${{ inputs.kubeconfig }}
+        INPUT_WAIT: ${{ inputs.wait }}
+        INPUT_REGISTRY: ${{ inputs.registry }}
+        INPUT_REGISTRY_PORT: ${{ inputs.registry_port }}
+        INPUT_INSTALL_ONLY: ${{ inputs.install_only }}
+        INPUT_PREPARE_HOST: ${{ inputs.prepare_host }}
+        INPUT_PACKAGE: ${{ inputs.package }}

@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# The one step of action.yml, which sets the INPUT_ variables.
+set -euo pipefail
+
+for input in INPUT_REGISTRY INPUT_INSTALL_ONLY INPUT_PREPARE_HOST; do
+  case ${!input} in
+    true | false) ;;
+    *)
+      name=${input#INPUT_}
+      echo "::error::The input ${name,,} must be true or false"
+      exit 1
+      ;;
+  esac
+done
+
+prefix=$(mktemp -d "$RUNNER_TEMP/sauropod.XXXXXX")
+package=$INPUT_PACKAGE
+if [ -z "$package" ]; then
+  (cd "$GITHUB_ACTION_PATH/.." && npm pack --pack-destination "$prefix" --loglevel=error)
+  package=$(echo "$prefix"/sauropod-*.tgz)
+elif [ -f "$package" ]; then
+  package=$(realpath -- "$package")
+fi
+npm install --prefix "$prefix" --no-audit --no-fund --prefer-offline -- "$package"
+
+# Not npm's own directory of programs, which would put a deno before the job's.
+bin=$prefix/bin
+mkdir "$bin"
+ln -s "$prefix/node_modules/.bin/sauropod" "$bin/sauropod"
+for name in kind sauropod-kind; do ln -s "$prefix/node_modules/.bin/sauropod-kind" "$bin/$name"; done
+echo "$bin" >>"$GITHUB_PATH"
+export PATH=$bin:$PATH
+kind version
+
+# What remains wrong is either harmless, or reported by the creation of the cluster.
+if [ "$INPUT_PREPARE_HOST" = true ]; then sauropod doctor --fix --yes || true; fi
+if [ "$INPUT_INSTALL_ONLY" = true ]; then exit; fi
+
+if [ "$INPUT_REGISTRY" = true ]; then
+  export SAUROPOD_REGISTRY=$INPUT_REGISTRY_PORT
+fi
+kind create cluster "--name=$INPUT_CLUSTER_NAME" "--config=$INPUT_CONFIG" "--kubeconfig=$INPUT_KUBECONFIG" "--wait=$INPUT_WAIT"
+if [ -n "$INPUT_KUBECONFIG" ]; then echo "KUBECONFIG=$(realpath -- "$INPUT_KUBECONFIG")" >>"$GITHUB_ENV"; fi
+if [ "$INPUT_REGISTRY" = true ]; then echo "LOCAL_REGISTRY=localhost:$INPUT_REGISTRY_PORT" >>"$GITHUB_OUTPUT"; fi
