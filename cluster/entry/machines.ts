@@ -4,6 +4,7 @@ import { layout, writeTextAtomic } from "../home.ts";
 import { liveControl } from "../lifecycle/lifecycle.ts";
 import type { PodRoutes } from "../machines/controller.ts";
 import { followRoster } from "../machines/follower.ts";
+import { workersOf } from "../model/topology.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { type Entry, runEntry } from "./_entry.ts";
@@ -27,14 +28,19 @@ function podRoutesOf({ spec, instance, platform, dataDirectory }: Entry): PodRou
   const directory = `${dataDirectory}/data/${instance.name}/network`;
   const launcher = () => createNetworkLauncher(directory, platform);
   return {
-    async open(neighbour) {
-      const { LaunchError, addPeerRoute } = await import("../../containers/mod.ts");
+    async open(neighbour, joinedFrom) {
+      const { LaunchError, addPeerRoute, addTunnelRoute } = await import("../../containers/mod.ts");
+      const deps = { launcher: await launcher() };
+      const machine = joinedFrom ?? spec.listen;
       try {
-        await addPeerRoute(neighbour, { launcher: await launcher() });
+        await addPeerRoute(neighbour, deps).catch((error) => {
+          if (!(error instanceof LaunchError) || machine === undefined) throw error;
+          return addTunnelRoute(neighbour, { machine, nodeAddress: workersOf(spec)[0]?.address }, deps);
+        });
         return null;
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
-        return `pods of ${neighbour.node} are unreachable, because ${neighbour.machine} is not on the same network as this machine`;
+        return `pods of ${neighbour.node} are unreachable: ${neighbour.machine} is behind a router, and VXLAN failed (${error.message})`;
       }
     },
     async close(neighbour) {

@@ -7,11 +7,12 @@ import { createInformer } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../platform/mod.ts";
 import { type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
+import { machineAnnotation } from "./spec.ts";
 
 /** This machine's routes to the pods of other machines. */
 export interface PodRoutes {
-  /** Adds the route. @returns why that is impossible, or null on success */
-  open(neighbour: Neighbour): Promise<string | null>;
+  /** Adds the route. @param joinedFrom this machine's address, if it has joined @returns why that is impossible, or null on success */
+  open(neighbour: Neighbour, joinedFrom: string | undefined): Promise<string | null>;
   close(neighbour: Neighbour): Promise<void>;
   /** Addresses and ranges from which connections to pods may come from now on. */
   admit(peers: readonly string[]): Promise<void>;
@@ -77,8 +78,9 @@ export function startMachineController(
     for (const [key, neighbour] of open) if (!wanted.has(key)) await routes.close(neighbour);
     open = wanted;
     const problems: string[] = [];
+    const joinedFrom = nodes.get(identity.joinedAs ?? "")?.metadata?.annotations?.[machineAnnotation];
     for (const neighbour of neighbours) {
-      const problem = await routes.open(neighbour);
+      const problem = await routes.open(neighbour, joinedFrom);
       if (problem !== null) problems.push(problem);
     }
     const count = `${neighbours.length} node${neighbours.length === 1 ? "" : "s"} elsewhere`;

@@ -16,7 +16,7 @@ import {
   type Route,
   routeMessage,
 } from "./links.ts";
-import { linkPrefix, networkName, ownLinkIndex } from "./own_links.ts";
+import { linkPrefix, networkName, ownLinkIndex, tunnelLink, tunnelPort } from "./own_links.ts";
 import {
   accept,
   address,
@@ -31,6 +31,7 @@ import {
   refusals,
   replaceTableMessage,
   type Rule,
+  toUdpPort,
 } from "./rules.ts";
 
 export interface ClusterNetworkConfig {
@@ -121,6 +122,7 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       const names = [...Object.values(tables), ...workers.map((worker) => nodeTableOf(range, worker))];
       await launcher.changeNetwork([
         ...await linkRemovals(linksOf(range), { disk }),
+        removal("remove the VXLAN device", deleteLinkMessage(tunnelLink(range.address).index)),
         ...served.map((cidr) => removal(`remove the local route for ${cidr}`, deleteRouteMessage(local(cidr)))),
         ...(await readGatewayRoutes(disk)).filter(({ to }) => overlaps(to, range))
           .map((route) => removal("remove a route to another host's pods", deleteRouteMessage(route))),
@@ -153,9 +155,11 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
       ...config.relay === undefined || await hasDefaultRoute(disk) ? [] : [relayRule(range, config.relay)],
     ];
     const peers = (await config.peers?.() ?? []).map(parseRange);
-    const inbound = config.podsElsewhere === true
-      ? []
-      : [...peerRules(range, peers), ...inboundRules(range, cidrs.map(parseRange), { isRouter })];
+    const inbound = config.podsElsewhere === true ? [] : [
+      ...tunnelRules(range, peers),
+      ...peerRules(range, peers),
+      ...inboundRules(range, cidrs.map(parseRange), { isRouter }),
+    ];
     const attempts = [
       { rules: [...outbound, ...inbound, ...services.flatMap(serviceRules)], lacking: [] },
       { rules: [...outbound, ...inbound], lacking: [] },
@@ -226,6 +230,23 @@ const servicePortBit = 0x8000;
 function servicePortRules(services: Range): Rule[] {
   const toService = address("to", "in", services);
   return [...flipPort("prerouting", toService, servicePortBit), ...flipPort("output", toService, servicePortBit)];
+}
+
+/**
+ * Only the cluster's other hosts may send to the VXLAN port, since the packets inside may claim any source. Pods must not
+ * send there either: they would arrive with their host's address, and so get past NetworkPolicies.
+ */
+function tunnelRules(range: Range, peers: readonly Range[]): Rule[] {
+  const hosts = peers.filter(({ bits }) => bits === 32);
+  if (hosts.length === 0) return [];
+  const toTunnel = toUdpPort(tunnelPort(range.address));
+  return [
+    ...hosts.flatMap((host): Rule[] => [
+      { hook: "input", expressions: [...toTunnel, ...address("from", "in", host), ...accept()] },
+      { hook: "forward", expressions: [...toTunnel, ...address("to", "in", host), ...drop()] },
+    ]),
+    { hook: "input", expressions: [...toTunnel, ...drop()] },
+  ];
 }
 
 /** Accepts traffic from the cluster's other hosts and their pods. These rules precede those that reject outsiders. */

@@ -14,9 +14,10 @@ const messageTypes = {
   newAddress: 20,
   newRoute: 24,
   deleteRoute: 25,
+  newNeighbour: 28,
   setNeighbours: 67,
 } as const;
-const linkAttribute = { address: 1, name: 3, master: 10, info: 18, families: 26, networkFd: 28 } as const;
+const linkAttribute = { address: 1, name: 3, mtu: 4, master: 10, info: 18, families: 26, networkFd: 28 } as const;
 const infoAttribute = { kind: 1, data: 2 } as const;
 const peerInfo = 1;
 const addressAttribute = { address: 1, local: 2, broadcast: 4 } as const;
@@ -66,6 +67,45 @@ export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uin
       [infoAttribute.kind, "veth"],
       [infoAttribute.data, [[peerInfo, peer]]],
     ]]],
+  });
+}
+
+/** Creates a VXLAN device (RFC 7348) that learns nothing by itself. Fails with EEXIST when it exists. */
+export function vxlanMessage(link: Link, { port, mtu }: { port: number; mtu: number }): Uint8Array<ArrayBuffer> {
+  const vxlan = { id: 1, learning: 7, port: 15 } as const;
+  return encodeMessage({
+    type: messageTypes.newLink,
+    flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
+    head: linkHead(link.index),
+    attributes: [...naming(link), [linkAttribute.mtu, mtu], [linkAttribute.info, [
+      [infoAttribute.kind, "vxlan"],
+      [infoAttribute.data, [[vxlan.id, 1], [vxlan.learning, Uint8Array.of(0)], [
+        vxlan.port,
+        Uint8Array.of(port >> 8, port),
+      ]]],
+    ]]],
+  });
+}
+
+/**
+ * A permanent entry of a link. In the `arp` table, `address` has this hardware address. In the `fdb` of a VXLAN device,
+ * frames for the hardware address are sent to the host at `address`.
+ */
+export function neighbourEntryMessage(
+  table: "arp" | "fdb",
+  { index, address, hardwareAddress }: { index: number; address: Uint8Array; hardwareAddress: Uint8Array },
+): Uint8Array<ArrayBuffer> {
+  const [bridgeFamily, permanent, ofDevice] = [7, 0x80, 2];
+  const head = new Uint8Array(12); // struct ndmsg
+  head[0] = table === "arp" ? internet : bridgeFamily;
+  new DataView(head.buffer).setInt32(4, index, true);
+  head[8] = permanent;
+  head[10] = table === "arp" ? 0 : ofDevice;
+  return encodeMessage({
+    type: messageTypes.newNeighbour,
+    flags: flags.request | flags.acknowledge | flags.create | flags.replace,
+    head,
+    attributes: [[1, address], [2, hardwareAddress]],
   });
 }
 
@@ -170,7 +210,8 @@ export function neighbourMessage(index: number, retryMs: number): Uint8Array<Arr
 export type Route =
   & { readonly to: Range }
   & (
-    | { readonly kind: "gateway"; readonly gateway: Uint8Array }
+    /** With `onLink`, the gateway is taken to be a neighbour on that link, whatever its address. */
+    | { readonly kind: "gateway"; readonly gateway: Uint8Array; readonly onLink?: number }
     /** Directly, by this link. */
     | { readonly kind: "link"; readonly index: number }
     /** Every address of the range is this machine's own. */
@@ -203,6 +244,8 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
   const scopes = { gateway: 0, unreachable: 0, link: 253, local: 254 } as const;
   const kinds = { gateway: 1, link: 1, local: 2, unreachable: 7 } as const;
   const isLocal = route.kind === "local";
+  const onLink = route.kind === "gateway" ? route.onLink : undefined;
+  const onLinkFlag = 4;
   return {
     head: Uint8Array.of(
       internet,
@@ -213,7 +256,7 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
       byAdministrator,
       scopes[route.kind],
       kinds[route.kind],
-      0,
+      onLink === undefined ? 0 : onLinkFlag,
       0,
       0,
       0,
@@ -222,6 +265,7 @@ function routeParts(route: Route): { head: Uint8Array; attributes: Attribute[] }
       ...(route.to.bits === 0 ? [] : [[routeAttribute.destination, route.to.address] as const]),
       ...(route.kind === "gateway" ? [[routeAttribute.gateway, route.gateway] as const] : []),
       ...(route.kind === "link" ? [[routeAttribute.device, route.index] as const] : []),
+      ...(onLink === undefined ? [] : [[routeAttribute.device, onLink] as const]),
       ...(isLocal ? [[routeAttribute.device, loopbackIndex] as const] : []),
     ],
   };

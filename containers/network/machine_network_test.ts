@@ -5,4 +5,6 @@ containerTest(
   async () => {
     await onOwnNetwork(new URL("test_machine.ts", import.meta.url).pathname);
   },
+  {},
+  ["ip", "nsenter"],
 );

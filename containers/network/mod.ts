@@ -11,4 +11,4 @@ export { findFirewall } from "./firewall.ts";
 export { hasDefaultRoute, type KnownRange, readRoutedRanges } from "./host.ts";
 export { createNodeNetwork, type NodeNetwork, type PortRange } from "./node_network.ts";
 export { createPodNetwork, type PodNetwork, type PodNetworkConfig } from "./pod_network.ts";
-export { addPeerRoute, type PeerRoute, removePeerRoute } from "./peer_routes.ts";
+export { addPeerRoute, addTunnelRoute, type PeerRoute, removePeerRoute } from "./peer_routes.ts";

@@ -51,3 +51,20 @@ function indexOf([first = 0, second = 0, worker = 0, host = 0]: Uint8Array): num
 export function hardwareAddress(side: "host" | "sandbox", [a = 0, b = 0, c = 0, d = 0]: Uint8Array): Uint8Array {
   return Uint8Array.of(side === "host" ? 0x0a : 0x0e, 0x58, a, b, c, d);
 }
+
+/**
+ * The VXLAN device of a cluster's /16, such as sp-x64. Its name does not begin as those of the cluster's pods do, so that the
+ * cluster's rules treat it as they treat the host's own network. Its index is that of a worker 255, which never exists.
+ */
+export function tunnelLink(address: Uint8Array): Omit<Link, "hardwareAddress"> {
+  const [first = 0, second = 0] = address;
+  return {
+    index: indexOf(Uint8Array.of(first, second, 255, bridgeHost)),
+    name: `${linkPrefix}x${networkName(address)}`,
+  };
+}
+
+/** Its UDP port, such as 8564 for 10.64. Each cluster has its own, so that its rules say who may send there. */
+export function tunnelPort([, second = 0]: Uint8Array): number {
+  return 8500 + second;
+}

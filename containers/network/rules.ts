@@ -214,6 +214,15 @@ export function ofProtocol(protocol: keyof typeof protocolNumbers): Attribute[] 
   ];
 }
 
+export function toUdpPort(port: number): Attribute[] {
+  const transportHeader = 2;
+  return [
+    ...ofProtocol("UDP"),
+    expression("payload", [[1, register], [2, transportHeader], [3, 2], [4, 2]]),
+    compare(equal, Uint8Array.of(port >> 8, port)),
+  ];
+}
+
 /** The packet goes to another port of the same address: `port ^ bit`. */
 export function flipPort(hook: Rule["hook"], conditions: readonly Attribute[], bit: number): Rule[] {
   const transportHeader = 2;

@@ -5,10 +5,11 @@ import { until } from "../../platform/deno/test_wait.ts";
 import { sandboxSpec, type TestWorld, withWorld } from "../launch/testing.ts";
 import { createClusterNetwork, routeCall, tableCall } from "./cluster_network.ts";
 import { ipv4Bytes, parseRange } from "./addresses.ts";
-import { readLinkNames } from "./host.ts";
+import { readGatewayRoutes, readLinkNames } from "./host.ts";
 import { addressMessage, bridgeMessage, linkUpMessage, loopbackIndex, routeMessage, vethMessage } from "./links.ts";
 import { findFirewall } from "./firewall.ts";
 import { ownLink } from "./own_links.ts";
+import { addPeerRoute, addTunnelRoute, removePeerRoute } from "./peer_routes.ts";
 import { createPodNetwork } from "./pod_network.ts";
 import { deleteTableMessage, drop, replaceTableMessage } from "./rules.ts";
 
@@ -48,6 +49,11 @@ async function runOutside({ launcher, directory }: TestWorld) {
 
 function gatewayRoute(to: string, gateway: string) {
   return routeMessage({ kind: "gateway", to: parseRange(to), gateway: parseRange(`${gateway}/32`).address });
+}
+
+async function inNetworkOf(pid: number, script: string): Promise<void> {
+  const args = ["--target", String(pid), "--net", "sh", "-ec", script];
+  ok((await new Deno.Command("nsenter", { args, stderr: "inherit" }).output()).success, script);
 }
 
 const server = `mkdir -p /www/cgi-bin
@@ -147,6 +153,35 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   equal(await ask(stranger.pid, machine, 8080), "program");
   await rejects(askFromMachine("10.64.240.10"));
   await Promise.all([exact.shutdown(), balancer.shutdown(), anywhere.shutdown()]);
+
+  // A host behind a router. Its end of the tunnel is made by iproute2, and its link carries less than the usual MTU.
+  const peer = { machine: "198.51.100.7", podCidr: "10.64.9.0/24" };
+  await inNetworkOf(
+    beyond.pid,
+    `ip address add ${peer.machine}/32 dev lo
+    ip address add 10.64.9.5/32 dev lo
+    ip route del 10.64.1.7; ip route del 10.64.1.1
+    ip link add vx address 0a:58:c6:33:64:07 mtu 1450 type vxlan id 1 dstport 8564 local ${peer.machine} remote ${machine}
+    ip link set vx up
+    ip route add 10.64.0.0/22 via ${machine} dev vx onlink src 10.64.9.5
+    ip neighbour add ${machine} lladdr 0a:58:cb:00:71:02 dev vx`,
+  );
+  await inNetworkOf(Deno.pid, "ip link set uplink0 mtu 1400");
+  const allow = (...peers: string[]) =>
+    createClusterNetwork({ ...cluster, peers: async () => peers }, { launcher, disk }).setUp();
+  await allow(`${peer.machine}/32`, peer.podCidr);
+  await rejects(addPeerRoute(peer, { launcher }));
+  for (let i = 0; i < 2; i++) await addTunnelRoute(peer, { machine, nodeAddress: "10.64.1.1" }, { launcher });
+  equal(await ask(far, "10.64.9.5"), "10.64.2.7", "a pod behind the tunnel sees the pod's own address");
+  equal(await askFromMachine("10.64.9.5"), "10.64.1.1");
+  equal(await ask(beyond.pid, "10.64.1.7"), "10.64.9.5");
+  processes.push(await launcher.start(world.spec("nc -l -p 81 -e wc -c", { sandboxPid: beyond.pid })));
+  const upload = "head -c 1000000 /dev/zero | nc -w 5 10.64.9.5 81";
+  await until(async () => (await world.run(upload, { sandboxPid: far })).stdout.trim() === "1000000");
+  await allow("198.51.100.8/32", peer.podCidr);
+  await rejects(askFromMachine("10.64.9.5"), "the tunnel takes packets from the cluster's hosts only");
+  await removePeerRoute(peer, { launcher });
+  ok(!(await readGatewayRoutes(disk)).some(({ to }) => to.address[2] === 9));
 
   // What other firewalls of the machine do is noticed.
   const test = () => findFirewall({ ...cluster, directory: `${directory}/firewall`, marks: {} }, { launcher, disk });
