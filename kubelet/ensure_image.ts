@@ -7,6 +7,7 @@ import { goDuration } from "./core/backoff.ts";
 import { parseImage, pullPolicyOf, shouldPull } from "./core/image.ts";
 import { credentialsFor, loginsOf, type RegistryLogin } from "./core/pull_credentials.ts";
 import type { StartFailure } from "./core/types.ts";
+import type { CopyImage } from "./image_puller.ts";
 import type { NodeContext } from "./node_context.ts";
 import type { ImageInfo } from "./runtime/types.ts";
 
@@ -37,6 +38,23 @@ export async function ensureImage(
   }
   const policy = pullPolicyOf(name, wanted.policy);
   const present = await node.runtime.imageStatus(name.reference).catch(() => null);
+  /** A copy that fails must not fall back to a registry, whose image of the same name may be a stranger's. */
+  const copyFrom = async (machines: Parameters<CopyImage>[1]): Promise<ImageResult | null> => {
+    if (present !== null || policy === "Always") return null;
+    try {
+      const copied = await node.copyImage?.(name.reference, machines) && await node.runtime.imageStatus(name.reference);
+      if (!copied) return null;
+      recordEvent("Normal", "Pulled", `Copied image "${image}" from another machine of the cluster`);
+      return { ok: true, image: copied };
+    } catch (error) {
+      const message = `Failed to copy image "${image}" from another machine: ${errorMessage(error)}`;
+      recordEvent("Warning", "Failed", message);
+      return failed("ErrImagePull", message);
+    }
+  };
+  // A worker is trusted less than a registry: it supplies only what cannot be had elsewhere.
+  const copied = await copyFrom("controlPlanes") ?? (policy === "Never" ? await copyFrom("workers") : null);
+  if (copied !== null) return copied;
   if (!shouldPull(policy, present !== null)) {
     if (present !== null) {
       recordEvent(
@@ -63,6 +81,8 @@ export async function ensureImage(
     );
     return { ok: true, image: pulled.image };
   } catch (error) {
+    const fromWorker = await copyFrom("workers");
+    if (fromWorker !== null) return fromWorker;
     const message = errorMessage(error);
     recordEvent("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
     return failed("ErrImagePull", message);

@@ -35,3 +35,6 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
     },
   };
 }
+
+/** Copies an image that was built or loaded on another machine into this one's store. Returns false if none has it. */
+export type CopyImage = (reference: string, from: "controlPlanes" | "workers") => Promise<boolean>;

@@ -3,7 +3,7 @@ import type { Node, Pod, Service, Taint } from "../api/gen/types.ts";
 import { isMirrorPod } from "../api/pods.ts";
 import { nodes, pods, services } from "../api/resources.ts";
 import { createDelegatedAuth, createInformer, type Informer, type RestClient } from "../client/mod.ts";
-import type { Certificates, Component, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
+import type { Certificates, Component, HttpHandler, Platform, Timer, TlsIdentity } from "../platform/mod.ts";
 import type { NodeDescription } from "./core/node.ts";
 import { defaultThresholds, parseThresholds, simulatedThresholds } from "./core/eviction/thresholds.ts";
 import { whyUnreadable } from "./core/readable.ts";
@@ -22,6 +22,7 @@ import { HollowRuntime } from "./runtime/hollow.ts";
 import { openRuntime, type RuntimeConfig } from "./runtime/open.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
+import type { CopyImage } from "./image_puller.ts";
 import { Manifests } from "./static_pods/manifests.ts";
 import { createUsage } from "./usage.ts";
 import { createNodeRoot } from "./volumes/node_root.ts";
@@ -81,6 +82,10 @@ export interface KubeletDeps extends Platform {
   readonly certificates?: Certificates;
   /** How probes and hooks reach pods; needed by runtimes whose pods can be reached. */
   readonly probes?: Pick<HandlerDeps, "callHttps" | "dialHttp2">;
+  /** Serves the paths below `/machine/`, and authorizes their requests itself. */
+  readonly machineHandler?: HttpHandler;
+  /** Absent: the cluster has one machine. */
+  readonly copyImage?: CopyImage | undefined;
 }
 
 export const defaultAllowedPeers: readonly string[] = ["kube-apiserver"];
@@ -156,6 +161,7 @@ class Kubelet {
         nodeName: this.#config.nodeName,
         auth: createDelegatedAuth({ anonymous: false }, this.#deps),
         streams: network.streams,
+        machineHandler: this.#deps.machineHandler,
         usage: runtime.stats === undefined ? null : createUsage({
           nodeName: this.#config.nodeName,
           clock,

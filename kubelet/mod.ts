@@ -4,3 +4,4 @@ export type { ContainerParts } from "./runtime/container/open.ts";
 export type { Program } from "./runtime/process/images.ts";
 export { parseThresholds } from "./core/eviction/thresholds.ts";
 export type { CriParts } from "./runtime/cri/runtime.ts";
+export type { CopyImage } from "./image_puller.ts";

@@ -15,7 +15,7 @@ import type { PodOnNode } from "./core/usage.ts";
 import type { LifecycleTimings, ObservedPod } from "./core/types.ts";
 import type { HandlerDeps } from "./handlers.ts";
 import { ImageGcManager } from "./image_gc.ts";
-import { createImagePuller } from "./image_puller.ts";
+import { type CopyImage, createImagePuller } from "./image_puller.ts";
 import * as limits from "./limits.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { NodeContext } from "./node_context.ts";
@@ -56,6 +56,7 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly handlers: HandlerDeps | null;
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
+  readonly copyImage?: CopyImage | undefined;
   /** What the node has left. */
   readonly observe: () => Promise<Observations>;
   /** Of the disk that images lie on; null: they take none. */
@@ -101,6 +102,7 @@ export class NodeAgent {
       allocatable: node.allocatable,
       runtime,
       puller: createImagePuller(runtime, clock),
+      copyImage: deps.copyImage,
       volumes: deps.volumes,
       files: deps.files,
       facts: {

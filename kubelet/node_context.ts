@@ -4,7 +4,7 @@ import type { Semaphore } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import type { LifecycleTimings, ResizeRefusal } from "./core/types.ts";
 import type { NodeFacts } from "./core/isolation.ts";
-import type { ImagePuller } from "./image_puller.ts";
+import type { CopyImage, ImagePuller } from "./image_puller.ts";
 import type { KubeletMetrics } from "./metrics.ts";
 import type { PodFiles } from "./pod_files.ts";
 import type { ProberDeps } from "./prober.ts";
@@ -19,6 +19,7 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly allocatable: Readonly<Record<string, string>>;
   readonly runtime: ContainerRuntime;
   readonly puller: ImagePuller;
+  readonly copyImage?: CopyImage | undefined;
   readonly volumes: Volumes;
   /** Null on hollow nodes: nothing would read them. */
   readonly files: PodFiles | null;

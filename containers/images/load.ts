@@ -29,12 +29,14 @@ export async function loadImages(
   storage: ImageStorage,
   { disk, archives }: { readonly disk: Disk; readonly archives: Archives },
   source: LoadSource,
+  name?: string,
 ): Promise<StoredImage[]> {
   const archive = source instanceof ReadableStream
     ? await readStream(storage.content, archives, source)
     : await readDirectory(storage.content, disk, source.directory);
-  if (archive.documents.has("index.json")) return await loadLayout(storage, archive);
-  if (archive.documents.has("manifest.json")) return await loadDockerArchive(storage, archive);
+  const only = name === undefined ? undefined : [name];
+  if (archive.documents.has("index.json")) return await loadLayout(storage, archive, only);
+  if (archive.documents.has("manifest.json")) return await loadDockerArchive(storage, archive, only);
   throw new ImageError(
     "invalid",
     "this is no container image: neither an archive of docker save (manifest.json) nor an OCI layout (index.json)",
@@ -165,7 +167,7 @@ function tagsByConfig({ documents, blobs }: Archive): Map<Digest, string[]> {
   return tags;
 }
 
-async function loadLayout(storage: ImageStorage, archive: Archive): Promise<StoredImage[]> {
+async function loadLayout(storage: ImageStorage, archive: Archive, only?: string[]): Promise<StoredImage[]> {
   const index = parseManifest(archive.documents.get("index.json") ?? new Uint8Array(0), "index.json");
   if (index.kind !== "index" || index.manifests.length === 0) {
     throw new ImageError("invalid", "the OCI layout holds no image: its index.json names none");
@@ -177,7 +179,7 @@ async function loadLayout(storage: ImageStorage, archive: Archive): Promise<Stor
   for (const descriptor of chosen) {
     const manifest = await imageManifest(storage, descriptor);
     const { config } = manifest;
-    const names = namesOf(descriptor) ?? tags.get(config) ?? [];
+    const names = only ?? namesOf(descriptor) ?? tags.get(config) ?? [];
     loaded.push(await admit(storage, { manifest: manifest.digest, names, what: names[0] ?? "the archive's image" }));
   }
   return loaded;
@@ -217,7 +219,11 @@ function dockerEntries(document: Uint8Array | undefined): { config: string; laye
 }
 
 /** Archives of docker before 25 have no manifest of the registry's kind: one is written for them. */
-async function loadDockerArchive(storage: ImageStorage, { documents, blobs }: Archive): Promise<StoredImage[]> {
+async function loadDockerArchive(
+  storage: ImageStorage,
+  { documents, blobs }: Archive,
+  only?: string[],
+): Promise<StoredImage[]> {
   const loaded: StoredImage[] = [];
   for (const { config, layers, names } of dockerEntries(documents.get("manifest.json"))) {
     const partOf = (path: string) => {
@@ -236,7 +242,7 @@ async function loadDockerArchive(storage: ImageStorage, { documents, blobs }: Ar
       layers: layers.map((path) => ({ mediaType: mediaTypes.ociLayer, ...partOf(path) })),
     };
     const digest = await storage.content.putDocument(utf8(JSON.stringify(manifest)));
-    loaded.push(await admit(storage, { manifest: digest, names, what: names[0] ?? config }));
+    loaded.push(await admit(storage, { manifest: digest, names: only ?? names, what: names[0] ?? config }));
   }
   if (loaded.length === 0) throw new ImageError("invalid", "the archive holds no image: its manifest.json names none");
   return loaded;

@@ -122,7 +122,8 @@ export async function createImageStore(
       return record === null ? null : storedImage(content, await unpacked(record));
     },
     list: async () => (await catalog.read()).images.map((record) => storedImage(content, record)),
-    load: async (source: LoadSource) => await locks.shared("content", () => loadImages(storage, parts, source)),
+    load: async (source: LoadSource, { name } = {}) =>
+      await locks.shared("content", () => loadImages(storage, parts, source, name)),
     pull: async (name, pullOptions = {}) =>
       await locks.shared("content", () => pullImage(storage, parts, registries, name, pullOptions), pullOptions.signal),
     async push(asked, options = {}) {

@@ -96,7 +96,11 @@ export interface ImageStore {
   /** Gives an image another name, which whoever has it loses. */
   tag(nameOrId: string, name: string): Promise<StoredImage>;
   /** A `docker save` archive or an OCI layout: a tar stream, compressed or not, or a layout's directory. */
-  load(source: ReadableStream<Uint8Array> | { readonly directory: string }): Promise<StoredImage[]>;
+  load(
+    source: ReadableStream<Uint8Array> | { readonly directory: string },
+    /** `name`, in full, takes the place of all names in the archive. */
+    options?: { readonly name?: string },
+  ): Promise<StoredImage[]>;
   /** One archive that is both: what `docker load` takes and an OCI layout. */
   save(names: readonly string[]): Promise<ReadableStream<Uint8Array>>;
   history(name: string): Promise<HistoryStep[]>;

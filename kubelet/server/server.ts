@@ -34,6 +34,7 @@ export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "
   readonly usage: Usage | null;
   /** Common names of client certificates that may ask for more than /healthz. */
   readonly allowedPeers: readonly string[];
+  readonly machineHandler?: HttpHandler | undefined;
 }
 
 /** The sub-resource of nodes that whoever reads a path must be allowed to get. */
@@ -55,6 +56,7 @@ export function createKubeletHandler(deps: KubeletServerDeps): HttpHandler {
   return async (request, context) => {
     const url = new URL(request.url);
     if (url.pathname === "/healthz") return plain(200, "ok");
+    if (url.pathname.startsWith("/machine/") && deps.machineHandler) return await deps.machineHandler(request, context);
     const subresource = Object.hasOwn(readable, url.pathname) ? readable[url.pathname] : undefined;
     if (subresource !== undefined) {
       if (isAllowedPeer(context)) return await measured(url.pathname, deps);
