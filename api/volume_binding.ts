@@ -15,11 +15,17 @@ export const bindingMarks = {
   selectedNode: "volume.kubernetes.io/selected-node",
 } as const;
 
-/** Who makes the volumes that lie on the disk of the cluster's own machine. */
+/** Who makes the volumes that are directories on one of the cluster's machines. */
 export const localProvisioner = "sauropod.dev/local";
 
-/** On nodes that do not share that disk. */
+/** On nodes that do not share the first machine's disk. */
 export const otherDiskLabel = "sauropod.dev/other-machine";
+
+/**
+ * On nodes that serve their machine's volumes to other machines: the Node's own name, or "" on the first machine. As an
+ * annotation of a local volume, it names the machine too.
+ */
+export const diskLabel = "sauropod.dev/disk";
 
 const classAnnotation = "volume.beta.kubernetes.io/storage-class";
 

@@ -92,18 +92,25 @@ export async function leave(spec: ClusterSpec): Promise<void> {
     });
   }
   const { node, server } = spec.joined;
+  await requireNoVolumes(spec.name);
   await down(spec.name);
   ok(`${node} has left the cluster at ${server}`);
   note("its pods are recreated on other nodes if they have a controller");
 }
 
-async function leaveControlPlane({ name }: ClusterSpec, machine: string): Promise<void> {
+async function requireNoVolumes(name: string): Promise<void> {
   const volumes = `${dataDirectory(name)}/${layout.volumes}`;
-  if ((await entriesOf(volumes) ?? []).some((entry) => !entry.startsWith("."))) {
+  const entries = [...await entriesOf(volumes) ?? [], ...await entriesOf(`${volumes}/.snapshots`) ?? []];
+  if (entries.some((entry) => !entry.startsWith("."))) {
     throw failedError(`The data of local volumes are on this machine, in ${volumes}`, {
-      hint: `delete their claims first; deno task cluster down --name ${name} leaves the cluster and deletes them`,
+      hint:
+        `delete their claims and snapshots first; deno task cluster down --name ${name} leaves the cluster and deletes them`,
     });
   }
+}
+
+async function leaveControlPlane({ name }: ClusterSpec, machine: string): Promise<void> {
+  await requireNoVolumes(name);
   const control = liveControl(name);
   await refreshRoster(control);
   if (!(await control.readSpec()).isRemoved) await removeMachine(control, machine, defaultWaitMs);

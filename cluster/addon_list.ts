@@ -31,11 +31,8 @@ export interface AddOnDefinition {
 /** The certificate that a Secret of kube-system holds, or a new one for that host. */
 export type CertificateFor = (wanted: { readonly secret: string; readonly host: string }) => Promise<KeyPair>;
 
-/**
- * For claims that name no class. All workers share this machine's disk, so that a volume need not wait until it is known
- * where its pod runs.
- */
-const defaultClass: StorageClass = {
+/** For claims that name no class. While all workers share a disk, a volume need not wait for its pod's node. */
+export const defaultClass: StorageClass = {
   metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
   provisioner: localProvisioner,
   reclaimPolicy: "Delete",
@@ -66,7 +63,12 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
   storage: {
     summary: "a default StorageClass for PVCs",
     isUsual: true,
-    objects: async () => [[storageClasses, defaultClass]],
+    objects: async ({ roster }) => [
+      [
+        storageClasses,
+        roster === undefined ? defaultClass : { ...defaultClass, volumeBindingMode: "WaitForFirstConsumer" },
+      ],
+    ],
   },
   snapshots: {
     summary: "VolumeSnapshots",

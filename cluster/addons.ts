@@ -1,3 +1,6 @@
+import type { StorageClass } from "../api/gen/types.ts";
+import { storageClasses } from "../api/resources.ts";
+import { localProvisioner, waitsForConsumer } from "../api/volume_binding.ts";
 import type { Manifest } from "../addons/common/mod.ts";
 import type { Secret } from "../api/gen/types.ts";
 import { secrets } from "../api/resources.ts";
@@ -5,7 +8,7 @@ import { isAlreadyExists, isNotFound } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import type { Program } from "../kubelet/mod.ts";
 import { selfSigned } from "../platform/deno/mod.ts";
-import { addOnList } from "./addon_list.ts";
+import { addOnList, defaultClass } from "./addon_list.ts";
 import { usageError } from "./errors.ts";
 import { type AddOn, addOns } from "./model/add_ons.ts";
 import { authorityDays } from "./model/limits.ts";
@@ -71,6 +74,20 @@ export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promis
   for (const name of spec.addOns ?? []) {
     for (const manifest of await objectsOf(name, spec, client)) await createIfMissing(manifest, client);
   }
+}
+
+/**
+ * Makes the default StorageClass wait for a claim's first pod, so that volumes spread over the machines as pods do. The
+ * mode is immutable, so the class is replaced; after a crash in between, `start` creates it again.
+ */
+export async function delayVolumeBinding(client: RestClient): Promise<void> {
+  const { items } = await client.list<StorageClass>(storageClasses, {});
+  const old = items.find((each) => each.metadata?.name === defaultClass.metadata?.name);
+  if (old?.provisioner !== localProvisioner || waitsForConsumer(old)) return;
+  const { name = "", labels = {}, annotations = {} } = old.metadata ?? {};
+  await client.delete(storageClasses, name);
+  const replaced = { ...old, metadata: { name, labels, annotations }, volumeBindingMode: "WaitForFirstConsumer" };
+  await createIfMissing([storageClasses, replaced], client);
 }
 
 /** A kind that was only just defined is not served at once. */

@@ -101,3 +101,6 @@ export const runningKubeletGraceMs = 50_000;
 export const consumerWaitMs = 7_500;
 /** A pod that was marked as disrupted and is not deleted within this loses the mark (upstream's). */
 export const staleDisruptionMs = 120_000;
+
+/** How long a kubelet lets a request for a volume wait, before it responds that the work goes on. */
+export const remoteVolumeWaitMs = 5_000;

@@ -2,7 +2,7 @@ import { fromUtf8 } from "../base/bytes.ts";
 import type { Disk, Platform, Processes } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 
-/** Where volumes lie that the cluster makes itself: a directory each, on the disk that all of its workers share. */
+/** Where volumes lie that the cluster makes itself: a directory each, on the disk that the workers of one machine share. */
 export interface LocalVolumes {
   /** @return the directory's path */
   make(name: string): Promise<string>;

@@ -46,6 +46,7 @@ import {
 } from "./volumes.ts";
 
 export { createLocalVolumes, type LocalVolumes } from "./local_volumes.ts";
+export { connectLocalVolumes, serveLocalVolumes } from "./remote_volumes.ts";
 
 export { detachedJws } from "./bootstrap_tokens.ts";
 

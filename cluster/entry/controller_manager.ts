@@ -1,23 +1,28 @@
-import type { Component } from "../../platform/mod.ts";
+import type { Component, HttpClient } from "../../platform/mod.ts";
 import { certificates } from "../../platform/deno/mod.ts";
-import { createLocalVolumes } from "../../controllers/mod.ts";
-import { dataDirectory, layout } from "../home.ts";
+import { connectLocalVolumes } from "../../controllers/mod.ts";
 import { createKubeletLiveness } from "../components/kubelet_liveness.ts";
 import { startControllerManagerInstance } from "../wiring/controller_manager.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, readIdentity, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
+import { openLocalVolumes } from "./_volumes.ts";
 
 export async function controllerManager(entry: Entry): Promise<Component> {
   const { spec, platform } = entry;
   const tls = readIdentity("controller-manager");
+  let kubelets: HttpClient | undefined;
   const manager = startControllerManagerInstance(entry, {
     isKubeletRunning: createKubeletLiveness(entry.dataDirectory),
     signing: { certificates, authority: { cert: tls.ca, key: readPkiFile("ca.key") } },
-    localVolumes: createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`, {
-      ...platform,
-      path: Deno.env.get("PATH") ?? "/usr/bin:/bin",
-    }),
+    localVolumes: spec.joined === undefined ? openLocalVolumes(entry) : undefined,
+    volumesOf({ status }) {
+      const host = status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
+      const origin = `https://${host}:${status?.daemonEndpoints?.kubeletEndpoint?.Port}`;
+      // A connection of HTTP/1.1 is dropped with a request that times out, so none stays with a machine that lost power.
+      kubelets ??= platform.network.http.client({ tls, direct: true, http2: false });
+      return connectLocalVolumes(origin, kubelets, platform.timers);
+    },
     connectCsi: csiConnector(entry),
   });
   return await withMetrics(entry, manager, { tls, client: manager.client });

@@ -1,18 +1,20 @@
-import type { Component } from "../../platform/mod.ts";
-import type { PodNetwork } from "../../containers/mod.ts";
-import { type ContainerParts, startKubelet } from "../../kubelet/mod.ts";
+import type { RestClient } from "../../client/types.ts";
+import type { Component, TlsIdentity } from "../../platform/mod.ts";
+import type { ImageStore, PodNetwork } from "../../containers/mod.ts";
+import { type ContainerParts, type KubeletDeps, startKubelet } from "../../kubelet/mod.ts";
 import { callHttps, certificates, http2, loadArchives } from "../../platform/deno/mod.ts";
 import { addOnPrograms } from "../addons.ts";
 import { criOf } from "../components/cri.ts";
 import { hasManyIds } from "../rootless/ids.ts";
 import { layout } from "../home.ts";
-import { cgroupNameOf, kubeletPort, proxyMetricsPort } from "../model/addresses.ts";
+import { cgroupNameOf, hasOtherMachines, kubeletPort, podPrefix, proxyMetricsPort } from "../model/addresses.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
 import { runtimeOf } from "../model/runtimes.ts";
+import { hasControlPlane, topologyOf } from "../model/topology.ts";
 import { isRootless } from "../model/spec.ts";
 
 /**
@@ -32,11 +34,12 @@ export async function kubelet(entry: Entry): Promise<Component> {
   const client = componentClient("kubelet", apiTransport(entry, { tls, http2: true }), "msgpack");
   const kept = await maintainWorkerNetwork(entry);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
+  const containers = kept === null || !managesContainers ? undefined : await containersOf(entry, kept.network);
   const component = startKubelet({
     ...config,
     // Kubernetes's signers give a joined machine's kubelet one certificate to ask with and another to answer with.
     tls: hasPkiFile(`${nodeName}-serving.crt`) ? readIdentity(`${nodeName}-serving`) : tls,
-    ...(kept === null || !managesContainers ? {} : { containers: await containersOf(entry, kept.network) }),
+    ...containers && { containers },
     ...(usesCriSocket ? { cri: { ...criOf(spec), builtIn } } : {}),
     programs: addOnPrograms,
     hasOneUser: idsOf(spec) === "one",
@@ -51,6 +54,7 @@ export async function kubelet(entry: Entry): Promise<Component> {
     certificates,
     connectCsi: csiConnector(entry),
     probes: { callHttps, dialHttp2: http2.dial },
+    ...hasOtherMachines(spec) && await machineDeps(entry, { client, tls, images: containers?.images }),
   });
   return {
     ready: component.ready,
@@ -58,6 +62,30 @@ export async function kubelet(entry: Entry): Promise<Component> {
       kept?.stop();
       await component.stop();
     },
+  };
+}
+
+/** What a kubelet needs in a cluster of several machines. */
+async function machineDeps(
+  entry: Entry,
+  { client, tls, images }: { client: RestClient; tls: TlsIdentity; images: ImageStore | undefined },
+): Promise<Pick<KubeletDeps, "machineHandler" | "copyImage">> {
+  const { spec, currentSpec, platform: { network, timers } } = entry;
+  const { createMachineHandler } = await import("../machines/kubelet_api.ts");
+  const { createImageCopier } = await import("../machines/images.ts");
+  const volumes = async () => (await import("./_volumes.ts")).openLocalVolumes(entry);
+  return {
+    machineHandler: createMachineHandler({ volumes, images, timers }),
+    copyImage: images && createImageCopier({
+      images,
+      client,
+      connect: () => network.http.client({ tls, direct: true, http2: false }),
+      timers,
+      machine: spec.joined?.node ?? "",
+      podPrefix: podPrefix(spec),
+      controlPlanes: () =>
+        topologyOf(currentSpec()).machines.filter(hasControlPlane).map(({ address }) => address ?? ""),
+    }),
   };
 }
 

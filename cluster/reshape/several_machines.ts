@@ -1,5 +1,6 @@
 /** Changes to a running cluster that has, or is to have, control planes on several machines. */
 import { must } from "../../base/assert.ts";
+import { delayVolumeBinding } from "../addons.ts";
 import { failedError, usageError } from "../errors.ts";
 import { applySpec, markStale, replaceComponent } from "../lifecycle/cluster_control.ts";
 import { freeMemberPort } from "../machines/control_plane_join.ts";
@@ -33,6 +34,7 @@ export async function openToControlPlanes(reshaping: Reshaping, machineName: str
   const { spec, client, waitMs, tell } = reshaping;
   if (spec.roster === undefined) {
     await requireExtensible(reshaping);
+    await delayVolumeBinding(client);
     const fields = rosterFields(reshaping, machineName);
     await reshaping.issueCertificates({ ...spec, ...fields });
     const components = (await reshaping.status()).components.toSorted((a, b) =>

@@ -1,9 +1,9 @@
 import { uninitializedTaint } from "../../api/cloud.ts";
-import { otherDiskLabel } from "../../api/volume_binding.ts";
+import { diskLabel, otherDiskLabel } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
 import { hasDns } from "../addons.ts";
-import { dnsServiceAddress } from "../model/addresses.ts";
+import { dnsServiceAddress, hasOtherMachines } from "../model/addresses.ts";
 import { tcpEndpoint } from "../model/topology.ts";
 import type { InstanceContext } from "./context.ts";
 
@@ -17,7 +17,10 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     port: tcpEndpoint(instance).port,
     runtime: spec.runtime,
     containerObstacle: spec.containerObstacle,
-    ...(spec.joined === undefined ? {} : { labels: { [otherDiskLabel]: "true" } }),
+    labels: {
+      ...spec.joined && { [otherDiskLabel]: "true" },
+      ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
+    },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     hasOwnRoot: spec.isolateNodes === true,
     dataDirectory: `${dataDirectory}/data/${instance.name}`,

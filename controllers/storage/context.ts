@@ -13,6 +13,8 @@ export interface Storage extends SnapshotKinds {
   readonly informers: Informers;
   readonly client: RestClient;
   readonly drivers: Drivers;
+  /** Whether this process runs on the cluster's first machine. */
+  readonly runsOnFirst: boolean;
 }
 
 const wording: ReadonlySet<string> = new Set(["message", "time", "resourceVersion"]);

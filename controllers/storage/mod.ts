@@ -2,23 +2,21 @@
 import type { RestClient } from "../../client/mod.ts";
 import { csiInProcess } from "../../platform/csi/mod.ts";
 import type { Informers } from "../informers.ts";
-import type { LocalVolumes } from "../local_volumes.ts";
 import type { Controller } from "../runner.ts";
 import { attachDetachController } from "./attach_detach.ts";
 import { attacher } from "./attacher.ts";
 import { capacityPublisher } from "./capacity.ts";
 import { volumeDeleter } from "./deleter.ts";
 import { type ConnectCsi, Drivers } from "./drivers.ts";
-import { localDriver } from "./local_driver.ts";
+import { type LocalDisks, localDriver } from "./local_driver.ts";
 import { provisioner } from "./provisioner.ts";
 import { modifier, resizer } from "./resizer.ts";
 import { followSnapshotKinds } from "./snapshot_kinds.ts";
 import { snapshotController, sourceProtection } from "./snapshots.ts";
 import { snapshotter } from "./snapshotter.ts";
 
-export interface StorageConfig {
-  /** Makes the volumes of classes with our provisioner; absent: claims wait for somebody else's. */
-  readonly localVolumes?: LocalVolumes;
+/** Without any disks, the claims of classes with our provisioner wait for somebody else's. */
+export interface StorageConfig extends LocalDisks {
   /** Reaches the socket that a CSIDriver names; absent: every driver needs its sidecars. */
   readonly connectCsi?: ConnectCsi;
 }
@@ -26,14 +24,20 @@ export interface StorageConfig {
 export function storageControllers(
   informers: Informers,
   client: RestClient,
-  { localVolumes, connectCsi }: StorageConfig,
+  { localVolumes, volumesOf, connectCsi }: StorageConfig,
 ): { readonly controllers: readonly Controller[]; readonly attachDetach: Controller; readonly drivers: Drivers } {
   const drivers = new Drivers(
     informers.csiDrivers,
-    localVolumes && csiInProcess(localDriver(localVolumes)),
+    (localVolumes ?? volumesOf) && csiInProcess(localDriver({ localVolumes, volumesOf }, () => informers.nodes.list())),
     connectCsi,
   );
-  const storage = { informers, client, drivers, ...followSnapshotKinds(informers) };
+  const storage = {
+    informers,
+    client,
+    drivers,
+    runsOnFirst: localVolumes !== undefined,
+    ...followSnapshotKinds(informers),
+  };
   const all = [
     provisioner,
     volumeDeleter,

@@ -10,6 +10,7 @@ import { grpcCode, GrpcError } from "../../platform/grpc/mod.ts";
 import { type Action, decide, setFinalizer } from "../core/action.ts";
 import { cloneOrigin, type Origin, restoreOrigin } from "../core/storage/data_source.ts";
 import { storageIndex } from "../core/storage/indexes.ts";
+import { chooseMachine, machineParameter } from "../core/storage/machines.ts";
 import { annotate, claimKeyOf, dataSourceOf, eventAction, finalizers, provisionerOf } from "../core/storage/objects.ts";
 import { orderVolume, volumeFor, volumeNameFor, type VolumeOrder } from "../core/storage/provision.ts";
 import { contentNameOf } from "../core/storage/snapshot.ts";
@@ -110,9 +111,20 @@ async function provision(storage: Storage, claim: Claim): Promise<Action[]> {
     return [];
   }
   return [
-    { kind: "create", info: persistentVolumes, object: await create(storage.client, driver, order) },
+    {
+      kind: "create",
+      info: persistentVolumes,
+      object: await create(storage.client, driver, placed(storage, claim, order)),
+    },
     eventAction(claimsInfo, claim, "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${order.name}`),
   ];
+}
+
+function placed({ informers, runsOnFirst }: Storage, { metadata }: Claim, order: VolumeOrder): VolumeOrder {
+  if (order.driver !== localProvisioner) return order;
+  const selectedNode = metadata?.annotations?.[bindingMarks.selectedNode];
+  const machine = chooseMachine(metadata?.uid ?? "", selectedNode, { nodes: informers.nodes.list(), runsOnFirst });
+  return { ...order, parameters: { ...order.parameters, [machineParameter]: machine } };
 }
 
 function originOf({ informers, snapshots, contents }: Storage, claim: Claim): Origin | string | undefined {

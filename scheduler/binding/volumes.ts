@@ -1,6 +1,6 @@
-import type { PersistentVolume } from "../../api/gen/types.ts";
-import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
-import { bindingMarks, isKeptFor } from "../../api/volume_binding.ts";
+import type { Node, PersistentVolume } from "../../api/gen/types.ts";
+import { nodes, persistentVolumeClaims, persistentVolumes } from "../../api/resources.ts";
+import { bindingMarks, isKeptFor, isReachedFrom } from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import type { UnboundClaim } from "../core/volume_needs.ts";
 import type { VolumeSources } from "../core/volumes.ts";
@@ -47,6 +47,13 @@ export function volumeBinder(client: RestClient, { claims, volumes, promised }: 
     // A provisioner takes the mark away to ask for another node.
     await until(() => isBound() || !isMarked(), limits.volumeBindMs);
     if (!isBound()) throw new Error(`binding volumes: provisioning failed for PVC "${name}"`);
+    // A copy may have been made where its source lies.
+    const made = () => volumes.get(claims.get(key)?.spec?.volumeName ?? "");
+    await until(() => made() !== undefined, limits.volumeBindMs);
+    const volume = made();
+    if (volume?.spec?.nodeAffinity !== undefined && !isReachedFrom(volume, await client.get<Node>(nodes, node))) {
+      throw new Error(`binding volumes: pv "${volume.metadata?.name}" node affinity doesn't match node "${node}"`);
+    }
   }
 
   function bind(unbound: UnboundClaim, binding: Binding): Promise<void> {

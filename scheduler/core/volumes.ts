@@ -15,6 +15,7 @@ import {
   bestVolume,
   bindingMarks,
   classOf,
+  diskLabel,
   isReachedFrom,
   localProvisioner,
   otherDiskLabel,
@@ -131,9 +132,9 @@ function provisions({ provisioner }: Readonly<StorageClass>): boolean {
 
 function provisionsOn(storageClass: Readonly<StorageClass>, node: Readonly<Node>): boolean {
   const { provisioner, allowedTopologies = [] } = storageClass;
-  if (!provisions(storageClass) || (provisioner === localProvisioner && labelOf(node, otherDiskLabel) !== undefined)) {
-    return false;
-  }
+  // The kubelet of a joined machine makes no volumes if it is of an earlier release.
+  const lacksDisk = labelOf(node, otherDiskLabel) !== undefined && labelOf(node, diskLabel) === undefined;
+  if (!provisions(storageClass) || (provisioner === localProvisioner && lacksDisk)) return false;
   return allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions: all = [] }) =>
       all.length > 0 && all.every(({ key, values = [] }) => values.some((value) => value === labelOf(node, key)))

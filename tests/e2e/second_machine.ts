@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { busybox } from "../../containers/launch/testing.ts";
 import { run, TestHome } from "./harness.ts";
 
 export const homeAddress = "192.168.77.1";
@@ -88,7 +89,75 @@ export async function tryMachine(machine: Deno.ChildProcess, { home, ask, client
   await admit({ podSelector: {} });
   await home.until("and lets through whom it names", async () => /"pod":"echo-/.test(await byName()));
 
+  await tryVolumesAndImages(home, away);
+
   const left = await away.cluster(["leave", "--name", "elsewhere"]);
   assert.equal(left.code, 0, left.stderr);
   await home.until("the node has gone", async () => (await home.kubectl(["get", "node", "away"])).code !== 0);
+}
+
+/** Each machine builds an image, and the other runs it. A volume and its clone lie on the joined machine. */
+async function tryVolumesAndImages(home: TestHome, away: TestHome): Promise<void> {
+  for (const [machine, name] of [[home, "from-home:1"], [away, "from-away:1"]] as const) {
+    const context = `${machine.home}/context`;
+    await Deno.mkdir(context);
+    await Deno.copyFile(busybox, `${context}/busybox`);
+    await Deno.writeTextFile(`${context}/Dockerfile`, `FROM scratch\nCOPY busybox /\nENV NAME=${name}`);
+    const built = await machine.cluster(["image", "build", context, "-t", name]);
+    assert.equal(built.code, 0, built.stderr);
+  }
+  const apply = (...objects: object[]) => home.apply(objects.map((each) => JSON.stringify(each)).join("\n"));
+  const claim = (name: string, more: object = {}) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name },
+    spec: {
+      storageClassName: "near",
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Mi" } },
+      ...more,
+    },
+  });
+  /** Runs a script with the claim of the same name at /data, where the scheduler puts it. */
+  async function output(name: string, image: string, script: string, placement: object): Promise<string> {
+    const command = ["/busybox", "sh", "-c", script];
+    const container = { name, image, imagePullPolicy: "Never", command, volumeMounts: [{ name, mountPath: "/data" }] };
+    const volumes = [{ name, persistentVolumeClaim: { claimName: name } }];
+    const spec = { restartPolicy: "Never", containers: [container], volumes, ...placement };
+    await apply({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec });
+    await home.ok("wait", "--for=jsonpath={.status.phase}=Succeeded", `pod/${name}`, "--timeout=60s");
+    return await home.ok("logs", name);
+  }
+  const on = (node: string) => ({ nodeSelector: { "kubernetes.io/hostname": node } });
+  const preference = { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["away"] }] };
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
+  await apply(
+    {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name: "near" },
+      provisioner: "sauropod.dev/local",
+      volumeBindingMode: "WaitForFirstConsumer",
+    },
+    claim("there"),
+    claim("here"),
+    claim("clone", { dataSource: { kind: "PersistentVolumeClaim", name: "there" } }),
+  );
+  await output("there", "from-home:1", "echo $NAME >/data/file", on("away"));
+  assert.equal(await output("here", "from-away:1", "echo $NAME", on("worker-1")), "from-away:1\n");
+  assert.equal(
+    await output("clone", "from-home:1", "/busybox cat /data/file", { affinity: { nodeAffinity } }),
+    "from-home:1\n",
+  );
+  const directories = async () =>
+    (await Array.fromAsync(Deno.readDir(`${away.home}/clusters/elsewhere/volumes`))).filter(({ name }) =>
+      name[0] !== "."
+    );
+  assert.equal((await directories()).length, 2);
+  assert.match(
+    (await away.cluster(["leave", "--name", "elsewhere"])).stderr,
+    /data of local volumes are on this machine/,
+  );
+  await home.ok("delete", "pod,pvc", "there", "here", "clone");
+  await home.until("the volumes are deleted where they lie", async () => (await directories()).length === 0);
 }

@@ -8,7 +8,7 @@ import { formatMicroTime, formatTime } from "../../api/time.ts";
 import { admin, start, type StartOptions, type TestServer } from "../../apiserver/testing.ts";
 import { createRestClient, type RestClient, type Transport } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
-import { startControllerManager } from "../../controllers/mod.ts";
+import { type LocalVolumes, startControllerManager } from "../../controllers/mod.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { createMetrics } from "../../platform/metrics.ts";
 import type { Component, Metrics } from "../../platform/mod.ts";
@@ -41,6 +41,8 @@ export class World implements AsyncDisposable {
   readonly running = new Set<string>();
   /** Directories of volumes that the controllers made. */
   readonly volumes = new Set<string>();
+  /** The volumes of other machines, by node. */
+  readonly otherDisks = new Map<string, LocalVolumes>();
   /** What GET answers in place of an extension API server, by path and query. */
   readonly served = new Map<string, unknown>();
   /** Watches of Leases drop the events that contain one of these texts. */
@@ -92,6 +94,7 @@ export class World implements AsyncDisposable {
         make: (name) => Promise.resolve(`/volumes/${this.volumes.add(name) && name}`),
         remove: (name) => Promise.resolve(void this.volumes.delete(name)),
       },
+      volumesOf: ({ metadata }) => this.otherDisks.get(metadata?.name ?? "") ?? assert.fail("no such machine"),
       onRole: (role) => void (state.role = role),
     }, {
       client,

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
-import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
-import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
-import { localProvisioner } from "../../api/volume_binding.ts";
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
+import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
+import { bindingMarks, diskLabel, isReachedFrom, localProvisioner, otherDiskLabel } from "../../api/volume_binding.ts";
+import { connectLocalVolumes, serveLocalVolumes } from "../../controllers/mod.ts";
+import type { HttpClient } from "../../platform/mod.ts";
 import { World } from "./controllers_world.ts";
 
 const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
@@ -44,4 +46,44 @@ Deno.test("a claim gets a volume of the default class, keeps it while a pod uses
     "claims and volumes are gone with the pod",
   );
   assert.equal(world.volumes.size, 0, "and so are the data");
+});
+
+Deno.test("a local volume is made and deleted on its pod's machine, which may be slow, or down for a while", async () => {
+  await using world = await World.begin();
+  const { client, server: { time } } = world;
+  for (const name of ["n1", "away"]) await world.addNode(name);
+  const labels = { [otherDiskLabel]: "true", [diskLabel]: "away" };
+  await client.patch(nodes, { name: "away" }, "merge", { metadata: { labels } });
+  const done: string[] = [];
+  const handler = serveLocalVolumes({
+    make: (name) => time.sleep(12_000).then(() => `/away/${done.push("make") && name}`),
+    remove: async () => void done.push("remove"),
+  }, time);
+  let isDown = false;
+  const fetch: HttpClient["fetch"] = (url, init) =>
+    isDown ? Promise.reject(new Error("no route")) : handler(new Request(url, init));
+  world.otherDisks.set("away", connectLocalVolumes("https://away", { fetch }, time));
+  await client.create<StorageClass>(storageClasses, {
+    metadata: { name: "near" },
+    provisioner: localProvisioner,
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  await client.create<PersistentVolumeClaim>(persistentVolumeClaims, {
+    metadata: { name: "data", namespace: "default", annotations: { [bindingMarks.selectedNode]: "away" } },
+    spec: { ...spec, storageClassName: "near" },
+  });
+  const volumes = () => world.list<PersistentVolume>(persistentVolumes);
+  await world.pass(14_000);
+  const [volume = {}] = await volumes();
+  assert.equal(volume.spec?.hostPath?.path, `/away/${volume.metadata?.name}`);
+  const reaching = (await world.list<Node>(nodes)).filter((node) => isReachedFrom(volume, node));
+  assert.deepEqual(reaching.map(({ metadata }) => metadata?.name), ["away"]);
+
+  isDown = true;
+  await client.delete(persistentVolumeClaims, "data", "default");
+  await world.pass(2_000);
+  assert.equal((await volumes())[0]?.status?.phase, "Released", "the volume stays while its data do");
+  isDown = false;
+  await world.pass(4_000);
+  assert.deepEqual([done, world.volumes.size, await volumes()], [["make", "remove"], 0, []]);
 });

@@ -4,8 +4,9 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { formatQuantity, quantityFromInteger } from "../../../api/quantity.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { snapshotGroup } from "../../../api/snapshots.ts";
-import { bindingMarks, localProvisioner } from "../../../api/volume_binding.ts";
+import { bindingMarks, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
 import { type Action, eventsFor, type PendingEvent } from "../action.ts";
+import { formatHandle } from "./machines.ts";
 
 export const finalizers = {
   /** On a claim, from before a driver is asked for its volume until a PersistentVolume records the answer. */
@@ -21,7 +22,8 @@ export const finalizers = {
 /** Whose volume it is, and what it is called there. A local volume goes by its name, never by its path. */
 export function driverVolume(volume: Readonly<PersistentVolume> | undefined): CSIPersistentVolumeSource | undefined {
   if (volume?.metadata?.annotations?.[bindingMarks.provisionedBy] !== localProvisioner) return volume?.spec?.csi;
-  return { driver: localProvisioner, volumeHandle: volume.metadata.name ?? "" };
+  const { name = "", annotations } = volume.metadata;
+  return { driver: localProvisioner, volumeHandle: formatHandle({ name, machine: annotations[diskLabel] ?? "" }) };
 }
 
 export function areBound(

@@ -7,10 +7,11 @@ import type {
   StorageClass,
   VolumeAttributesClass,
 } from "../../../api/gen/types.ts";
-import { bindingMarks, classOf, localProvisioner, otherDiskLabel } from "../../../api/volume_binding.ts";
+import { bindingMarks, classOf, diskLabel, localProvisioner } from "../../../api/volume_binding.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { type Origin, requestedBytes } from "./data_source.ts";
+import { affinityToMachine, parseHandle } from "./machines.ts";
 import { finalizers, provisionerOf, sizeText } from "./objects.ts";
 import { driverParameters, rememberSecret, reserved, secretMarks, secretOf, type Texts } from "./parameters.ts";
 import { affinityTo, allowedTopologies } from "./topology.ts";
@@ -138,12 +139,12 @@ export interface MadeVolume {
 
 export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolume {
   const { name, driver, spec: { csi, ...spec }, secrets: { provisioner, modify, ...references } } = order;
-  const nodeSelectorTerms = [{ matchExpressions: [{ key: otherDiskLabel, operator: "DoesNotExist" }] }];
+  const machine = driver === localProvisioner ? parseHandle(made.handle).machine : "";
   // A local volume is a host path, so that kubelets need no driver for it.
   const source: PersistentVolumeSpec = driver === localProvisioner
     ? {
       hostPath: { path: made.attributes["path"] ?? "", type: "DirectoryOrCreate" },
-      nodeAffinity: { required: { nodeSelectorTerms } },
+      nodeAffinity: affinityToMachine(machine),
     }
     : {
       csi: { ...csi, ...references, driver, volumeHandle: made.handle, volumeAttributes: made.attributes },
@@ -151,6 +152,7 @@ export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolum
     };
   const annotations = {
     [bindingMarks.provisionedBy]: driver,
+    ...machine === "" ? {} : { [diskLabel]: machine },
     ...rememberSecret(secretMarks.volume, provisioner),
     ...rememberSecret(secretMarks.modify, modify),
   };

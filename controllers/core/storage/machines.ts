@@ -1,0 +1,65 @@
+/** On which machine a local volume or snapshot lies. A machine is named after its Node; "" is the cluster's first. */
+import { hasCondition } from "../../../api/conditions.ts";
+import type { Node, VolumeNodeAffinity } from "../../../api/gen/types.ts";
+import { hollowNodeLabel } from "../../../api/simulated.ts";
+import { diskLabel, otherDiskLabel } from "../../../api/volume_binding.ts";
+import { utf8 } from "../../../base/bytes.ts";
+import { crc32c } from "../../../base/crc32c.ts";
+
+/** The parameter of CreateVolume that names the machine for an empty volume. A copy lies with its source. */
+export const machineParameter = diskLabel;
+
+export interface LocalHandle {
+  readonly name: string;
+  readonly machine: string;
+}
+
+/** `NAME@MACHINE`, or `NAME` on the first machine. */
+export function formatHandle({ name, machine }: LocalHandle): string {
+  return machine === "" ? name : `${name}@${machine}`;
+}
+
+export function parseHandle(handle: string): LocalHandle {
+  const at = handle.indexOf("@");
+  return at < 0 ? { name: handle, machine: "" } : { name: handle.slice(0, at), machine: handle.slice(at + 1) };
+}
+
+export function affinityToMachine(machine: string): VolumeNodeAffinity {
+  const requirement = machine === ""
+    ? { key: otherDiskLabel, operator: "DoesNotExist" }
+    : { key: diskLabel, operator: "In", values: [machine] };
+  return { required: { nodeSelectorTerms: [{ matchExpressions: [requirement] }] } };
+}
+
+function machineOf({ metadata }: Readonly<Node>): string {
+  return metadata?.labels?.[otherDiskLabel] === undefined ? "" : metadata.name ?? "";
+}
+
+/** Whether the node's kubelet is up and does the work on its machine's volumes. */
+function servesVolumes(node: Readonly<Node>): boolean {
+  return node.metadata?.labels?.[diskLabel] !== undefined && hasCondition(node, "Ready");
+}
+
+export function serverOn(machine: string, nodes: readonly Readonly<Node>[]): Readonly<Node> | undefined {
+  return nodes.find((node) => machineOf(node) === machine && servesVolumes(node));
+}
+
+export function hasLeft(machine: string, nodes: readonly Readonly<Node>[]): boolean {
+  return !nodes.some((node) => machineOf(node) === machine && node.metadata?.labels?.[hollowNodeLabel] !== "true");
+}
+
+/**
+ * The machine for a new volume: that of its pod's node. Without a pod it is the first machine, or while that is down,
+ * one that the claim's UID picks.
+ * @param view.runsOnFirst this controller runs on the first machine, which is therefore up
+ */
+export function chooseMachine(
+  claimUid: string,
+  selectedNode: string | undefined,
+  { nodes, runsOnFirst }: { readonly nodes: readonly Readonly<Node>[]; readonly runsOnFirst: boolean },
+): string {
+  const selected = nodes.find(({ metadata }) => metadata?.name === selectedNode);
+  if (selected !== undefined) return machineOf(selected);
+  const machines = nodes.filter(servesVolumes).map(machineOf).sort();
+  return runsOnFirst || machines.includes("") ? "" : machines[crc32c(utf8(claimUid)) % machines.length] ?? "";
+}

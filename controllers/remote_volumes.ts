@@ -1,0 +1,82 @@
+/** Local volumes of another machine: the HTTP handler that its kubelet serves, and the controller manager's client. */
+import { errorMessage } from "../base/errors.ts";
+import { record, text } from "../base/json.ts";
+import { abortAfter, raceTimeout } from "../platform/async/mod.ts";
+import { grpcCode, GrpcError } from "../platform/grpc/mod.ts";
+import type { HttpClient, Timers } from "../platform/mod.ts";
+import * as limits from "./limits.ts";
+import type { LocalVolumes } from "./local_volumes.ts";
+
+/** Followed by `?operation=...&name=...&from=...`. Every operation is idempotent. */
+const volumesPath = "/machine/volumes";
+
+function operationsOf({ make, remove, copies }: LocalVolumes, name: string, from: string) {
+  const names = { from, to: name };
+  return new Map<string, (() => Promise<unknown>) | undefined>(Object.entries({
+    make: () => make(name),
+    remove: () => remove(name),
+    save: copies && (() => copies.save(names)),
+    restore: copies && (() => copies.restore(names)),
+    clone: copies && (() => copies.clone(names)),
+    sizeOf: copies && (() => copies.sizeOf(name)),
+    discard: copies && (() => copies.discard(name)),
+  }));
+}
+
+/** A copy may outlast any request. The response is then 202, and the next request waits for the same copy. */
+export function serveLocalVolumes(volumes: LocalVolumes, timers: Timers): (request: Request) => Promise<Response> {
+  const running = new Map<string, Promise<{ result?: unknown; error?: string }>>();
+  return async (request) => {
+    const { search, searchParams } = new URL(request.url);
+    const { operation = "", name = "", from = "" } = Object.fromEntries(searchParams);
+    const work = operationsOf(volumes, name, from).get(operation);
+    if (request.method !== "POST" || work === undefined) {
+      return Response.json({ error: "no such operation" }, { status: 400 });
+    }
+    const outcome = running.getOrInsertComputed(
+      search,
+      () =>
+        work().then((result) => ({ result }), (error) => ({ error: errorMessage(error) }))
+          .finally(() => running.delete(search)),
+    );
+    const body = await raceTimeout(timers, limits.remoteVolumeWaitMs, outcome, () => null);
+    return Response.json(body ?? {}, { status: body === null ? 202 : body.error === undefined ? 200 : 500 });
+  };
+}
+
+/** @param origin of the machine's kubelet. A call rejects with Unavailable if its outcome is unknown. */
+export function connectLocalVolumes(origin: string, http: Pick<HttpClient, "fetch">, timers: Timers): LocalVolumes {
+  async function post(query: URLSearchParams): Promise<{ status: number; body: unknown }> {
+    using deadline = abortAfter(timers, 2 * limits.remoteVolumeWaitMs);
+    try {
+      const response = await http.fetch(`${origin}${volumesPath}?${query}`, {
+        method: "POST",
+        signal: deadline.signal,
+      });
+      const isJson = response.headers.get("content-type")?.includes("json");
+      return { status: response.status, body: isJson ? await response.json() : { error: await response.text() } };
+    } catch (cause) {
+      throw new GrpcError(grpcCode.unavailable, `cannot reach ${origin}: ${errorMessage(cause)}`, { cause });
+    }
+  }
+  async function call(operation: string, name: string, from = ""): Promise<unknown> {
+    for (;;) {
+      const { status, body } = await post(new URLSearchParams({ operation, name, from }));
+      if (status === 200) return record(body).result;
+      if (status !== 202) throw new Error(text(record(body).error));
+    }
+  }
+  const copy = (operation: string) => ({ from, to }: { from: string; to: string }) =>
+    call(operation, to, from).then(text);
+  return {
+    make: (name) => call("make", name).then(text),
+    remove: async (name) => void await call("remove", name),
+    copies: {
+      save: copy("save"),
+      restore: copy("restore"),
+      clone: copy("clone"),
+      sizeOf: (name) => call("sizeOf", name).then((size) => typeof size === "number" ? size : null),
+      discard: async (name) => void await call("discard", name),
+    },
+  };
+}
