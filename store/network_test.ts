@@ -90,7 +90,7 @@ Deno.test("a member is back within 2 s after a partition of 3 minutes", async ()
 });
 
 Deno.test("no election is held at a round trip of 20 ms and 1 % loss", async () => {
-  const machines = new Machines(Number(Deno.env.get("LOSS_SEED") ?? 1));
+  const machines = new Machines();
   machines.world.network.setDefaultLink({ delayMs: 10, jitterMs: 2, lossRate: 0.01 });
   await machines.startAll();
   const { term } = machines.status("a");

@@ -7,6 +7,7 @@ import { noConfiguration } from "../raft/configuration.ts";
 import { raftLimits } from "../raft/limits.ts";
 import type { Message } from "../raft/messages.ts";
 import { maxCommandBytes } from "../replica/limits.ts";
+import { Routes } from "../routes.ts";
 import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
 import {
   lingerTicks,
@@ -16,6 +17,7 @@ import {
   snapshotStallTicks,
   snapshotWindowChunks,
 } from "./limits.ts";
+import { PeerLink } from "./peer_link.ts";
 import { SnapshotReceiver, SnapshotSender } from "./snapshot_transfer.ts";
 import { Transport, type TransportEvents } from "./transport.ts";
 
@@ -240,4 +242,32 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
   equal(transport.connected("new0"), false);
   equal(transport.connected("new1"), true);
   await world.complete(transport.close());
+});
+
+Deno.test("a peer of version 4 gets only frames that it can decode, and keeps its connection while it is heard", async () => {
+  const world = createWorld({ seed: 1 });
+  const codes: (number | undefined)[] = [];
+  await world.complete(
+    world.host("b").platform.network.frames.listen("tcp:b:1", {}, (connection) => {
+      connection.onFrame = (bytes) => void codes.push(bytes[0]);
+    }),
+  );
+  const peerLink = new PeerLink({
+    routes: new Routes(world.host("a").platform.network.frames, {}),
+    address: "tcp:b:1",
+    tickMs: 100,
+    hello: { kind: "hello", version: protocolVersions.oldest, clusterId: "c", ...link, address: "" },
+    onOpened() {},
+    onLost() {},
+    onRefused() {},
+    onUnreachable() {},
+    onWelcome() {},
+  });
+  for (let tick = 0; tick < 100; tick++) {
+    peerLink.tick();
+    peerLink.heardOtherwise();
+    await world.run(world.nowMs + 100);
+  }
+  const [hello, chunkAck] = [1, 3];
+  deepEqual(codes, [hello, chunkAck]);
 });

@@ -75,7 +75,7 @@ Deno.test("a local volume is made and deleted on its pod's machine, which may be
   const volumes = () => world.list<PersistentVolume>(persistentVolumes);
   await world.pass(14_000);
   const [volume = {}] = await volumes();
-  assert.equal(volume.spec?.hostPath?.path, `/away/${volume.metadata?.name}`);
+  assert.deepEqual(volume.spec?.hostPath, { path: `/away/${volume.metadata?.name}`, type: "Directory" });
   const reaching = (await world.list<Node>(nodes)).filter((node) => isReachedFrom(volume, node));
   assert.deepEqual(reaching.map(({ metadata }) => metadata?.name), ["away"]);
 

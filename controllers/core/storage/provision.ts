@@ -143,7 +143,8 @@ export function volumeFor(order: VolumeOrder, made: MadeVolume): PersistentVolum
   // A local volume is a host path, so that kubelets need no driver for it.
   const source: PersistentVolumeSpec = driver === localProvisioner
     ? {
-      hostPath: { path: made.attributes["path"] ?? "", type: "DirectoryOrCreate" },
+      // A new machine may take the name of a lost one, and must not present an empty directory as its volume.
+      hostPath: { path: made.attributes["path"] ?? "", type: machine === "" ? "DirectoryOrCreate" : "Directory" },
       nodeAffinity: affinityToMachine(machine),
     }
     : {
