@@ -12,6 +12,8 @@ export async function createNodeRoot(disk: Disk, root: string, nodeName: string)
   // The last that is written.
   if (await disk.inspect(`${root}/etc/hostname`) !== null) return;
   for (const path of directories) {
+    // A link that a pod has put there would lead to the host's files.
+    if (((await disk.inspect(root + path))?.kind ?? "directory") !== "directory") return;
     await disk.mkdir(root + path);
     await disk.setMode(root + path, path === "/tmp" ? 0o1777 : 0o755);
   }
