@@ -1,4 +1,4 @@
-import { nameFlag, path, stretchFlag, waitFlag } from "../flags.ts";
+import { atMost, duration, nameFlag, path, stretchFlag, waitFlag } from "../flags.ts";
 import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
 
 const save = clusterVerb({
@@ -27,8 +27,28 @@ const restore = verb({
   },
 });
 
+const schedule = clusterVerb({
+  name: "schedule",
+  summary: "save backups at an interval while the cluster runs, and remove the oldest",
+  destroys: true,
+  flags: {
+    every: { value: "<duration>", help: "the interval", parse: duration, default: 12 * 3_600_000, defaultText: "12h" },
+    keep: { value: "<n>", help: "how many backups stay", parse: atMost(1_000), max: 1_000, default: 5 },
+    off: { help: "save no more; the files stay" },
+  },
+  async run(cluster, { every, keep, off }) {
+    await (await import("../backup_schedule.ts")).schedule(cluster, off ? null : { everyMs: every, keep });
+  },
+});
+
+const list = clusterVerb({
+  name: "list",
+  summary: "show the schedule, and the backups that it has saved on this machine",
+  run: async (cluster) => (await import("../backup_schedule.ts")).list(cluster),
+});
+
 export const backupVerbs: VerbGroup = {
   name: "backup",
   summary: "save and restore a whole cluster",
-  verbs: [save, restore],
+  verbs: [save, restore, schedule, list],
 };

@@ -26,6 +26,7 @@ import { nodeVerbs } from "./node.ts";
 import { open } from "./open.ts";
 import { recover } from "./recover.ts";
 import { scale } from "./scale.ts";
+import { serviceVerbs } from "./service.ts";
 import { snapshotVerbs } from "./snapshot.ts";
 import { start } from "./start.ts";
 import { status } from "./status.ts";
@@ -51,6 +52,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   scale,
   nodeVerbs,
   upgrade,
+  serviceVerbs,
   addonsVerbs,
   configVerbs,
   kubeconfig,

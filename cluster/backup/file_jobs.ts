@@ -20,7 +20,8 @@ export interface FileJob {
 
 /** @returns the fingerprint of the directory; null after `unpack` */
 export async function runFileJob(spec: ClusterSpec, job: FileJob): Promise<string | null> {
-  if (!isRootless(spec)) return await runHere(job);
+  // A scheduled backup runs in the cluster's own user namespace.
+  if (!isRootless(spec) || Deno.uid() === 0) return await runHere(job);
   const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/backup_files.ts"), JSON.stringify(job));
   const { program, args } = inUserNamespace(command, (await findIdMappings()).ids);
   const { success, stdout, stderr } = await new Deno.Command(program, { args: [...args] }).output();

@@ -107,6 +107,9 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
     renewByRequest(joined, { directory, now }, { ...platform, client: adminClient(spec, platform) });
 }
 
+const backups = new AbortController();
+void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
+
 forgetStart(platform.timers);
 let ending = false;
 onSignals(() => {
@@ -117,4 +120,5 @@ onSignals(() => {
   supervisor.stop();
 });
 await supervisor.stopped;
+backups.abort();
 Deno.exit(0);

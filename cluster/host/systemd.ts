@@ -70,7 +70,7 @@ export async function endsAtLogout({ hasScope }: { readonly hasScope: boolean })
 }
 
 /** Also after `su` or in cron, where the variable that leads to the user's manager is unset or another user's. */
-function managerCommand(program: string, args: readonly string[], isUsers: boolean): Command {
+export function managerCommand(program: string, args: readonly string[], isUsers: boolean): Command {
   if (!isUsers) return { program, args };
   return { program: "env", args: [`XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, "--user", ...args] };
 }

@@ -79,6 +79,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly storeOnly?: boolean;
   /** What the apiservers were told beyond the default. */
   readonly apiServer?: ApiServerOptions;
+  /** Absent: none. Null: it was ended, which other machines must learn. */
+  readonly backupSchedule?: BackupSchedule | null;
   /** What the schedulers were told; absent: the default profile alone. */
   readonly schedulerProfiles?: readonly ProfileSettings[];
   /** Of a million requests so many begin a trace; absent: none does by itself. */
@@ -141,6 +143,12 @@ export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" |
 /** Whether the whole cluster runs in an ordinary user's own user, mount and network namespaces (docs/rootless.md). */
 export function isRootless({ enclosed }: Pick<ClusterSpec, "enclosed">): boolean {
   return enclosed === true;
+}
+
+export interface BackupSchedule {
+  readonly everyMs: number;
+  /** How many backups stay; at least 1. */
+  readonly keep: number;
 }
 
 export interface CloudSpec {

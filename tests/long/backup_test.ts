@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { tryRead } from "../../cluster/host/files.ts";
+import { verifyBackup } from "../../cluster/backup/archive.ts";
+import { exists, tryRead } from "../../cluster/host/files.ts";
 import { isStopped } from "../../cluster/host/process_state.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { until } from "../../platform/deno/test_wait.ts";
@@ -82,6 +83,18 @@ asRootInOwnNetwork(import.meta.url, () => {
       assert.doesNotMatch(await test.ok("get", "configmaps"), /later/);
       assert.equal(await finished(), once);
       await assert.rejects(Deno.stat(`${root}/restore`), Deno.errors.NotFound);
+    });
+
+    await t.step("the supervisor saves a scheduled backup, and removes the oldest", async () => {
+      const { clusterId } = JSON.parse(await Deno.readTextFile(`${root}/cluster.json`));
+      const old = `${test.home}/clusters/.backups/default/${clusterId.slice(0, 8)}-2020-01-01T00.00.00Z.backup`;
+      await Deno.mkdir(old.replace(/[^/]+$/, ""), { recursive: true });
+      await Deno.writeTextFile(old, "");
+      await test.clusterOk("backup", "schedule", "--keep", "1");
+      await until(() => !exists(old), { description: "the old backup is removed", timeoutMs: 60_000 });
+      const [path = ""] = /\/\S+\.backup$/m.exec(await test.clusterOk("backup", "list")) ?? [];
+      assert.equal(verifyBackup(path).spec.clusterId, clusterId);
+      assert.match(await test.clusterOk("backup", "schedule", "--off"), /saves no/);
     });
 
     await t.step("addresses that are in use are refused, and nothing is made", async () => {

@@ -1,0 +1,83 @@
+/** `cluster service`: a systemd unit that starts the cluster at boot. */
+import { resolve } from "node:path";
+import { fromUtf8 } from "../base/bytes.ts";
+import { outputWithin } from "../cluster/deadlines.ts";
+import { failedError } from "../cluster/errors.ts";
+import { homeDirectory, layout, readTextIfPresent, writeTextAtomic } from "../cluster/home.ts";
+import { unitMarker, unitName, unitText } from "../cluster/host/service_unit.ts";
+import { hasSystemd, isLingering, managerCommand } from "../cluster/host/systemd.ts";
+import { kubeconfigPaths } from "../cluster/kubeconfig/files.ts";
+import { engineFlags } from "../cluster/model/engine_flags.ts";
+import { denoRun, ownProgram } from "../cluster/program.ts";
+import { checkName } from "../cluster/spec_file.ts";
+import { note, ok, print, progress } from "./output.ts";
+
+const isUsers = Deno.uid() !== 0;
+/** `enable --now` waits for `start`. */
+const systemctlMs = 180_000;
+
+function unitDirectory(): string {
+  if (!isUsers) return "/etc/systemd/system";
+  return `${Deno.env.get("XDG_CONFIG_HOME") || `${Deno.env.get("HOME")}/.config`}/systemd/user`;
+}
+
+function textFor(name: string): string {
+  const home = resolve(homeDirectory());
+  const inherited = ["HOME", "PATH", "DENO_DIR"].map((key) => [key, Deno.env.get(key)]).filter(([, value]) => value);
+  const KUBECONFIG = kubeconfigPaths().map((path) => resolve(path)).join(":");
+  return unitText({
+    name,
+    specPath: `${home}/${name}/${layout.spec}`,
+    command: denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts")),
+    environment: { ...Object.fromEntries(inherited), KUBECONFIG, SAUROPOD_HOME: home, DENO_NO_UPDATE_CHECK: "1" },
+    isUsers,
+  });
+}
+
+async function systemctl(...words: string[]): Promise<void> {
+  const { program, args } = managerCommand("systemctl", words, isUsers);
+  const { success, stderr } = await outputWithin("systemctl", systemctlMs, program, { args: [...args], stdin: "null" });
+  if (!success) throw failedError(`systemctl ${words.join(" ")} failed: ${fromUtf8(stderr).trim()}`);
+}
+
+/** @returns whether the unit is there @throws CliError if it is somebody else's, or that of another home's cluster */
+async function requireOwnUnit(name: string): Promise<boolean> {
+  const path = `${unitDirectory()}/${unitName(name)}`;
+  const present = await readTextIfPresent(path);
+  const conditionOf = (text: string) => /^ConditionPathExists=.*/m.exec(text)?.[0];
+  if (present === null) return false;
+  if (present.startsWith(unitMarker) && conditionOf(present) === conditionOf(textFor(name))) return true;
+  throw failedError(`${path} was not written for this cluster, and is left alone`);
+}
+
+export async function install(name: string, onlyPrint: boolean): Promise<void> {
+  const text = textFor(name);
+  if (onlyPrint) return print(text.trimEnd());
+  if (!hasSystemd()) {
+    throw failedError("systemd does not run this machine", {
+      hint: "--print shows the commands for another init system",
+    });
+  }
+  if ([ownProgram.deno, ownProgram.file("")].some((path) => path.includes("/_npx/"))) {
+    throw failedError("This program lies in npx's cache, which npm may empty before the next boot", {
+      hint: "install the package with npm install --global, and run that",
+    });
+  }
+  await requireOwnUnit(name);
+  await Deno.mkdir(unitDirectory(), { recursive: true });
+  await writeTextAtomic(`${unitDirectory()}/${unitName(name)}`, text, 0o644);
+  await systemctl("daemon-reload");
+  // Only an active unit stops the cluster in good order at shutdown.
+  await systemctl("enable", "--now", unitName(name));
+  ok(`${unitName(name)} starts cluster "${name}" at boot`);
+  if (isUsers && !await isLingering()) note("It starts only when you log in, until you run: loginctl enable-linger");
+}
+
+/** Also after `down`. */
+export async function uninstall(name: string): Promise<void> {
+  if (!await requireOwnUnit(checkName(name))) return progress(`There is no ${unitName(name)}: nothing to remove`);
+  await systemctl("disable", "--now", unitName(name));
+  await Deno.remove(`${unitDirectory()}/${unitName(name)}`);
+  await systemctl("daemon-reload");
+  ok(`Removed ${unitName(name)}; deno task cluster start --name ${name} resumes the cluster`);
+}

@@ -1,0 +1,23 @@
+import { nameFlag } from "../flags.ts";
+import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
+
+const install = clusterVerb({
+  name: "install",
+  summary: "write and enable a systemd unit that starts the cluster now and at boot",
+  onWorkers: true,
+  flags: { print: { help: "print the unit, and change nothing" } },
+  run: async ({ name }, { print }) => (await import("../service.ts")).install(name, print),
+});
+
+const uninstall = verb({
+  name: "uninstall",
+  summary: "stop the cluster's unit and remove it; the cluster's data stay",
+  flags: { name: nameFlag },
+  run: async ({ name }) => (await import("../service.ts")).uninstall(name),
+});
+
+export const serviceVerbs: VerbGroup = {
+  name: "service",
+  summary: "run the cluster as a systemd service",
+  verbs: [install, uninstall],
+};

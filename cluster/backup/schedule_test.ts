@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { backupDirectory, isDue, prune, removeDrafts, scheduledBackups, scheduledPath } from "./schedule.ts";
+
+const hour = 3_600_000;
+
+Deno.test("isDue() waits for the interval after the newest backup, and ignores those from the future", () => {
+  const at = (...hours: number[]) => hours.map((each) => ({ path: "", savedAtMs: each * hour }));
+  const due = [at(), at(1, 9), at(1, 8), at(1, 99)].map((backups) => isDue(backups, 12 * hour, 20 * hour));
+  assert.deepEqual(due, [true, false, true, true]);
+});
+
+Deno.test("prune() removes only this cluster's oldest scheduled backups, and never the one just saved", async () => {
+  const [home, before] = [await Deno.makeTempDir(), Deno.env.get("SAUROPOD_HOME")];
+  Deno.env.set("SAUROPOD_HOME", home);
+  try {
+    const spec = { name: "a", clusterId: "11111111-x" };
+    const at = (hours: number) => scheduledPath(spec, hours * hour);
+    const foreign = [
+      scheduledPath({ ...spec, clusterId: "22222222" }, 0),
+      `${at(0)}.mine`,
+      at(0).replace(/\.backup$/, "-x.backup"),
+    ];
+    const draft = `${at(5)}.11111111.tmp`;
+    await Deno.mkdir(backupDirectory(spec), { recursive: true });
+    for (const path of [...[1, 2, 3, 4].map(at), ...foreign, draft]) await Deno.writeTextFile(path, "");
+    await prune(spec, at(1), 3); // as after a clock was set back
+    await removeDrafts(spec);
+    assert.deepEqual((await scheduledBackups(spec)).map(({ path }) => path), [at(1), at(3), at(4)]);
+    for (const path of foreign) await Deno.stat(path);
+    await assert.rejects(Deno.stat(draft), Deno.errors.NotFound);
+  } finally {
+    if (before === undefined) Deno.env.delete("SAUROPOD_HOME");
+    else Deno.env.set("SAUROPOD_HOME", before);
+    await Deno.remove(home, { recursive: true });
+  }
+});

@@ -1,0 +1,20 @@
+/** Saves one scheduled backup, and then removes the oldest. argv: the cluster's name. */
+import { errorMessage } from "../../base/errors.ts";
+import { saveCluster } from "../backup/save.ts";
+import { backupDirectory, prune, removeDrafts, scheduledPath } from "../backup/schedule.ts";
+import { toolPlatform } from "../lifecycle/lifecycle.ts";
+import { requireSpec } from "../spec_file.ts";
+
+async function save(name: string): Promise<void> {
+  const platform = toolPlatform();
+  const spec = await requireSpec(name);
+  const path = scheduledPath(spec, platform.clock.now());
+  await Deno.mkdir(backupDirectory(spec), { recursive: true, mode: 0o700 });
+  await removeDrafts(spec);
+  await saveCluster({ name, path, withImages: false }, platform);
+  if (spec.backupSchedule) await prune(spec, path, spec.backupSchedule.keep);
+}
+
+if (import.meta.main) {
+  Deno.exit(await save(Deno.args[0] ?? "").then(() => 0, (error) => (console.error(errorMessage(error)), 1)));
+}
