@@ -40,6 +40,7 @@ function goodValues(test: TestHome, verb: string): Readonly<Record<string, strin
     images: "app:1",
     name: "app:2",
     member: "store-0",
+    machine: "worker-1",
     token: "abcdef.0123456789abcdef",
     discoveryTokenCaCertHash: `sha256:${"0".repeat(64)}`,
     server: "127.0.0.1:1",
