@@ -1,10 +1,10 @@
 import { createLocalVolumes, type LocalVolumes } from "../../controllers/mod.ts";
-import { layout } from "../home.ts";
+import { dataDirectory, layout } from "../home.ts";
 import type { Entry } from "./_entry.ts";
 
 /** The local volumes of this machine. */
-export function openLocalVolumes({ dataDirectory, platform }: Entry): LocalVolumes {
-  return createLocalVolumes(platform.disk, `${dataDirectory}/${layout.volumes}`, {
+export function openLocalVolumes({ spec, platform }: Entry): LocalVolumes {
+  return createLocalVolumes(platform.disk, `${dataDirectory(spec.name)}/${layout.volumes}`, {
     ...platform,
     path: Deno.env.get("PATH") ?? "/usr/bin:/bin",
   });
