@@ -9,7 +9,7 @@ import { watermarkPath } from "../components/store_data.ts";
 import type { MachineControl } from "./control.ts";
 import { storeMembers, storeName } from "../model/addresses.ts";
 import { isNewer, otherMachines, ownMachine, serverOf, withMachine } from "../model/roster.ts";
-import { type ClusterSettings, type ClusterSpec, isWorkerOnly, settingsOf } from "../model/spec.ts";
+import { type ClusterSettings, type ClusterSpec, isWorkerOnly, withSettings } from "../model/spec.ts";
 import { ownVersions } from "../supervisor/versions.ts";
 import { changeRoster, directClient, type Published, readRoster } from "./roster_object.ts";
 
@@ -24,7 +24,7 @@ export function withRoster(spec: ClusterSpec, { roster, settings }: Published): 
   const isOut = state === undefined || (state === "leaving" && roster.epoch !== spec.roster?.epoch);
   // A removed machine keeps its last roster and its store id: its data can still be recovered.
   if (spec.machineId !== undefined && isOut) return { ...spec, isRemoved: true };
-  return { ...spec, ...settingsOf(settings), version: 2, roster };
+  return { ...withSettings(spec, settings), version: 2, roster };
 }
 
 /** Gives the members that `after` adds on this machine their certificates, and lets them begin without a log. */

@@ -46,6 +46,8 @@ async function takeStep(store: Store, deps: MembershipDeps, leadership: AbortSig
   // In this order, a learner that the roster does not list was dropped from it, and is not one that has just come.
   const members = await store.membership.list();
   const stored = await publishedRoster(deps.client, deps.currentSpec());
+  // The members above are then those of a store that `recover` has replaced.
+  if (stored.roster.epoch !== deps.currentSpec().roster?.epoch) return false;
   const named = (isLearner: boolean) =>
     new Set(members.filter((each) => each.isLearner === isLearner).map(({ id }) => id));
   const plan = (up: ReadonlySet<string>) =>

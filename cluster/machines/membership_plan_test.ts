@@ -126,6 +126,7 @@ Deno.test("withRoster() adopts only a newer roster of its own cluster, and notic
   assert.equal(withRoster(spec, { roster: next, settings: { ...settings, clusterId: "y" } }), spec);
   const published = { roster: next, settings: { ...settings, evictionHard: "x", port: 2 } };
   assert.deepEqual(withRoster(spec, published), { ...spec, roster: next, evictionHard: "x" });
+  assert.equal(withRoster({ ...spec, evictionHard: "x" }, { roster: next, settings }).evictionHard, undefined);
   for (const roster of [{ ...rosterOf(a, c), serial: 2 }, recoveredRoster(three, "a", 0)]) {
     assert.deepEqual(withRoster(spec, { roster, settings: { ...settings, storeId: "new" } }), {
       ...spec,

@@ -1,7 +1,7 @@
 /** Takes machines out of a cluster: this one, or another that is lost. */
 import { poll } from "../../platform/async/mod.ts";
 import type { RestClient } from "../../client/types.ts";
-import { adminTls } from "../api_access.ts";
+import { adminTls, identityOf } from "../api_access.ts";
 import { defaultWaitMs, stretched } from "../deadlines.ts";
 import { CliError, failedError, notReadyError, usageError } from "../errors.ts";
 import type { MachineControl } from "./control.ts";
@@ -35,6 +35,11 @@ export async function removeMachine(control: MachineControl, name: string, waitM
     const known = machines.length === 0 ? "" : `it has ${machines.map((each) => each.name).join(", ")}; `;
     throw usageError(`The cluster has no control-plane machine "${name}"`, {
       hint: `${known}kubectl delete node removes a worker that is gone`,
+    });
+  }
+  if (machines.every((each) => each === machine || each.state !== "ready")) {
+    throw failedError(`${name} is the cluster's only control-plane machine`, {
+      hint: `deno task cluster down --name ${spec.name} removes the cluster`,
     });
   }
   const overview = await readOverview(control);
@@ -77,6 +82,10 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   if (spec.isRemoved || others.length === 0) return null;
   const untold =
     `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name}`;
+  // Damaged files must not keep `down` from removing them.
+  if (!await Promise.try(() => identityOf(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
+    return untold;
+  }
   if (own.state === "joining") {
     using client = clientOf(spec, others.map(serverOf), control);
     const published = await withdraw(client, own.id).catch(() => null);

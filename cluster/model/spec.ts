@@ -135,6 +135,12 @@ export function settingsOf(spec: ClusterSettings): ClusterSettings {
   return Object.fromEntries(Object.entries(spec).filter(([field]) => !own.has(field))) as ClusterSettings;
 }
 
+/** The spec with these settings in the place of all its own. */
+export function withSettings(spec: ClusterSpec, settings: ClusterSettings): ClusterSpec {
+  const own = Object.entries(spec).filter(([field]) => machineFields.some((each) => each === field));
+  return { ...Object.fromEntries(own) as Pick<ClusterSpec, typeof machineFields[number]>, ...settingsOf(settings) };
+}
+
 /** Whether this machine has joined a cluster without a control plane. It has no keys but its Node's. */
 export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" | "machineId">): boolean {
   return joined !== undefined && machineId === undefined;

@@ -1,7 +1,8 @@
 /** What a cluster of several machines must get through. LOSSES, ORDERS, PARTITION_SECONDS and DELAY_SECONDS shorten it. */
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import type { ConfigMap, Deployment, Lease, Pod, Service } from "../../api/gen/types.ts";
-import { configMaps, deployments, leases, pods, services } from "../../api/resources.ts";
+import { configMaps, deployments, leases, pods, secrets, services } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { readRoster } from "../../cluster/machines/roster_object.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
@@ -342,6 +343,48 @@ asRootInOwnNetwork(import.meta.url, () => {
         });
       }
       assert.match(await b.join(command), /votes once a third/);
+      await t.step("the keys go with their token, and settings reach the other machine", async () => {
+        const hasKeys = async () =>
+          (await client.list(secrets, { namespace: "kube-system" })).items.some(({ metadata }) =>
+            metadata?.name?.startsWith("sauropod-keys-")
+          );
+        assert.ok(await hasKeys());
+        await b.ok("token", "delete", command[3] ?? "");
+        await eventually("the keys are deleted", async () => !await hasKeys());
+        await b.ok("addons", "enable", "dns");
+        await eventually(
+          "a knows of it",
+          async () => /"dns"/.test(await Deno.readTextFile(`${a.directory}/cluster.json`)),
+        );
+      });
+      await t.step("a learner that is left alone recovers the cluster", async () => {
+        await a.powerOff();
+        assert.match(await b.ok("recover"), /recovered \d+ keys/);
+      });
+    },
+  );
+
+  Deno.test(
+    skipIf(requires(faketime || "libfaketime.so.1"), "renewal: running machines renew their certificates in turn"),
+    async () => {
+      await using network = await Network.make();
+      const all = await network.addCluster(...lean, "--isolate-nodes");
+      const endOf = (machine: Machine) =>
+        new X509Certificate(Deno.readTextFileSync(`${machine.directory}/pki/apiserver.crt`)).validToDate.getTime();
+      await Promise.all(all.map((machine) => machine.ok("stop")));
+      const ends = all.map(endOf);
+      // Shortly before the youngest certificate is due, when a third of its year is left.
+      const aheadSeconds = Math.round((Math.max(...ends) - 365 / 3 * 86_400_000 - Date.now()) / 1000) - 50;
+      const env = { LD_PRELOAD: faketime, FAKETIME: `+${aheadSeconds}`, FAKETIME_DONT_FAKE_MONOTONIC: "1" };
+      (await Promise.all(all.map((machine) => machine.run(["start", "--wait", "120s"], env)))).forEach(succeeded);
+      const [, , c] = all;
+      const log = () => Deno.readTextFileSync(`${c.directory}/logs/supervisor.log`);
+      await until(() => /certificates renewed.*replaced[^\n]*proxy-/s.test(log()), {
+        timeoutMs: 240_000,
+        intervalMs: 500,
+      });
+      assert.ok(all.every((machine, i) => endOf(machine) > (ends[i] ?? 0)));
+      await c.untilSurvivesAnyLoss();
     },
   );
 
