@@ -24,6 +24,6 @@ export async function machineRemove(spec: ClusterSpec, name: string, waitMs: num
   }
   await removeMachine(liveControl(spec.name), name, waitMs);
   ok(`removed ${name}, its store members and its Nodes`);
-  note("its disk still holds the cluster's keys and data: run down there, or erase it");
+  note("its disk still holds the cluster's keys, and the only copy of its local volumes; down there deletes both");
   note(survivalSentence(await readMachines(spec)));
 }

@@ -175,7 +175,8 @@ export function requireMembership({ name, isRemoved }: ClusterSpec): void {
   throw failedError(
     `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
     {
-      hint: `deno task cluster down --name ${name} deletes its outdated data, after which it can join again`,
+      hint: `deno task cluster down --name ${name} deletes its data, after which it can join again; ` +
+        `first save what is in ${dataDirectory(name)}/${layout.volumes}, the only copy of its local volumes`,
     },
   );
 }

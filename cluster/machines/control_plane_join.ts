@@ -95,7 +95,7 @@ export async function issueAdmin({ files }: SharedKeys): Promise<{ cert: string;
 export async function enterRoster(
   admin: RestClient,
   entry: Candidate & Pick<RosterMachine, "id" | "apiPort">,
-  waitMs: number,
+  { waitMs, clockAheadMs }: { readonly waitMs: number; readonly clockAheadMs: number },
   platform: Platform,
 ): Promise<Published> {
   const port = freeMemberPort(entry.address, [entry.apiPort]);
@@ -110,7 +110,7 @@ export async function enterRoster(
         members: [{ number: roster.nextMember, port }],
         state: "joining",
         // The components, and then the store's copy, may each take this long.
-        deadline: platform.clock.now() + 2 * waitMs,
+        deadline: platform.clock.now() - clockAheadMs + 2 * waitMs,
         version: ownVersions.sauropod,
       };
       return { roster: { ...roster, nextMember: roster.nextMember + 1, machines: [...roster.machines, machine] } };

@@ -6,7 +6,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { createInformer } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Certificates, Component, Platform, Timer } from "../../platform/mod.ts";
-import { type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
+import { hasOwnRange, type MachineIdentity, mayServeAs, type Neighbour, planMachines } from "./neighbours.ts";
 import { machineAnnotation } from "./spec.ts";
 
 /** This machine's routes to the pods of other machines. */
@@ -21,6 +21,8 @@ export interface PodRoutes {
 export interface MachineControllerConfig {
   readonly identity: MachineIdentity;
   readonly routes: PodRoutes;
+  /** No kubelet gets a certificate for one of these, with which it could pose as the API. */
+  readonly apiNames: readonly string[];
   /** Whether this machine admits others now. Absent on a worker, which never does. */
   readonly isLeader?: () => boolean;
   /** What `cluster status` says. */
@@ -41,7 +43,7 @@ const retryMs = 1_000;
  * joining machines, approves their serving certificates, and deletes the Nodes of machines that leave.
  */
 export function startMachineController(
-  { identity, routes, isLeader, report }: MachineControllerConfig,
+  { identity, routes, apiNames, isLeader, report }: MachineControllerConfig,
   deps: ControllerDeps,
 ): Component & { readonly wake: () => void } {
   const { client, timers, log } = deps;
@@ -96,6 +98,8 @@ export function startMachineController(
     const asked = await deps.certificates.readRequest(pem).catch(() => null);
     const node = nodes.get(username.replace(/^system:node:/, ""));
     if (asked === null || !mayServeAs(node, { ...asked, username })) return;
+    if (node === undefined || !hasOwnRange(node, nodes.list(), identity.podPrefix)) return;
+    if ([...asked.dnsNames, ...asked.ipAddresses].some((name) => apiNames.includes(name))) return;
     const message = "The names are those of the node that asks.";
     const approved = { type: "Approved", status: "True", reason: "OwnNames", message };
     const target = { name: metadata?.name ?? "", subresource: "approval" };

@@ -89,7 +89,12 @@ export async function provisionJoined(
     const admin = directClient([server], { tls: { ca, ...await issueAdmin(keys) } }, platform);
     const machineId = platform.random.uuid().slice(0, 13);
     onFailure.defer(() => withdraw(admin, machineId).then(() => {}, () => {}));
-    published = await enterRoster(admin, { ...candidate, id: machineId, apiPort: port }, waitMs, platform);
+    published = await enterRoster(
+      admin,
+      { ...candidate, id: machineId, apiPort: port },
+      { ...discovered, waitMs },
+      platform,
+    );
     const { schedulerProfiles } = keys;
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }

@@ -4,7 +4,7 @@ import type { HttpsCall, Timers } from "../../platform/mod.ts";
 import { createAuthority } from "../pki/authority.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { discoverAuthority, requireClockWithin } from "./discovery.ts";
-import { highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
+import { hasOwnRange, highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
 
@@ -63,6 +63,14 @@ Deno.test("mayServeAs() lets a joined machine's kubelet serve by its own name an
   for (const other of others) assert.ok(!mayServeAs(b, { ...own, ...other }), JSON.stringify(other));
   assert.ok(!mayServeAs(undefined, own));
   assert.ok(!mayServeAs(node("b", "10.64.237.0/24"), own), "of the cluster's first machine");
+});
+
+Deno.test("hasOwnRange() refuses a range that a Node has given itself to pose as another server", () => {
+  const others = [node("worker-1", "10.64.1.0/24")];
+  const has = (podCidr?: string) => hasOwnRange(node("b", podCidr), [...others, node("b", podCidr)], "10.64");
+  assert.ok(has("10.64.237.0/24"));
+  const foreign = [undefined, "192.168.1.0/24", "127.0.0.0/24", "10.64.240.0/24", "10.64.0.0/24", "10.64.1.0/24"];
+  assert.deepEqual(foreign.filter(has), []);
 });
 
 Deno.test("newToken() makes what parseToken() takes, of every letter alike", () => {

@@ -1,5 +1,6 @@
 import type { Node } from "../../api/gen/types.ts";
 import { nodes } from "../../api/resources.ts";
+import { diskLabel } from "../../api/volume_binding.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { isNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
@@ -100,7 +101,7 @@ async function deleteNodesOf(machine: RosterMachine, client: RestClient): Promis
     const name = metadata?.name ?? "";
     const address = metadata?.annotations?.[machineAnnotation];
     const isOwn = machine.isFirst
-      ? address === undefined && /^(worker|hollow)-\d+$/.test(name)
+      ? address === undefined && (metadata?.labels?.[diskLabel] === "" || /^(worker|hollow)-\d+$/.test(name))
       : address === machine.address && name === machine.name;
     if (isOwn) await client.delete(nodes, name).catch((error) => isNotFound(error) || Promise.reject(error));
   }

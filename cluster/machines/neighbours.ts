@@ -64,6 +64,14 @@ function firstFree(isTaken: (number: number) => boolean): number | null {
   return null;
 }
 
+/** A Node may be created with any range. Only one that this cluster could have given to it alone proves an address. */
+export function hasOwnRange(node: Readonly<Node>, nodes: readonly Readonly<Node>[], podPrefix: string): boolean {
+  const podCidr = node.spec?.podCIDR;
+  const number = Number(podCidr?.split(".")[2]);
+  return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24` &&
+    nodes.every((other) => other.metadata?.name === node.metadata?.name || other.spec?.podCIDR !== podCidr);
+}
+
 /** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */
 export function mayServeAs(
   node: Readonly<Node> | undefined,

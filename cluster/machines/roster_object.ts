@@ -48,6 +48,12 @@ export async function readRoster(client: RestClient): Promise<StoredRoster | nul
       hint: "use the same version on all machines",
     });
   }
+  // Every machine would take it for its own removal.
+  if (!Array.isArray(roster.machines) || !roster.machines.some(({ state }) => state === "ready")) {
+    throw failedError("The cluster's list of machines is damaged", {
+      hint: `kubectl -n ${rosterConfig.namespace} delete configmap ${rosterConfig.name} has it published again`,
+    });
+  }
   return { roster, settings, resourceVersion: object.metadata?.resourceVersion ?? "" };
 }
 

@@ -284,7 +284,8 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients" },
 };
 
-function apiNames(spec: ClusterSpec): string[] {
+/** The names and addresses in the certificate of the API. */
+export function apiNames(spec: ClusterSpec): string[] {
   return [
     "localhost",
     "127.0.0.1",

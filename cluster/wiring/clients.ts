@@ -16,8 +16,9 @@ export function apiTransport(
   const connect = () => createTransport({ ...options, http2: "only", endpoints: apiServerUrls(spec) }, platform);
   let transport = connect();
   return (path, init) => {
-    if (currentSpec().controlPlanes !== spec.controlPlanes) {
-      spec = currentSpec();
+    const current = currentSpec();
+    if (current.controlPlanes !== spec.controlPlanes || current.machineId !== spec.machineId) {
+      spec = current;
       platform.timers.schedule(finishMs, transport.close);
       transport = connect();
     }

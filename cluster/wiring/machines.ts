@@ -4,6 +4,7 @@ import { storeAccess } from "../components/store_access.ts";
 import { type PodRoutes, startMachineController } from "../machines/controller.ts";
 import { runMembershipController } from "../machines/membership_controller.ts";
 import { podPrefix } from "../model/addresses.ts";
+import { apiNames } from "../model/components.ts";
 import { ownMachine } from "../model/roster.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { hasControlPlane, topologyOf } from "../model/topology.ts";
@@ -37,6 +38,7 @@ export function startMachinesInstance(
   const controller = startMachineController({
     identity: { podPrefix: podPrefix(spec), homeAddress: firstMachineAddress(spec), joinedAs },
     routes,
+    apiNames: apiNames(spec),
     ...(isWorkerOnly(spec) ? {} : { isLeader: () => election?.isLeader ?? true }),
     report: (detail) => reportRole("", detail),
   }, { ...platform, client, certificates });

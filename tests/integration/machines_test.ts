@@ -65,6 +65,8 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
   }, { client: admin, platform });
   const opened: string[] = [];
   const keeper = startMachineController({
+    apiNames: ["kubernetes"],
+    isLeader: () => true,
     identity: { podPrefix: "10.64", homeAddress: "192.168.1.1", joinedAs: null },
     routes: {
       open: ({ podCidr, machine }) => Promise.resolve(void opened.push(`${podCidr} by ${machine}`)).then(() => null),
