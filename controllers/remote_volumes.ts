@@ -66,15 +66,19 @@ export function connectLocalVolumes(origin: string, http: Pick<HttpClient, "fetc
       if (status !== 202) throw new Error(text(record(body).error));
     }
   }
-  const copy = (operation: string) => ({ from, to }: { from: string; to: string }) =>
-    call(operation, to, from).then(text);
+  /** The path becomes a hostPath, so a kubelet must not be able to name just any directory. */
+  async function create(operation: string, name: string, from?: string): Promise<string> {
+    const path = text(await call(operation, name, from));
+    if (path.endsWith(`/${name}`)) return path;
+    throw new Error(`${origin} responded with ${JSON.stringify(path)}, which is not the path of ${name}`);
+  }
   return {
-    make: (name) => call("make", name).then(text),
+    make: (name) => create("make", name),
     remove: async (name) => void await call("remove", name),
     copies: {
-      save: copy("save"),
-      restore: copy("restore"),
-      clone: copy("clone"),
+      save: ({ from, to }) => call("save", to, from).then(text),
+      restore: ({ from, to }) => create("restore", to, from),
+      clone: ({ from, to }) => create("clone", to, from),
       sizeOf: (name) => call("sizeOf", name).then((size) => typeof size === "number" ? size : null),
       discard: async (name) => void await call("discard", name),
     },

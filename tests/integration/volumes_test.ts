@@ -3,6 +3,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass }
 import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
 import { bindingMarks, diskLabel, isReachedFrom, localProvisioner, otherDiskLabel } from "../../api/volume_binding.ts";
 import { connectLocalVolumes, serveLocalVolumes } from "../../controllers/mod.ts";
+import { createTimers } from "../../platform/deno/clock.ts";
 import type { HttpClient } from "../../platform/mod.ts";
 import { World } from "./controllers_world.ts";
 
@@ -86,4 +87,9 @@ Deno.test("a local volume is made and deleted on its pod's machine, which may be
   isDown = false;
   await world.pass(4_000);
   assert.deepEqual([done, world.volumes.size, await volumes()], [["make", "remove"], 0, []]);
+});
+
+Deno.test("a kubelet cannot make another directory the path of a local volume", async () => {
+  const fetch = () => Promise.resolve(Response.json({ result: "/etc" }));
+  await assert.rejects(connectLocalVolumes("https://away", { fetch }, createTimers()).make("pvc-1"), /not the path/);
 });
