@@ -379,7 +379,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       (await Promise.all(all.map((machine) => machine.run(["start", "--wait", "120s"], env)))).forEach(succeeded);
       const [, , c] = all;
       const log = () => Deno.readTextFileSync(`${c.directory}/logs/supervisor.log`);
-      await until(() => /certificates renewed.*replaced[^\n]*proxy-/s.test(log()), {
+      await until(() => /certificates renewed.*"proxy-\d+","msg":"component is replaced"/s.test(log()), {
         timeoutMs: 240_000,
         intervalMs: 500,
       });
