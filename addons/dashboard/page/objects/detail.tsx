@@ -3,7 +3,7 @@ import { dig, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { api } from "../data/api.ts";
 import { useAnswer, useLive, useScope, useTick } from "../data/hooks.ts";
-import { type Kind, linkTo, pathOf, type ObjectKey } from "../data/kinds.ts";
+import { type Kind, linkTo, type ObjectKey, pathOf } from "../data/kinds.ts";
 import { Problem, Status, Waiting } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
 import { Actions, rolledOut, Rollouts, type Shown } from "./actions.tsx";
