@@ -78,7 +78,7 @@ export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promis
 
 /**
  * Makes the default StorageClass wait for a claim's first pod, so that volumes spread over the machines as pods do. The
- * mode is immutable, so the class is replaced; after a crash in between, `start` creates it again.
+ * mode is immutable, so the class is replaced; after a crash in between, `addons enable storage` creates it again.
  */
 export async function delayVolumeBinding(client: RestClient): Promise<void> {
   const { items } = await client.list<StorageClass>(storageClasses, {});

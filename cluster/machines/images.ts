@@ -34,6 +34,12 @@ export async function serveImages(
   return new Response(await images.save([fullName(parsed)]));
 }
 
+/** Where the kubelet of the Node with this pod range listens; null if the range is not one of this cluster's. */
+export function kubeletOrigin(podCidr: string | undefined, podPrefix: string): string | null {
+  const [, prefix, number] = /^(\d+\.\d+)\.(\d+)\.0\/24$/.exec(podCidr ?? "") ?? [];
+  return prefix === podPrefix ? `https://${prefix}.${number}.1:${kubeletPort}` : null;
+}
+
 export interface ImageCopierParts {
   readonly images: Pick<ImageStore, "load">;
   readonly client: Pick<RestClient, "list">;
@@ -64,8 +70,8 @@ export function createImageCopier(
       const address = node.metadata?.annotations?.[machineAnnotation];
       const isControlPlane = address === undefined || controlPlanes().includes(address);
       if (!hasCondition(node, "Ready") || isControlPlane !== (from === "controlPlanes")) continue;
-      const [, prefix, number] = /^(\d+\.\d+)\.(\d+)\.0\/24$/.exec(node.spec?.podCIDR ?? "") ?? [];
-      if (prefix === podPrefix) byMachine.set(address, `https://${prefix}.${number}.1:${kubeletPort}`);
+      const origin = kubeletOrigin(node.spec?.podCIDR, podPrefix);
+      if (origin !== null) byMachine.set(address, origin);
     }
     return [...byMachine.values()];
   }
