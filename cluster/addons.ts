@@ -1,5 +1,5 @@
-import type { StorageClass } from "../api/gen/types.ts";
-import { storageClasses } from "../api/resources.ts";
+import type { ConfigMap, StorageClass } from "../api/gen/types.ts";
+import { configMaps, storageClasses } from "../api/resources.ts";
 import { localProvisioner, waitsForConsumer } from "../api/volume_binding.ts";
 import type { Manifest } from "../addons/common/mod.ts";
 import type { Secret } from "../api/gen/types.ts";
@@ -76,18 +76,28 @@ export async function applyAddOns(spec: ClusterSpec, client: RestClient): Promis
   }
 }
 
+/** Holds the default StorageClass while that is replaced. */
+const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
+
 /**
  * Makes the default StorageClass wait for a claim's first pod, so that volumes spread over the machines as pods do. The
- * mode is immutable, so the class is replaced; after a crash in between, `addons enable storage` creates it again.
+ * mode is immutable, so the class is replaced. It is saved first, and the next call finishes an interrupted one.
  */
 export async function delayVolumeBinding(client: RestClient): Promise<void> {
-  const { items } = await client.list<StorageClass>(storageClasses, {});
-  const old = items.find((each) => each.metadata?.name === defaultClass.metadata?.name);
-  if (old?.provisioner !== localProvisioner || waitsForConsumer(old)) return;
-  const { name = "", labels = {}, annotations = {} } = old.metadata ?? {};
-  await client.delete(storageClasses, name);
-  const replaced = { ...old, metadata: { name, labels, annotations }, volumeBindingMode: "WaitForFirstConsumer" };
-  await createIfMissing([storageClasses, replaced], client);
+  const orNull = (error: unknown) => isNotFound(error) ? null : Promise.reject(error);
+  const name = defaultClass.metadata?.name ?? "";
+  const old = await client.get<StorageClass>(storageClasses, name).catch(orNull);
+  if (old?.provisioner === localProvisioner && !waitsForConsumer(old)) {
+    const { labels = {}, annotations = {} } = old.metadata ?? {};
+    const next = { ...old, metadata: { name, labels, annotations }, volumeBindingMode: "WaitForFirstConsumer" };
+    await client.delete(configMaps, savedClass.name, savedClass.namespace).catch(orNull);
+    await client.create<ConfigMap>(configMaps, { metadata: savedClass, data: { class: JSON.stringify(next) } });
+    await client.delete(storageClasses, name);
+  }
+  const saved = await client.get<ConfigMap>(configMaps, savedClass.name, savedClass.namespace).catch(orNull);
+  if (saved === null) return;
+  await createIfMissing([storageClasses, JSON.parse(saved.data?.["class"] ?? "")], client);
+  await client.delete(configMaps, savedClass.name, savedClass.namespace);
 }
 
 /** A kind that was only just defined is not served at once. */

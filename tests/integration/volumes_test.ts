@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
 import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from "../../api/resources.ts";
 import { bindingMarks, diskLabel, isReachedFrom, localProvisioner, otherDiskLabel } from "../../api/volume_binding.ts";
+import type { RestClient } from "../../client/mod.ts";
+import { delayVolumeBinding } from "../../cluster/addons.ts";
 import { connectLocalVolumes, serveLocalVolumes } from "../../controllers/mod.ts";
 import { createTimers } from "../../platform/deno/clock.ts";
 import type { HttpClient } from "../../platform/mod.ts";
@@ -92,4 +94,17 @@ Deno.test("a local volume is made and deleted on its pod's machine, which may be
 Deno.test("a kubelet cannot make another directory the path of a local volume", async () => {
   const fetch = () => Promise.resolve(Response.json({ result: "/etc" }));
   await assert.rejects(connectLocalVolumes("https://away", { fetch }, createTimers()).make("pvc-1"), /not the path/);
+});
+
+Deno.test("delayVolumeBinding() finishes a call that ended after it had deleted the class", async () => {
+  await using world = await World.begin();
+  const { client } = world;
+  const fields = { provisioner: localProvisioner, reclaimPolicy: "Retain" };
+  await client.create<StorageClass>(storageClasses, { metadata: { name: "standard" }, ...fields });
+  const create: RestClient["create"] = (info, object) =>
+    info === storageClasses ? Promise.reject(new Error("killed")) : client.create(info, object);
+  await assert.rejects(delayVolumeBinding({ ...client, create }), /killed/);
+  await delayVolumeBinding(client);
+  const { reclaimPolicy, volumeBindingMode } = await client.get<StorageClass>(storageClasses, "standard");
+  assert.deepEqual([reclaimPolicy, volumeBindingMode], ["Retain", "WaitForFirstConsumer"]);
 });
