@@ -8,8 +8,8 @@ const runsAlone: readonly string[] = [
 
 /** Live tests that download from npm. The others get a network namespace with only a loopback, where that is possible. */
 const needsRegistry: readonly string[] = [
-  "tests/e2e/client_node_test.ts",
   "tests/e2e/clients_test.ts",
+  "tests/long/client_node_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/long/kubectl_suite_test.ts",
   "tests/long/long_life_test.ts",
@@ -29,6 +29,7 @@ const cpuBound: readonly string[] = [
   "base/",
   "controllers/",
   "scheduler/",
+  "tests/long/bad_objects_test.ts",
   "tests/long/store_seeds_test.ts",
   "tests/sim/",
 ];
@@ -59,6 +60,7 @@ const slowest: readonly string[] = [
   "tests/long/long_life_test.ts",
   "tests/long/kubectl_suite_test.ts",
   "tests/long/observing_test.ts",
+  "tests/long/operator_test.ts",
   "tests/long/storage_test.ts",
   "tests/long/etcd_test.ts",
   "tests/long/backup_test.ts",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TestHome } from "./harness.ts";
+import { TestHome } from "../e2e/harness.ts";
 
 /** Services as their users see them: traffic of a real application through ClusterIP and NodePort while pods die. */
 

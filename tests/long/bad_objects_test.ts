@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runBadObjectsSeed } from "./run.ts";
+import { runBadObjectsSeed } from "../sim/bad_objects/run.ts";
 
 Deno.test("invalid stored objects of every kind harm only themselves: a canary rolls out, also after a restart", async () => {
   let confined = 0;

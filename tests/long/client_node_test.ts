@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
-import { run, TestHome } from "./harness.ts";
+import { run, TestHome } from "../e2e/harness.ts";
 
 /** `programs/client_node.ts`, running: what it says, line by line, and a way to tell it something. */
 class Program implements AsyncDisposable {
