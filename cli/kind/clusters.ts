@@ -20,7 +20,7 @@ import { note, print, progress } from "../output.ts";
 
 /** Makes `--kubeconfig` the one kubeconfig of this process. */
 export function useKubeconfig(file: string | undefined): void {
-  if (file === undefined) return;
+  if (!file) return;
   const path = absolute(file);
   if (path.includes(delimiter)) throw usageError(`--kubeconfig takes one file, with no "${delimiter}" in its path`);
   Deno.env.set("KUBECONFIG", path);

@@ -70,7 +70,7 @@ async function createAsKind(flags: CreateFlags): Promise<void> {
     toolPlatform(),
   ).finally(interrupt.disarm);
   ok(`Ready after ${(performance.now() / 1000).toFixed(1)}s`);
-  const file = flags.kubeconfig === undefined ? "" : ` --kubeconfig ${flags.kubeconfig}`;
+  const file = !flags.kubeconfig ? "" : ` --kubeconfig ${flags.kubeconfig}`;
   progress(`Set kubectl context to "${contextName(spec)}"\nYou can now use your cluster with:\n`);
   progress(`kubectl cluster-info --context ${contextName(spec)}${file}`);
 }
@@ -80,7 +80,7 @@ async function configure(flags: CreateFlags): Promise<{ record: ConfigurationRec
   const { given, sources } = defaultsOf(configurable);
   // SAUROPOD_NAME is meant for the other verbs.
   const others = new Map([...sources].filter(([name]) => name !== "name"));
-  const { values, origins, furnishing } = await configured(configurable, given, others, flags.config);
+  const { values, origins, furnishing } = await configured(configurable, given, others, flags.config || undefined);
   const isOpen = (name: string) => origins[name] === byDefault;
   const kindName = checkKindName(flags.name ?? (isOpen("name") ? "kind" : String(values.name)));
   // No fallback to the process runtime: a suite's images would not run there.

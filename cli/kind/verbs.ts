@@ -22,9 +22,9 @@ const name = {
   default: "kind",
 } as const satisfies Flag;
 
-/** Makefiles pass variables that may be empty. */
-function optionalPath(text: string): string | undefined {
-  return text === "" ? undefined : path(text);
+/** Makefiles pass variables that may be empty, which counts as no file. */
+function optionalPath(text: string): string {
+  return text === "" ? "" : path(text);
 }
 
 const kubeconfig = {

@@ -53,8 +53,8 @@ class Program implements AsyncDisposable {
 }
 
 Deno.test("@kubernetes/client-node works on Deno and on Node, where its informer outlives an apiserver and the whole cluster", async (t) => {
-  const source = new URL("programs/client_node.ts", import.meta.url).pathname;
-  const shim = new URL("programs/node_20.mjs", import.meta.url).pathname;
+  const source = new URL("../e2e/programs/client_node.ts", import.meta.url).pathname;
+  const shim = new URL("../e2e/programs/node_20.mjs", import.meta.url).pathname;
   await using test = await TestHome.make();
   const up = await test.cluster(["up", "--control-planes", "1", "--workers", "1"], { timeoutMs: 120_000 });
   assert.equal(up.code, 0, up.stderr);
