@@ -5,6 +5,7 @@ import { apiSubject } from "../experiments/api_subject.ts";
 import { compare, comparisonText } from "../experiments/comparison.ts";
 import { etcdSubject, etcdVersion } from "../experiments/etcd_subject.ts";
 import { runExperiment } from "../experiments/experiment.ts";
+import { machineSubject } from "../experiments/machine_subject.ts";
 import { isStoreScenario, type Scenario } from "../experiments/scenarios.ts";
 import { reportHtml } from "../experiments/report_html.ts";
 import { reportText } from "../experiments/report_text.ts";
@@ -17,6 +18,7 @@ import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { checkName, readSpec } from "../cluster/spec_file.ts";
 import type { ClusterSpec, StoreBug } from "../cluster/model/spec.ts";
 import { type TimerProfile, timersOf } from "../cluster/model/timers.ts";
+import { reexecInOwnNetwork, withNetwork } from "./chaos_machines.ts";
 import { note, ok, print, progress } from "./output.ts";
 
 export interface ChaosRunOptions {
@@ -45,6 +47,8 @@ const upWaitMs = 90_000;
 /** Breaks a cluster on purpose and judges what its clients saw. @return the exit code */
 export async function chaosRun(options: ChaosRunOptions): Promise<number> {
   checkOptions(options);
+  const code = options.scenario === "machine-loss" ? await reexecInOwnNetwork() : null;
+  if (code !== null) return code;
   const platform = toolPlatform();
   // The store's experiments move into the cluster's directory.
   const paths = { html: absolute(options.report), json: absolute(options.json) };
@@ -69,6 +73,12 @@ export async function chaosRun(options: ChaosRunOptions): Promise<number> {
 
 async function onOurs(options: ChaosRunOptions, seed: number, signal: AbortSignal): Promise<Recording> {
   const platform = toolPlatform();
+  if (options.scenario === "machine-loss") {
+    return await withNetwork(signal, async (network) => {
+      const subject = await machineSubject(network, options.timers, platform);
+      return await experimentOn(subject, options, seed, signal, platform);
+    });
+  }
   await using borrowed = await borrowCluster(options, platform.random.uuid().slice(0, 8));
   const { spec } = borrowed;
   if (spec.bug !== undefined) note(`TEST-ONLY cluster: its store is wrong on purpose (${spec.bug})`);
@@ -128,6 +138,9 @@ export async function interruptible(body: (signal: AbortSignal) => Promise<numbe
 function checkOptions({ scenario, on, bug, against }: ChaosRunOptions): void {
   if (against !== undefined && (on !== "store" || (scenario !== "leader-kill" && scenario !== "pause-leader"))) {
     throw usageError("--against etcd compares leader-kill and pause-leader, on the store itself");
+  }
+  if (scenario === "machine-loss" && (on === "store" || bug !== undefined)) {
+    throw usageError("machine-loss is judged through the API: leave out --on store and --bug");
   }
   if (on === "store" && !isStoreScenario(scenario)) {
     throw usageError(`${scenario} hits no member of the store: use --on api`);

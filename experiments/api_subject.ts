@@ -5,7 +5,7 @@ import { parseTime } from "../api/time.ts";
 import { createRestClient, createTransport, isNotFound, type LeaseObject } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import { apiServerUrls } from "../cluster/model/topology.ts";
-import type { Platform } from "../platform/mod.ts";
+import type { Platform, TlsIdentity } from "../platform/mod.ts";
 import { adminTls } from "../cluster/api_access.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../cluster/model/spec.ts";
@@ -25,34 +25,45 @@ const electionLeases: Readonly<Partial<Record<Scenario, string>>> = {
 
 /** A cluster as its users see it: ConfigMaps written and watched through all apiservers. */
 export function apiSubject(spec: ClusterSpec, platform: Platform): Subject {
-  const { clock, timers, random } = platform;
-  const namespace = `chaos-${random.uuid().slice(0, 8)}`;
-  const { clients, pinned, admin, close } = connect(spec, platform);
+  const { clock, timers } = platform;
+  // The host reaches a rootless cluster through one port forward, which leads to the balancer.
+  const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
+  const { users, namespace, admin, close } = apiUsers(urls, adminTls(spec), platform);
   const breaker = new Breaker(spec, platform);
   return {
+    ...users,
     title: "sauropod, through the API",
     timers: spec.timers,
-    clients: clients.map((client) => apiRegisters(client, namespace)),
     awaitRecovery: () => breaker.awaitRecovery(),
-    async watchers() {
-      await admin.create<KubeObject>(namespaces, { metadata: { name: namespace } });
-      const from = (await admin.list(configMaps, { namespace })).metadata.resourceVersion ?? "";
-      return pinned.map((client) => ({ from, ...watchConfigMaps(client, namespace) }));
-    },
     inject: (scenario, draw, signal) => breaker.inject(scenario, electionOf(scenario, admin), draw, signal),
     async probes(scenario) {
       if (electionLeases[scenario] === undefined) return null;
       const kind = scenario === "scheduler-kill" ? "bind" : "reconcile";
       return await startProbes({ kind, namespace, nodeName: namespace }, { client: admin, clock, timers });
     },
-    // An apiserver's watch cache keeps a window, and a watch over three of them is what the judges have already.
-    replay: () => Promise.resolve(null),
     async close() {
       await breaker.healAll();
       await cleanUp(namespace, admin, platform);
       close();
     },
   };
+}
+
+/** The part of a subject that writes and watches ConfigMaps, in a namespace of its own, through these apiservers. */
+export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform) {
+  const namespace = `chaos-${platform.random.uuid().slice(0, 8)}`;
+  const { clients, pinned, admin, close } = connect(urls, tls, platform);
+  const users: Pick<Subject, "clients" | "watchers" | "replay"> = {
+    clients: clients.map((client) => apiRegisters(client, namespace)),
+    async watchers() {
+      await admin.create<KubeObject>(namespaces, { metadata: { name: namespace } });
+      const from = (await admin.list(configMaps, { namespace })).metadata.resourceVersion ?? "";
+      return pinned.map((client) => ({ from, ...watchConfigMaps(client, namespace) }));
+    },
+    // An apiserver's watch cache keeps a window, and a watch over three of them is what the judges have already.
+    replay: () => Promise.resolve(null),
+  };
+  return { users, namespace, admin, close };
 }
 
 function electionOf(scenario: Scenario, client: RestClient): Election | null {
@@ -72,10 +83,8 @@ function electionOf(scenario: Scenario, client: RestClient): Election | null {
  * Clients over all apiservers: `clients` begin on different ones and fail over; `pinned` likewise, for watchers; `admin`
  * for everything else.
  */
-function connect(spec: ClusterSpec, platform: Platform) {
-  // The host reaches a rootless cluster through one port forward, which leads to the balancer.
-  const urls = apiServerUrls(spec).map((url) => isRootless(spec) ? balancerUrl(spec) : url);
-  const options = { tls: adminTls(spec), requestTimeoutMs: limits.requestTimeoutMs };
+function connect(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform) {
+  const options = { tls, requestTimeoutMs: limits.requestTimeoutMs };
   const rotated = (i: number) => [...urls.slice(i), ...urls.slice(0, i)];
   // Each begins at the first of its list, rather than at a random one.
   const first = { ...platform, random: { next: () => platform.random.next(), int: () => 0 } };

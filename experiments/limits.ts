@@ -37,3 +37,8 @@ export const cleanUpMs = 20_000;
 export const lateMs = 50;
 /** One question to an etcd member about who leads. */
 export const etcdStatusMs = 500;
+/** How long a lost machine stays off: past the time in which clients, Leases and its Node give it up. */
+export const machineOffMs = 13_000;
+/** One command of the CLI on a machine, and the wait until three machines are ready. */
+export const machineCommandMs = 240_000;
+export const machinesReadyMs = 60_000;

@@ -19,11 +19,15 @@ const roles: Readonly<Record<string, string>> = {
 };
 
 /** What the members noted in their logs since `sinceWall` (milliseconds since the epoch), in order. */
-export async function readNotes(spec: ClusterSpec, sinceWall: number): Promise<MemberNote[]> {
+export async function readNotes(
+  spec: ClusterSpec,
+  sinceWall: number,
+  directory = dataDirectory(spec.name),
+): Promise<MemberNote[]> {
   const notes: MemberNote[] = [];
   for (const { name, kind } of processesOf(spec)) {
     if (kind !== "store") continue;
-    const text = await readTextIfPresent(`${dataDirectory(spec.name)}/${layout.logs}/${name}.log`) ?? "";
+    const text = await readTextIfPresent(`${directory}/${layout.logs}/${name}.log`) ?? "";
     for (const line of text.slice(-limits.notesBytesMax).split("\n")) {
       const note = noteOf(line);
       if (note === null) continue;

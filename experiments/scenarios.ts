@@ -8,7 +8,8 @@ export const scenarios = [
   "scheduler-kill",
   "controller-kill",
 ] as const;
-export type Scenario = typeof scenarios[number];
+/** `machine-loss` is not among those that a running cluster can be put through: it makes machines of its own. */
+export type Scenario = typeof scenarios[number] | "machine-loss";
 
 /** Those that hit the store's members alone: any store can be put through them. */
 export function isStoreScenario(scenario: string): boolean {

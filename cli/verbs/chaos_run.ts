@@ -14,7 +14,7 @@ function rate(text: string): number {
 export const chaosRun = verb({
   name: "run",
   summary: "inject faults repeatedly under load, and check what the clients observed",
-  takes: { scenario: { help: "the fault scenario to run", choices: [...scenarios, "nemesis"] } },
+  takes: { scenario: { help: "the fault scenario to run", choices: [...scenarios, "machine-loss", "nemesis"] } },
   flags: {
     name: {
       value: "<name>",

@@ -40,13 +40,18 @@ export async function sweepContainers(
 
 /** Every process's parent, and the processes that carry the cluster's mark (see {@linkcode sweepContainers}). */
 export function readProcessTable(name: string): { parents: Map<number, number>; marked: Set<number> } {
-  const marker = `SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`;
+  return readMarkedProcesses([`SAUROPOD_CONTAINER_OF=${dataDirectory(name)}\0`]);
+}
+
+/** Every process's parent, and the processes that have one of these texts in their environment. */
+export function readMarkedProcesses(marks: readonly string[]): ReturnType<typeof readProcessTable> {
   const parents = new Map<number, number>();
   const marked = new Set<number>();
   for (const pid of runningPids()) {
     try {
       parents.set(pid, parentOf(pid));
-      if (Deno.readTextFileSync(`/proc/${pid}/environ`).includes(marker)) marked.add(pid);
+      const environment = Deno.readTextFileSync(`/proc/${pid}/environ`);
+      if (marks.some((mark) => environment.includes(mark))) marked.add(pid);
     } catch {
       continue; // Gone, or another user's: of a container that has stepped down from root, say, whose parent is ours.
     }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { Network, readySince, Writer } from "../machines/network.ts";
+import { makeNetwork, readySince, Writer } from "../machines/network.ts";
 
 asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("a cluster grows to three machines, loses the first without losing a write, and goes on without it", async () => {
-    await using network = await Network.make();
+    await using network = await makeNetwork();
     const [a, b, c] = [await network.add("a"), await network.add("b"), await network.add("c")];
     await a.up("--control-planes", "1", "--workers", "1", "--addons", "none", "--encrypt-secrets");
     const command = await a.invite("--control-plane");

@@ -9,11 +9,13 @@ import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { root, run, succeeded } from "../e2e/harness.ts";
-import { type Machine, Network, readySince, shell, Writer } from "./network.ts";
+import { homeVariables, type Machine, shell } from "../../experiments/machines.ts";
+import { makeNetwork, readySince, Writer } from "./network.ts";
 
 const firstName = Deno.hostname().toLowerCase();
 const lean = ["--control-planes", "1", "--addons", "none"];
 const [faketime = ""] = (await run("sh", ["-c", "ls /usr/lib/*/faketime/libfaketime.so.1"])).stdout.split("\n");
+const denoCache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
 const setting = (name: string, otherwise: number) => Number(Deno.env.get(name) ?? otherwise);
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const eventually = <T>(description: string, check: () => Promise<T | false | undefined>) =>
@@ -89,7 +91,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   Deno.test(
     skipIf(requires("curl"), "figures: joins under load, losses of the leader's machine, a partition"),
     async (t) => {
-      await using network = await Network.make();
+      await using network = await makeNetwork();
       const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
       const [a, b, c] = all;
       await a.up("--workers", "1", "--addons", "none");
@@ -160,7 +162,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   Deno.test(
     skipIf(requires("curl"), "replacement: every machine in turn, the first one first, then a worker joins"),
     async () => {
-      await using network = await Network.make();
+      await using network = await makeNetwork();
       const [a, b, c] = await network.addCluster(...lean, "--encrypt-secrets", "--tls-san", "api.example.org");
       using first = a.client();
       const url = await deployEcho(first);
@@ -203,7 +205,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   );
 
   Deno.test("power: all three off and on in every order, and a rolling upgrade", async () => {
-    await using network = await Network.make();
+    await using network = await makeNetwork();
     const [a, b, c] = await network.addCluster(...lean);
     using client = a.client();
     const orders = [[a, b, c], [a, c, b], [b, a, c], [b, c, a], [c, a, b], [c, b, a]];
@@ -233,7 +235,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   });
 
   Deno.test("recovery: two are lost, return and are refused; a backup is restored on an empty machine", async () => {
-    await using network = await Network.make();
+    await using network = await makeNetwork();
     const [a, b, c] = await network.addCluster(...lean);
     using client = c.client();
     await using writer = new Writer(client);
@@ -258,20 +260,20 @@ asRootInOwnNetwork(import.meta.url, () => {
     }
     await c.untilSurvivesAnyLoss();
 
-    const file = `${a.home.home}/whole.backup`;
+    const file = `${a.home}/whole.backup`;
     await b.ok("backup", "save", file);
     for (const machine of [a, b, c]) await machine.powerOff();
     const empty = await network.add("e");
     await empty.ok("backup", "restore", file);
     assert.match(await empty.ok("status"), /store-\d+ \(leader\)/);
-    const listed = await empty.home.cluster(["kubectl", "--name", "e", "--", "get", "configmaps"]);
+    const listed = await empty.run(["kubectl", "--", "get", "configmaps"]);
     assert.ok(writer.acknowledged.every((name) => listed.stdout.includes(name)), listed.stderr);
   });
 
   Deno.test(
     skipIf(requires("nft", faketime || "libfaketime.so.1"), "refusals and killed joins change nothing"),
     async (t) => {
-      await using network = await Network.make();
+      await using network = await makeNetwork();
       const [a, b] = [await network.add("a"), await network.add("b")];
       await a.up("--workers", "1", ...lean);
       const [worker, command] = [await a.invite(), await a.invite("--control-plane")];
@@ -367,7 +369,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   Deno.test(
     skipIf(requires(faketime || "libfaketime.so.1"), "renewal: running machines renew their certificates in turn"),
     async () => {
-      await using network = await Network.make();
+      await using network = await makeNetwork();
       const all = await network.addCluster(...lean, "--isolate-nodes");
       const endOf = (machine: Machine) =>
         new X509Certificate(Deno.readTextFileSync(`${machine.directory}/pki/apiserver.crt`)).validToDate.getTime();
@@ -389,7 +391,7 @@ asRootInOwnNetwork(import.meta.url, () => {
   );
 
   Deno.test("release: a cluster of 9da5d0b with a joined worker is upgraded, and grows to three control planes", async () => {
-    await using network = await Network.make();
+    await using network = await makeNetwork();
     const [a, b, c, w] = [
       await network.add("a"),
       await network.add("b"),
@@ -413,7 +415,11 @@ asRootInOwnNetwork(import.meta.url, () => {
       ];
       const [program = "", ...enter] = machine.enter.split(" ");
       return succeeded(
-        await run(program, [...enter, ...deno], { cwd: released, env: { ...machine.home.env }, timeoutMs: 240_000 }),
+        await run(program, [...enter, ...deno], {
+          cwd: released,
+          env: { DENO_DIR: denoCache, ...homeVariables(machine.home) },
+          timeoutMs: 240_000,
+        }),
       );
     };
     await old(

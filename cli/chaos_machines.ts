@@ -1,0 +1,67 @@
+/** `chaos run machine-loss`: where its machines live, and how they go again. */
+import { resolve } from "node:path";
+import { failedError } from "../cluster/errors.ts";
+import { ensureHome } from "../cluster/home.ts";
+import { findOnPath } from "../cluster/host/find_program.ts";
+import { onSignals } from "../cluster/host/processes.ts";
+import { engineFlags } from "../cluster/model/engine_flags.ts";
+import { denoRun, ownProgram } from "../cluster/program.ts";
+import { Network, removeMachines } from "../experiments/machines.ts";
+import { note } from "./output.ts";
+
+/** Set in the process that runs the experiment, to the network namespace of the command that started it. */
+const outerNetworkVariable = "SAUROPOD_OUTER_NETWORK";
+
+function ownNetwork(): string {
+  return Deno.readLinkSync("/proc/self/ns/net");
+}
+
+/**
+ * Runs this command line again in a new network namespace, so that the host's network is never touched. That process has
+ * a session of its own, and cleans up when its standard input closes: also when this one, or its group, is killed.
+ * @returns its exit code; null if this is that process
+ */
+export async function reexecInOwnNetwork(): Promise<number | null> {
+  if (Deno.build.os !== "linux" || Deno.uid() !== 0) {
+    throw failedError("machine-loss makes machines of network namespaces, which needs root on Linux", {
+      hint: "use sudo; the other scenarios need no root",
+    });
+  }
+  const outer = Deno.env.get(outerNetworkVariable);
+  if (outer !== undefined && outer !== ownNetwork()) {
+    const interrupt = () => Deno.kill(Deno.pid, "SIGTERM");
+    Deno.stdin.readable.pipeTo(new WritableStream()).then(interrupt, interrupt);
+    return null;
+  }
+  for (const name of ["unshare", "nsenter", "ip"]) {
+    if (await findOnPath(name) !== null) continue;
+    throw failedError(`machine-loss needs the program ${name}`, { hint: "install util-linux and iproute2" });
+  }
+  const { program, args } = denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts"), ...Deno.args);
+  const env = { [outerNetworkVariable]: ownNetwork() };
+  const child = new Deno.Command("unshare", { args: ["--net", program, ...args], env, stdin: "piped", detached: true })
+    .spawn();
+  using _signals = onSignals(() => void child.stdin.close().catch(() => {}));
+  const { code, signal } = await child.status;
+  if (signal !== null) (await claimDirectory()).lock.close();
+  return code;
+}
+
+/** Locks the machines' directory, and removes what a run that was killed has left there. @throws CliError */
+async function claimDirectory(): Promise<{ directory: string; lock: Deno.FsFile }> {
+  // No cluster can have that name.
+  const directory = resolve(await ensureHome(), ".machine-loss");
+  const lock = await Deno.open(`${directory}.lock`, { create: true, write: true, mode: 0o600 });
+  if (!await lock.tryLock(true)) throw failedError("Another machine-loss experiment is running, or still cleaning up");
+  await removeMachines(directory);
+  return { directory, lock };
+}
+
+/** Runs `body` with a network for machines, and removes them afterwards. */
+export async function withNetwork<T>(signal: AbortSignal, body: (network: Network) => Promise<T>): Promise<T> {
+  const { directory, lock } = await claimDirectory();
+  using _lock = lock;
+  note(`making three machines in ${directory}`);
+  await using network = await Network.make(directory, signal);
+  return await body(network);
+}

@@ -1,0 +1,60 @@
+import { failedError, notReadyError } from "../cluster/errors.ts";
+import { layout } from "../cluster/home.ts";
+import type { ClusterSpec } from "../cluster/model/spec.ts";
+import type { TimerProfile } from "../cluster/model/timers.ts";
+import { poll } from "../platform/async/mod.ts";
+import type { Platform } from "../platform/mod.ts";
+import { apiUsers } from "./api_subject.ts";
+import * as limits from "./limits.ts";
+import { apiPort, type Machine, type Network } from "./machines.ts";
+import { type MemberNote, readNotes } from "./notes.ts";
+import type { Subject } from "./subject.ts";
+
+/** Creates a cluster of three machines. Each fault is the loss of the one that has the store's leader. */
+export async function machineSubject(network: Network, timers: TimerProfile, platform: Platform): Promise<Subject> {
+  const machines = await network.addCluster("--control-planes", "1", "--addons", "none", "--timers", timers);
+  const [first] = machines;
+  const urls = machines.map(({ address }) => `https://${address}:${apiPort}`);
+  const { users, close } = apiUsers(urls, first.tls(), platform);
+  const { clock } = platform;
+
+  async function leadersMachine(): Promise<Machine> {
+    const rows = await first.untilSurvivesAnyLoss();
+    const leader = rows.find(({ members }) => members.some(({ role }) => role === "leader"));
+    const found = machines.find(({ address }) => address === leader?.address);
+    if (found === undefined) throw notReadyError("machine-loss: the store has no leader to hit");
+    return found;
+  }
+
+  return {
+    ...users,
+    title: "sauropod on three machines, through the API",
+    timers: (await specOf(first)).timers,
+    awaitRecovery: async () => void await first.untilSurvivesAnyLoss(),
+    async inject(_scenario, _draw, signal) {
+      const lost = await leadersMachine();
+      await lost.setLink("down");
+      const [sinceWall, at] = [clock.now(), clock.monotonic()];
+      await lost.killProcesses();
+      const others = machines.filter((each) => each !== lost);
+      const leads = ({ what }: MemberNote) => what.startsWith("leads");
+      const notes = await poll(platform, { timeoutMs: limits.recoveryMaxMs, intervalMs: 100, signal }, async () => {
+        const all = await Promise.all(others.map(async (it) => readNotes(await specOf(it), sinceWall, it.directory)));
+        return all.flat().some(leads) && all.flat().sort((a, b) => a.atMs - b.atMs);
+      }) ?? [];
+      await platform.timers.sleep(Math.max(0, at + limits.machineOffMs - clock.monotonic()), signal);
+      const { code, stderr } = await lost.powerOn();
+      if (code !== 0) throw failedError(`Machine ${lost.name} did not start again:\n${stderr}`);
+      const leader = notes.find(leads);
+      const newLeader = leader === undefined ? null : { at: at + leader.atMs, name: leader.member };
+      return { target: `machine ${lost.name}`, at, newLeader, notes };
+    },
+    probes: () => Promise.resolve(null),
+    // Whoever made the network removes the machines.
+    close: async () => close(),
+  };
+}
+
+async function specOf({ directory }: Machine): Promise<ClusterSpec> {
+  return JSON.parse(await Deno.readTextFile(`${directory}/${layout.spec}`));
+}

@@ -1,0 +1,236 @@
+/** Machines that are network namespaces on a bridge, each with a home of its own. It needs root, and a network of its own. */
+import { fromUtf8 } from "../base/bytes.ts";
+import type { RestClient } from "../client/types.ts";
+import { failedError, notReadyError } from "../cluster/errors.ts";
+import { layout } from "../cluster/home.ts";
+import { entriesOf } from "../cluster/host/files.ts";
+import { identify, signalProcess } from "../cluster/host/processes.ts";
+import { readMarkedProcesses } from "../cluster/lifecycle/cleanup.ts";
+import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
+import type { MachineRow } from "../cluster/machines/overview.ts";
+import { directClient } from "../cluster/machines/roster_object.ts";
+import { engineFlags } from "../cluster/model/engine_flags.ts";
+import { denoRun, ownProgram } from "../cluster/program.ts";
+import { poll } from "../platform/async/mod.ts";
+import type { TlsIdentity } from "../platform/mod.ts";
+import * as limits from "./limits.ts";
+
+export const subnet = "192.168.78";
+export const apiPort = 7443;
+
+export interface Ran {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+async function run(program: string, options: Deno.CommandOptions): Promise<Ran> {
+  const signals = [AbortSignal.timeout(limits.machineCommandMs), ...options.signal ? [options.signal] : []];
+  const command = new Deno.Command(program, { ...options, stdin: "null", signal: AbortSignal.any(signals) });
+  const { code, stdout, stderr } = await command.output();
+  return { code, stdout: fromUtf8(stdout), stderr: fromUtf8(stderr) };
+}
+
+function outputOf(what: string, { code, stdout, stderr }: Ran): string {
+  if (code !== 0) throw failedError(`${what} failed with exit code ${code}:\n${stdout}${stderr}`);
+  return stdout + stderr;
+}
+
+/** @returns all that the script printed @throws CliError if it fails */
+export async function shell(script: string): Promise<string> {
+  return outputOf(script, await run("sh", { args: ["-ec", script] }));
+}
+
+/** Runs the CLI so that it knows only of this home: not of the caller's settings, kubeconfig or `sudo`. */
+function runCli(home: string, prefix: readonly string[], args: readonly string[], options: Deno.CommandOptions = {}) {
+  const inherited = Deno.env.toObject();
+  const env = {
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !/^(SAUROPOD|SUDO)_/.test(name))),
+    XDG_CACHE_HOME: inherited["XDG_CACHE_HOME"] ?? `${inherited["HOME"]}/.cache`,
+    ...homeVariables(home),
+    ...options.env,
+  };
+  const { program, args: flags } = denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts"), ...args);
+  const [first = program, ...rest] = [...prefix, program, ...flags];
+  return run(first, { ...options, args: rest, env, clearEnv: true, cwd: home });
+}
+
+export function homeVariables(home: string): Record<string, string> {
+  return { HOME: home, SAUROPOD_HOME: `${home}/clusters`, KUBECONFIG: `${home}/kubeconfig`, NO_COLOR: "1" };
+}
+
+/** SIGKILL to every component, command and container of this home. */
+async function killProcesses(home: string): Promise<void> {
+  const marks = [`SAUROPOD_HOME=${home}/clusters\0`, `SAUROPOD_CONTAINER_OF=${home}/clusters/`];
+  const areGone = await poll(toolPlatform(), { timeoutMs: limits.cleanUpMs, intervalMs: 20 }, () => {
+    const { parents, marked } = readMarkedProcesses(marks);
+    const pids = [...parents].filter(([pid, parent]) => (marked.has(pid) || marked.has(parent)) && identify(pid));
+    for (const [pid] of pids) signalProcess(pid, "SIGKILL");
+    return pids.length === 0;
+  });
+  if (!areGone) throw failedError(`The processes of ${home} do not end`);
+}
+
+export class Machine {
+  readonly name: string;
+  readonly address: string;
+  readonly home: string;
+  /** What runs a command in its network. */
+  readonly enter: string;
+  readonly #signal: AbortSignal;
+
+  /** @param networkOf a process in its network namespace @param signal ends its commands */
+  constructor(place: Record<"name" | "address" | "home", string>, networkOf: number, signal: AbortSignal) {
+    this.name = place.name;
+    this.address = place.address;
+    this.home = place.home;
+    this.enter = `nsenter --target ${networkOf} --net`;
+    this.#signal = signal;
+  }
+
+  /** The cluster has another name on each machine, because they share the kernel's cgroups. */
+  get directory(): string {
+    return `${this.home}/clusters/${this.name}`;
+  }
+
+  /** Runs a verb of the CLI on this machine's cluster. */
+  run(args: readonly string[], env: Record<string, string> = {}): Promise<Ran> {
+    const named = args.toSpliced(args.includes("--") ? args.indexOf("--") : args.length, 0, "--name", this.name);
+    return runCli(this.home, this.enter.split(" "), named, { env, signal: this.#signal });
+  }
+
+  /** @returns all that it printed @throws CliError if it fails */
+  async ok(...args: string[]): Promise<string> {
+    return outputOf(`${args[0]} on machine ${this.name}`, await this.run(args));
+  }
+
+  async up(...flags: string[]): Promise<void> {
+    await this.ok("up", "--runtime", "container", "--listen", this.address, "--port", `${apiPort}`, ...flags);
+  }
+
+  /** The arguments of the join command that this machine prints. */
+  async invite(...flags: string[]): Promise<string[]> {
+    const printed = await this.ok("token", "create", ...flags);
+    return /join \S+ --token .*/.exec(printed)?.[0].split(" ") ?? [];
+  }
+
+  join(command: readonly string[]): Promise<string> {
+    return this.ok(...command, "--node-name", this.name);
+  }
+
+  /** Waits until `count` machines are Ready, and any one of them may be lost. @returns them as `status` shows them */
+  async untilSurvivesAnyLoss(count = 3): Promise<readonly MachineRow[]> {
+    let said = "";
+    const options = { timeoutMs: limits.machinesReadyMs, intervalMs: 250, signal: this.#signal };
+    const found = await poll(toolPlatform(), options, async () => {
+      const { stdout, stderr } = await this.run(["status", "-o", "json"]);
+      const rows: MachineRow[] = stdout.startsWith("{") ? JSON.parse(stdout).machines ?? [] : [];
+      said = stderr || rows.map(({ name, state }) => `${name} is ${state}`).join(", ");
+      return rows.length === count && rows.every((each) => each.survivesLoss && each.state === "Ready") && rows;
+    });
+    if (found === undefined) throw notReadyError(`The cluster would not survive the loss of any machine: ${said}`);
+    return found;
+  }
+
+  /** The administrator's identity. */
+  tls(): TlsIdentity {
+    const read = (file: string) => Deno.readTextFileSync(`${this.directory}/${layout.pki}/${file}`);
+    return { ca: read("ca.crt"), cert: read("admin.crt"), key: read("admin.key") };
+  }
+
+  /** An administrator's client that connects to this machine only. */
+  client(requestTimeoutMs = limits.requestTimeoutMs): RestClient & Disposable {
+    return directClient([`${this.address}:${apiPort}`], { tls: this.tls(), requestTimeoutMs }, toolPlatform());
+  }
+
+  /** The switch's port goes down, so that the machine's peers hear nothing, not even a reset. */
+  async setLink(state: "up" | "down"): Promise<void> {
+    await shell(`ip link set port-${this.name} ${state}`);
+  }
+
+  killProcesses(): Promise<void> {
+    return killProcesses(this.home);
+  }
+
+  async powerOff(): Promise<void> {
+    await this.setLink("down");
+    await this.killProcesses();
+  }
+
+  async powerOn(...flags: string[]): Promise<Ran> {
+    await this.setLink("up");
+    return await this.run(["start", ...flags]);
+  }
+}
+
+export class Network {
+  readonly #directory: string;
+  readonly #signal: AbortSignal;
+  readonly #holders = new Map<string, Deno.ChildProcess>();
+
+  private constructor(directory: string, signal: AbortSignal) {
+    this.#directory = directory;
+    this.#signal = signal;
+  }
+
+  /** @param directory for the machines' homes; absolute, and removed at the end @param signal ends their commands */
+  static async make(directory: string, signal = new AbortController().signal): Promise<Network> {
+    await shell(`ip link add switch type bridge; ip address add ${subnet}.254/24 dev switch; ip link set switch up`);
+    return new Network(directory, signal);
+  }
+
+  async add(name: string): Promise<Machine> {
+    // `cat` ends with this process, however that ends.
+    const holder = new Deno.Command("unshare", { args: ["--net", "cat"], stdin: "piped", stdout: "null" }).spawn();
+    this.#holders.set(name, holder);
+    const place = { name, address: `${subnet}.${this.#holders.size}`, home: `${this.#directory}/${name}` };
+    const own = await Deno.readLink("/proc/self/ns/net");
+    const hasMoved = async () => await Deno.readLink(`/proc/${holder.pid}/ns/net`) !== own;
+    if (!await poll(toolPlatform(), { timeoutMs: limits.recoveryMaxMs, intervalMs: 10 }, hasMoved)) {
+      throw failedError(`Cannot create a network namespace for machine ${name}`);
+    }
+    await Deno.mkdir(place.home, { recursive: true, mode: 0o700 });
+    const machine = new Machine(place, holder.pid, this.#signal);
+    await shell(`ip link add port-${name} type veth peer name cable netns ${holder.pid}
+      ip link set port-${name} master switch up
+      ${machine.enter} sh -ec 'ip address add ${place.address}/24 dev cable; ip link set cable up; ip link set lo up'`);
+    return machine;
+  }
+
+  /** Three control-plane machines, of which the first is created with `flags`. */
+  async addCluster(...flags: string[]): Promise<[Machine, Machine, Machine]> {
+    const [a, b, c] = [await this.add("a"), await this.add("b"), await this.add("c")];
+    await a.up("--workers", "1", ...flags);
+    const command = await a.invite("--control-plane");
+    await b.join(command);
+    await c.join(command);
+    await c.untilSurvivesAnyLoss();
+    return [a, b, c];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await removeMachines(this.#directory);
+    } finally {
+      for (const [name, holder] of this.#holders) {
+        await shell(`ip link delete port-${name} || true`);
+        await holder.stdin.close();
+        await holder.status;
+      }
+      await shell("ip link delete switch");
+    }
+  }
+}
+
+/** Removes the processes, cgroups, mounts and files of the machines in a directory, also of a run that was killed. */
+export async function removeMachines(directory: string): Promise<void> {
+  const homes = (await entriesOf(directory) ?? []).map((name) => `${directory}/${name}`);
+  // All at once and first: a machine that is cut off from the others does not wait to leave them.
+  await Promise.all(homes.map(killProcesses));
+  await Promise.all(homes.map(async (home) => {
+    outputOf(`down in ${home}`, await runCli(home, ["unshare", "--net"], ["down", "--all"]));
+  }));
+  await Deno.remove(directory, { recursive: true }).catch((error) => {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  });
+}
