@@ -63,6 +63,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   kubelet: ["base", "platform", "api", "client", "containers"],
   proxy: ["base", "platform", "api", "client", "containers"],
   addons: ["base", "platform", "api", "client"],
+  federation: ["base", "platform", "api", "client"],
 };
 
 const packages = new Set([
@@ -179,6 +180,8 @@ export function violation(edge: Edge): string | null {
   }
   if (source === target) return null;
   if (["cluster", "cli", "mod.ts", "examples"].includes(source)) return compositionViolation(edge);
+  // The builders of CRDs and other manifests.
+  if (source === "federation" && to.startsWith("addons/common/")) return null;
   if (target === "asm" && from.startsWith("scheduler/hot/")) return null;
   if (!(mayImport[source] ?? []).includes(target)) {
     return `${source} may import ${(mayImport[source] ?? []).join(", ") || "nothing"}`;

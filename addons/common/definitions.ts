@@ -66,11 +66,11 @@ export const string: Schema = { type: "string" };
 
 /** Defines kinds of one version, with columns by JSONPath. @param review the URL that a group of k8s.io must name */
 export function definer(
-  review: string,
+  review?: string,
 ): (info: ResourceInfo, schema: Schema, columns: Readonly<Record<string, string>>) => Manifest {
   return (info, openAPIV3Schema, columns) => {
-    const { group, version: name, kind, resource: plural, singular, shortNames } = info;
-    const annotations = { "api-approved.kubernetes.io": review };
+    const { group, version: name, kind, resource: plural, singular, shortNames, categories } = info;
+    const annotations = review === undefined ? {} : { "api-approved.kubernetes.io": review };
     const additionalPrinterColumns = Object.entries({ ...columns, Age: ".metadata.creationTimestamp" })
       .map(([name, jsonPath]) => ({ name, type: jsonPath.includes("creationTime") ? "date" : "string", jsonPath }));
     const subresources = Object.fromEntries(info.subresources.map((each) => [each, {}]));
@@ -86,7 +86,7 @@ export function definer(
       spec: {
         group,
         scope: info.namespaced ? "Namespaced" : "Cluster",
-        names: { kind, plural, singular, shortNames },
+        names: { kind, plural, singular, shortNames, ...(categories.length > 0 ? { categories } : {}) },
         versions,
       },
     });

@@ -1,0 +1,142 @@
+/** Writes what is known of each member into its Cluster: the Ready condition and its taint, the version and the capacity. */
+import { setConditions } from "../api/conditions.ts";
+import type { Node, Pod, Taint } from "../api/gen/types.ts";
+import { equalJson } from "../api/json_value.ts";
+import type { KubeObject } from "../api/meta.ts";
+import { podRequests } from "../api/pods.ts";
+import { nodes, pods } from "../api/resources.ts";
+import { formatTime } from "../api/time.ts";
+import { clipUtf8 } from "../base/bytes.ts";
+import { record, text } from "../base/json.ts";
+import { omitUndefined } from "../base/objects.ts";
+import { type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
+import { type FederationDeps, onChange, Scope } from "./context.ts";
+import { type Requests, summarize } from "./core/capacity.ts";
+import { notReadyTaint, unreachableTaint } from "./core/names.ts";
+import { maxMessageBytes, summaryDelayMs } from "./limits.ts";
+import type { Member, Members } from "./members.ts";
+import { clusters } from "./resources.ts";
+import type { ClusterStatus } from "./types.ts";
+
+/** All that is cached of a pod. */
+interface PodUsage extends KubeObject {
+  requests?: Requests;
+}
+
+export function startClusterStatus(
+  { hub, members, recorder, scope }: { hub: RestClient; members: Members; recorder: EventRecorder; scope: Scope },
+  deps: FederationDeps,
+): void {
+  const observers = new Map<string, Observer>();
+  const queue = scope.queue(4, async (name) => {
+    const member = members.get(name);
+    if (member !== undefined) await writeStatus(member, observers.get(name)?.status() ?? {});
+  });
+
+  async function writeStatus(member: Member, observed: ClusterStatus): Promise<void> {
+    const { cluster, isReady, failure, wasHeard } = member;
+    // The stored condition stands until this leader's probes have a result.
+    if (isReady ? !wasHeard : failure === undefined && !wasHeard) return;
+    const { reason, message } = isReady
+      ? { reason: "ClusterReady", message: "The member is healthy and accepts workloads" }
+      : failure ?? { reason: "ClusterNotReachable", message: "The member does not respond" };
+    const now = deps.clock.now();
+    const ready = {
+      type: "Ready",
+      status: isReady ? "True" : "False",
+      reason,
+      message: clipUtf8(message, maxMessageBytes),
+    };
+    const status = {
+      ...cluster.status,
+      ...observed,
+      conditions: setConditions(cluster.status?.conditions, [ready], now),
+    };
+    if (!equalJson(status, cluster.status)) {
+      await hub.update(clusters, { ...cluster, status }, "status");
+      if (cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status === ready.status) return;
+      return recorder.event(referenceTo(clusters, cluster), isReady ? "Normal" : "Warning", reason, message);
+    }
+    const key = isReady ? undefined : reason === "ClusterNotReachable" ? unreachableTaint : notReadyTaint;
+    const taints = withHealthTaint(cluster.spec.taints ?? [], key, now);
+    if (equalJson(taints, cluster.spec.taints ?? [])) return;
+    await hub.update(clusters, { ...cluster, spec: { ...cluster.spec, taints } });
+  }
+
+  members.subscribe({
+    added(member) {
+      const observe = () => {
+        if (member.isReady === observers.has(member.name)) return;
+        void observers.get(member.name)?.stop();
+        observers.delete(member.name);
+        if (!member.isReady) return;
+        observers.set(member.name, observeMember(member, () => queue.add(member.name), deps));
+      };
+      observe();
+      member.subscribeReadiness(() => {
+        observe();
+        queue.add(member.name);
+      });
+    },
+    removed({ name }) {
+      void observers.get(name)?.stop();
+      observers.delete(name);
+    },
+  });
+  onChange(members.clusters, ({ metadata }) => queue.add(metadata?.name ?? ""));
+  scope.signal.addEventListener("abort", () => observers.forEach((each) => void each.stop()));
+}
+
+/** Replaces the taint that stands for the Ready condition. A NoExecute taint needs a time, from which tolerations count. */
+function withHealthTaint(taints: readonly Taint[], key: string | undefined, now: number): Taint[] {
+  const isHealthTaint = (each: Taint) =>
+    each.effect === "NoSchedule" && [notReadyTaint, unreachableTaint].includes(each.key);
+  const kept = taints.filter((each) => !isHealthTaint(each) || each.key === key);
+  const all = key === undefined || kept.some(isHealthTaint) ? kept : [...kept, { key, effect: "NoSchedule" }];
+  return all.map((each) => ({ timeAdded: formatTime(now), ...each }));
+}
+
+interface Observer {
+  status(): ClusterStatus;
+  stop(): Promise<void>;
+}
+
+/** Watches the nodes and pods of a member that is Ready. */
+function observeMember({ rest }: Member, changed: () => void, deps: FederationDeps): Observer {
+  const scope = new Scope(deps);
+  const nodeInformer = scope.inform<Node>(rest, nodes, {
+    transform: ({ metadata = {}, spec = {}, status = {} }) => ({
+      metadata,
+      spec,
+      status: omitUndefined({ conditions: status.conditions, allocatable: status.allocatable }),
+    }),
+  });
+  const podInformer = scope.inform<PodUsage>(rest, pods, {
+    fieldSelector: "status.phase!=Succeeded,status.phase!=Failed",
+    gatherMs: summaryDelayMs / 2,
+    transform(pod) {
+      const { name, namespace, uid, resourceVersion } = pod.metadata ?? {};
+      return { metadata: omitUndefined({ name, namespace, uid, resourceVersion }), requests: podRequests(pod as Pod) };
+    },
+  });
+  let status: ClusterStatus = {};
+  const queue = scope.queue(1, async (what) => {
+    if (what === "version") {
+      status = { ...status, kubernetesVersion: text(record(await (await rest.raw("/version")).json())["gitVersion"]) };
+    } else {
+      status = {
+        ...status,
+        ...summarize(nodeInformer.list(), podInformer.list().map((pod) => pod.requests ?? new Map())),
+      };
+    }
+    changed();
+  });
+  queue.add("version");
+  void Promise.all([nodeInformer.synced, podInformer.synced]).then(() => {
+    queue.add("capacity");
+    // An upgrade shows in the nodes, even if the API never stopped answering.
+    onChange(nodeInformer, () => ["version", "capacity"].forEach((what) => queue.addAfter(what, summaryDelayMs)));
+    onChange(podInformer, () => queue.addAfter("capacity", summaryDelayMs));
+  });
+  return { status: () => status, stop: () => scope.stop() };
+}

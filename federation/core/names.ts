@@ -1,0 +1,70 @@
+/** Names, labels and annotations. Those under karmada.io mean what they mean in Karmada. */
+import { dns1123Subdomain } from "../../api/names.ts";
+import { nameHash } from "../../api/pods.ts";
+import { utf8 } from "../../base/bytes.ts";
+import { crc32c } from "../../base/crc32c.ts";
+import type { Template, TemplateReference } from "../types.ts";
+
+/** Holds the members' credentials. */
+export const credentialsNamespace = "karmada-cluster";
+/** The name of the field manager in members, and the source of Events. */
+export const managerName = "sauropod-federation";
+
+export const managedLabel = "karmada.io/managed";
+export const retainReplicasLabel = "resourcetemplate.karmada.io/retain-replicas";
+export const skipNamespaceLabel = "namespace.karmada.io/skip-auto-propagation";
+/** On an object in a member: it belongs to the template with this uid. */
+export const templateUidAnnotation = "resourcetemplate.karmada.io/uid";
+export const conflictAnnotation = "work.karmada.io/conflict-resolution";
+export const dependenciesAnnotation = "resourcebinding.karmada.io/dependencies";
+export const policyAnnotation = "propagationpolicy.karmada.io/name";
+export const clusterPolicyAnnotation = "clusterpropagationpolicy.karmada.io/name";
+/** On a namespace in a member: it holds objects that were preserved, so it is never deleted. */
+export const preservedAnnotation = "sauropod.dev/holds-preserved-objects";
+
+export const notReadyTaint = "cluster.karmada.io/not-ready";
+export const unreachableTaint = "cluster.karmada.io/unreachable";
+
+const executionPrefix = "karmada-es-";
+
+/** The namespace of the hub that holds a member's Works. */
+export function executionNamespace(member: string): string {
+  return executionPrefix + member;
+}
+
+export function memberOfNamespace(namespace = ""): string | undefined {
+  return namespace.startsWith(executionPrefix) ? namespace.slice(executionPrefix.length) : undefined;
+}
+
+/** `GROUP/KIND`. Versions of a kind are views of the same objects, so they share a key. */
+export function kindKey({ apiVersion = "", kind = "" }: { apiVersion?: string; kind?: string }): string {
+  return `${apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")))}/${kind}`;
+}
+
+/** `GROUP/KIND/NAMESPACE/NAME` */
+export function templateKey(reference: TemplateReference): string {
+  return `${kindKey(reference)}/${reference.namespace ?? ""}/${reference.name}`;
+}
+
+export function splitTemplateKey(key: string): { kind: string; namespace: string; name: string } {
+  const [group, kind, namespace = "", name = ""] = key.split("/");
+  return { kind: `${group}/${kind}`, namespace, name };
+}
+
+export function referenceOf({ apiVersion = "", kind = "", metadata = {} }: Readonly<Template>): TemplateReference {
+  const { namespace, name = "" } = metadata;
+  return { apiVersion, kind, ...(namespace ? { namespace } : {}), name };
+}
+
+/** Karmada's name for the binding, `NAME-KIND`, or null if that is not a valid name. */
+export function bindingName({ name, kind }: TemplateReference): string | null {
+  const plain = `${name.replaceAll(":", ".")}-${kind}`.toLowerCase();
+  return dns1123Subdomain(plain).length === 0 ? plain : null;
+}
+
+/** A valid name that differs for every template: that of its Works, and of its binding if the usual one cannot be had. */
+export function uniqueName(reference: TemplateReference): string {
+  const key = templateKey(reference);
+  const readable = reference.name.toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 200).replace(/^-|-$/g, "");
+  return `${readable || "object"}-${nameHash(key)}${crc32c(utf8(key)).toString(36)}`;
+}

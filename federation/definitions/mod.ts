@@ -1,0 +1,132 @@
+/** What the hub needs before its controllers start: Karmada's kinds, and who may read them. */
+import { type Manifest, manifest, partOfRole, rule } from "../../addons/common/manifests.ts";
+import { namespaces } from "../../api/resources.ts";
+import { credentialsNamespace, executionNamespace } from "../core/names.ts";
+import * as resources from "../resources.ts";
+import { overrideSpec, propagationSpec } from "./policies.ts";
+import {
+  about,
+  anyObject,
+  boolean,
+  conditions,
+  count,
+  definer,
+  list,
+  listOf,
+  object,
+  oneOf,
+  refusing,
+  string,
+  stringMap,
+  strings,
+  taintEffect,
+  text,
+  time,
+} from "./schema.ts";
+
+const definition = definer();
+
+/** A member's name is part of a namespace's. */
+const memberName = text(63 - executionNamespace("").length, "[a-z0-9]([-a-z0-9]*[a-z0-9])?");
+
+const cluster = object({
+  metadata: object({ name: memberName }),
+  "spec!": refusing(
+    { impersonatorSecretRef: anyObject, proxyHeader: stringMap, resourceModels: listOf(anyObject) },
+    object({
+      id: string,
+      "syncMode!": oneOf("Push"),
+      "apiEndpoint!": text(2_048, "https://.+"),
+      "secretRef!": object({ "namespace!": oneOf(credentialsNamespace), "name!": string }),
+      insecureSkipTLSVerification: boolean,
+      proxyURL: string,
+      provider: string,
+      region: string,
+      zone: string,
+      zones: strings,
+      taints: listOf(object({ "key!": string, value: string, "effect!": taintEffect, timeAdded: time })),
+    }),
+  ),
+  status: object({
+    kubernetesVersion: string,
+    conditions,
+    nodeSummary: object({ totalNum: count, readyNum: count }),
+    resourceSummary: object({ allocatable: stringMap, allocated: stringMap }),
+  }),
+});
+
+const propagationPolicy = about(
+  "Selects objects of the hub, and says which members get them.",
+  object({ "spec!": propagationSpec, status: object({ conditions }) }),
+);
+const overridePolicy = about("Changes objects on their way to a member.", object({ "spec!": overrideSpec }));
+
+const reference = object({ "apiVersion!": string, "kind!": string, namespace: string, "name!": string, uid: string });
+
+// Only the hub's controllers write bindings and Works, and they write many: the schemas have just what is read unchecked.
+const binding = about(
+  "The hub's decision on where one object goes.",
+  object({ "spec!": { ...object({ "resource!": reference }), ...anyObject }, status: anyObject }),
+);
+const work = about(
+  "One object as one member gets it.",
+  object({
+    "spec!": object({
+      "workload!": object({ "manifests!": { ...list(anyObject, 1), minItems: 1 } }),
+      suspendDispatching: boolean,
+      preserveResourcesOnDeletion: boolean,
+      removing: about("The object is being deleted from the member.", boolean),
+    }),
+    status: anyObject,
+  }),
+);
+
+const rebalancer = about(
+  "Places workloads anew, without regard to where they are.",
+  object({
+    "spec!": object({ "workloads!": { ...listOf(reference), minItems: 1 }, ttlSecondsAfterFinished: count }),
+    status: anyObject,
+  }),
+);
+
+function conditionColumn(type: string): string {
+  return `.status.conditions[?(@.type=="${type}")].status`;
+}
+
+const bindingColumns = { Scheduled: conditionColumn("Scheduled"), FullyApplied: conditionColumn("FullyApplied") };
+const policyColumns = {
+  "Conflict-Resolution": ".spec.conflictResolution",
+  Priority: ".spec.priority",
+  Scheduled: conditionColumn("Scheduled"),
+};
+
+export function hubObjects(): Manifest[] {
+  const { propagationPolicies: policies, resourceBindings: bindings } = resources;
+  return [
+    manifest(namespaces, { name: credentialsNamespace }),
+    definition(resources.clusters, about("A member of the federation.", cluster), {
+      Version: ".status.kubernetesVersion",
+      Mode: ".spec.syncMode",
+      Ready: conditionColumn("Ready"),
+    }),
+    definition(policies, propagationPolicy, policyColumns),
+    definition(resources.clusterPropagationPolicies, propagationPolicy, policyColumns),
+    definition(resources.overridePolicies, overridePolicy, {}),
+    definition(resources.clusterOverridePolicies, overridePolicy, {}),
+    definition(bindings, binding, bindingColumns),
+    definition(resources.clusterResourceBindings, binding, bindingColumns),
+    definition(resources.works, work, {
+      "Workload-Kind": ".spec.workload.manifests[*].kind",
+      Applied: conditionColumn("Applied"),
+    }),
+    definition(resources.workloadRebalancers, rebalancer, {}),
+    // Works hold copies of Secrets, and an override evades the hub's admission: the default roles get neither.
+    partOfRole("view", "system:federation-reader", [
+      rule("get list watch", policies.group, policies.resource),
+      rule("get list watch", bindings.group, bindings.resource),
+    ]),
+    partOfRole("edit", "system:federation-writer", [
+      rule("create delete deletecollection patch update", policies.group, policies.resource),
+    ]),
+  ];
+}

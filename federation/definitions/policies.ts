@@ -1,0 +1,152 @@
+/** The specs of propagation and override policies, with Karmada's defaults. */
+import { applicationTolerationSeconds, failbackAfterSeconds } from "../limits.ts";
+import {
+  about,
+  affinityFields,
+  anyObject,
+  anyValue,
+  atMostOneOf,
+  boolean,
+  checked,
+  count,
+  integer,
+  listOf,
+  object,
+  oneOf,
+  refusing,
+  resourceSelector,
+  type Schema,
+  string,
+  stringMap,
+  strings,
+  text,
+  usually,
+} from "./schema.ts";
+
+const affinity = object(affinityFields);
+
+const toleration = object({
+  key: string,
+  operator: oneOf("Equal", "Exists"),
+  value: string,
+  effect: oneOf("", "NoSchedule", "NoExecute"),
+  tolerationSeconds: { type: "integer", format: "int64" },
+});
+
+const spreadConstraint = refusing(
+  { spreadByLabel: string },
+  object({
+    spreadByField: usually("cluster", oneOf("cluster", "zone", "region", "provider")),
+    minGroups: usually(1, count),
+    maxGroups: about("0 or absent: no limit.", count),
+  }, [
+    "!has(self.maxGroups) || self.maxGroups == 0 || self.maxGroups >= self.minGroups",
+    "maxGroups must not be less than minGroups",
+  ]),
+);
+
+const replicaScheduling = object({
+  replicaSchedulingType: usually("Divided", oneOf("Duplicated", "Divided")),
+  replicaDivisionPreference: about("Default: Weighted.", oneOf("Aggregated", "Weighted")),
+  weightPreference: object({
+    staticWeightList: listOf(object({ "targetCluster!": affinity, "weight!": integer(1) })),
+    dynamicWeight: oneOf("AvailableReplicas"),
+  }),
+});
+
+const affinityTerm = refusing(
+  { overflowAffinities: listOf(anyObject) },
+  object({ "affinityName!": text(32), ...affinityFields }),
+);
+
+const placement = refusing(
+  { workloadAffinity: anyObject },
+  atMostOneOf(
+    "clusterAffinity",
+    "clusterAffinities",
+    object({
+      clusterAffinity: about("The members that may get the objects. Default: all.", affinity),
+      clusterAffinities: about("Groups of members. The first that fits is used.", listOf(affinityTerm, "affinityName")),
+      clusterTolerations: listOf(toleration),
+      spreadConstraints: listOf(spreadConstraint),
+      replicaScheduling: about("Without it, every member runs all replicas.", replicaScheduling),
+    }),
+  ),
+);
+
+const clusterFailover = object({
+  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully")),
+  moveStateful: about("StatefulSets and workloads with claims move too, without their data.", boolean),
+  failback: about("False leaves replicas where a failover put them.", boolean),
+  failbackAfterSeconds: about(
+    `How long a member must be Ready before replicas return. Default: ${failbackAfterSeconds}.`,
+    count,
+  ),
+});
+
+const applicationFailover = object({
+  "decisionConditions!": object({ tolerationSeconds: usually(applicationTolerationSeconds, count) }),
+  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully", "Never")),
+  gracePeriodSeconds: integer(1),
+});
+
+const failover = object({
+  cluster: about("Moves replicas out of a silent member.", refusing({ statePreservation: anyObject }, clusterFailover)),
+  application: about(
+    "Moves replicas out of a member in which they are unhealthy.",
+    refusing({ statePreservation: anyObject }, applicationFailover),
+  ),
+});
+
+export const propagationSpec: Schema = refusing(
+  { dependentOverrides: strings, activationPreference: string, schedulePriority: anyObject },
+  object({
+    "resourceSelectors!": { ...listOf(resourceSelector), minItems: 1 },
+    placement,
+    propagateDeps: about("ConfigMaps, Secrets, claims and service accounts follow the workload.", boolean),
+    priority: usually(0, integer(-(2 ** 31))),
+    preemption: usually("Never", oneOf("Always", "Never")),
+    failover,
+    conflictResolution: about(
+      "What happens when a member has the object already.",
+      usually("Abort", oneOf("Abort", "Overwrite")),
+    ),
+    suspension: atMostOneOf(
+      "dispatching",
+      "dispatchingOnClusters",
+      object({ dispatching: boolean, dispatchingOnClusters: object({ clusterNames: strings }) }),
+    ),
+    preserveResourcesOnDeletion: boolean,
+    schedulerName: usually("default-scheduler", oneOf("default-scheduler")),
+    association: checked(boolean, ["!self", "association is not supported by this federation: use propagateDeps"]),
+  }),
+);
+
+const operator = oneOf("add", "remove", "replace");
+const pointer = text(1_024, "/.*");
+const commands = listOf(object({ "containerName!": string, "operator!": oneOf("add", "remove"), value: strings }));
+const entries = listOf(object({ "operator!": operator, "value!": stringMap }));
+
+const overriders = refusing(
+  { fieldOverrider: listOf(anyObject) },
+  object({
+    plaintext: listOf(object({ "path!": pointer, "operator!": operator, value: anyValue })),
+    imageOverrider: listOf(object({
+      predicate: object({ "path!": pointer }),
+      "component!": oneOf("Registry", "Repository", "Tag"),
+      "operator!": operator,
+      value: string,
+    })),
+    commandOverrider: commands,
+    argsOverrider: commands,
+    labelsOverrider: entries,
+    annotationsOverrider: entries,
+  }),
+);
+
+export const overrideSpec: Schema = object({
+  resourceSelectors: about("Default: all objects.", listOf(resourceSelector)),
+  overrideRules: listOf(object({ targetCluster: affinity, "overriders!": overriders })),
+  targetCluster: affinity,
+  overriders,
+});

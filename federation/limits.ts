@@ -1,0 +1,36 @@
+/** The pause between two probes of a member. */
+export const probePeriodMs = 500;
+/** A member that has not passed a probe for this long is not Ready. It is also the time limit of one probe. */
+export const notReadyMs = 3_000;
+/**
+ * Silence after which a policy with `failover.cluster` moves replicas. It exceeds one probe's time limit plus the period, so
+ * a probe that was lost in a partition of the hub cannot cause a failover after it.
+ */
+export const failoverMs = 5_000;
+/** The default of `failover.cluster.failbackAfterSeconds`. */
+export const failbackAfterSeconds = 20;
+/** Karmada's defaults: how long replicas are kept while they move, and how long an application may be unhealthy. */
+export const gracePeriodSeconds = 600;
+export const applicationTolerationSeconds = 300;
+/** The longest silence that a member's maintenance Lease excuses. */
+export const maxMaintenanceSeconds = 3_600;
+/** How often a workload that waits for a member's failover or failback is looked at. */
+export const movePollMs = 250;
+/** Changes of a member's nodes and pods are summed up this long after the first. */
+export const summaryDelayMs = 2_000;
+/** Changes of status wait this long, so that those of several members cost one write. */
+export const statusDelayMs = 50;
+export const policyStatusDelayMs = 250;
+/** An object that a workload no longer needs stays this long, in case that the workload's binding is only being replaced. */
+export const dependencyDelayMs = 2_000;
+/** Concurrent reconciliations: of templates on the hub, and of Works for each member. */
+export const templateWorkers = 32;
+export const memberWorkers = 16;
+/** The longest back-off of a key. A member that lacks a namespace or a CRD usually has it a moment later. */
+export const maxRetryMs = 5_000;
+/** `requiredBy` lists this many workloads, and besides them only those that add a member. */
+export const maxRequiredBy = 16;
+/** The longest message of a condition, in UTF-8 bytes. Members' errors are cut to it. */
+export const maxMessageBytes = 2_048;
+/** Items of any list in a policy. */
+export const maxPolicyItems = 1_000;

@@ -1,0 +1,7 @@
+/** The hub of a federation: it propagates objects to member clusters by Karmada's policies (docs/federation.md). */
+export type * from "./types.ts";
+export * from "./resources.ts";
+export type { FederationDeps } from "./context.ts";
+export { credentialsNamespace } from "./core/names.ts";
+export { credentialsOf, memberObjects, type Registration } from "./core/registration.ts";
+export { startFederation } from "./federation.ts";

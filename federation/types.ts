@@ -1,0 +1,257 @@
+/** The fields of Karmada's kinds that are served. Fields that Karmada lacks are marked as extensions. */
+import type { Condition, LabelSelector, NodeSelectorRequirement, Taint, Toleration } from "../api/gen/types.ts";
+import type { KubeObject } from "../api/meta.ts";
+import type { Json } from "../base/json.ts";
+
+type Quantities = Readonly<Record<string, string>>;
+
+export interface Cluster extends KubeObject {
+  spec: {
+    /** The uid of the member's kube-system namespace. */
+    id?: string;
+    syncMode: "Push";
+    apiEndpoint: string;
+    secretRef: { namespace: string; name: string };
+    insecureSkipTLSVerification?: boolean;
+    proxyURL?: string;
+    provider?: string;
+    region?: string;
+    zone?: string;
+    zones?: string[];
+    taints?: Taint[];
+  };
+  status?: ClusterStatus;
+}
+
+export interface ClusterStatus {
+  kubernetesVersion?: string;
+  conditions?: Condition[];
+  nodeSummary?: { totalNum: number; readyNum: number };
+  resourceSummary?: { allocatable: Quantities; allocated: Quantities };
+}
+
+/** How the hub reaches a member: the options of `createTransport`. */
+export interface MemberCredentials {
+  readonly endpoints: readonly string[];
+  /** `cert` and `key` are a client certificate, for a member that issues no tokens. */
+  readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string };
+  readonly token?: string;
+  readonly overrides?: { readonly skipVerify?: boolean; readonly proxyUrl?: string };
+}
+
+export interface ResourceSelector {
+  apiVersion: string;
+  kind: string;
+  namespace?: string;
+  name?: string;
+  labelSelector?: LabelSelector;
+}
+
+export interface ClusterAffinity {
+  clusterNames?: string[];
+  exclude?: string[];
+  labelSelector?: LabelSelector;
+  fieldSelector?: { matchExpressions?: NodeSelectorRequirement[] };
+}
+
+export type ClusterField = "cluster" | "zone" | "region" | "provider";
+
+export interface SpreadConstraint {
+  spreadByField?: ClusterField;
+  minGroups?: number;
+  maxGroups?: number;
+}
+
+export interface ReplicaScheduling {
+  replicaSchedulingType?: "Duplicated" | "Divided";
+  replicaDivisionPreference?: "Aggregated" | "Weighted";
+  weightPreference?: {
+    staticWeightList?: { targetCluster: ClusterAffinity; weight: number }[];
+    dynamicWeight?: "AvailableReplicas";
+  };
+}
+
+export interface Placement {
+  clusterAffinity?: ClusterAffinity;
+  clusterAffinities?: (ClusterAffinity & { affinityName: string })[];
+  clusterTolerations?: Toleration[];
+  spreadConstraints?: SpreadConstraint[];
+  replicaScheduling?: ReplicaScheduling;
+}
+
+export type PurgeMode = "Directly" | "Gracefully" | "Never";
+
+export interface Failover {
+  cluster?: {
+    purgeMode?: PurgeMode;
+    /** Extension: StatefulSets, and workloads with claims, move too. */
+    moveStateful?: boolean;
+    /** Extension: false leaves replicas where a failover put them. */
+    failback?: boolean;
+    /** Extension: how long a member must be Ready before replicas return to it. */
+    failbackAfterSeconds?: number;
+  };
+  application?: {
+    decisionConditions: { tolerationSeconds?: number };
+    purgeMode?: PurgeMode;
+    gracePeriodSeconds?: number;
+  };
+}
+
+/** What a ResourceBinding copies from its policy. */
+export interface PropagationSettings {
+  placement?: Placement;
+  propagateDeps?: boolean;
+  failover?: Failover;
+  conflictResolution?: "Abort" | "Overwrite";
+  suspension?: { dispatching?: boolean; dispatchingOnClusters?: { clusterNames?: string[] } };
+  preserveResourcesOnDeletion?: boolean;
+}
+
+/** A PropagationPolicy or, without a namespace, a ClusterPropagationPolicy. */
+export interface PropagationPolicy extends KubeObject {
+  spec: PropagationSettings & {
+    resourceSelectors: ResourceSelector[];
+    priority?: number;
+    preemption?: "Always" | "Never";
+  };
+  /** Extension. */
+  status?: { conditions?: Condition[] };
+}
+
+export type OverrideOperator = "add" | "remove" | "replace";
+
+export interface ImageOverrider {
+  predicate?: { path: string };
+  component: "Registry" | "Repository" | "Tag";
+  operator: OverrideOperator;
+  value?: string;
+}
+
+export interface CommandOverrider {
+  containerName: string;
+  operator: "add" | "remove";
+  value?: string[];
+}
+
+export interface MapOverrider {
+  operator: OverrideOperator;
+  value: Record<string, string>;
+}
+
+export interface Overriders {
+  plaintext?: { path: string; operator: OverrideOperator; value?: unknown }[];
+  imageOverrider?: ImageOverrider[];
+  commandOverrider?: CommandOverrider[];
+  argsOverrider?: CommandOverrider[];
+  labelsOverrider?: MapOverrider[];
+  annotationsOverrider?: MapOverrider[];
+}
+
+export interface OverrideRule {
+  targetCluster?: ClusterAffinity;
+  overriders?: Overriders;
+}
+
+/** An OverridePolicy or, without a namespace, a ClusterOverridePolicy. The spec itself is a rule in the older form. */
+export interface OverridePolicy extends KubeObject {
+  spec: OverrideRule & { resourceSelectors?: ResourceSelector[]; overrideRules?: OverrideRule[] };
+}
+
+export interface TemplateReference {
+  apiVersion: string;
+  kind: string;
+  namespace?: string;
+  name: string;
+}
+
+export interface TargetCluster {
+  name: string;
+  /** Absent for a kind without replicas. */
+  replicas?: number;
+}
+
+/** Replicas that a member keeps, or must first give up, while they move to other members. */
+export interface EvictionTask {
+  fromCluster: string;
+  replicas?: number;
+  reason: "TaintUntolerated" | "ApplicationFailure" | "Failback" | "Rescheduled";
+  producer: string;
+  purgeMode: PurgeMode;
+  creationTimestamp: string;
+  /** Absent: no limit. */
+  gracePeriodSeconds?: number;
+  /** For the purge mode Never: the replicas stay until a user sets this to false. */
+  suppressDeletion?: boolean;
+}
+
+/** Where a template is, and where it is going. */
+export interface Assignment {
+  clusters?: TargetCluster[];
+  gracefulEvictionTasks?: EvictionTask[];
+  /** Extension: members that the policy still names, and that keep the object with no replicas. */
+  retainedClusters?: string[];
+  /** Extension: the members that would have it if all were healthy. Set while a failback is outstanding. */
+  homeClusters?: string[];
+}
+
+export interface BindingSpec extends PropagationSettings, Assignment {
+  resource: TemplateReference & { uid?: string };
+  replicas?: number;
+  /** Workloads that depend on the template, and their members. */
+  requiredBy?: { namespace?: string; name: string; clusters: TargetCluster[] }[];
+  rescheduleTriggeredAt?: string;
+}
+
+export type Health = "Healthy" | "Unhealthy" | "Unknown";
+
+export interface MemberStatus {
+  clusterName: string;
+  applied: boolean;
+  appliedMessage?: string;
+  health: Health;
+  status?: Json;
+}
+
+/** A ResourceBinding or, without a namespace, a ClusterResourceBinding. */
+export interface ResourceBinding extends KubeObject {
+  spec: BindingSpec;
+  status?: {
+    schedulerObservedGeneration?: number;
+    schedulerObservingAffinityName?: string;
+    conditions?: Condition[];
+    aggregatedStatus?: MemberStatus[];
+  };
+}
+
+/** An object of any kind, as the hub has it or as a member gets it. */
+export interface Template extends KubeObject {
+  [field: string]: unknown;
+}
+
+export interface Work extends KubeObject {
+  spec: {
+    /** Exactly one manifest. */
+    workload: { manifests: Template[] };
+    suspendDispatching?: boolean;
+    preserveResourcesOnDeletion?: boolean;
+    /** Extension: the object is to be deleted from the member, and then the Work. */
+    removing?: boolean;
+  };
+  status?: WorkStatus;
+}
+
+export interface WorkStatus {
+  conditions?: Condition[];
+  /** The health is Unknown until the member's controller has seen the object's newest generation. */
+  manifestStatuses?: { identifier: Json; health: Health; status?: Json }[];
+}
+
+export interface WorkloadRebalancer extends KubeObject {
+  spec: { workloads: TemplateReference[]; ttlSecondsAfterFinished?: number };
+  status?: {
+    observedGeneration?: number;
+    finishTime?: string;
+    observedWorkloads?: { workload: TemplateReference; result: "Successful" | "Failed"; reason?: string }[];
+  };
+}
