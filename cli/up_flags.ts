@@ -1,5 +1,5 @@
 import { omitUndefined } from "../base/objects.ts";
-import { addOns } from "../cluster/model/add_ons.ts";
+import { type AddOn, addOns } from "../cluster/model/add_ons.ts";
 import { clusterOptions } from "../cluster/options.ts";
 import {
   duration,
@@ -96,12 +96,15 @@ export const configurable = withVariables({
 
 export type UpFlags = Given<typeof configurable, Record<never, never>>;
 
+export function addOnRequest(names: readonly (AddOn | "none")[] | undefined): Pick<UpRequest, "addOns" | "moreAddOns"> {
+  return { addOns: names?.includes("none") ? [] : undefined, moreAddOns: names?.filter((name) => name !== "none") };
+}
+
 export function requestOf({ store, ...given }: UpFlags): UpRequest {
   return {
     ...given,
     controlPlanes: given.controlPlanes ?? (given.allInOne ? 1 : 3),
-    addOns: given.addons?.includes("none") ? [] : undefined,
-    moreAddOns: given.addons?.filter((name) => name !== "none"),
+    ...addOnRequest(given.addons),
     proxyMode: given.proxyMode === "auto" ? undefined : given.proxyMode,
     ...(store === undefined
       ? {}

@@ -19,7 +19,7 @@ const groups: readonly (readonly string[])[] = [
 /** The bundler cannot read `import source`: these are laid beside what it makes. */
 const copied = ["score_module.js", "score.wasm"];
 const packages =
-  "addons api apiserver asm base client cluster containers controllers kubelet platform proxy scheduler store";
+  "addons api apiserver asm base client cluster containers controllers federation kubelet platform proxy scheduler store";
 const cache = ".cache";
 /** A bundle that no supervisor holds goes when another is made, but not before its own supervisor had time to start. */
 const keptMs = 600_000;

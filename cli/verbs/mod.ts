@@ -12,6 +12,7 @@ import { down } from "./down.ts";
 import { envtest } from "./envtest.ts";
 import { events } from "./events.ts";
 import { explore } from "./explore.ts";
+import { federationVerbs } from "./federation.ts";
 import { imageVerbs } from "./image.ts";
 import { join } from "./join.ts";
 import { kind } from "./kind.ts";
@@ -74,6 +75,7 @@ export const verbs: readonly (Verb | VerbGroup)[] = [
   join,
   leave,
   machineVerbs,
+  federationVerbs,
   backupVerbs,
   snapshotVerbs,
   chaosVerbs,

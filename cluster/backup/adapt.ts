@@ -37,6 +37,8 @@ export async function adaptSpec(saved: ClusterSpec, { name, present, tell }: Des
     listen: hasAddress ? saved.listen : undefined,
     // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
+    // A copy of a hub must not manage the original's members.
+    federation: name === saved.name ? saved.federation : undefined,
     // Kubeconfigs that were handed out stay valid.
     port: present?.clusterId === saved.clusterId ? present.port : saved.port,
   });

@@ -11,9 +11,13 @@ const answerMs = 10_000;
  * the data directory for the time of the call.
  */
 export async function atSocket<T>(cluster: string, socket: string, use: (path: string) => Promise<T>): Promise<T> {
-  const path = `${dataDirectory(cluster)}/${socket}`;
-  if (utf8(path).length <= unixPathBytesMax) return await use(path);
+  if (hasAbsoluteSocketPath(cluster, socket)) return await use(`${dataDirectory(cluster)}/${socket}`);
   return await inDirectory(dataDirectory(cluster), () => use(socket));
+}
+
+/** False: {@linkcode atSocket} changes the working directory, so no other cluster may be worked on at the same time. */
+export function hasAbsoluteSocketPath(cluster: string, socket: string): boolean {
+  return utf8(`${dataDirectory(cluster)}/${socket}`).length <= unixPathBytesMax;
 }
 
 /** Moves this process into a directory for the time of `work`. */

@@ -31,6 +31,7 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
   etcd,
   registry: async (entry) => (await import("./registry.ts")).registry(entry), // few have one
   machines,
+  federation: async (entry) => (await import("./federation.ts")).federation(entry),
   cloud: async (entry) => (await import("./cloud.ts")).cloud(entry),
 };
 

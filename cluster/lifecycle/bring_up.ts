@@ -232,7 +232,7 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
       options.onProgress({ kind: "log", line });
     }
     for (const line of lostMappings(spec)) options.onProgress({ kind: "log", line });
-    if (!isWorkerOnly(spec)) await requireMergeable(name, spec);
+    if (hasUserContext(spec)) await requireMergeable(name, spec);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
   } else {
@@ -249,9 +249,14 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
     () => waitReady(spec, startedAt, options, platform),
   );
   await reportHostWarnings(spec, options, platform);
-  await publish(spec, { isNew: creation !== null, merge: true, waitMs: options.waitMs }, platform);
+  await publish(spec, { isNew: creation !== null, merge: hasUserContext(spec), waitMs: options.waitMs }, platform);
   if (creation !== null) await finishCreation(spec, creation, platform);
   return spec;
+}
+
+/** A federation's member has none, so that kubectl stays with the hub when a member is started. */
+function hasUserContext(spec: ClusterSpec): boolean {
+  return !isWorkerOnly(spec) && spec.federation?.role !== "member";
 }
 
 /** Ends the processes and keeps the data. @param containerGraceMs between SIGTERM and SIGKILL for programs in pods */

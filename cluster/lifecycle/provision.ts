@@ -24,7 +24,7 @@ import { isFree, requireLoopback } from "../network/taken_addresses.ts";
 import type { TimerProfile } from "../model/timers.ts";
 
 /** What `up` was asked for: `options.ts`, and what has another shape than its flags. It is checked for range by {@linkcode provision}. */
-export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames"> {
+export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | "workerNames" | "federation"> {
   readonly name: string;
   readonly controlPlanes: number;
   readonly workers: number;
@@ -239,6 +239,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     workers: request.workers,
     workerNames: request.workerNames,
     kindName: request.kindName,
+    federation: request.federation,
     runtime,
     containerObstacle: choice.isFallback ? choice.obstacles.join(". ") : undefined,
     enclosed: isRootless || undefined,

@@ -23,7 +23,7 @@ import {
 } from "./addresses.ts";
 import { maxControlPlanes } from "./limits.ts";
 import { ownMachine } from "./roster.ts";
-import type { ClusterSpec } from "./spec.ts";
+import { type ClusterSpec, isHub } from "./spec.ts";
 
 /** In the order in which instances are started and listed. */
 export const componentKinds = [
@@ -32,6 +32,7 @@ export const componentKinds = [
   "balancer",
   "controller-manager",
   "scheduler",
+  "federation",
   "cloud",
   "kubelet",
   "proxy",
@@ -126,6 +127,7 @@ export const storeMetricsPort = 2381;
 const gatewayMetricsPort = 2382;
 export const balancerMetricsPort = 10260;
 const registryMetricsPort = 10261;
+const federationPort = 10262;
 
 const apiServerUrl = onControlPlane(apiServerPort);
 const kubeletUrl: Endpoint = (spec, number) => `https://${nodeAddress(spec, number - 1)}:${kubeletPort}`;
@@ -202,12 +204,27 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
   },
   scheduler: {
     per: "control plane",
+    isEnabled: (spec) => !isHub(spec),
     dials: ["apiserver"],
     metricsOrigin: onControlPlane(schedulerPort),
     ports: [schedulerPort],
     certificates: (spec) => [serving(client("scheduler", "system:kube-scheduler"), ...controlPlaneHosts(spec))],
     lease: "kube-scheduler",
     wave: "clients",
+  },
+  federation: {
+    per: "control plane",
+    isEnabled: isHub,
+    dials: ["apiserver"],
+    metricsOrigin: onControlPlane(federationPort),
+    // It reads objects of every kind, and the members' credentials.
+    certificates: (spec) =>
+      isHub(spec)
+        ? [serving(client("federation", "system:federation", "system:masters"), ...controlPlaneHosts(spec))]
+        : [],
+    lease: "federation",
+    wave: "clients",
+    isUnbundled: true,
   },
   cloud: {
     per: "cluster",

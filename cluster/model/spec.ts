@@ -34,6 +34,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly workerNames?: readonly string[];
   /** Its name for `cluster kind`, which made it. That command sees no other cluster. */
   readonly kindName?: string;
+  /** Its part in a federation, if `federation up` made it. `federation down` deletes no other cluster. */
+  readonly federation?: FederationRole;
   /** How many control planes it began with; absent: as many as it has. */
   readonly firstControlPlanes?: number;
   readonly runtime: WorkerRuntime;
@@ -105,6 +107,7 @@ const machineFields = [
   "workerNumbers",
   "workerNames",
   "kindName",
+  "federation",
   "hollowNodes",
   "runtime",
   "containerObstacle",
@@ -149,6 +152,17 @@ export function isWorkerOnly({ joined, machineId }: Pick<ClusterSpec, "joined" |
 /** Whether the whole cluster runs in an ordinary user's own user, mount and network namespaces (docs/rootless.md). */
 export function isRootless({ enclosed }: Pick<ClusterSpec, "enclosed">): boolean {
   return enclosed === true;
+}
+
+export type FederationRole =
+  /** `members` are those that `federation up` creates, starts and registers, by their names in the hub. */
+  | { readonly role: "hub"; readonly members: readonly string[] }
+  /** `hub` is the name of the hub's cluster, and `name` that of the member's Cluster object. */
+  | { readonly role: "member"; readonly hub: string; readonly name: string };
+
+/** Whether the cluster is the hub of a federation: its workloads are templates, which nothing schedules or runs. */
+export function isHub({ federation }: Pick<ClusterSpec, "federation">): boolean {
+  return federation?.role === "hub";
 }
 
 export interface BackupSchedule {

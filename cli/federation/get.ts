@@ -1,0 +1,95 @@
+import type { KubeObject } from "../../api/meta.ts";
+import type { Transport } from "../../client/mod.ts";
+import { exitCode, notReadyError, usageError } from "../../cluster/errors.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { print, progress, table } from "../output.ts";
+import {
+  type Answer,
+  askMembers,
+  checkSelector,
+  findResource,
+  getJson,
+  pathOf,
+  type Resource,
+  splitReference,
+  withQuery,
+} from "./resources.ts";
+
+interface GetFlags {
+  readonly resource: string;
+  readonly object: string | undefined;
+  readonly namespace: string;
+  readonly allNamespaces: boolean;
+  readonly selector: string | undefined;
+  readonly member: string | undefined;
+  readonly output: "text" | "wide" | "json";
+}
+
+/** A Table, or with `-o json` a list. */
+interface Listing {
+  readonly columnDefinitions?: readonly { readonly name: string; readonly priority?: number }[];
+  readonly rows?: readonly { readonly cells: readonly unknown[]; readonly object?: KubeObject }[] | null;
+  readonly items?: readonly KubeObject[] | null;
+}
+
+type Found = Listing & { readonly resource: Resource };
+
+const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io";
+
+/** `cluster federation get` */
+export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
+  const [word, inReference] = splitReference(flags.resource);
+  if (inReference !== undefined && flags.object !== undefined) {
+    throw usageError("Give KIND/NAME or KIND NAME, not both");
+  }
+  const name = inReference ?? flags.object;
+  checkSelector(flags.selector);
+  async function list(transport: Transport): Promise<Found | null> {
+    const resource = await findResource(transport, word);
+    if (resource === null) return null;
+    const path = withQuery(pathOf(resource, flags.allNamespaces ? undefined : flags.namespace), {
+      labelSelector: flags.selector,
+      fieldSelector: name && `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`,
+    });
+    return { ...await getJson<Listing>(transport, path, flags.output === "json" ? undefined : asTable), resource };
+  }
+  using asked = await askMembers({ hub, member: flags.member }, toolPlatform(), list);
+  const found = asked.answers.filter((each): each is Answer<Found> => each.value !== null);
+  if (found.length === 0 && asked.answers.length > 0) throw usageError(`No member has a resource "${word}"`);
+  const isEmpty = found.every(({ value }) => !(value.rows ?? value.items)?.length);
+  if (isEmpty && name !== undefined) throw notReadyError(`No member that answered has ${word}/${name}`);
+  if (flags.output === "json") print(JSON.stringify(found.flatMap(objectsOf), null, 2));
+  else if (isEmpty) progress("No resources found");
+  else print(mergedTable(found, flags));
+  return asked.isComplete ? exitCode.ok : exitCode.notReady;
+}
+
+function objectsOf({ member, value: { resource, items } }: Answer<Found>): { cluster: string; object: KubeObject }[] {
+  const { apiVersion, kind } = resource;
+  return (items ?? []).map((item) => ({ cluster: member, object: { apiVersion, kind, ...item } }));
+}
+
+/** Columns are matched by name, since members of different versions may have different ones. */
+export function mergedTable(
+  found: readonly Pick<Answer<Found>, "member" | "value">[],
+  { allNamespaces, output }: Pick<GetFlags, "allNamespaces" | "output">,
+): string {
+  const shown = found.flatMap(({ value }) => value.columnDefinitions ?? [])
+    .filter(({ priority }) => output === "wide" || !priority);
+  const columns = [...new Set(shown.map(({ name }) => name))];
+  const hasNamespace = allNamespaces && found.some(({ value }) => value.resource.namespaced);
+  const rows = found.flatMap(({ member, value }) => {
+    const positions = columns.map((name) => value.columnDefinitions?.findIndex((each) => each.name === name) ?? -1);
+    return (value.rows ?? []).map(({ cells, object }) => [
+      member,
+      ...hasNamespace ? [object?.metadata?.namespace ?? ""] : [],
+      ...positions.map((at) => cellText(cells[at])),
+    ]);
+  });
+  return table(["CLUSTER", ...hasNamespace ? ["NAMESPACE"] : [], ...columns.map((name) => name.toUpperCase())], rows);
+}
+
+function cellText(cell: unknown): string {
+  return cell === undefined || cell === null ? "" : typeof cell === "object" ? JSON.stringify(cell) : String(cell);
+}

@@ -1,0 +1,50 @@
+import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
+import { federationDown, type FederationRequest, federationUp } from "../../cluster/federation/lifecycle.ts";
+import { federationCommand, hubNames } from "../../cluster/federation/names.ts";
+import { contextName } from "../../cluster/kubeconfig/kubeconfig_file.ts";
+import { fallbackNotice } from "../../cluster/lifecycle/host_warnings.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import type { AddOn } from "../../cluster/model/add_ons.ts";
+import { balancerUrl } from "../../cluster/model/addresses.ts";
+import { note, ok, progress } from "../output.ts";
+import { addOnRequest } from "../up_flags.ts";
+import { status } from "./status.ts";
+
+type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] & {
+  readonly addons: readonly (AddOn | "none")[] | undefined;
+  readonly wait: number;
+  readonly output: "text" | "json";
+};
+
+/** `cluster federation up` */
+export async function up({ workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags): Promise<void> {
+  const startedAt = performance.now();
+  const notices = new Set<string>();
+  const member = { workers, hollowNodes, runtime, ...addOnRequest(addons) };
+  const hub = await federationUp({ ...shared, member }, {
+    waitMs: wait,
+    onNote: note,
+    onReady(cluster) {
+      const tookMs = Math.round(performance.now() - startedAt);
+      ok(`${cluster.name.padEnd(22)} ${balancerUrl(cluster).padEnd(34)} ${tookMs} ms`);
+      for (const line of fallbackNotice(cluster)) notices.add(line);
+    },
+  }, toolPlatform());
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
+  await status(hub, { output, watch: false });
+  if (ownMembersOf(hub).length > (shared.members ?? Infinity)) {
+    note(`--members removes none: ${federationCommand(hub.name, "leave MEMBER")} does`);
+  }
+  progress(`Ready in ${seconds} s. kubectl context: ${contextName(hub)} (${balancerUrl(hub)})`);
+  progress(`A kubeconfig with the members' contexts too: ${federationCommand(hub.name, "kubeconfig --path")}`);
+  for (const line of notices) progress(line);
+}
+
+/** `cluster federation down` */
+export async function down(name: string, waitMs: number): Promise<void> {
+  const onRemoved = (cluster: string) => ok(`removed ${cluster}`);
+  if (await federationDown(name, { waitMs, onRemoved, onNote: note }, toolPlatform())) return;
+  progress(`No federation named "${name}": nothing to remove`);
+  const others = await hubNames();
+  if (others.length > 0) note(`choose one with --name: ${others.join(", ")}`);
+}

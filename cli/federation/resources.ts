@@ -1,0 +1,132 @@
+/** Finds resources by the words that kubectl takes, and asks every member at once. */
+import type { APIGroupList, APIResourceList } from "../../api/gen/types.ts";
+import { parseSelector, SelectorError } from "../../api/labels.ts";
+import { errorFromBody } from "../../api/status.ts";
+import { errorMessage } from "../../base/errors.ts";
+import type { Transport } from "../../client/mod.ts";
+import { stretched } from "../../cluster/deadlines.ts";
+import { usageError } from "../../cluster/errors.ts";
+import {
+  connect,
+  listMembers,
+  nameOf,
+  readCredentials,
+  requireMember,
+  withHub,
+} from "../../cluster/federation/members.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { raceTimeout } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { bad } from "../output.ts";
+
+export interface Resource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly namespaced: boolean;
+}
+
+/** A member that has not answered its first request by then is left out. */
+const firstResponseMs = 3_000;
+
+/** @throws ApiError */
+export async function getJson<T>(transport: Transport, path: string, accept = "application/json"): Promise<T> {
+  const response = await transport(path, { method: "GET", headers: { accept, "user-agent": "sauropod-cluster" } });
+  if (response.ok) return await response.json();
+  throw errorFromBody(response.status, await response.json().catch(() => null));
+}
+
+/** `deployment/web` as its two words. @throws CliError */
+export function splitReference(text: string): [resource: string, name: string | undefined] {
+  const [resource = "", name, ...surplus] = text.split("/");
+  if (surplus.length === 0 && ![resource, name].some((word) => /^\.{0,2}$/.test(word ?? "-"))) return [resource, name];
+  throw usageError(`Invalid object "${text}": use KIND/NAME, such as deployment/web`);
+}
+
+/** @throws CliError for a selector that no member would take */
+export function checkSelector(selector: string | undefined): void {
+  try {
+    parseSelector(selector ?? "");
+  } catch (cause) {
+    if (!(cause instanceof SelectorError)) throw cause;
+    throw usageError(`Invalid --selector: ${cause.message}`, { cause });
+  }
+}
+
+/** @param word a plural, short name or kind, perhaps with its group: `deploy`, `deployments.apps` */
+export async function findResource(transport: Transport, word: string): Promise<Resource | null> {
+  const [, name = "", group] = /^([^.]*)(?:\.(.*))?$/s.exec(word.toLowerCase()) ?? [];
+  async function findIn(apiVersion: string): Promise<Resource | null> {
+    const { resources } = await getJson<APIResourceList>(transport, rootOf(apiVersion));
+    const found = resources.find((each) =>
+      !each.name.includes("/") && [each.name, each.kind.toLowerCase(), ...each.shortNames ?? []].includes(name)
+    );
+    return found ? { apiVersion, kind: found.kind, plural: found.name, namespaced: found.namespaced } : null;
+  }
+  const core = group === undefined ? await findIn("v1") : null;
+  if (core !== null) return core;
+  const { groups } = await getJson<APIGroupList>(transport, "/apis");
+  const versions = groups.filter((each) => group === undefined || each.name === group)
+    .flatMap(({ preferredVersion, versions }) => [preferredVersion ?? [], versions].flat());
+  // An extension apiserver that is down must not hide the other groups.
+  const found = await Promise.all(
+    [...new Set(versions.map((each) => each.groupVersion))].map((each) => findIn(each).catch(() => null)),
+  );
+  return found.find((each) => each !== null) ?? null;
+}
+
+function rootOf(apiVersion: string): string {
+  return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
+}
+
+/** @param namespace undefined: all */
+export function pathOf({ apiVersion, plural, namespaced }: Resource, namespace?: string, name?: string): string {
+  const parts = [...namespaced && namespace ? ["namespaces", namespace] : [], plural, ...name ? [name] : []];
+  return `${rootOf(apiVersion)}/${parts.map(encodeURIComponent).join("/")}`;
+}
+
+export function withQuery(path: string, query: Record<string, string | number | boolean | undefined>): string {
+  const pairs = Object.entries(query).flatMap(([key, value]) => value === undefined ? [] : [[key, String(value)]]);
+  return `${path}?${new URLSearchParams(pairs)}`;
+}
+
+export interface Answer<T> {
+  readonly member: string;
+  readonly transport: Transport;
+  readonly value: T;
+}
+
+export interface Answers<T> extends Disposable {
+  /** In the order of the members' names. */
+  readonly answers: readonly Answer<T>[];
+  /** False: a member failed, and has been named on stderr. */
+  readonly isComplete: boolean;
+}
+
+/** Asks all members at once, or only one. The connections stay open until the result is disposed of. */
+export function askMembers<T>(
+  { hub, member: only }: { readonly hub: ClusterSpec; readonly member: string | undefined },
+  platform: Platform,
+  ask: (transport: Transport) => Promise<T>,
+): Promise<Answers<T>> {
+  return withHub(hub, platform, async (client) => {
+    const all = await listMembers(client);
+    const connections = new DisposableStack();
+    const results = await Promise.all((only === undefined ? all : [requireMember(all, only)]).map(async (cluster) => {
+      const member = nameOf(cluster);
+      try {
+        const { transport } = connections.use(connect(await readCredentials(client, cluster), platform));
+        const waitMs = stretched(firstResponseMs);
+        await raceTimeout(platform.timers, waitMs, getJson(transport, "/version"), () => {
+          throw new Error(`no response within ${waitMs / 1000} s`);
+        });
+        return { member, transport, value: await ask(transport) };
+      } catch (error) {
+        bad(`${member} is left out: ${errorMessage(error)}`);
+        return null;
+      }
+    }));
+    const answers = results.filter((each) => each !== null);
+    return { answers, isComplete: answers.length === results.length, [Symbol.dispose]: () => connections.dispose() };
+  });
+}

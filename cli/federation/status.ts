@@ -1,0 +1,152 @@
+import { dig } from "../../api/json_value.ts";
+import { errorMessage } from "../../base/errors.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { orNull } from "../../cluster/federation/account.ts";
+import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
+import { listMembers, nameOf, readyCondition, withHub } from "../../cluster/federation/members.ts";
+import { clusterNameOf } from "../../cluster/federation/names.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import { balancerUrl } from "../../cluster/model/addresses.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { type Cluster, clusterResourceBindings, type ResourceBinding, resourceBindings } from "../../federation/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
+import { print, redraw, table } from "../output.ts";
+
+/** What `federation status -o json` prints; scripts rely on this shape. */
+export interface FederationStatus {
+  readonly name: string;
+  readonly apiServer: string;
+  readonly members: readonly MemberRow[];
+  readonly placements: readonly Placement[];
+}
+
+interface MemberRow {
+  readonly name: string;
+  readonly state: "Ready" | "NotReady" | "Leaving";
+  /** Why it is not Ready, or "". */
+  readonly message: string;
+  /** The name of its cluster on this machine, if `federation up` made it. */
+  readonly cluster: string | null;
+  readonly apiServer: string;
+  readonly version: string;
+  readonly zones: readonly string[];
+  readonly region: string;
+  readonly nodes: { readonly ready: number; readonly all: number };
+  readonly taints: readonly string[];
+}
+
+interface Placement {
+  readonly namespace: string;
+  readonly kind: string;
+  readonly name: string;
+  /** Null for a kind without replicas, here and in `members`. */
+  readonly replicas: number | null;
+  /** `ready` is null while the member is not Ready. */
+  readonly members: readonly { name: string; replicas: number | null; ready: number | null }[];
+  /** Moves under way and conditions that are not met, or "". */
+  readonly detail: string;
+}
+
+const periodMs = 1_000;
+/** Rows of the table; `-o json` has all. */
+const shownPlacementsMax = 40;
+
+/** `cluster federation status`. @returns 3 unless every member is Ready */
+export async function status(
+  hub: ClusterSpec,
+  { output, watch }: { readonly output: "text" | "json"; readonly watch: boolean },
+): Promise<number> {
+  const platform = toolPlatform();
+  const format = (state: FederationStatus) => output === "json" ? JSON.stringify(state, null, 2) : statusText(state);
+  while (watch) {
+    const text = await readStatus(hub, platform).then(format, (error) => {
+      if (!(error instanceof CliError)) throw error;
+      return errorMessage(error);
+    });
+    redraw(text.split("\n"));
+    await platform.timers.sleep(periodMs);
+  }
+  const state = await readStatus(hub, platform);
+  print(format(state));
+  return state.members.every((each) => each.state === "Ready") ? exitCode.ok : exitCode.notReady;
+}
+
+function readStatus(hub: ClusterSpec, platform: Platform): Promise<FederationStatus> {
+  return withHub(hub, platform, async (client) => {
+    const [members, ...bindings] = await Promise.all([
+      listMembers(client),
+      client.list<ResourceBinding>(resourceBindings).catch(orNull),
+      client.list<ResourceBinding>(clusterResourceBindings).catch(orNull),
+    ]);
+    const rows = members.map((member) => memberRow(hub, member));
+    const ready = new Set(rows.filter(({ state }) => state === "Ready").map(({ name }) => name));
+    return {
+      name: hub.name,
+      apiServer: balancerUrl(hub),
+      members: rows,
+      placements: bindings.flatMap((list) => list?.items ?? []).map((binding) => placementOf(binding, ready)),
+    };
+  });
+}
+
+function memberRow(hub: ClusterSpec, member: Cluster): MemberRow {
+  const { metadata, spec, status } = member;
+  const name = nameOf(member);
+  const condition = readyCondition(member);
+  const isReady = condition?.status === "True";
+  return {
+    name,
+    state: metadata?.deletionTimestamp ? "Leaving" : isReady ? "Ready" : "NotReady",
+    message: isReady ? "" : condition?.message ?? "not probed yet",
+    cluster: ownMembersOf(hub).includes(name) ? clusterNameOf(hub.name, name) : null,
+    apiServer: spec.apiEndpoint,
+    version: status?.kubernetesVersion ?? "",
+    zones: spec.zones ?? (spec.zone ? [spec.zone] : []),
+    region: spec.region ?? "",
+    nodes: { ready: status?.nodeSummary?.readyNum ?? 0, all: status?.nodeSummary?.totalNum ?? 0 },
+    taints: spec.taints?.map(({ key, effect }) => `${key}:${effect}`) ?? [],
+  };
+}
+
+function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySet<string>): Placement {
+  const { resource: { namespace = "", kind, name }, replicas = null, clusters = [], requiredBy = [] } = spec;
+  // A dependency is wherever its workloads are.
+  const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
+  const placed = new Map([...required, ...clusters.map(({ name, replicas = null }) => [name, replicas] as const)]);
+  const members = [...placed].map(([name, replicas]) => {
+    const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name)?.status;
+    const ready = replicas !== null && readyMembers.has(name) ? Number(dig(reported, "readyReplicas") ?? 0) : null;
+    return { name, replicas, ready };
+  });
+  const moves = spec.gracefulEvictionTasks?.map(({ fromCluster, reason }) => `leaving ${fromCluster} (${reason})`) ??
+    [];
+  const unmet = status?.conditions?.filter((each) => each.status === "False").map((each) => each.message) ?? [];
+  return { namespace, kind, name, replicas, members, detail: [...moves, ...unmet].join("; ") };
+}
+
+export function statusText({ members, placements }: Pick<FederationStatus, "members" | "placements">): string {
+  const memberTable = table(
+    ["MEMBER", "STATE", "ZONES", "NODES", "VERSION", "API", "DETAIL"],
+    members.map(({ name, state, zones, nodes, version, apiServer, message, taints }) => {
+      const detail = message || taints.join(",");
+      return [name, state, zones.join(","), `${nodes.ready}/${nodes.all}`, version, apiServer, detail];
+    }),
+  );
+  if (placements.length === 0) return memberTable;
+  // What needs attention comes first, then the workloads.
+  const rank = ({ detail, replicas }: Placement) => detail !== "" ? 0 : replicas !== null ? 1 : 2;
+  const shown = placements.toSorted((a, b) => rank(a) - rank(b)).slice(0, shownPlacementsMax);
+  const placementTable = table(
+    ["NAMESPACE", "OBJECT", "MEMBERS", "DETAIL"],
+    shown.map(({ namespace, kind, name, members, detail }) => [
+      namespace,
+      `${kind.toLowerCase()}/${name}`,
+      members.map(({ name, replicas, ready }) => replicas === null ? name : `${name} ${ready ?? "?"}/${replicas}`).join(
+        ", ",
+      ),
+      detail,
+    ]),
+  );
+  const hidden = placements.length - shown.length;
+  return `${memberTable}\n\n${placementTable}${hidden > 0 ? `\nand ${hidden} more, which -o json shows` : ""}`;
+}

@@ -1,0 +1,11 @@
+import type { Component } from "../../platform/mod.ts";
+import { startFederationInstance } from "../wiring/federation.ts";
+import { type Entry, readIdentity, runEntry } from "./_entry.ts";
+import { withMetrics } from "./_serving.ts";
+
+export async function federation(entry: Entry): Promise<Component> {
+  const instance = startFederationInstance(entry);
+  return await withMetrics(entry, instance, { tls: readIdentity("federation"), client: instance.client });
+}
+
+if (import.meta.main) await runEntry(federation);

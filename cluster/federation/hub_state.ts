@@ -1,0 +1,25 @@
+/** What this machine keeps about a federation, beside the hub's API. */
+import { dataDirectory, ensureHome, lockFile } from "../home.ts";
+import type { ClusterSpec } from "../model/spec.ts";
+import { changeSpec } from "../spec_file.ts";
+
+/** Held by `up`, `down`, `join` and `leave`. The file is outside the hub's directory, which comes and goes under it. */
+export async function lockFederation(hub: string, waitMs: number): Promise<Disposable> {
+  const holder = `another command that changes federation "${hub}"`;
+  return await lockFile(`${await ensureHome()}/.federation-${hub}.lock`, holder, waitMs);
+}
+
+/** The members that `federation up` keeps running and registered. */
+export function ownMembersOf({ federation }: ClusterSpec): readonly string[] {
+  return federation?.role === "hub" ? federation.members : [];
+}
+
+export async function changeOwnMembers(
+  hub: string,
+  change: (members: readonly string[]) => readonly string[],
+): Promise<void> {
+  await changeSpec(
+    dataDirectory(hub),
+    (spec) => ({ ...spec, federation: { role: "hub", members: change(ownMembersOf(spec)) } }),
+  );
+}

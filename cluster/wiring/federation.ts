@@ -1,0 +1,55 @@
+import { createTransport, type RestClient, runLeaderElection } from "../../client/mod.ts";
+import { startFederation } from "../../federation/mod.ts";
+import type { Component } from "../../platform/mod.ts";
+import { apiTransport, componentClient, electionTransport } from "./clients.ts";
+import type { InstanceContext } from "./context.ts";
+
+/**
+ * The hub's controllers run in the instance that holds the Lease; a standby has no connection to any member. `ready`
+ * resolves when another instance leads, or when this one has started them.
+ */
+export function startFederationInstance(context: InstanceContext): Component & { readonly client: RestClient } {
+  const { instance, timers, platform, reportRole } = context;
+  const tls = context.identity("federation");
+  const hub = apiTransport(context, { tls });
+  const led = Promise.withResolvers<void>();
+  let term: Promise<void> = Promise.resolve();
+
+  async function lead(leadership: AbortSignal): Promise<void> {
+    if (leadership.aborted) return;
+    const ended = new Promise((resolve) => leadership.addEventListener("abort", resolve, { once: true }));
+    const running = startFederation({
+      ...platform,
+      hub,
+      connect: (credentials) => createTransport(credentials, platform),
+    });
+    running.ready.then(led.resolve, led.reject);
+    await ended;
+    await running.stop();
+  }
+
+  reportRole("standby");
+  const election = runLeaderElection({
+    namespace: "kube-system",
+    name: "federation",
+    identity: instance.name,
+    ...timers.leaderElection,
+    onStartedLeading(leadership) {
+      reportRole("leader");
+      // What the previous term still has under way ends first.
+      term = term.then(() => lead(leadership));
+    },
+    onStoppedLeading: () => reportRole("standby"),
+    onNewLeader(identity) {
+      if (identity !== instance.name) led.resolve();
+    },
+  }, { ...platform, client: componentClient("federation", electionTransport(context, tls)) });
+  return {
+    ready: led.promise,
+    client: componentClient("federation", hub),
+    async stop() {
+      await election.stop();
+      await term;
+    },
+  };
+}
