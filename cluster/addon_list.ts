@@ -57,7 +57,9 @@ export const addOnList: Readonly<Record<AddOn, AddOnDefinition>> = {
     async objects(spec) {
       const { dnsObjects } = await import("../addons/dns/mod.ts");
       // Two, so that one may end.
-      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas: 2, byTcp: isRootless(spec) });
+      // A federation is several clusters on one machine, and its redundancy lies between them.
+      const replicas = spec.federation !== undefined && spec.workers === 1 ? 1 : 2;
+      return dnsObjects({ clusterIP: dnsServiceAddress(spec), replicas, byTcp: isRootless(spec) });
     },
   },
   storage: {

@@ -1,4 +1,4 @@
-import { createTransport, type RestClient, runLeaderElection } from "../../client/mod.ts";
+import { createBatchingTransport, createTransport, type RestClient, runLeaderElection } from "../../client/mod.ts";
 import { startFederation } from "../../federation/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
@@ -11,7 +11,7 @@ import type { InstanceContext } from "./context.ts";
 export function startFederationInstance(context: InstanceContext): Component & { readonly client: RestClient } {
   const { instance, timers, platform, reportRole } = context;
   const tls = context.identity("federation");
-  const hub = apiTransport(context, { tls });
+  const hub = createBatchingTransport(apiTransport(context, { tls }), Infinity);
   const led = Promise.withResolvers<void>();
   let term: Promise<void> = Promise.resolve();
 
