@@ -24,15 +24,38 @@ function clientOf(transport: Transport) {
   return createRestClient(transport, { encoding: "json", userAgent: "test" });
 }
 
-/** What the promise comes to, while virtual time passes. */
-async function during<T>({ time }: TestServer, work: Promise<T>): Promise<T> {
+/**
+ * Web Crypto works on other threads, in real time. If virtual time ran on meanwhile, a busy machine would make a
+ * signature take longer than anybody waits for it.
+ */
+function trackCrypto(): Disposable & { readonly underWay: Set<Promise<unknown>> } {
+  const underWay = new Set<Promise<unknown>>();
+  const methods = ["generateKey", "importKey", "exportKey", "sign", "verify", "digest"] as const;
+  for (const name of methods) {
+    const original = crypto.subtle[name];
+    Reflect.set(crypto.subtle, name, (...args: unknown[]) => {
+      const result: Promise<unknown> = Reflect.apply(original, crypto.subtle, args);
+      const ended: Promise<unknown> = result.catch(() => {}).finally(() => underWay.delete(ended));
+      underWay.add(ended);
+      return result;
+    });
+  }
+  return { underWay, [Symbol.dispose]: () => methods.forEach((name) => Reflect.deleteProperty(crypto.subtle, name)) };
+}
+
+/** What the work comes to, while virtual time passes. */
+async function during<T>({ time }: TestServer, work: () => Promise<T>): Promise<T> {
+  using tracked = trackCrypto();
   let isDone = false;
-  const settled = work.finally(() => isDone = true);
+  const settled = work().finally(() => isDone = true);
   settled.catch(() => {});
   for (let turn = 0; turn < 2_000 && !isDone; turn++) {
     await time.advance(20);
-    await new Promise((resolve) => setTimeout(resolve, 0));
-    await settle();
+    do {
+      await Promise.all(tracked.underWay);
+      await new Promise((resolve) => setTimeout(resolve, 0));
+      await settle();
+    } while (tracked.underWay.size > 0);
   }
   assert.ok(isDone, "it ends");
   return await settled;
@@ -87,19 +110,19 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
       const authorization = "Bearer abcdef.0123456789abcdef";
       return inProcess(server, null)(path, { ...init, headers: { ...init.headers, authorization } });
     });
-    const own = await during(server, requestCertificate(guest, { node: "far", purpose: "client" }, time));
+    const own = await during(server, () => requestCertificate(guest, { node: "far", purpose: "client" }, time));
     assert.match(new X509Certificate(own.cert).subject, /O=system:nodes\nCN=system:node:far/);
 
     const far = clientOf(inProcess(server, { commonName: "system:node:far", organizations: ["system:nodes"] }));
     await requireFreeName(guest, "far");
     await makeNode(far, { name: "far", address: "192.168.1.9" }, time);
-    assert.equal(await during(server, awaitRange(far, "far", time)), "10.64.237.0/24");
+    assert.equal(await during(server, () => awaitRange(far, "far", time)), "10.64.237.0/24");
     // Interrupted after that, it finds its own name when it comes again, from another address.
     await makeNode(far, { name: "far", address: "192.168.1.2" }, time);
     await admin.create(nodes, { metadata: { name: "worker-1" } });
     await assert.rejects(requireFreeName(guest, "worker-1"), /has a node named "worker-1" already/);
     const wanted = { node: "far", purpose: "server", addresses: ["10.64.237.1"] } as const;
-    const serving = await during(server, requestCertificate(far, wanted, time));
+    const serving = await during(server, () => requestCertificate(far, wanted, time));
     const names = new X509Certificate(serving.cert).subjectAltName;
     assert.equal(names, "DNS:far, IP Address:10.64.237.1");
     assert.ok(opened.includes("10.64.237.0/24 by 192.168.1.2"));
@@ -110,7 +133,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     }
     const renewAfter = (days: number) => {
       const at = { directory, now: time.now() + days * day };
-      return during(server, renewByRequest({ node: "far" }, at, { client: far, clock: time, timers: time }));
+      return during(server, () => renewByRequest({ node: "far" }, at, { client: far, clock: time, timers: time }));
     };
     assert.equal((await renewAfter(200)).certificates.size, 0);
     assert.equal((await renewAfter(300)).certificates.size, 2);
@@ -123,7 +146,7 @@ Deno.test("a token brings a machine its certificates and a range for its pods; l
     await admin.patch(nodes, { name: "far", subresource: "status" }, "merge", { status: { conditions: ready } });
     await assert.rejects(requireFreeName(guest, "far"), /has a node named "far" already/);
     await announceLeaving(far, "far");
-    await during(server, gone(admin, time));
+    await during(server, () => gone(admin, time));
   } finally {
     await keeper.stop();
     await controllers.stop();
