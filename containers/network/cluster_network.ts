@@ -31,6 +31,7 @@ import {
   refusals,
   replaceTableMessage,
   type Rule,
+  toOtherLinks,
   toUdpPort,
 } from "./rules.ts";
 
@@ -266,10 +267,14 @@ function inboundRules(range: Range, own: readonly Range[], { isRouter }: { reado
   const toPods = [...address("to", "in", range), ...address("from", "outside", range), ...beginsConnection()];
   const fromElsewhere = [...fromOtherLinks(linksOf(range)), ...fromOtherLinks(loopbackName)];
   const forStrangers = [...fromOtherLinks(linkPrefix), ...beginsConnection()];
+  // What goes to another cluster's pods is left to that cluster's table, which knows its other hosts.
+  const destinations = [...own.map((each) => address("to", "in", each)), toOtherLinks(linkPrefix)];
   return [
     ...refusals("forward", toPods),
     ...own.flatMap((each) => refusals("input", [...address("to", "in", each), ...fromElsewhere])),
-    ...(isRouter ? [] : [{ hook: "forward", expressions: [...forStrangers, ...drop()] } as const]),
+    ...(isRouter ? [] : destinations).map((to): Rule => {
+      return { hook: "forward", expressions: [...forStrangers, ...to, ...drop()] };
+    }),
   ];
 }
 

@@ -168,6 +168,12 @@ export function fromOtherLinks(prefix: string): Attribute[] {
   return [expression("meta", [[1, register], [2, incomingName]]), compare(different, utf8(prefix))];
 }
 
+/** The packet leaves by a link whose name begins otherwise. */
+export function toOtherLinks(prefix: string): Attribute[] {
+  const outgoingName = 7;
+  return [expression("meta", [[1, register], [2, outgoingName]]), compare(different, utf8(prefix))];
+}
+
 /** The packet came, or leaves, by a link whose name begins so. */
 export function byLinks(side: "from" | "to", prefix: string): Attribute[] {
   const nameKey = side === "from" ? 6 : 7;

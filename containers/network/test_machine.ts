@@ -154,6 +154,14 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   await rejects(askFromMachine("10.64.240.10"));
   await Promise.all([exact.shutdown(), balancer.shutdown(), anywhere.shutdown()]);
 
+  // A host of the cluster on the same link: the other cluster's table must let its packets through.
+  const withPeers = (...peers: string[]) =>
+    createClusterNetwork({ ...cluster, peers: async () => peers }, { launcher, disk }).setUp();
+  await withPeers(`${outside}/32`);
+  equal(await ask(beyond.pid, "10.64.1.7"), outside, "a second cluster keeps no host from the first one's pods");
+  await withPeers();
+  equal(await ask(beyond.pid, "10.64.1.7"), "");
+
   // A host behind a router. Its end of the tunnel is made by iproute2, and its link carries less than the usual MTU.
   const peer = { machine: "198.51.100.7", podCidr: "10.64.9.0/24" };
   await inNetworkOf(
@@ -167,9 +175,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
     ip neighbour add ${machine} lladdr 0a:58:cb:00:71:02 dev vx`,
   );
   await inNetworkOf(Deno.pid, "ip link set uplink0 mtu 1400");
-  const allow = (...peers: string[]) =>
-    createClusterNetwork({ ...cluster, peers: async () => peers }, { launcher, disk }).setUp();
-  await allow(`${peer.machine}/32`, peer.podCidr);
+  await withPeers(`${peer.machine}/32`, peer.podCidr);
   await rejects(addPeerRoute(peer, { launcher }));
   for (let i = 0; i < 2; i++) await addTunnelRoute(peer, { machine, nodeAddress: "10.64.1.1" }, { launcher });
   equal(await ask(far, "10.64.9.5"), "10.64.2.7", "a pod behind the tunnel sees the pod's own address");
@@ -178,7 +184,7 @@ async function tryAll(world: TestWorld, processes: { readonly pid: number }[]): 
   processes.push(await launcher.start(world.spec("nc -l -p 81 -e wc -c", { sandboxPid: beyond.pid })));
   const upload = "head -c 1000000 /dev/zero | nc -w 5 10.64.9.5 81";
   await until(async () => (await world.run(upload, { sandboxPid: far })).stdout.trim() === "1000000");
-  await allow("198.51.100.8/32", peer.podCidr);
+  await withPeers("198.51.100.8/32", peer.podCidr);
   await rejects(askFromMachine("10.64.9.5"), "the tunnel takes packets from the cluster's hosts only");
   await removePeerRoute(peer, { launcher });
   ok(!(await readGatewayRoutes(disk)).some(({ to }) => to.address[2] === 9));
