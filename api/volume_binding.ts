@@ -18,6 +18,9 @@ export const bindingMarks = {
 /** Who makes the volumes that are directories on one of the cluster's machines. */
 export const localProvisioner = "sauropod.dev/local";
 
+/** On the Node of a machine that joined: its own address in the network of machines. */
+export const machineAnnotation = "sauropod.dev/machine";
+
 /** On nodes that do not share the first machine's disk. */
 export const otherDiskLabel = "sauropod.dev/other-machine";
 

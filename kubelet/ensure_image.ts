@@ -40,11 +40,10 @@ export async function ensureImage(
   const present = await node.runtime.imageStatus(name.reference).catch(() => null);
   /** A copy that fails must not fall back to a registry, whose image of the same name may be a stranger's. */
   const copyFrom = async (machines: Parameters<CopyImage>[1]): Promise<ImageResult | null> => {
-    if (present !== null || policy === "Always") return null;
     try {
       const copied = await node.copyImage?.(name.reference, machines) && await node.runtime.imageStatus(name.reference);
       if (!copied) return null;
-      recordEvent("Normal", "Pulled", `Copied image "${image}" from another machine of the cluster`);
+      recordEvent("Normal", "Pulled", `Using image "${image}", which was built or loaded on a machine of the cluster`);
       return { ok: true, image: copied };
     } catch (error) {
       const message = `Failed to copy image "${image}" from another machine: ${errorMessage(error)}`;
@@ -53,7 +52,9 @@ export async function ensureImage(
     }
   };
   // A worker is trusted less than a registry: it supplies only what cannot be had elsewhere.
-  const copied = await copyFrom("controlPlanes") ?? (policy === "Never" ? await copyFrom("workers") : null);
+  const copied = present !== null || policy === "Always"
+    ? null
+    : await copyFrom("controlPlanes") ?? (policy === "Never" ? await copyFrom("workers") : null);
   if (copied !== null) return copied;
   if (!shouldPull(policy, present !== null)) {
     if (present !== null) {
@@ -81,8 +82,9 @@ export async function ensureImage(
     );
     return { ok: true, image: pulled.image };
   } catch (error) {
-    const fromWorker = await copyFrom("workers");
-    if (fromWorker !== null) return fromWorker;
+    // `Always` asks the registry first, as in Kubernetes.
+    const copied = (policy === "Always" ? await copyFrom("controlPlanes") : null) ?? await copyFrom("workers");
+    if (copied !== null) return copied;
     const message = errorMessage(error);
     recordEvent("Warning", "Failed", `Failed to pull image "${image}": ${message}`);
     return failed("ErrImagePull", message);

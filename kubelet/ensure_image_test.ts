@@ -30,5 +30,10 @@ Deno.test("ensureImage() asks control-plane machines before the registry, and wo
   deepEqual(await sources("IfNotPresent", ["workers"]), [...all, "ok"]);
   deepEqual(await sources("IfNotPresent", all, "controlPlanes"), ["controlPlanes", "ErrImagePull"]);
   deepEqual(await sources("Never", []), ["controlPlanes", "workers", "ErrImageNeverPull"]);
-  deepEqual(await sources("Always", ["controlPlanes", "workers"]), ["registry", "ErrImagePull"]);
+});
+
+Deno.test("ensureImage() with the policy Always asks the machines only after the registry has failed", async () => {
+  deepEqual(await sources("Always", ["controlPlanes", "registry"]), ["registry", "ok"]);
+  deepEqual(await sources("Always", ["controlPlanes", "workers"]), ["registry", "controlPlanes", "ok"]);
+  deepEqual(await sources("Always", []), ["registry", "controlPlanes", "workers", "ErrImagePull"]);
 });

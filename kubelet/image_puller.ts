@@ -36,5 +36,8 @@ export function createImagePuller(runtime: ContainerRuntime, clock: Clock): Imag
   };
 }
 
-/** Copies an image that was built or loaded on another machine into this one's store. Returns false if none has it. */
+/**
+ * Brings the newest image of this name that was built or loaded on this machine, or on one of those, into this one's
+ * store. Returns false if there is none.
+ */
 export type CopyImage = (reference: string, from: "controlPlanes" | "workers") => Promise<boolean>;

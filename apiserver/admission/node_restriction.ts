@@ -9,6 +9,7 @@ import {
   resourceSlices,
 } from "../../api/resources.ts";
 import { type ApiError, forbidden } from "../../api/status.ts";
+import { machineAnnotation, otherDiskLabel } from "../../api/volume_binding.ts";
 import { nodeOfUser, type User } from "../authn/user.ts";
 import { dig, equalJson, items, record, text } from "../../api/json_value.ts";
 import { findObject } from "../registry/write.ts";
@@ -96,6 +97,12 @@ function restrictUpdate(
   if (changed.length > 0) throw deny(nodes, name, `is not allowed to modify labels: ${changed.join(", ")}`, node);
   if (!equalJson(object.metadata?.ownerReferences ?? [], old.metadata?.ownerReferences ?? [])) {
     throw deny(nodes, name, "is not allowed to modify ownerReferences", node);
+  }
+  // Without these, a joined machine's node would pass for one of the first machine, which has a control plane.
+  for (const [field, key] of [["annotations", machineAnnotation], ["labels", otherDiskLabel]] as const) {
+    if (old.metadata?.[field]?.[key] !== undefined && object.metadata?.[field]?.[key] === undefined) {
+      throw deny(nodes, name, `is not allowed to remove ${key}`, node);
+    }
   }
 }
 

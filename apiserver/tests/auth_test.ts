@@ -248,6 +248,24 @@ Deno.test("a kubelet writes its own Node, Lease and pod statuses only", async ()
   assert.equal((await server.delete(`${pods}/p1`, { gracePeriodSeconds: 0 }, { as })).code, 200);
 });
 
+Deno.test("the kubelet of a joined machine may not pass its Node off as one of the first machine", async () => {
+  await using server = await start();
+  const as = node("n1");
+  const marks = { annotations: "sauropod.dev/machine", labels: "sauropod.dev/other-machine" };
+  const metadata = {
+    name: "n1",
+    annotations: { [marks.annotations]: "192.0.2.9" },
+    labels: { [marks.labels]: "true" },
+  };
+  assert.equal((await server.post("/api/v1/nodes", { metadata }, { as })).code, 201);
+  for (const path of ["/api/v1/nodes/n1", "/api/v1/nodes/n1/status"]) {
+    for (const [field, key] of Object.entries(marks)) {
+      const { body } = await server.patch(path, { metadata: { [field]: { [key]: null } } }, { as });
+      assert.match(body.message, /is not allowed to remove sauropod\.dev\//, `${path} ${key}`);
+    }
+  }
+});
+
 Deno.test("a kubelet may not relabel, taint or own its Node into something else", async () => {
   await using server = await start();
   const as = node("n1");

@@ -14,7 +14,6 @@ import { csiConnector } from "./_csi.ts";
 import { type Entry, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
 import { maintainWorkerNetwork } from "./_network.ts";
 import { runtimeOf } from "../model/runtimes.ts";
-import { hasControlPlane, topologyOf } from "../model/topology.ts";
 import { isRootless } from "../model/spec.ts";
 
 /**
@@ -81,10 +80,11 @@ async function machineDeps(
       client,
       connect: () => network.http.client({ tls, direct: true, http2: false }),
       timers,
-      machine: spec.joined?.node ?? "",
-      podPrefix: podPrefix(spec),
-      controlPlanes: () =>
-        topologyOf(currentSpec()).machines.filter(hasControlPlane).map(({ address }) => address ?? ""),
+      sources: () => ({
+        machine: spec.joined?.node ?? "",
+        podPrefix: podPrefix(spec),
+        controlPlanes: currentSpec().roster?.machines.filter(({ isFirst }) => !isFirst) ?? [],
+      }),
     }),
   };
 }

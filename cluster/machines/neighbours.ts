@@ -36,6 +36,7 @@ export function planMachines(
 ): MachinePlan {
   const rangeOf = (number: number) => `${podPrefix}.${number}.0/24`;
   const taken = new Set(nodes.map((node) => node.spec?.podCIDR ?? ""));
+  const owners = rangeOwners(nodes);
   const assignments: { node: string; podCidr: string }[] = [];
   const leaving: string[] = [];
   const neighbours: Neighbour[] = [];
@@ -46,7 +47,7 @@ export function planMachines(
     if (joinedFrom !== undefined && metadata?.annotations?.[leavingAnnotation] !== undefined) leaving.push(node);
     else if (podCidr !== "") {
       // Simulated nodes' pods have addresses that nobody dials.
-      if (!podCidr.startsWith(`${podPrefix}.`) || node === joinedAs) continue;
+      if (!podCidr.startsWith(`${podPrefix}.`) || node === joinedAs || owners.get(podCidr) !== node) continue;
       const machine = joinedFrom ?? (joinedAs === null ? null : homeAddress);
       if (machine !== null) neighbours.push({ node, podCidr, machine });
     } else if (joinedFrom !== undefined) {
@@ -64,12 +65,24 @@ function firstFree(isTaken: (number: number) => boolean): number | null {
   return null;
 }
 
-/** A Node may be created with any range. Only one that this cluster could have given to it alone proves an address. */
+/** A Node may be created with any range. Each belongs to the oldest Node that has it; null: two are equally old. */
+export function rangeOwners(nodes: readonly Readonly<Node>[]): Map<string | undefined, string | null | undefined> {
+  const createdAt = (node: Readonly<Node>) => Date.parse(node.metadata?.creationTimestamp ?? "") || 0;
+  return new Map(
+    [...Map.groupBy(nodes, (node) => node.spec?.podCIDR)].map(([podCidr, claimants]) => {
+      const [oldest, next] = claimants.toSorted((a, b) => createdAt(a) - createdAt(b));
+      const isTied = oldest === undefined || (next !== undefined && createdAt(next) === createdAt(oldest));
+      return [podCidr, isTied ? null : oldest.metadata?.name];
+    }),
+  );
+}
+
+/** Only a range that this cluster could have given to this Node proves an address. */
 export function hasOwnRange(node: Readonly<Node>, nodes: readonly Readonly<Node>[], podPrefix: string): boolean {
   const podCidr = node.spec?.podCIDR;
   const number = Number(podCidr?.split(".")[2]);
   return number >= 1 && number <= highestNumber && podCidr === `${podPrefix}.${number}.0/24` &&
-    nodes.every((other) => other.metadata?.name === node.metadata?.name || other.spec?.podCIDR !== podCidr);
+    rangeOwners(nodes).get(podCidr) === node.metadata?.name;
 }
 
 /** Whether a kubelet may have the certificate that it wants to serve with: for its own name and its node's address alone. */

@@ -8,7 +8,6 @@ export interface JoinedMachine {
   readonly server: string;
 }
 
-/** On the Node of a machine that joined: its own address in the network of machines. */
-export const machineAnnotation = "sauropod.dev/machine";
-/** And once it says goodbye: whoever keeps the cluster's machines deletes the Node. */
+export { machineAnnotation } from "../../api/volume_binding.ts";
+/** On the Node of a machine that says goodbye: whoever keeps the cluster's machines deletes the Node. */
 export const leavingAnnotation = "sauropod.dev/leaving";

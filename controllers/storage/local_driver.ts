@@ -9,7 +9,7 @@ export interface LocalDisks {
   /** The volumes of the cluster's first machine, if this process runs there. */
   readonly localVolumes?: LocalVolumes | undefined;
   /** The volumes of a node's machine, through its kubelet. */
-  readonly volumesOf?: ((node: Readonly<Node>) => LocalVolumes) | undefined;
+  readonly volumesOf?: ((node: Readonly<Node>, nodes: readonly Readonly<Node>[]) => LocalVolumes) | undefined;
 }
 
 /** The default class as a CSI controller service, so that one set of controllers serves it and every other driver. */
@@ -24,7 +24,7 @@ export function localDriver(
   function volumesOn(machine: string): LocalVolumes {
     if (machine === "" && localVolumes !== undefined) return localVolumes;
     const node = serverOn(machine, nodes());
-    if (node !== undefined && volumesOf !== undefined) return volumesOf(node);
+    if (node !== undefined && volumesOf !== undefined) return volumesOf(node, nodes());
     const name = machine === "" ? "the first machine" : `machine ${machine}`;
     if (isGone(machine)) throw new GrpcError(grpcCode.notFound, `${name} has left the cluster`);
     throw new GrpcError(grpcCode.unavailable, `${name} has no node that is Ready and serves volumes`);
