@@ -8,10 +8,19 @@ import { megabytes, ok, print, progress, table } from "./output.ts";
 
 const minIntervalMs = 60_000;
 
+/** In `status -o json`; scripts rely on this shape. */
+export interface ScheduledBackups extends BackupSchedule {
+  readonly newest: { readonly file: string; readonly savedAt: string } | null;
+}
+
+function intervalText(everyMs: number): string {
+  const minutes = Math.round(everyMs / 60_000);
+  return minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
+}
+
 function described(spec: ClusterSpec, schedule: BackupSchedule | null): string {
   if (schedule === null) return `Cluster "${spec.name}" saves no scheduled backups`;
-  const minutes = Math.round(schedule.everyMs / 60_000);
-  const interval = minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
+  const interval = intervalText(schedule.everyMs);
   return `Cluster "${spec.name}" saves a backup every ${interval} in ${
     backupDirectory(spec)
   }, and keeps ${schedule.keep}`;
@@ -25,6 +34,20 @@ export async function schedule(spec: ClusterSpec, backupSchedule: BackupSchedule
   }
   await changeSettings(liveControl(spec.name), () => ({ backupSchedule }));
   ok(described(spec, backupSchedule));
+}
+
+/** A line for `status`. A backup is overdue once the next but one is due. */
+export function backupsText({ everyMs, newest }: ScheduledBackups, nowMs: number): string {
+  const schedule = `Backups: every ${intervalText(everyMs)}`;
+  if (newest === null) return `${schedule}; none has been saved on this machine yet`;
+  const overdue = nowMs - Date.parse(newest.savedAt) > 2 * everyMs ? " (OVERDUE: see logs supervisor)" : "";
+  return `${schedule}; the newest on this machine is of ${newest.savedAt}${overdue}`;
+}
+
+export async function readBackups(spec: ClusterSpec, schedule: BackupSchedule): Promise<ScheduledBackups> {
+  const last = (await scheduledBackups(spec)).at(-1);
+  const newest = last === undefined ? null : { file: last.path, savedAt: new Date(last.savedAtMs).toISOString() };
+  return { ...schedule, newest };
 }
 
 export async function list(spec: ClusterSpec): Promise<void> {

@@ -13,7 +13,8 @@ import { memberProblems } from "../cluster/components/member_problems.ts";
 import { balancerUrl } from "../cluster/model/addresses.ts";
 import { type Instance, instancesOf, instancesOfKind, processesOf } from "../cluster/model/topology.ts";
 import { residentBytes } from "../cluster/host/processes.ts";
-import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
+import type { ScheduledBackups } from "./backup_schedule.ts";
 import { megabytes, table } from "./output.ts";
 
 export type ComponentRow = Pick<ComponentStatus, "name" | "kind" | "node" | "pid" | "address" | "role" | "ready">;
@@ -38,6 +39,8 @@ export interface ClusterStatus {
   readonly metrics: readonly { readonly component: string; readonly url: string }[];
   /** The machines with control planes; only on those of a cluster that has been opened to several. */
   readonly machines?: readonly MachineRow[];
+  /** Only where this machine saves backups on a schedule. */
+  readonly backups?: ScheduledBackups;
 }
 
 const apiTimeoutMs = 2_000;
@@ -89,6 +92,8 @@ export async function statusJson(spec: ClusterSpec, platform: Platform): Promise
     }),
     metrics: instancesOf(spec).flatMap(({ name, metricsUrl: url }) => url === null ? [] : [{ component: name, url }]),
     ...(spec.machineId === undefined ? {} : { machines: await (await import("./machine.ts")).readMachines(spec) }),
+    ...(spec.backupSchedule && !isWorkerOnly(spec) &&
+      { backups: await (await import("./backup_schedule.ts")).readBackups(spec, spec.backupSchedule) }),
   };
 }
 

@@ -23,7 +23,12 @@ export const status = clusterVerb({
     else {
       const { text } = await statusTable(cluster, platform);
       const machines = state.machines && (await import("../machine.ts")).machinesText(state.machines);
-      print([text, machines, isWorkerOnly(cluster) ? undefined : etcdctlHint(cluster)].filter(Boolean).join("\n\n"));
+      const backups = state.backups && (await import("../backup_schedule.ts")).backupsText(state.backups, Date.now());
+      print(
+        [text, machines, backups, isWorkerOnly(cluster) ? undefined : etcdctlHint(cluster)].filter(Boolean).join(
+          "\n\n",
+        ),
+      );
     }
     return state.components.every((each) => each.ready || definitionOf(each).isOptional)
       ? exitCode.ok
