@@ -105,6 +105,12 @@ export const clusterOptions = {
     parse: hostNames,
     isStored: true,
   },
+  virtualIp: {
+    value: "<address>",
+    help: "also serve the API on this unused address of --listen's subnet, which moves between control-plane machines",
+    parse: unwrapped,
+    isStored: true,
+  },
   registry: {
     value: "<port>",
     help: "run an image registry on this port; pods can run what you push to localhost:<port>",

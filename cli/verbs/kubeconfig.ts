@@ -10,7 +10,8 @@ export const kubeconfig = clusterVerb({
   flags: {
     path: { help: "print the path of the cluster's own kubeconfig file" },
     outside: {
-      help: "print a kubeconfig for other machines, with the first name of up --tls-san, or the address of up --listen",
+      help:
+        "print a kubeconfig for other machines, with up's --virtual-ip, or else its first --tls-san or its --listen",
     },
     merge: { help: "merge the cluster's context into $KUBECONFIG or ~/.kube/config" },
   },
@@ -22,8 +23,8 @@ export const kubeconfig = clusterVerb({
   },
 });
 
-function outsideUrl({ name, tlsSan = [], listen, port }: ClusterSpec): string {
-  if (listen !== undefined) return `https://${tlsSan[0] ?? listen}:${port}`;
+function outsideUrl({ name, virtualIp, tlsSan = [], listen, port }: ClusterSpec): string {
+  if (listen !== undefined) return `https://${virtualIp ?? tlsSan[0] ?? listen}:${port}`;
   throw usageError(`Cluster "${name}" does not listen for other machines`, {
     hint: "make one that does: deno task cluster up --listen ADDRESS",
   });

@@ -4,14 +4,17 @@ import { layout, writeTextAtomic } from "../home.ts";
 import { liveControl } from "../lifecycle/lifecycle.ts";
 import type { PodRoutes } from "../machines/controller.ts";
 import { followRoster } from "../machines/follower.ts";
-import { workersOf } from "../model/topology.ts";
+import type { VirtualIp } from "../machines/virtual_ip.ts";
+import { topologyOf, workersOf } from "../model/topology.ts";
 import { clusterNetworkOf, createNetworkLauncher } from "../network/pod_network.ts";
+import { linkWith } from "../network/virtual_ip.ts";
+import { forwardPort } from "../rootless/port_forward.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { type Entry, runEntry } from "./_entry.ts";
 
 export function machines(entry: Entry): Component {
   const { spec, platform } = entry;
-  const instance = startMachinesInstance(entry, podRoutesOf(entry), certificates);
+  const instance = startMachinesInstance(entry, podRoutesOf(entry), certificates, virtualIpOf(entry));
   if (spec.roster === undefined && spec.joined === undefined) return instance;
   const stopped = new AbortController();
   void followRoster(liveControl(spec.name, platform), stopped.signal);
@@ -21,6 +24,25 @@ export function machines(entry: Entry): Component {
       stopped.abort();
       return instance.stop();
     },
+  };
+}
+
+function virtualIpOf({ spec, instance, platform, dataDirectory }: Entry): VirtualIp | undefined {
+  const { virtualIp: address, listen } = spec;
+  if (address === undefined || listen === undefined) return undefined;
+  const launcher = createNetworkLauncher(`${dataDirectory}/data/${instance.name}/virtual-ip`, platform);
+  const deps = async () => ({ launcher: await launcher, disk: platform.disk });
+  const onLink = () => {
+    const link = linkWith(listen);
+    if (link === undefined) throw new Error(`this machine does not have the address ${listen}`);
+    return { address, link };
+  };
+  // The balancer's inner address leads to other machines too, so the address works while this one can renew its Lease.
+  const ends = { from: `tcp:${address}:${topologyOf(spec).local.apiPort}`, to: `tcp:127.0.0.1:${spec.port}` };
+  return {
+    hold: async (seconds) => (await import("../../containers/mod.ts")).holdAddress(onLink(), seconds, await deps()),
+    release: async () => (await import("../../containers/mod.ts")).releaseAddress(onLink(), await deps()),
+    listen: () => forwardPort(ends, platform.network),
   };
 }
 

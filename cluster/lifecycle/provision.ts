@@ -21,6 +21,7 @@ import type { ClusterSpec, PortMapping, ProxyMode, StoreBug } from "../model/spe
 import { checkName, writeSpec } from "../spec_file.ts";
 import { readStoreRequest, type StoreRequest } from "../components/store_options.ts";
 import { isFree, requireLoopback } from "../network/taken_addresses.ts";
+import { whyNotFree } from "../network/virtual_ip.ts";
 import type { TimerProfile } from "../model/timers.ts";
 
 /** What `up` was asked for: `options.ts`, and what has another shape than its flags. It is checked for range by {@linkcode provision}. */
@@ -86,7 +87,7 @@ function checkRequest(request: UpRequest): void {
   if (request.traceSampling !== undefined) between("--trace-sampling", request.traceSampling, 0, 1_000_000);
 }
 
-function checkListen(address: string, port: number | undefined): void {
+export function checkListen(address: string, port: number | undefined): void {
   const others = Deno.networkInterfaces()
     // Bridges of pods are nobody else's.
     .filter(({ family, address, name }) => family === "IPv4" && !address.startsWith("127.") && !name.startsWith("sp-"))
@@ -98,6 +99,17 @@ function checkListen(address: string, port: number | undefined): void {
   throw usageError(`Invalid --listen ${address}: other machines cannot reach this machine at that address`, {
     hint: `this machine has ${others.length === 0 ? "no address for others" : others.join(", ")}`,
   });
+}
+
+async function checkVirtualIp({ virtualIp, listen, allInOne }: UpRequest, canBeJoined: boolean, port: number) {
+  if (virtualIp === undefined) return;
+  if (listen === undefined || !canBeJoined || allInOne === true) {
+    throw usageError("--virtual-ip is for a cluster that control planes can join", {
+      hint: "that takes root, --listen and --runtime container, without --all-in-one and CNI",
+    });
+  }
+  const reason = await whyNotFree(virtualIp, listen, port);
+  if (reason !== null) throw usageError(`Cannot use --virtual-ip ${virtualIp}: ${reason}`);
 }
 
 async function checkThresholds(text: string | undefined): Promise<void> {
@@ -220,6 +232,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
   const apiServer = await readApiServerOptions(request.apiServer ?? {});
   await checkThresholds(request.evictionHard);
   const port = pickPort(request.port);
+  await checkVirtualIp(request, !isRootless && hasOwnPodNetwork({ runtime, cni }), port);
   const registryPort = request.registry === undefined ? undefined : pickPort(request.registry);
   if (!hasPodNetwork({ runtime }) && (request.podCidr ?? request.serviceCidr) !== undefined) {
     const message = `--pod-cidr and --service-cidr need --runtime container: with ${runtime} all is on the loopback`;

@@ -16,6 +16,7 @@ import type { Claims } from "../lifecycle/provision.ts";
 import { overlap } from "../network/ranges.ts";
 import { claimGivenSlice, pickPort } from "../network/slices.ts";
 import { isFree } from "../network/taken_addresses.ts";
+import { whyNotHoldable } from "../network/virtual_ip.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { writeSpec } from "../spec_file.ts";
 import type { MachineControl } from "./control.ts";
@@ -74,6 +75,7 @@ export async function provisionJoined(
   if (keys === null) requireNoControlPlane(published, nodeName);
   else if (published === null) throw notReadyError(`The machine at ${server} is not in its cluster's list of machines`);
   else await requireAdmissible(published.roster, candidate, platform);
+  if (keys !== null) requireHoldable(published?.settings.virtualIp, server, address);
   await requireFreeName(guest, nodeName);
 
   const directory = await claims.directory();
@@ -141,8 +143,23 @@ async function registerNode(
 
 /** The same port on every machine, where that is free, so that one name or address can lead to any of them. */
 function apiPortLike(server: string, address: string): number {
+  return freePortOf(server, address) ?? pickPort(undefined);
+}
+
+function freePortOf(server: string, address: string): number | null {
   const port = Number(server.split(":")[1]);
-  return isFree(address, port) && isFree("127.0.0.1", port) ? port : pickPort(undefined);
+  return isFree(address, port) && isFree("127.0.0.1", port) ? port : null;
+}
+
+/** Any control-plane machine may come to hold the virtual IP. */
+function requireHoldable(virtualIp: string | undefined, server: string, address: string): void {
+  if (virtualIp === undefined) return;
+  const reason = whyNotHoldable(virtualIp, address) ??
+    (freePortOf(server, address) === null ? `the port of ${server} is in use here` : null);
+  if (reason === null) return;
+  throw failedError(`This machine cannot hold the cluster's virtual IP ${virtualIp}: ${reason}`, {
+    hint: "it can join as a worker, without --control-plane",
+  });
 }
 
 /** The Node of a control-plane machine that is down is not Ready, and yet its name is not free. */

@@ -4,6 +4,7 @@ import type { HttpsCall, Timers } from "../../platform/mod.ts";
 import { createAuthority } from "../pki/authority.ts";
 import { authorityHash } from "./authority_hash.ts";
 import { discoverAuthority, requireClockWithin } from "./discovery.ts";
+import { sharedSpec } from "./join_objects.ts";
 import { hasOwnRange, highestNumber, mayServeAs, planMachines } from "./neighbours.ts";
 import { leavingAnnotation, machineAnnotation } from "./spec.ts";
 import { newToken, parseToken, tokenText } from "./token.ts";
@@ -71,6 +72,12 @@ Deno.test("hasOwnRange() refuses a range that a Node has given itself to pose as
   assert.ok(has("10.64.237.0/24"));
   const foreign = [undefined, "192.168.1.0/24", "127.0.0.0/24", "10.64.240.0/24", "10.64.0.0/24", "10.64.1.0/24"];
   assert.deepEqual(foreign.filter(has), []);
+});
+
+Deno.test("sharedSpec() tells workers only the fields that are listed as settings", () => {
+  const settings = { clusterId: "id", slice: 64, timers: "fast", addOns: [], controlPlanes: 1 } as const;
+  const spec = { ...settings, schedulerProfiles: [{ key: "secret" }], unlisted: "secret" };
+  assert.deepEqual(sharedSpec(spec), settings);
 });
 
 Deno.test("newToken() makes what parseToken() takes, of every letter alike", () => {

@@ -314,6 +314,7 @@ export function apiNames(spec: ClusterSpec): string[] {
     ...controlPlaneHosts(spec),
     ...(spec.listen === undefined ? [] : [spec.listen]),
     ...spec.tlsSan ?? [],
+    ...(spec.virtualIp === undefined ? [] : [spec.virtualIp]),
   ];
 }
 

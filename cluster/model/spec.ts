@@ -97,7 +97,7 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly joined?: JoinedMachine;
 }
 
-/** The fields in which the machines of one cluster differ. All others are its settings, which a machine gets when it joins. */
+/** The fields in which the machines of one cluster differ. */
 const machineFields = [
   "version",
   "name",
@@ -131,17 +131,52 @@ const machineFields = [
   "isRemoved",
 ] as const satisfies readonly (keyof ClusterSpec)[];
 
-export type ClusterSettings = Omit<ClusterSpec, typeof machineFields[number]>;
+/** The cluster's settings, which a machine gets when it joins. Every node and every token can read them: no secrets. */
+const sharedFields = [
+  "clusterId",
+  "storeId",
+  "formerStoreIds",
+  "addOns",
+  "timers",
+  "slice",
+  "podCidr",
+  "serviceCidr",
+  "nodeLifecycle",
+  "storeOptions",
+  "bug",
+  "losesPageCache",
+  "storeOnly",
+  "apiServer",
+  "backupSchedule",
+  "traceSamplingPerMillion",
+  "allocateNodeCidrs",
+  "isolateNodes",
+  "tlsSan",
+  "virtualIp",
+  "leaseCheckpoints",
+  "controllers",
+  "featureGates",
+  "evictionHard",
+] as const satisfies readonly (keyof ClusterSpec)[];
 
-export function settingsOf(spec: ClusterSettings): ClusterSettings {
-  const own = new Set<string>(machineFields);
-  return Object.fromEntries(Object.entries(spec).filter(([field]) => !own.has(field))) as ClusterSettings;
+/** A type error here names a new field of the spec: add it to one of the two lists. */
+type Classified<Field extends typeof sharedFields[number]> = Field;
+
+export type ClusterSettings = Pick<ClusterSpec, Classified<Exclude<keyof ClusterSpec, typeof machineFields[number]>>>;
+
+function fieldsWhere(from: object, isWanted: (field: string) => boolean): object {
+  return Object.fromEntries(Object.entries(from).filter(([field]) => isWanted(field)));
 }
 
-/** The spec with these settings in the place of all its own. */
+/** What may be published of a spec. */
+export function settingsOf(spec: ClusterSettings): ClusterSettings {
+  return fieldsWhere(spec, (field) => sharedFields.some((each) => each === field)) as ClusterSettings;
+}
+
+/** The spec with these settings in the place of all its own. Those of a later version are kept for the upgrade. */
 export function withSettings(spec: ClusterSpec, settings: ClusterSettings): ClusterSpec {
-  const own = Object.entries(spec).filter(([field]) => machineFields.some((each) => each === field));
-  return { ...Object.fromEntries(own) as Pick<ClusterSpec, typeof machineFields[number]>, ...settingsOf(settings) };
+  const isOwn = (field: string) => machineFields.some((each) => each === field);
+  return { ...fieldsWhere(spec, isOwn), ...fieldsWhere(settings, (field) => !isOwn(field)) } as ClusterSpec;
 }
 
 /** Whether this machine has joined a cluster without a control plane. It has no keys but its Node's. */

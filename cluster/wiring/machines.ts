@@ -3,6 +3,7 @@ import type { Certificates, Component } from "../../platform/mod.ts";
 import { storeAccess } from "../components/store_access.ts";
 import { type PodRoutes, startMachineController } from "../machines/controller.ts";
 import { runMembershipController } from "../machines/membership_controller.ts";
+import { holdVirtualIp, type VirtualIp } from "../machines/virtual_ip.ts";
 import { podPrefix } from "../model/addresses.ts";
 import { apiNames } from "../model/components.ts";
 import { ownMachine } from "../model/roster.ts";
@@ -11,17 +12,32 @@ import { hasControlPlane, topologyOf } from "../model/topology.ts";
 import { apiTransport, componentClient, electionTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
-/** Among several control-plane machines, the holder of a Lease admits machines and changes the store's members. */
+/** Among several control-plane machines, the holder of a Lease admits machines, changes the store's members, and has the virtual IP. */
 export function startMachinesInstance(
   context: InstanceContext,
   routes: PodRoutes,
   certificates: Pick<Certificates, "readRequest">,
+  virtualIp?: VirtualIp,
 ): Component {
   const { spec, currentSpec, timers, platform, identity, reportRole } = context;
   const joinedAs = spec.joined?.node ?? null;
   const tls = identity(isWorkerOnly(spec) ? joinedAs ?? "" : "admin");
   const client = createRestClient(apiTransport(context, { tls }), { encoding: "json", userAgent: "sauropod-machines" });
   const own = ownMachine(spec);
+  const details = { routes: "", virtualIp: "" };
+  const reporter = (part: keyof typeof details) => (detail: string) => {
+    if (details[part] === detail) return;
+    details[part] = detail;
+    reportRole("", Object.values(details).filter(Boolean).join("; "));
+  };
+  const stopped = new AbortController();
+  let holding = Promise.resolve();
+  function hold(leadership: AbortSignal): void {
+    if (virtualIp === undefined) return;
+    holding = holding.then(() => holdVirtualIp(virtualIp, leadership, reporter("virtualIp"), platform));
+  }
+  // The only control-plane machine needs no Lease.
+  if (own === undefined && joinedAs === null) hold(stopped.signal);
   const election: LeaderElection | undefined = own && runLeaderElection({
     namespace: "kube-system",
     name: "sauropod-machines",
@@ -29,6 +45,7 @@ export function startMachinesInstance(
     ...timers.leaderElection,
     onStartedLeading(leadership) {
       controller.wake();
+      hold(AbortSignal.any([leadership, stopped.signal]));
       void runMembershipController(
         { currentSpec, access: storeAccess(currentSpec(), identity), client, platform },
         leadership,
@@ -40,11 +57,14 @@ export function startMachinesInstance(
     routes,
     apiNames: apiNames(spec),
     ...(isWorkerOnly(spec) ? {} : { isLeader: () => election?.isLeader ?? true }),
-    report: (detail) => reportRole("", detail),
+    report: reporter("routes"),
   }, { ...platform, client, certificates });
   return {
     ready: controller.ready,
     async stop() {
+      // The address goes before the Lease does.
+      stopped.abort();
+      await holding;
       await election?.stop();
       await controller.stop();
     },

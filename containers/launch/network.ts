@@ -24,7 +24,7 @@ export function openSockets(steps: Steps, calls: readonly NetworkCall[], side: N
     if (call.side !== side || sockets.has(kindOf(call))) continue;
     const [family, type, protocol] = call.kind === "netlink"
       ? [AF.NETLINK, SOCK.RAW, call.family]
-      : [AF.INET, call.kind === "reach" ? SOCK.STREAM : SOCK.DGRAM, 0];
+      : [call.kind === "packet" ? AF.PACKET : AF.INET, call.kind === "reach" ? SOCK.STREAM : SOCK.DGRAM, 0];
     const label = `open a socket in the ${side}'s network`;
     const socket = steps.must(label, "socket", family, type | SOCK.CLOEXEC, protocol);
     steps.must(label, "setsockopt", socket, SOL_SOCKET, SO_RCVTIMEO, words(ackTimeoutSeconds, 0), 16);
@@ -42,6 +42,9 @@ export function addNetworkCalls(steps: Steps, calls: readonly NetworkCall[], soc
     else if (call.kind === "reach") {
       steps.must(call.label, "connect", socket, call.address, call.address.length);
       steps.unless("ECONNREFUSED");
+    } else if (call.kind === "packet") {
+      const { message, address } = call;
+      steps.must(call.label, "sendto", socket, message, message.length, 0, address, address.length);
     } else sendMessage(steps, socket, call);
     steps.unless(...call.unless ?? []);
   }

@@ -43,6 +43,8 @@ export type NetworkCall =
     | { readonly kind: "ioctl"; readonly request: number; readonly argument: Uint8Array }
     /** A TCP connect to a struct sockaddr_in, to test reachability. A refused connection counts as success. */
     | { readonly kind: "reach"; readonly address: Uint8Array }
+    /** One link-layer frame, without its header, to a struct sockaddr_ll. */
+    | { readonly kind: "packet"; readonly address: Uint8Array; readonly message: Uint8Array }
   );
 
 /**

@@ -1,7 +1,7 @@
 import { concatBytes } from "../../base/bytes.ts";
 import { sandboxNetworkFd } from "../launch/types.ts";
 import type { Range } from "./addresses.ts";
-import { type Attribute, encodeAttributes, encodeMessage, flags } from "./netlink.ts";
+import { type Attribute, encodeAttributes, encodeMessage, flags, u32 } from "./netlink.ts";
 
 /**
  * rtnetlink's messages for links, addresses and routes (rtnetlink(7), linux/if_link.h, linux/rtnetlink.h). Every one may be
@@ -12,6 +12,7 @@ const messageTypes = {
   newLink: 16,
   deleteLink: 17,
   newAddress: 20,
+  deleteAddress: 21,
   newRoute: 24,
   deleteRoute: 25,
   newNeighbour: 28,
@@ -20,7 +21,7 @@ const messageTypes = {
 const linkAttribute = { address: 1, name: 3, mtu: 4, master: 10, info: 18, families: 26, networkFd: 28 } as const;
 const infoAttribute = { kind: 1, data: 2 } as const;
 const peerInfo = 1;
-const addressAttribute = { address: 1, local: 2, broadcast: 4 } as const;
+const addressAttribute = { address: 1, local: 2, broadcast: 4, lifetimes: 6 } as const;
 const routeAttribute = { destination: 1, device: 4, gateway: 5 } as const;
 const internet = 2;
 const up = 1;
@@ -171,10 +172,7 @@ export function deleteLinkMessage(index: number): Uint8Array<ArrayBuffer> {
 
 /** `address` with the range that is reached through the link directly. @param peer the address at the other end of a veth pair */
 export function addressMessage(index: number, { address, bits }: Range, peer = address): Uint8Array<ArrayBuffer> {
-  const head = new Uint8Array(8);
-  head[0] = internet;
-  head[1] = bits;
-  new DataView(head.buffer).setUint32(4, index, true);
+  const head = addressHead(index, bits);
   const broadcast = address.map((byte, i) => byte | 0xff >> Math.min(8, Math.max(0, bits - 8 * i)));
   return encodeMessage({
     type: messageTypes.newAddress,
@@ -186,6 +184,32 @@ export function addressMessage(index: number, { address, bits }: Range, peer = a
       ...(bits === 32 ? [] : [[addressAttribute.broadcast, broadcast] as const]),
     ],
   });
+}
+
+/** A /32 that the kernel removes after this time, unless the message is sent again. */
+export function expiringAddressMessage(index: number, address: Uint8Array, seconds: number): Uint8Array<ArrayBuffer> {
+  const lifetimes = concatBytes([seconds, seconds, 0, 0].map((each) => u32(each))); // struct ifa_cacheinfo
+  return encodeMessage({
+    type: messageTypes.newAddress,
+    flags: flags.request | flags.acknowledge | flags.create | flags.replace,
+    head: addressHead(index, 32),
+    attributes: [[addressAttribute.local, address], [addressAttribute.lifetimes, lifetimes]],
+  });
+}
+
+/** Deletes a /32. Fails with EADDRNOTAVAIL if the link does not have it. */
+export function deleteAddressMessage(index: number, address: Uint8Array): Uint8Array<ArrayBuffer> {
+  return encodeMessage({
+    type: messageTypes.deleteAddress,
+    flags: flags.request | flags.acknowledge,
+    head: addressHead(index, 32),
+    attributes: [[addressAttribute.address, address], [addressAttribute.local, address]],
+  });
+}
+
+/** struct ifaddrmsg */
+function addressHead(index: number, bits: number): Uint8Array {
+  return Uint8Array.of(internet, bits, 0, 0, ...u32(index));
 }
 
 /**

@@ -8,6 +8,7 @@ export {
   type NetworkFacts,
 } from "./cluster_network.ts";
 export { findFirewall } from "./firewall.ts";
+export { holdAddress, releaseAddress } from "./floating_address.ts";
 export { hasDefaultRoute, type KnownRange, readRoutedRanges } from "./host.ts";
 export { createNodeNetwork, type NodeNetwork, type PortRange } from "./node_network.ts";
 export { createPodNetwork, type PodNetwork, type PodNetworkConfig } from "./pod_network.ts";

@@ -80,7 +80,7 @@ export const PR = {
 export const SECCOMP_MODE_FILTER = 2;
 export const LINUX_CAPABILITY_VERSION_3 = 0x20080522;
 
-export const AF = { UNIX: 1, INET: 2, NETLINK: 16 } as const;
+export const AF = { UNIX: 1, INET: 2, NETLINK: 16, PACKET: 17 } as const;
 export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, CLOEXEC: 0o2000000 } as const;
 export const SOL_SOCKET = 1;
 /** Also while connections of an earlier listener rest. */
