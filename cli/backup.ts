@@ -1,5 +1,5 @@
 import { verifyBackup } from "../cluster/backup/archive.ts";
-import { restoreCluster, waitForPods } from "../cluster/backup/restore.ts";
+import { restoreCluster, type RestoreOptions, waitForPods } from "../cluster/backup/restore.ts";
 import { saveCluster } from "../cluster/backup/save.ts";
 import { notReadyError, usageError } from "../cluster/errors.ts";
 import { mayExist } from "../cluster/host/files.ts";
@@ -26,7 +26,9 @@ export async function save({ name }: ClusterSpec, file: string, withImages: bool
 
 export async function restore(
   file: string,
-  { name, replace, waitMs }: { readonly name: string | undefined; readonly replace: boolean; readonly waitMs: number },
+  { name, replace, listen, waitMs }: Pick<RestoreOptions, "replace" | "listen" | "waitMs"> & {
+    name: string | undefined;
+  },
 ): Promise<void> {
   const platform = toolPlatform();
   if (!await mayExist(file)) throw usageError(`There is no file ${file}`);
@@ -35,6 +37,7 @@ export async function restore(
     restoreCluster(backup, {
       name: name ?? backup.spec.name,
       replace,
+      listen,
       waitMs,
       onProgress: show,
       loadImages: (path) => fetchImages([{ path }]),

@@ -1,3 +1,4 @@
+import { unwrapped } from "../../base/values/mod.ts";
 import { atMost, duration, nameFlag, path, stretchFlag, waitFlag } from "../flags.ts";
 import { clusterVerb, verb, type VerbGroup } from "../verb.ts";
 
@@ -17,12 +18,18 @@ const restore = verb({
   flags: {
     name: { ...nameFlag, defaultText: "the name in the backup" },
     replace: { help: "also replace a cluster of that name that the backup was not taken of" },
+    listen: {
+      value: "<address>",
+      help: "the address of this machine at which others can join",
+      parse: unwrapped,
+      defaultText: "the one in the backup, if this machine has it",
+    },
     wait: waitFlag,
   },
   examples: ["deno task cluster backup restore prepared.backup"],
   notes: "In place, all that the cluster has stored since the backup is deleted.",
-  async run({ file, name, replace, wait }, sources) {
-    const options = { name: sources.has("name") ? name : undefined, replace, waitMs: wait };
+  async run({ file, name, replace, listen, wait }, sources) {
+    const options = { name: sources.has("name") ? name : undefined, replace, listen, waitMs: wait };
     await (await import("../backup.ts")).restore(file, options);
   },
 });

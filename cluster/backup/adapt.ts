@@ -4,7 +4,7 @@ import { chooseRuntime } from "../choose_runtime.ts";
 import { storeIdOf } from "../components/store_data.ts";
 import { failedError } from "../errors.ts";
 import { toolPlatform } from "../lifecycle/lifecycle.ts";
-import { findCriAddress } from "../lifecycle/provision.ts";
+import { checkListen, findCriAddress } from "../lifecycle/provision.ts";
 import { requireOthersStopped } from "../machines/overview.ts";
 import { clusterCidr, serviceCidr } from "../model/addresses.ts";
 import { recoveredRoster, withMachine } from "../model/roster.ts";
@@ -13,28 +13,30 @@ import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { readRoutedCidrs } from "../network/pod_network.ts";
 import { overlap } from "../network/ranges.ts";
 import { reserveSlice } from "../network/slices.ts";
+import { linkWith, whyNotFree, whyNotHoldable } from "../network/virtual_ip.ts";
 import { clusterNames, readSpec } from "../spec_file.ts";
 
 export interface Destination {
   readonly name: string;
   /** The cluster that is replaced. */
   readonly present: ClusterSpec | null;
+  /** The address for other machines, in the place of the backup's. */
+  readonly listen: string | undefined;
   readonly tell: (line: string) => void;
 }
 
 /** @throws CliError */
-export async function adaptSpec(saved: ClusterSpec, { name, present, tell }: Destination): Promise<ClusterSpec> {
-  const hasAddress = Deno.networkInterfaces().some(({ address }) => address === saved.listen);
-  if (saved.listen !== undefined && !hasAddress) {
-    tell(`This machine does not have the address ${saved.listen}: other machines cannot reach the restored cluster`);
-  }
+export async function adaptSpec(saved: ClusterSpec, destination: Destination): Promise<ClusterSpec> {
+  const { name, present } = destination;
+  const listen = listenAddressFor(saved, destination);
   const spec = omitUndefined({
     ...saved,
     ...await isolationFor(saved),
     name,
     // A member of the former store, should one still run somewhere, is refused.
     storeId: crypto.randomUUID(),
-    listen: hasAddress ? saved.listen : undefined,
+    listen,
+    virtualIp: await virtualIpFor(saved, listen, destination),
     // The context's name follows from it, and `kind delete cluster` must not come to own another's cluster.
     kindName: present !== null ? present.kindName : name === saved.name ? saved.kindName : undefined,
     // A copy of a hub must not manage the original's members.
@@ -44,10 +46,40 @@ export async function adaptSpec(saved: ClusterSpec, { name, present, tell }: Des
   });
   await requireFreeAddresses(spec, present);
   // A store that is restored here replaces the one of all machines, which must not be a working one.
-  for (const each of [present, hasAddress ? saved : null]) {
+  for (const each of [present, listen === undefined ? null : saved]) {
     if (each !== null) await requireOthersStopped(each, toolPlatform());
   }
   return asOnlyMachine(spec, storeIdOf(saved));
+}
+
+function listenAddressFor(saved: ClusterSpec, { listen, present, tell }: Destination): string | undefined {
+  if (listen !== undefined) {
+    checkListen(listen, present === null ? saved.port : undefined);
+    return listen;
+  }
+  const known = [saved.listen, present?.clusterId === saved.clusterId ? present.listen : undefined];
+  const kept = known.find((address) => address !== undefined && linkWith(address) !== undefined);
+  if (saved.listen !== undefined && kept === undefined) {
+    tell(
+      `This machine does not have the address ${saved.listen}: other machines can join only after a restore with --listen`,
+    );
+  }
+  return kept;
+}
+
+/** A copy of a cluster must not take the address from the original. */
+async function virtualIpFor(
+  { virtualIp, port }: ClusterSpec,
+  listen: string | undefined,
+  { present, tell }: Destination,
+) {
+  if (virtualIp === undefined || listen === undefined) return undefined;
+  const reason = present?.virtualIp === virtualIp
+    ? whyNotHoldable(virtualIp, listen)
+    : await whyNotFree(virtualIp, listen, port);
+  if (reason === null) return virtualIp;
+  tell(`The restored cluster does without its virtual IP ${virtualIp}: ${reason}`);
+  return undefined;
 }
 
 /** As after `recover`: the cluster's other control-plane machines no longer belong to it. */

@@ -1,7 +1,8 @@
 /** What a backup reads from the stored objects, and what a restore changes in them. They are JSON unless encrypted. */
 import { encodeJson, parseJsonBytes } from "../../api/codec/json.ts";
-import type { PersistentVolume, Pod } from "../../api/gen/types.ts";
+import type { Node, PersistentVolume, Pod } from "../../api/gen/types.ts";
 import { dig, items, record, text } from "../../api/json_value.ts";
+import { machineAnnotation } from "../../api/volume_binding.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Disk } from "../../platform/mod.ts";
 import { readBackup } from "../../store/mod.ts";
@@ -45,15 +46,30 @@ export async function imageNames(disk: Disk, snapshot: string): Promise<string[]
   return [...names].sort();
 }
 
+interface JoinedNode {
+  readonly node: string;
+  readonly address: string;
+}
+
 export class ObjectRewriter {
   /** The UIDs of the pods that were Ready when the backup was taken. */
   readonly readyPods = new Set<string>();
   readonly #from: string;
   readonly #to: string;
   readonly #localNodes: (node: string) => boolean;
+  readonly #joined: JoinedNode | null;
 
-  /** @param directories of the cluster @param localNodes whether a node's kubelet starts with the restored cluster */
-  constructor(directories: { readonly from: string; readonly to: string }, localNodes: (node: string) => boolean) {
+  /**
+   * @param directories of the cluster
+   * @param localNodes whether a node's kubelet starts with the restored cluster
+   * @param joined where the backup is of a machine that had joined, and other machines can reach this one
+   */
+  constructor(
+    directories: { readonly from: string; readonly to: string },
+    localNodes: (node: string) => boolean,
+    joined: JoinedNode | null = null,
+  ) {
+    this.#joined = joined;
     this.#from = `${directories.from}/${layout.volumes}/`;
     this.#to = `${directories.to}/${layout.volumes}/`;
     this.#localNodes = localNodes;
@@ -64,6 +80,7 @@ export class ObjectRewriter {
     const resource = resourceOf(kv);
     // The apiserver has validated what it stored.
     if (resource === "pods") return this.#notReady(objectOf(kv) as Pod | null) ?? kv.value;
+    if (this.#joined !== null && ["minions", "nodes"].includes(resource)) return readdressed(kv, this.#joined);
     if (resource !== "persistentvolumes" || this.#from === this.#to) return kv.value;
     return this.#moved(objectOf(kv) as PersistentVolume | null) ?? kv.value;
   }
@@ -90,4 +107,12 @@ export class ObjectRewriter {
     const path = this.#to + hostPath.path.slice(this.#from.length);
     return encodeJson({ ...volume, spec: { ...volume.spec, hostPath: { ...hostPath, path } } });
   }
+}
+
+/** Other machines route the node's pods to the address in its annotation. */
+function readdressed(kv: KeyValue, { node: name, address }: JoinedNode): Uint8Array {
+  const node = objectOf(kv) as Node | null; // validated by the apiserver
+  if (node?.metadata?.name !== name) return kv.value;
+  const annotations = { ...node.metadata.annotations, [machineAnnotation]: address };
+  return encodeJson({ ...node, metadata: { ...node.metadata, annotations } });
 }

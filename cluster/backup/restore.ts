@@ -18,6 +18,7 @@ import { storeMembers, storeName } from "../model/addresses.ts";
 import { isReady } from "../model/ready.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { workersOf } from "../model/topology.ts";
+import { completeIdentities } from "../pki/identities.ts";
 import { checkName, readSpec, writeSpec } from "../spec_file.ts";
 import { adaptSpec } from "./adapt.ts";
 import type { Backup } from "./archive.ts";
@@ -31,6 +32,8 @@ export interface RestoreOptions extends BringUpOptions {
   readonly name: string;
   /** Also replace a cluster that the backup was not taken of. */
   readonly replace: boolean;
+  /** Absent: the address in the backup, if this machine has it. */
+  readonly listen?: string | undefined;
   readonly loadImages: (archive: string) => Promise<void>;
 }
 
@@ -58,7 +61,7 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   const { name } = options;
   // What an interrupted command has left counts as this cluster's own.
   const present = await readSpec(name).catch(() => null);
-  const spec = await adaptSpec(backup.spec, { name, present, tell: teller(options) });
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: teller(options) });
   await requireMergeable(name, null);
   await ensureHome();
   const tidy = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
@@ -83,7 +86,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   await exchange.finishExchange(name, platform);
   const present = await readSpec(name).catch(() => null);
   await requireReplaceable(backup, present, options);
-  const spec = await adaptSpec(backup.spec, { name, present, tell: teller(options) });
+  const spec = await adaptSpec(backup.spec, { name, present, listen: options.listen, tell: teller(options) });
   await requireMergeable(name, null);
   const wasRunning = await askStatus(name, platform).then((status) => status !== null, () => true);
   const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
@@ -145,6 +148,7 @@ async function stage(
   const objects = new ObjectRewriter(
     { from: manifest.directory, to: dataDirectory(spec.name) },
     (node) => workers.has(node) || (spec.hollowNodes > 0 && node.startsWith("hollow-")),
+    spec.joined === undefined || spec.listen === undefined ? null : { node: spec.joined.node, address: spec.listen },
   );
   const state = await readState(disk, `${staging}/${entryNames.store}`, (kv) => objects.rewrite(kv));
   const memberIds = storeMembers(spec).map(storeName);
@@ -153,6 +157,8 @@ async function stage(
     await seedMember(member, state, disk);
   }
   await writeSpec(staging, spec);
+  // They must name the address, which may be a new one.
+  if (spec.listen !== undefined) await completeIdentities(spec, staging);
   const differing = async () => {
     const here = await findImages(manifest.images.map(({ name }) => name), platform);
     return manifest.images.filter((image) => !here.some(({ name, id }) => name === image.name && id === image.id));

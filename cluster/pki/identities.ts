@@ -25,8 +25,11 @@ export async function writeIdentities(spec: ClusterSpec): Promise<void> {
 }
 
 /** Issues what a cluster of this shape lacks: certificates of new components, and shared ones that must name new addresses. */
-export async function completeIdentities(spec: ClusterSpec): Promise<void> {
-  const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
+export async function completeIdentities(
+  spec: ClusterSpec,
+  clusterDirectory = dataDirectory(spec.name),
+): Promise<void> {
+  const directory = `${clusterDirectory}/${layout.pki}`;
   const { loadAuthority } = await import("./authority.ts");
   const wanted = certificatesOf(spec);
   for (const name of certificateAuthorities) {
