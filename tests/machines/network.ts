@@ -7,6 +7,31 @@ import { isReady } from "../../cluster/model/ready.ts";
 import { Network } from "../../experiments/machines.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 
+export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+export function eventually<T>(description: string, check: () => Promise<T | false | undefined>) {
+  return until(() => check().catch(() => false as const), { description, timeoutMs: 90_000, intervalMs: 100 });
+}
+
+/** A number from the environment, by which a soak test is shortened. */
+export function setting(name: string, otherwise: number): number {
+  return Number(Deno.env.get(name) ?? otherwise);
+}
+
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startedAt = performance.now();
+  await work();
+  return (performance.now() - startedAt) / 1000;
+}
+
+export function figure(what: string, seconds: readonly number[]): void {
+  const sorted = seconds.toSorted((a, b) => a - b).map((each) => each.toFixed(2));
+  const load = Deno.loadavg().map((each) => each.toFixed(1)).join(" ");
+  console.log(
+    `${what}: median ${sorted[sorted.length >> 1]} s, worst ${sorted.at(-1)} s, of ${sorted.length}; load ${load}`,
+  );
+}
+
 export async function makeNetwork(): Promise<Network> {
   return await Network.make(await Deno.makeTempDir({ prefix: "sauropod-machines-" }));
 }

@@ -1,163 +1,30 @@
-/** What a cluster of several machines must get through. LOSSES, ORDERS, PARTITION_SECONDS and DELAY_SECONDS shorten it. */
+/** What a cluster of several machines must get through. ORDERS shortens it. */
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import type { ConfigMap, Deployment, Lease, Pod, Service } from "../../api/gen/types.ts";
-import { configMaps, deployments, leases, pods, secrets, services } from "../../api/resources.ts";
+import type { ConfigMap, Pod } from "../../api/gen/types.ts";
+import { configMaps, pods, secrets } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { readRoster } from "../../cluster/machines/roster_object.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { requires, skipIf } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { root, run, succeeded } from "../e2e/harness.ts";
-import { homeVariables, type Machine, shell } from "../../experiments/machines.ts";
-import { makeNetwork, readySince, Writer } from "./network.ts";
+import { cliFlags, root, run, succeeded } from "../e2e/harness.ts";
+import { homeVariables, type Machine, shell, subnet } from "../../experiments/machines.ts";
+import { Application } from "./application.ts";
+import { defineFigureTests } from "./figures.ts";
+import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";
 
 const firstName = Deno.hostname().toLowerCase();
 const lean = ["--control-planes", "1", "--addons", "none"];
 const [faketime = ""] = (await run("sh", ["-c", "ls /usr/lib/*/faketime/libfaketime.so.1"])).stdout.split("\n");
 const denoCache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
-const setting = (name: string, otherwise: number) => Number(Deno.env.get(name) ?? otherwise);
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-const eventually = <T>(description: string, check: () => Promise<T | false | undefined>) =>
-  until(() => check().catch(() => false as const), { description, timeoutMs: 90_000, intervalMs: 100 });
-
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
-  const startedAt = performance.now();
-  await work();
-  return (performance.now() - startedAt) / 1000;
-}
-
-function figure(what: string, seconds: readonly number[]): void {
-  const sorted = seconds.toSorted((a, b) => a - b).map((each) => each.toFixed(2));
-  console.log(`${what}: median ${sorted[sorted.length >> 1]} s, worst ${sorted.at(-1)} s, of ${sorted.length}`);
-}
-
-/** What this machine's member knows of the store's leader, from its own metrics. */
-async function memberOf(machine: Machine): Promise<{ isLeader: boolean; hasLeader: boolean; changes: number }> {
-  const spec = JSON.parse(await Deno.readTextFile(`${machine.directory}/cluster.json`));
-  const { members } = spec.roster.machines.find(({ id }: { id: string }) => id === spec.machineId);
-  const text = await shell(
-    `${machine.enter} curl -sf http://127.${spec.slice}.0.${30 + members[0].number}:2381/metrics`,
-  );
-  const value = (name: string) => Number(new RegExp(`^etcd_server_${name} (\\S+)`, "m").exec(text)?.[1]);
-  return {
-    isLeader: value("is_leader") === 1,
-    hasLeader: value("has_leader") === 1,
-    changes: value("leader_changes_seen_total"),
-  };
-}
-
-async function holderOf(client: RestClient): Promise<string | undefined> {
-  return (await client.get<Lease>(leases, "kube-controller-manager", "kube-system")).spec?.holderIdentity;
-}
 
 async function namesIn(client: RestClient): Promise<string[]> {
   return (await readRoster(client))?.roster.machines.map(({ name }) => name) ?? [];
 }
 
-/** Three replicas behind a Service. @returns its URL */
-async function deployEcho(client: RestClient): Promise<string> {
-  const [labels, metadata] = [{ app: "echo" }, { name: "echo", namespace: "default" }];
-  const spread = { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" };
-  const readinessProbe = { httpGet: { path: "/healthz", port: 8080 }, periodSeconds: 1 };
-  const spec = {
-    terminationGracePeriodSeconds: 1,
-    topologySpreadConstraints: [{ ...spread, labelSelector: { matchLabels: labels } }],
-    containers: [{ name: "echo", image: "sauropod.dev/echo:1", readinessProbe }],
-  };
-  const template = { metadata: { labels }, spec };
-  await client.create<Deployment>(deployments, {
-    metadata,
-    spec: { replicas: 3, selector: { matchLabels: labels }, template },
-  });
-  const ports = [{ port: 80, targetPort: 8080 }];
-  const service = await client.create<Service>(services, { metadata, spec: { selector: labels, ports } });
-  return `http://${service.spec?.clusterIP}/healthz`;
-}
-
-async function untilAnswers(machine: Machine, url: string): Promise<void> {
-  using client = machine.client();
-  await eventually("three replicas are ready on live nodes", async () => {
-    const ready = await readySince(client);
-    const { items } = await client.list<Pod>(pods, { namespace: "default" });
-    return items.filter((pod) => ready[pod.spec?.nodeName ?? ""] && pod.status?.containerStatuses?.[0]?.ready).length >=
-      3;
-  });
-  const ask = `for i in 1 2 3 4 5 6 7 8 9; do ${machine.enter} curl -sf -m 1 ${url}; done`;
-  await eventually(`${url} answers on ${machine.name}`, () => shell(ask));
-}
-
 asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test(
-    skipIf(requires("curl"), "figures: joins under load, losses of the leader's machine, a partition"),
-    async (t) => {
-      await using network = await makeNetwork();
-      const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
-      const [a, b, c] = all;
-      await a.up("--workers", "1", "--addons", "none");
-      const command = await a.invite("--control-plane");
-      await t.step("no write fails during a join", async () => {
-        using client = a.client();
-        await using writer = new Writer(client);
-        figure("join", [await secondsOf(() => b.join(command)), await secondsOf(() => c.join(command))]);
-        await c.untilSurvivesAnyLoss();
-        await writer.assertNoneLost(client);
-        assert.deepEqual(writer.failures, []);
-      });
-      await t.step("no write is lost with the leader's machine, and no other node is NotReady", async () => {
-        const [gaps, takeovers]: [number[], number[]] = [[], []];
-        for (let loss = 0; loss < setting("LOSSES", 50); loss++) {
-          const leads = await Promise.all(all.map(memberOf));
-          const lost = all[leads.findIndex(({ isLeader }) => isLeader)] ?? a;
-          const witness = lost === b ? c : b;
-          using client = witness.client();
-          const [before, holder] = [await readySince(client), await holderOf(client)];
-          const lostNumbers = (await readRoster(client))?.roster.machines.find(({ address }) =>
-            address === lost.address
-          )?.controlPlanes;
-          await using writer = new Writer(client);
-          await writer.untilMore();
-          const lostAt = performance.now();
-          await lost.powerOff();
-          if (lostNumbers?.some((number) => holder === `controller-manager-${number}`)) {
-            await eventually("another controller manager leads", async () => await holderOf(client) !== holder);
-            takeovers.push((performance.now() - lostAt) / 1000);
-          }
-          await writer.untilMore();
-          await writer.assertNoneLost(client);
-          gaps.push(writer.longestGapMs / 1000);
-          // Past the grace period of nodes.
-          await sleep(lostAt + 14_000 - performance.now());
-          const [after, lostNode] = [await readySince(client), lost === a ? "worker-1" : lost.name];
-          assert.deepEqual({ ...after, [lostNode]: null }, { ...before, [lostNode]: null });
-          succeeded(await lost.powerOn());
-          await witness.untilSurvivesAnyLoss();
-        }
-        figure("writes work again", gaps);
-        figure("controllers lead again", takeovers);
-      });
-      await t.step("a member is back after a partition", async () => {
-        await c.setLink("down");
-        await eventually("it has lost its leader", async () => !(await memberOf(c)).hasLeader);
-        await sleep(setting("PARTITION_SECONDS", 180) * 1000);
-        await c.setLink("up");
-        figure("member back", [
-          await secondsOf(() => eventually("it has a leader", async () => (await memberOf(c)).hasLeader)),
-        ]);
-        await c.untilSurvivesAnyLoss();
-      });
-      const hasNetem = (await run("sh", ["-c", "tc qdisc add dev port-a root netem delay 10ms"])).code === 0;
-      await t.step({
-        ...skipIf(hasNetem ? null : "tc netem is not available", "a round trip of 20 ms causes no election"),
-        async fn() {
-          await shell("tc qdisc add dev port-b root netem delay 10ms; tc qdisc add dev port-c root netem delay 10ms");
-          const before = await memberOf(a);
-          await sleep(setting("DELAY_SECONDS", 600) * 1000);
-          assert.deepEqual(await memberOf(a), before);
-        },
-      });
-    },
-  );
+  defineFigureTests();
 
   Deno.test(
     skipIf(requires("curl"), "replacement: every machine in turn, the first one first, then a worker joins"),
@@ -165,32 +32,42 @@ asRootInOwnNetwork(import.meta.url, () => {
       await using network = await makeNetwork();
       const [a, b, c] = await network.addCluster(...lean, "--encrypt-secrets", "--tls-san", "api.example.org");
       using first = a.client();
-      const url = await deployEcho(first);
-      await untilAnswers(b, url);
+      const application = await Application.deploy(first);
+      await application.untilWhole(b);
       let alive = [a, b, c];
+      const silences: number[] = [];
       for (const [old, name] of [[a, "d"], [b, "e"], [c, "f"]] as const) {
         alive = alive.filter((each) => each !== old);
         const witness = alive.at(-1) ?? c;
         using client = witness.client();
         await using writer = new Writer(client);
-        if (old === b) {
-          await b.ok("node", "drain", "b");
-          await b.ok("leave");
-        } else {
-          await old.powerOff();
-          await witness.ok("machine", "remove", old === a ? firstName : old.name);
-        }
-        await untilAnswers(witness, url);
+        const replica = await application.replicaOn(old === a ? "worker-1" : old.name, client);
         const successor = await network.add(name);
-        await successor.join(await witness.invite("--control-plane"));
-        await successor.untilSurvivesAnyLoss();
-        await untilAnswers(successor, url);
+        const replace = async () => {
+          if (old === b) {
+            await b.ok("node", "drain", "b");
+            await application.abandonVolume(replica, client);
+            await b.ok("leave");
+          } else {
+            await old.powerOff();
+            await witness.ok("machine", "remove", old === a ? firstName : old.name);
+            await application.abandonVolume(replica, client);
+          }
+          await successor.join(await witness.invite("--control-plane"));
+          await successor.untilSurvivesAnyLoss();
+          await application.untilWhole(successor);
+        };
+        silences.push(await application.longestSilence(witness, replace));
         await writer.assertNoneLost(client);
         alive.push(successor);
       }
+      figure("the Service is silent", silences);
+      // Until its node is given up, a third of the connections go to the lost replica.
+      assert.ok(Math.max(...silences) < 15);
       const [d = a, e = a] = alive;
       const worker = await network.add("w");
       await worker.join(await d.invite());
+      await application.untilWhole(e);
       await d.powerOff();
       using client = e.client();
       const before = await readySince(client);
@@ -260,15 +137,117 @@ asRootInOwnNetwork(import.meta.url, () => {
     }
     await c.untilSurvivesAnyLoss();
 
-    const file = `${a.home}/whole.backup`;
-    await b.ok("backup", "save", file);
-    for (const machine of [a, b, c]) await machine.powerOff();
+    await a.ok("backup", "schedule", "--every", "1h");
+    const newestOn = (machine: Machine) =>
+      eventually(`${machine.name} has saved a backup`, async () => {
+        await sleep(1_000);
+        return JSON.parse((await machine.run(["status", "-o", "json"])).stdout).backups?.newest?.file;
+      });
+    const [, file] = await Promise.all([a, b, c].map(newestOn));
+    assert.match(await c.ok("status"), /Backups: every 1h; the newest on this machine is of 2/);
     const empty = await network.add("e");
-    await empty.ok("backup", "restore", file);
-    assert.match(await empty.ok("status"), /store-\d+ \(leader\)/);
-    const listed = await empty.run(["kubectl", "--", "get", "configmaps"]);
-    assert.ok(writer.acknowledged.every((name) => listed.stdout.includes(name)), listed.stderr);
+    const restore = ["backup", "restore", file, "--listen"];
+    assert.match((await empty.run([...restore, b.address])).stderr, /Invalid --listen/);
+    assert.match((await empty.run([...restore, empty.address])).stderr, /still runs, and may have newer data/);
+    for (const machine of [a, b, c]) await machine.powerOff();
+    await empty.ok(...restore, empty.address);
+    const [f, g] = [await network.add("f"), await network.add("g")];
+    const invitation = await empty.invite("--control-plane");
+    for (const machine of [f, g]) await machine.join(invitation);
+    await g.untilSurvivesAnyLoss();
+    using restored = g.client();
+    await writer.assertNoneLost(restored);
+    await (await Application.deploy(restored)).untilWhole(g);
   });
+
+  Deno.test(
+    skipIf(requires("curl"), "virtual IP: it is refused where unusable, moves with a loss, and goes at stop"),
+    async () => {
+      await using network = await makeNetwork();
+      const all = [await network.add("a"), await network.add("b"), await network.add("c")] as const;
+      const [a, b, c] = all;
+      const address = `${subnet}.100`;
+      for (
+        const [unusable, sentence] of [["192.168.79.100", /not a host address in the subnet/], [
+          b.address,
+          /a host answers there/,
+        ]] as const
+      ) {
+        await assert.rejects(a.up("--virtual-ip", unusable), sentence);
+      }
+      await a.up("--workers", "1", ...lean, "--virtual-ip", address);
+      assert.match(await a.ok("kubeconfig", "--outside"), /server: https:\/\/192.168.78.100:7443/);
+      const answers = () =>
+        eventually(
+          "the virtual IP answers",
+          () => shell(`curl -sf -m 1 --cacert ${a.directory}/pki/ca.crt https://${address}:7443/readyz`),
+        );
+      const holders = async () => {
+        const shown = await Promise.all(all.map((machine) => shell(`${machine.enter} ip address show cable`)));
+        return all.filter((_, i) => shown[i]?.includes(`${address}/`));
+      };
+      await answers();
+      const command = await a.invite("--control-plane");
+      await shell(`${b.enter} sh -ec 'ip address flush cable; ip address add ${b.address}/29 dev cable'`);
+      await assert.rejects(b.join(command), /cannot hold the cluster's virtual IP/);
+      await shell(`${b.enter} sh -ec 'ip address flush cable; ip address add ${b.address}/24 dev cable'`);
+      for (const machine of [b, c]) await machine.join(command);
+      await c.untilSurvivesAnyLoss();
+      // Only an announcement, and no expiry, can correct what this side knows of the address.
+      await shell("ip ntable change name arp_cache dev switch base_reachable 3600000");
+      const moves: number[] = [];
+      for (const isPoweredOff of [true, false]) {
+        await answers();
+        const [holder = a, ...others] = await holders();
+        assert.deepEqual(others, []);
+        assert.match(await holder.ok("status"), /holds the virtual IP/);
+        await (isPoweredOff ? holder.powerOff() : holder.setLink("down"));
+        moves.push(await secondsOf(answers));
+        await eventually("the lost machine has given it up", async () => !(await holders()).includes(holder));
+        succeeded(await holder.powerOn());
+        await c.untilSurvivesAnyLoss();
+      }
+      figure("the virtual IP answers again", moves);
+      for (const verb of ["stop", "down"]) {
+        const [holder = a] = await holders();
+        if (verb === "down") await holder.untilSurvivesAnyLoss();
+        await holder.ok(verb);
+        assert.ok(!(await holders()).includes(holder));
+        await answers();
+        if (verb === "stop") await holder.ok("start");
+      }
+    },
+  );
+
+  Deno.test(
+    skipIf(requires("busybox"), "images: a build tagged latest runs on every machine, and so does the next"),
+    async () => {
+      await using network = await makeNetwork();
+      const [a, b, w] = [await network.add("a"), await network.add("b"), await network.add("w")];
+      await a.up("--workers", "1", ...lean);
+      await b.join(await a.invite("--control-plane"));
+      await w.join(await a.invite());
+      using client = a.client();
+      for (const exitCode of [11, 12]) {
+        const context = `${b.home}/context`;
+        await shell(`mkdir -p ${context}; cp "$(command -v busybox)" ${context}`);
+        const dockerfile = `FROM scratch\nCOPY busybox /sh\nCMD ["/sh", "-c", "exit ${exitCode}"]\n`;
+        await Deno.writeTextFile(`${context}/Dockerfile`, dockerfile);
+        const env = { DENO_DIR: denoCache, ...homeVariables(b.home) };
+        succeeded(await run(Deno.execPath(), [...cliFlags, "image", "build", "-t", "app", context], { env }));
+        await Promise.all(["worker-1", "b", "w"].map(async (nodeName) => {
+          const metadata = { name: `${nodeName}-${exitCode}`, namespace: "default" };
+          const containers = [{ name: "app", image: "app" }];
+          await client.create<Pod>(pods, { metadata, spec: { nodeName, restartPolicy: "Never", containers } });
+          const ended = await eventually(`${metadata.name} has run`, async () => {
+            const { status } = await client.get<Pod>(pods, metadata.name, metadata.namespace);
+            return status?.containerStatuses?.[0]?.state?.terminated;
+          });
+          assert.equal(ended.exitCode, exitCode, nodeName);
+        }));
+      }
+    },
+  );
 
   Deno.test(
     skipIf(requires("nft", faketime || "libfaketime.so.1"), "refusals and killed joins change nothing"),
