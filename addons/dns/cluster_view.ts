@@ -1,5 +1,6 @@
 import type { EndpointSlice, Namespace, Pod, Service } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { importNameLabel } from "../../api/multicluster.ts";
 import { endpointSlices, namespaces, pods, type ResourceInfo, services } from "../../api/resources.ts";
 import { createInformer, type Informer, type InformerDeps, type RestClient } from "../../client/mod.ts";
 import { addressKey } from "./core/addresses.ts";
@@ -25,6 +26,12 @@ function slim<T extends KubeObject>(object: T): T {
   return { ...object, metadata };
 }
 
+/** The `namespace/name` of the object that a label names. */
+function keysBy(label: string, { metadata }: Readonly<KubeObject>): string[] {
+  const name = metadata?.labels?.[label];
+  return name === undefined ? [] : [`${metadata?.namespace}/${name}`];
+}
+
 /** The cluster's names, from its API: kept up by watches, so a change is answered as soon as it is heard of. */
 export function watchCluster(deps: InformerDeps & { readonly client: RestClient }): WatchedCluster {
   const { client, clock } = deps;
@@ -48,15 +55,21 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     namespaces: watch<Namespace & KubeObject>(namespaces, slim, {}),
     services: watch<Service & KubeObject>(services, slim, {
       address: (service) => clusterAddresses(service).map(addressKey),
+      import: (service) => keysBy(importNameLabel, service),
     }),
     slices: watch<EndpointSlice & KubeObject>(endpointSlices, slim, {
-      service: ({ metadata }) => {
-        const service = metadata?.labels?.[serviceLabel];
-        return service === undefined ? [] : [`${metadata?.namespace}/${service}`];
-      },
+      service: (slice) => keysBy(serviceLabel, slice),
+      import: (slice) => keysBy(importNameLabel, slice),
       address: ({ endpoints }) => (endpoints ?? []).flatMap((each) => (each.addresses ?? []).map(addressKey)),
     }),
   };
+  let imports = 0;
+  const count = (service: Readonly<Service>) => keysBy(importNameLabel, service).length;
+  seen.services.subscribe({
+    added: (service) => imports += count(service),
+    updated: (old, service) => imports += count(service) - count(old),
+    deleted: (service) => imports -= count(service),
+  });
   let podInformer: Informer<Pod & KubeObject> | null = null;
   const informers = Object.values(seen);
 
@@ -74,6 +87,11 @@ export function watchCluster(deps: InformerDeps & { readonly client: RestClient 
     hasNamespace: (name) => seen.namespaces.get(name) !== undefined,
     service: (key) => seen.services.get(key),
     slices: (key) => seen.slices.byIndex("service", key),
+    importedService: (key) => seen.services.byIndex("import", key)[0],
+    importedSlices: (key) => seen.slices.byIndex("import", key),
+    get hasImports() {
+      return imports > 0;
+    },
     servicesAt: (address) => seen.services.byIndex("address", address),
     slicesAt: (address) => seen.slices.byIndex("address", address),
     hasPod: (namespace, address) =>

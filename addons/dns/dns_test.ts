@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { importNameLabel } from "../../api/multicluster.ts";
 import type { RestClient } from "../../client/types.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { type Message, query, rcodes, recordTypes } from "./core/message.ts";
@@ -11,7 +12,7 @@ import { exchange } from "./exchange.ts";
 const platform = createDenoPlatform({ component: "dns", logSink: () => {} });
 const host = "127.0.0.1";
 
-/** An API with two Services and one to come, a namespace, and a ConfigMap that changes once. */
+/** An API with three Services and one to come, a namespace, and a ConfigMap that changes once. */
 function fakeClient(corefile: Promise<string>, newService: Promise<string>): RestClient {
   const service = (name: string, spec: unknown) => ({ metadata: { name, namespace: "shop", uid: name }, spec });
   const lists: Record<string, unknown[]> = {
@@ -19,6 +20,10 @@ function fakeClient(corefile: Promise<string>, newService: Promise<string>): Res
     services: [
       service("web", { clusterIP: "10.0.0.20" }),
       service("far", { type: "ExternalName", externalName: "www.example.org" }),
+      {
+        metadata: { name: "derived-web", namespace: "shop", labels: { [importNameLabel]: "web" } },
+        spec: { clusterIP: "10.0.0.30" },
+      },
     ],
   };
   const client = {
@@ -98,6 +103,8 @@ Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a cha
       "www.example.org. 300 IN A 192.0.2.53",
     ]);
     assert.equal((await ask("www.example.org") as string[]).length, 1);
+    assert.deepEqual(await ask("web.shop.svc.clusterset.local"), ["web.shop.svc.clusterset.local. 5 IN A 10.0.0.30"]);
+    assert.equal(await ask("far.shop.svc.clusterset.local"), rcodes.nameError);
     assert.deepEqual(upstream.asked, ["www.example.org"]);
     assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.nameError);
     newService.resolve("gone");

@@ -35,6 +35,8 @@ const nothing = { isTruncated: false, answers: [], authorities: [], additionals:
 const serverFailure: Answer = { ...nothing, rcode: rcodes.serverFailure, isAuthoritative: false };
 const refused: Answer = { ...nothing, rcode: rcodes.refused, isAuthoritative: false };
 
+const clusterSetZone: Name = ["clusterset", "local"];
+
 /** Answers by one Corefile. A new one has a resolver of its own; what the old one is busy with goes on. */
 export class Resolver {
   readonly #blocks: readonly (ResolverBlock & { readonly kept: AnswerCache | null })[];
@@ -89,11 +91,17 @@ export class Resolver {
     options: AskOptions,
     aliases: number,
   ): Promise<Answer | null> {
-    const at = cluster === null ? null : closestZone(question.name, cluster.zones.map((zone) => ({ zone })));
-    if (cluster === null || at === null) return null;
+    if (cluster === null) return null;
     const { view } = this.#deps;
+    // So a Corefile that was written before the cluster joined a federation needs no change.
+    const isImplied = view.hasImports && cluster.clusterSetZones.length === 0;
+    const at = closestZone(question.name, [
+      ...cluster.zones.map((zone) => ({ zone, isClusterSet: isWithin(zone, cluster.clusterSetZones) })),
+      ...isImplied ? [{ zone: clusterSetZone, isClusterSet: true }] : [],
+    ]);
+    if (at === null) return null;
     if (!view.hasSynced) return serverFailure;
-    const outcome = this.#ask(question, at.zone, cluster);
+    const outcome = this.#ask(question, at, cluster);
     const soa = () => [authorityRecord(at.zone, view.serial, cluster.ttlSeconds)];
     if (outcome.kind === "nameError") {
       if (passesOn(question.name, cluster.fallthrough)) return null;
@@ -109,14 +117,18 @@ export class Resolver {
     return { ...target, isAuthoritative: true, answers: [outcome.alias, ...target.answers] };
   }
 
-  #ask(question: Question, zone: Name, cluster: ClusterSettings): Outcome {
+  #ask(
+    question: Question,
+    { zone, isClusterSet }: { zone: Name; isClusterSet: boolean },
+    cluster: ClusterSettings,
+  ): Outcome {
     const { view, ownAddress } = this.#deps;
     const exposed = cluster.namespaces.length === 0 ? view : {
       ...view,
       serial: view.serial,
       hasNamespace: (name: string) => cluster.namespaces.includes(name) && view.hasNamespace(name),
     };
-    const settings = { ...cluster, ownAddress };
+    const settings = { ...cluster, ownAddress, isClusterSet };
     if (zone.at(-1)?.toLowerCase() === "arpa") {
       // The names that addresses lead to lie in the zone that is none of addresses.
       const forward = cluster.zones.find((each) => each.at(-1)?.toLowerCase() !== "arpa");

@@ -5,6 +5,10 @@ export interface ClusterView {
   hasNamespace(name: string): boolean;
   service(key: string): Readonly<Service> | undefined;
   slices(serviceKey: string): readonly Readonly<EndpointSlice>[];
+  /** The derived Service of a ServiceImport, which has all that DNS needs of it. */
+  importedService(key: string): Readonly<Service> | undefined;
+  importedSlices(key: string): readonly Readonly<EndpointSlice>[];
+  readonly hasImports: boolean;
   /** Whose ClusterIP it is. */
   servicesAt(address: string): readonly Readonly<Service>[];
   slicesAt(address: string): readonly Readonly<EndpointSlice>[];

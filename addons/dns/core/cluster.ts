@@ -25,6 +25,8 @@ export interface ClusterOptions {
   readonly ignoreEmptyServices: boolean;
   /** Where this server is: what the zone's NS record leads to. */
   readonly ownAddress: string;
+  /** The zone is that of imported Services (KEP-1645), whose endpoints are called `HOST.CLUSTER`. */
+  readonly isClusterSet?: boolean;
 }
 
 export type Outcome =
@@ -76,7 +78,7 @@ export function answerCluster(
     if (namespace === undefined) return noData;
     return namespace === "ns" ? found([addressOf(options.ownAddress)]) : nameError;
   }
-  if (kind !== "svc" && kind !== "pod") return nameError;
+  if (kind !== "svc" && (kind !== "pod" || options.isClusterSet)) return nameError;
   if (namespace === undefined) return noData;
   if (!view.hasNamespace(namespace)) return nameError;
   if (rest.length === 0) return noData;
@@ -111,7 +113,8 @@ function answerService(
   options: ClusterOptions,
 ): Outcome {
   const [name = "", ...before] = rest;
-  const service = view.service(`${namespace}/${name}`);
+  const key = `${namespace}/${name}`;
+  const service = options.isClusterSet ? view.importedService(key) : view.service(key);
   if (service === undefined || before.length > 2) return nameError;
   const { type, name: asked } = question;
   const { ttlSeconds } = options;
@@ -123,24 +126,29 @@ function answerService(
   }
   const addresses = clusterAddresses(service);
   const isHeadless = service.spec?.clusterIP === "None";
-  const endpoints = isHeadless || before.length === 1 || options.ignoreEmptyServices
-    ? endpointsOf(view.slices(`${namespace}/${name}`), options.endpointPodNames)
+  const [first = "", second] = before;
+  const isHostName = before.length > 0 && !first.startsWith("_");
+  const endpoints = isHeadless || isHostName || options.ignoreEmptyServices
+    ? endpointsOf(options.isClusterSet ? view.importedSlices(key) : view.slices(key), options.endpointPodNames)
     : [];
   const hasName = isHeadless || options.ignoreEmptyServices ? endpoints.length > 0 : addresses.length > 0;
   if (!hasName) return nameError;
 
-  const [first = "", second] = before;
-  if (before.length === 1 && !first.startsWith("_")) {
-    const named = endpoints.filter((each) => each.name === first);
+  const hostOf = ({ name, cluster }: Endpoint) => options.isClusterSet ? [name, cluster] : [name];
+  const nameOf = (endpoint: Endpoint) => [...hostOf(endpoint), ...serviceName];
+  if (isHostName) {
+    const named = endpoints.filter((each) => before.every((label, i) => hostOf(each).at(-1 - i) === label));
     if (named.length === 0) return nameError;
+    // `CLUSTER.SERVICE` has names below it, and no record.
+    if (options.isClusterSet && second === undefined) return noData;
     return type === recordTypes.SRV
-      ? targets(question, endpointTargets(named, serviceName, null), options)
+      ? targets(question, endpointTargets(named, nameOf, null), options)
       : found(named.map(({ address }) => ofType(type, addressRecord(asked, address, ttlSeconds))));
   }
   // `_http._tcp.web`: from the right the protocol is the first. `_tcp.web` is there if something is below it.
   const wanted = before.length === 0 ? null : { protocol: first, port: second ?? null };
   const all = isHeadless
-    ? endpointTargets(endpoints, serviceName, wanted)
+    ? endpointTargets(endpoints, nameOf, wanted)
     : (service.spec?.ports ?? []).filter((port) => isWanted(port, wanted)).flatMap(({ port }) =>
       port === undefined ? [] : [{ port, target: serviceName, addresses }]
     );
@@ -169,10 +177,14 @@ interface Target extends Omit<ServiceTarget, "weight"> {
   readonly addresses: readonly string[];
 }
 
-function endpointTargets(endpoints: readonly Endpoint[], service: Name, wanted: Wanted | null): Target[] {
-  return endpoints.flatMap(({ name, address, ports }) =>
-    ports.filter((port) => isWanted(port, wanted)).flatMap(({ port }) =>
-      port === undefined ? [] : [{ port, target: [name, ...service], addresses: [address] }]
+function endpointTargets(
+  endpoints: readonly Endpoint[],
+  nameOf: (endpoint: Endpoint) => Name,
+  wanted: Wanted | null,
+): Target[] {
+  return endpoints.flatMap((endpoint) =>
+    endpoint.ports.filter((port) => isWanted(port, wanted)).flatMap(({ port }) =>
+      port === undefined ? [] : [{ port, target: nameOf(endpoint), addresses: [endpoint.address] }]
     )
   );
 }
@@ -183,11 +195,11 @@ function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: Clu
   for (const { target, addresses } of all) {
     for (const address of addresses) {
       const record = addressRecord(target, address, ttlSeconds);
-      if (record !== null) glue.set(`${target[0]} ${address}`, record);
+      if (record !== null) glue.set(`${target[0]} ${target[1]} ${address}`, record);
     }
   }
   const records = new Map(all.map(({ port, target }) => [
-    `${target[0]} ${port}`,
+    `${target[0]} ${target[1]} ${port}`,
     serviceRecord(name, { port, target, weight }, ttlSeconds),
   ]));
   return found([...records.values()], [...glue.values()]);

@@ -40,7 +40,20 @@ const slice: EndpointSlice = {
     { addresses: ["10.1.0.3"], conditions: { ready: false } },
   ],
 };
+
+function imported(cluster: string, address: string): EndpointSlice {
+  const labels = { "multicluster.kubernetes.io/source-cluster": cluster };
+  return { ...slice, metadata: { labels }, endpoints: [{ addresses: [address], hostname: "first" }] };
+}
+
+const derived: Readonly<Record<string, Service>> = {
+  "shop/web": service("derived-web", { clusterIP: "10.0.0.30", ports: [{ name: "http", port: 80 }] }),
+  "shop/db": service("derived-db", { clusterIP: "None" }),
+};
 const view: ClusterView = {
+  importedService: (key) => derived[key],
+  importedSlices: (key) => key === "shop/db" ? [imported("east", "10.1.0.1"), imported("west", "10.2.0.1")] : [],
+  hasImports: true,
   hasNamespace: (name) => name === "shop",
   service: (key) => services.find(({ metadata }) => `shop/${metadata?.name}` === key),
   slices: (key) => key === "shop/db" ? [slice] : [],
@@ -109,4 +122,21 @@ Deno.test("answerReverse() names the Service or the endpoint at an address", () 
   assert.deepEqual(whose("10.1.0.1"), ["PTR first.db.shop.svc.cluster.local."]);
   assert.equal(whose("10.1.0.3"), "no such name");
   assert.equal(whose("192.0.2.1"), "no such name");
+});
+
+Deno.test("answerCluster() serves imports in a clusterset zone, and calls endpoints by host and cluster", () => {
+  const askSet = (text: string, type = "A") => ask(text, type, { isClusterSet: true });
+  assert.deepEqual(askSet("web.shop.svc"), ["A 10.0.0.30"]);
+  assert.deepEqual(askSet("_http._tcp.web.shop.svc", "SRV"), ["SRV 0 100 80 web.shop.svc.cluster.local."]);
+  assert.deepEqual(askSet("db.shop.svc"), ["A 10.1.0.1", "A 10.2.0.1"]);
+  assert.deepEqual(askSet("db.shop.svc", "SRV"), [
+    "SRV 0 50 5432 first.east.db.shop.svc.cluster.local.",
+    "SRV 0 50 5432 first.west.db.shop.svc.cluster.local.",
+  ]);
+  assert.deepEqual(askSet("first.west.db.shop.svc"), ["A 10.2.0.1"]);
+  assert.deepEqual(askSet("west.db.shop.svc"), []);
+  for (const name of ["first.db.shop.svc", "first.north.db.shop.svc", "far.shop.svc", "10-1-0-1.shop.pod"]) {
+    assert.equal(askSet(name), "no such name", name);
+  }
+  assert.equal(ask("other.first.db.shop.svc"), "no such name");
 });

@@ -129,6 +129,7 @@ function readFallthrough({ args, line }: Directive): Fallthrough {
 function readCluster({ args, block, line }: Directive, own: readonly Name[]): ClusterSettings {
   const cluster: Mutable<ClusterSettings> = {
     zones: readZones(args, line, own),
+    clusterSetZones: [],
     pods: "disabled",
     ttlSeconds: 5,
     endpointPodNames: false,
@@ -154,6 +155,12 @@ function readCluster({ args, block, line }: Directive, own: readonly Name[]): Cl
       case "ignore":
         if (first !== "empty_service") throw new CorefileError(option.line, `ignore "${first}": only empty_service`);
         cluster.ignoreEmptyServices = true;
+        break;
+      case "multicluster":
+        cluster.clusterSetZones = readZones(option.args, option.line, []);
+        if (!cluster.clusterSetZones.every((zone) => cluster.zones.some((each) => nameKey(each) === nameKey(zone)))) {
+          throw new CorefileError(option.line, "the zones of multicluster must be zones of kubernetes too");
+        }
         break;
       case "namespaces":
         cluster.namespaces = option.args;

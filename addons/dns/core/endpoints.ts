@@ -1,10 +1,13 @@
 import type { EndpointSlice } from "../../../api/gen/types.ts";
+import { sourceClusterLabel } from "../../../api/multicluster.ts";
 import { addressKey } from "./addresses.ts";
 
 /** One address behind a Service that is ready. */
 export interface Endpoint {
   /** Its label before the Service's name. */
   readonly name: string;
+  /** The cluster that it was imported from, or "". */
+  readonly cluster: string;
   readonly address: string;
   /** Equal for all notations of the address. */
   readonly key: string;
@@ -18,12 +21,13 @@ const maxLabel = 63;
  * @param byPodName what has no hostname is called as its pod, not by its address
  */
 export function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: boolean): Endpoint[] {
-  return slices.flatMap(({ endpoints = [], ports }) =>
+  return slices.flatMap(({ metadata, endpoints = [], ports }) =>
     (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((endpoint) =>
       (endpoint.addresses ?? []).map((address) => {
         const pod = byPodName && endpoint.targetRef?.kind === "Pod" ? endpoint.targetRef.name ?? "" : "";
         const name = endpoint.hostname || (pod.length <= maxLabel && pod) || address.replace(/[.:]/g, "-");
-        return { name: name.toLowerCase(), address, key: addressKey(address), ports: ports ?? [] };
+        const cluster = metadata?.labels?.[sourceClusterLabel]?.toLowerCase() ?? "";
+        return { name: name.toLowerCase(), cluster, address, key: addressKey(address), ports: ports ?? [] };
       })
     )
   );

@@ -32,6 +32,8 @@ export type Fallthrough = readonly Name[] | null;
 
 export interface ClusterSettings {
   readonly zones: readonly Name[];
+  /** Those of `zones` that have imported Services. Empty: `clusterset.local` has them, while there are any. */
+  readonly clusterSetZones: readonly Name[];
   readonly pods: "disabled" | "insecure" | "verified";
   readonly ttlSeconds: number;
   readonly endpointPodNames: boolean;
