@@ -9,6 +9,7 @@ import { managerName } from "./core/names.ts";
 import { hubObjects } from "./definitions/mod.ts";
 import { maxRetryMs } from "./limits.ts";
 import { startMembers } from "./members.ts";
+import { startMultiClusterServices } from "./services/mod.ts";
 
 /** Runs the hub's controllers. The caller makes sure that only one instance runs at a time. */
 export function startFederation(deps: FederationDeps): Component {
@@ -21,6 +22,7 @@ export function startFederation(deps: FederationDeps): Component {
     const members = startMembers(hub, scope, deps);
     await members.synced;
     startClusterStatus({ hub, members, recorder, scope }, deps);
+    startMultiClusterServices({ hub, members, scope }, deps);
   }
 
   return {

@@ -5,3 +5,4 @@ export type { FederationDeps } from "./context.ts";
 export { credentialsNamespace } from "./core/names.ts";
 export { credentialsOf, memberObjects, type Registration } from "./core/registration.ts";
 export { startFederation } from "./federation.ts";
+export { removeImports } from "./services/removal.ts";

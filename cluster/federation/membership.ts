@@ -4,7 +4,7 @@ import { namespaces, secrets } from "../../api/resources.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { RestClient, TransportOptions } from "../../client/mod.ts";
-import { type Cluster, clusters, credentialsNamespace, memberObjects } from "../../federation/mod.ts";
+import { type Cluster, clusters, credentialsNamespace, memberObjects, removeImports } from "../../federation/mod.ts";
 import { poll, raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { adminTls } from "../api_access.ts";
@@ -256,7 +256,9 @@ async function accountRemoval(
   return async () => {
     if (credentials === null) return stays;
     using connection = connect(credentials, platform);
-    const removal = removeAccount(connection.client, account).then(() => null, () => stays);
+    // Imported Services would lead nowhere now. One that cannot be deleted must not keep the account alive.
+    const removal = removeImports(connection.client).catch(() => {})
+      .then(() => removeAccount(connection.client, account)).then(() => null, () => stays);
     return await raceTimeout(platform.timers, stretched(accountRemovalMs), removal, () => stays);
   };
 }

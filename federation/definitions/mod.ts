@@ -3,6 +3,7 @@ import { type Manifest, manifest, partOfRole, rule } from "../../addons/common/m
 import { namespaces } from "../../api/resources.ts";
 import { credentialsNamespace, executionNamespace } from "../core/names.ts";
 import * as resources from "../resources.ts";
+import { multiclusterDefinitions } from "../services/definitions.ts";
 import { overrideSpec, propagationSpec } from "./policies.ts";
 import {
   about,
@@ -120,6 +121,7 @@ export function hubObjects(): Manifest[] {
       Applied: conditionColumn("Applied"),
     }),
     definition(resources.workloadRebalancers, rebalancer, {}),
+    ...multiclusterDefinitions,
     // Works hold copies of Secrets, and an override evades the hub's admission: the default roles get neither.
     partOfRole("view", "system:federation-reader", [
       rule("get list watch", policies.group, policies.resource),

@@ -1,0 +1,204 @@
+/** Decides what one member needs for one exported Service: a ServiceImport, a derived Service and its EndpointSlices. */
+import type { NewCondition } from "../../../api/conditions.ts";
+import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import {
+  type ImportedPort,
+  importNameLabel,
+  type ServiceImport,
+  sourceClusterLabel,
+} from "../../../api/multicluster.ts";
+import { omitUndefined } from "../../../base/objects.ts";
+import { type ClusterExport, exportConditions, type Exported, merge, validExports } from "./exports.ts";
+import { copySlices, retainedSlices, shortHash, type SliceCopy, sliceWrites, sourceOf } from "./slices.ts";
+import { managedByLabel, manager, type ServiceName, serviceNameLabel, type Source } from "./types.ts";
+import { put, putStatus, remove, type Write } from "./writes.ts";
+
+/** What the importing member has now. */
+export interface Importer extends ServiceName {
+  readonly cluster: string;
+  /** False if the namespace does not exist there, or is being deleted. */
+  readonly hasNamespace: boolean;
+  readonly isOnLoopback: boolean;
+  readonly serviceImport: Readonly<ServiceImport> | undefined;
+  /** The Service with the {@linkcode derivedName}, whoever made it. */
+  readonly derived: Readonly<Service> | undefined;
+  readonly slices: readonly Readonly<EndpointSlice>[];
+}
+
+const maxNameLength = 63;
+
+/** The name that Karmada uses too. */
+export function derivedName(name: string): string {
+  const whole = `derived-${name}`;
+  const suffix = `-${shortHash(name)}`;
+  return whole.length <= maxNameLength ? whole : whole.slice(0, maxNameLength - suffix.length) + suffix;
+}
+
+function isManaged(object: Readonly<KubeObject> | undefined): boolean {
+  return object?.metadata?.labels?.[managedByLabel] === manager;
+}
+
+/** @param sources every member, the importer too. One that is not among them has left. */
+export function planImport(importer: Importer, sources: readonly Source[], now: number): Write[] {
+  if (!importer.hasNamespace) return [];
+  const exports = validExports(sources);
+  const own = sources.find(({ cluster }) => cluster === importer.cluster)?.objects;
+  const exportWrites = own?.serviceExport === undefined
+    ? []
+    : putStatus("ServiceExport", own.serviceExport, { conditions: exportConditions(own, exports) }, now);
+  return [...importWrites(importer, sources, exports, now), ...exportWrites];
+}
+
+function importWrites(
+  importer: Importer,
+  sources: readonly Source[],
+  seenExports: readonly ClusterExport[],
+  now: number,
+): Write[] {
+  const { namespace, name, derived, slices } = importer;
+  const isUnread = (cluster: string) => sources.some((each) => each.cluster === cluster && each.objects === null);
+  const exports = withUnreadExports(seenExports, importer, isUnread);
+  const merged = merge(exports);
+  if (merged === null) return slices.some((slice) => isUnread(sourceOf(slice))) ? [] : removals(importer, now);
+
+  const clusters = exports.map(({ cluster }) => cluster);
+  if (derived !== undefined && !isManaged(derived)) {
+    const message = `The Service ${derivedName(name)} exists already, and is left alone`;
+    const ready = { type: "Ready", status: "False", reason: "ServiceNameTaken", message };
+    return [
+      ...sliceWrites(namespace, slices, []),
+      ...serviceImportWrites(importer, merged, { clusters, ready, ip: undefined }, now),
+    ];
+  }
+  const isHeadless = merged.spec.type === "Headless";
+  // A Service's clusterIP cannot change, so a change of type takes a new one.
+  const isCurrent = derived !== undefined && (derived.spec?.clusterIP === "None") === isHeadless;
+  const ports = withNames(merged.spec.ports);
+  const target = { ...importer, serviceName: derivedName(name), ports };
+  const copies = sources.filter(({ cluster, state }) => state === "live" && clusters.includes(cluster))
+    .flatMap((source) => copySlices(source, target))
+    .map((copy) => ({ ...copy, labels: { ...copy.labels, [importNameLabel]: name } }));
+  const wanted = [...isHeadless ? copies : preferLocal(copies, importer.cluster), ...retainedSlices(slices, sources)];
+  const ready = isCurrent
+    ? { type: "Ready", status: "True", reason: "Ready", message: "" }
+    : { type: "Ready", status: "False", reason: "Pending", message: `Creating the Service ${derivedName(name)}` };
+  const ip = isCurrent && !isHeadless ? derived.spec?.clusterIP : undefined;
+  return [
+    ...sliceWrites(namespace, slices, wanted),
+    ...derived === undefined || isCurrent
+      ? put("Service", derived, derivedService(importer, merged, ports))
+      : remove("Service", derived),
+    ...serviceImportWrites(importer, merged, { clusters, ready, ip }, now),
+  ];
+}
+
+/**
+ * A new leader may be unable to read a member that an import came from. The import itself then stands in for that
+ * member's export. Its status lists the clusters by the age of their exports.
+ */
+function withUnreadExports(
+  seen: readonly ClusterExport[],
+  { serviceImport }: Importer,
+  isUnread: (cluster: string) => boolean,
+): readonly ClusterExport[] {
+  if (serviceImport?.spec === undefined) return seen;
+  const { spec, metadata: { labels = {}, annotations = {} } = {} } = serviceImport;
+  const all = [...seen];
+  (serviceImport.status?.clusters ?? []).forEach(({ cluster }, position) => {
+    if (isUnread(cluster)) all.splice(position, 0, { cluster, spec, labels, annotations });
+  });
+  return all;
+}
+
+function removals(importer: Importer, now: number): Write[] {
+  const { namespace, serviceImport, derived, slices } = importer;
+  const ready = { type: "Ready", status: "False", reason: "Pending", message: "No cluster exports this Service" };
+  return [
+    ...isManaged(derived) ? remove("Service", derived) : [],
+    ...sliceWrites(namespace, slices, []),
+    ...isManaged(serviceImport)
+      ? remove("ServiceImport", serviceImport)
+      : serviceImportWrites(importer, null, { clusters: [], ready, ip: undefined }, now),
+  ];
+}
+
+/** A Service with several ports must name each of them, and an export with a single port need not. */
+function withNames(ports: readonly ImportedPort[]): readonly ImportedPort[] {
+  if (ports.length < 2) return ports;
+  return ports.map((each) => ({ name: `port-${each.port}-${each.protocol ?? "TCP"}`.toLowerCase(), ...each }));
+}
+
+/**
+ * While the importer has a ready endpoint for a port, other members' endpoints do not serve it. A slice that is left with
+ * no port keeps them all, but loses the label by which proxies find it. Slices in use come first, so that a Service is
+ * never without endpoints in between.
+ */
+function preferLocal(copies: readonly SliceCopy[], cluster: string): SliceCopy[] {
+  const isLocal = ({ labels }: SliceCopy) => labels[sourceClusterLabel] === cluster;
+  const local = copies.filter(isLocal);
+  const served = new Set(
+    local.filter(({ endpoints }) => endpoints.some(({ conditions }) => conditions?.ready !== false))
+      .flatMap(({ ports }) => ports.map(({ name }) => name)),
+  );
+  const inUse: SliceCopy[] = [];
+  const standby: SliceCopy[] = [];
+  for (const copy of copies.filter((each) => !isLocal(each))) {
+    const ports = copy.ports.filter(({ name }) => !served.has(name));
+    const { [serviceNameLabel]: _, ...labels } = copy.labels;
+    if (ports.length > 0) inUse.push({ ...copy, ports });
+    else standby.push({ ...copy, labels });
+  }
+  return [...inUse, ...local, ...standby];
+}
+
+function derivedService({ namespace, name, derived }: Importer, { spec }: Exported, ports: readonly ImportedPort[]) {
+  const labels = { ...derived?.metadata?.labels, [importNameLabel]: name, [managedByLabel]: manager };
+  const { sessionAffinity = "None", sessionAffinityConfig, trafficDistribution } = spec;
+  return {
+    ...derived,
+    metadata: { ...derived?.metadata, namespace, name: derivedName(name), labels },
+    spec: omitUndefined({
+      ...derived?.spec ?? { ipFamilies: ["IPv4"], clusterIP: spec.type === "Headless" ? "None" : undefined },
+      ports: ports.length === 0 ? undefined : ports.map((each) => ({ ...each, targetPort: each.port })),
+      internalTrafficPolicy: spec.internalTrafficPolicy ?? derived?.spec?.internalTrafficPolicy,
+      sessionAffinity,
+      sessionAffinityConfig,
+      trafficDistribution,
+    }),
+  } as Service;
+}
+
+interface ImportState {
+  readonly clusters: readonly string[];
+  readonly ready: NewCondition;
+  readonly ip: string | undefined;
+}
+
+/**
+ * A ServiceImport that somebody else has made, as in Karmada's tutorials, only gets its address and status: its author may
+ * apply it again at any time.
+ */
+function serviceImportWrites(
+  { namespace, name, serviceImport: old }: Importer,
+  merged: Exported | null,
+  { clusters, ready, ip }: ImportState,
+  now: number,
+): Write[] {
+  const exported = old === undefined || isManaged(old) ? merged : null;
+  const spec = exported?.spec ?? old?.spec;
+  if (spec === undefined) return [];
+  const metadata = exported === null ? old?.metadata ?? {} : omitUndefined({
+    ...old?.metadata,
+    namespace,
+    name,
+    labels: { ...exported.labels, [managedByLabel]: manager },
+    annotations: Object.keys(exported.annotations).length === 0 ? undefined : exported.annotations,
+  });
+  const ips = ip === undefined ? undefined : [ip];
+  const wanted = { ...old, metadata, spec: { ...omitUndefined({ ...spec, ips }), ipFamilies: ["IPv4"] } };
+  const writes = put<ServiceImport>("ServiceImport", old, wanted);
+  if (old === undefined || writes.length > 0) return writes;
+  const status = { clusters: clusters.map((cluster) => ({ cluster })), conditions: [ready] };
+  return putStatus("ServiceImport", old, status, now);
+}

@@ -1,0 +1,22 @@
+import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
+import { copySlices, retainedSlices, sliceWrites } from "./slices.ts";
+import type { ServiceName, Source } from "./types.ts";
+import type { Write } from "./writes.ts";
+
+export interface HubService extends ServiceName {
+  readonly service: Readonly<Service> | undefined;
+  /** The copies that exist. */
+  readonly slices: readonly Readonly<EndpointSlice>[];
+}
+
+/** Gives a Service of type LoadBalancer on the hub the TCP endpoints that the Service of its name has in the members. */
+export function planLoadBalancer(
+  { namespace, name, service, slices }: HubService,
+  sources: readonly Source[],
+): Write[] {
+  if (service?.spec?.type !== "LoadBalancer") return sliceWrites(namespace, slices, []);
+  const ports = (service.spec.ports ?? []).filter(({ protocol = "TCP" }) => protocol === "TCP");
+  const target = { serviceName: name, ports, cluster: null, isOnLoopback: true };
+  const copies = sources.filter(({ state }) => state === "live").flatMap((source) => copySlices(source, target));
+  return sliceWrites(namespace, slices, [...copies, ...retainedSlices(slices, sources)]);
+}

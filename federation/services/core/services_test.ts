@@ -1,0 +1,192 @@
+import assert from "node:assert/strict";
+import type { EndpointSlice, Service, ServiceSpec } from "../../../api/gen/types.ts";
+import type { ServiceExport, ServiceImport } from "../../../api/multicluster.ts";
+import { dns1035Label } from "../../../api/names.ts";
+import { exportConditions, merge, validExports } from "./exports.ts";
+import { derivedName, type Importer, planImport } from "./imports.ts";
+import { planLoadBalancer } from "./load_balancer.ts";
+import type { Source, SourceObjects } from "./types.ts";
+
+const http = { name: "http", port: 80, protocol: "TCP" };
+const dns = { name: "dns", port: 53, protocol: "UDP" };
+
+interface Options {
+  readonly spec?: ServiceSpec;
+  readonly exported?: ServiceExport["spec"];
+  readonly isReady?: boolean;
+}
+
+/** Clusters export in the order of their names. Every port's target is 8000 above it. */
+function source(cluster: string, address: string, { spec, exported, isReady = true }: Options = {}) {
+  const service = { spec: { clusterIP: "10.0.0.1", ports: [http], ...spec } };
+  const objects: SourceObjects = {
+    service,
+    serviceExport: { metadata: { creationTimestamp: `2026-${cluster}` }, ...exported && { spec: exported } },
+    slices: [{
+      metadata: { name: "web-x" },
+      addressType: "IPv4",
+      ports: service.spec.ports.map((each) => ({ ...each, port: each.port + 8000 })),
+      endpoints: [{ addresses: [address], nodeName: "worker-1", conditions: { ready: isReady } }],
+    }],
+  };
+  return { cluster, state: "live", objects } as const;
+}
+
+const empty: Importer = {
+  namespace: "shop",
+  name: "web",
+  cluster: "a",
+  hasNamespace: true,
+  isOnLoopback: false,
+  serviceImport: undefined,
+  derived: undefined,
+  slices: [],
+};
+
+/** Performs the plans until none is left, as an API would. */
+function settle(sources: readonly Source[], start = empty): Importer {
+  let state = start;
+  for (let round = 0; round < 6; round++) {
+    const writes = planImport(state, sources, 0).filter(({ kind }) => kind !== "ServiceExport");
+    if (writes.length === 0) return state;
+    for (const { verb, kind, object } of writes) {
+      const kept = verb === "delete" ? undefined : object;
+      if (kind === "ServiceImport") state = { ...state, serviceImport: kept as ServiceImport | undefined };
+      else if (kind === "Service") {
+        state = { ...state, derived: kept && { ...kept, spec: { clusterIP: "10.0.0.9", ...(kept as Service).spec } } };
+      } else {
+        const others = state.slices.filter(({ metadata }) => metadata?.name !== object.metadata?.name);
+        state = { ...state, slices: kept === undefined ? others : [...others, kept as EndpointSlice] };
+      }
+    }
+  }
+  assert.fail("the plans do not converge");
+}
+
+/** Where a proxy would send clients. */
+function backends(slices: readonly Readonly<EndpointSlice>[]): string[] {
+  return slices.filter(({ metadata }) => metadata?.labels?.["kubernetes.io/service-name"] !== undefined)
+    .flatMap(({ endpoints = [], ports = [] }) =>
+      endpoints.filter(({ conditions }) => conditions?.ready)
+        .flatMap(({ addresses }) => ports.map(({ name, port }) => `${name} ${addresses[0]}:${port}`))
+    ).sort();
+}
+
+const [a, b, c] = [source("a", "10.1.0.2"), source("b", "10.2.0.2"), source("c", "10.3.0.2")];
+
+Deno.test("merge() unites ports, and the oldest export wins whatever conflicts", () => {
+  const ports = [{ ...http, port: 81 }, dns, { ...http, name: "web" }];
+  const younger = source("b", "10.2.0.2", {
+    spec: { clusterIP: "None", ports },
+    exported: { exportedLabels: { x: "" } },
+  });
+  const exports = validExports([younger, a]);
+  assert.deepEqual(merge(exports)?.spec, { type: "ClusterSetIP", ports: [http, dns] });
+  assert.deepEqual(merge(exports)?.labels, {});
+  assert.equal(exportConditions(a.objects, exports).at(-1)?.reason, "TypeConflict,PortConflict,LabelsConflict");
+  assert.equal(exportConditions(a.objects, validExports([a, b])).at(-1)?.reason, "NoConflicts");
+});
+
+Deno.test("validExports() leaves out what cannot be imported, and the conditions say why", () => {
+  const invalid: Record<string, SourceObjects> = {
+    NoService: { ...a.objects, service: undefined },
+    InvalidServiceType: { ...a.objects, service: { spec: { type: "ExternalName" } } },
+    InvalidMetadata: source("a", "10.1.0.2", { exported: { exportedLabels: { "no spaces": "" } } }).objects,
+  };
+  for (const [reason, objects] of Object.entries(invalid)) {
+    assert.deepEqual(validExports([{ ...a, objects }]), []);
+    const [valid] = exportConditions(objects, []);
+    assert.deepEqual([valid?.type, valid?.status, valid?.reason], ["Valid", "False", reason]);
+  }
+});
+
+Deno.test("planImport() prefers local endpoints port by port, and falls back without a gap", () => {
+  const state = settle([a, b, c]);
+  assert.deepEqual(state.serviceImport?.spec?.ips, ["10.0.0.9"]);
+  assert.equal(state.slices.length, 3);
+  assert.deepEqual(backends(state.slices), ["http 10.1.0.2:8080"]);
+
+  const unready = [source("a", "10.1.0.2", { isReady: false }), b, c];
+  const order = planImport(state, unready, 0).flatMap(({ kind, object }) =>
+    kind === "EndpointSlice" ? object.metadata?.name?.split("-")[2] ?? [] : []
+  );
+  assert.deepEqual(order, ["b", "c", "a"]);
+  const remote = settle(unready, state).slices;
+  assert.deepEqual(backends(remote), ["http 10.2.0.2:8080", "http 10.3.0.2:8080"]);
+  assert.equal(remote.filter(({ endpoints }) => endpoints?.[0]?.nodeName !== undefined).length, 1);
+
+  const more = source("b", "10.2.0.2", { spec: { ports: [http, dns] } });
+  assert.deepEqual(backends(settle([a, more], state).slices), ["dns 10.2.0.2:8053", "http 10.1.0.2:8080"]);
+});
+
+Deno.test("planImport() sends a port only to clusters that have its number, and names unnamed ports", () => {
+  const other = source("c", "10.3.0.2", { spec: { ports: [{ ...http, port: 81 }] } });
+  assert.deepEqual(backends(settle([b, other]).slices), ["http 10.2.0.2:8080"]);
+  const unnamed = settle([b, source("c", "10.3.0.2", { spec: { ports: [{ port: 81 }] } })]);
+  assert.deepEqual(unnamed.derived?.spec?.ports?.map(({ name }) => name), ["http", "port-81-tcp"]);
+  assert.deepEqual(backends(unnamed.slices), ["http 10.2.0.2:8080", "port-81-tcp 10.3.0.2:8081"]);
+});
+
+Deno.test("planImport() replaces the derived Service when the import turns headless, with all endpoints", () => {
+  const spec = { clusterIP: "None" };
+  const state = settle([source("a", "10.1.0.2", { spec }), source("b", "10.2.0.2", { spec })], settle([a, b]));
+  assert.equal(state.derived?.spec?.clusterIP, "None");
+  assert.equal(state.serviceImport?.spec?.ips, undefined);
+  assert.equal(backends(state.slices).length, 2);
+});
+
+Deno.test("planImport() withdraws a silent member's endpoints, and deletes only when it has left", () => {
+  const state = settle([b]);
+  assert.deepEqual(planImport(state, [{ cluster: "b", state: "starting", objects: null }], 0), []);
+  for (const objects of [b.objects, null]) {
+    const silent = settle([{ cluster: "b", state: "silent", objects }], state);
+    assert.deepEqual([silent.serviceImport, silent.derived], [state.serviceImport, state.derived]);
+    assert.deepEqual(backends(silent.slices), []);
+    assert.deepEqual(settle([b], silent), state);
+  }
+  assert.deepEqual(settle([], state), empty);
+});
+
+Deno.test("planImport() lets an unread member keep its precedence, and still takes new exports", () => {
+  const younger = source("c", "10.3.0.2", { spec: { ports: [dns], sessionAffinity: "ClientIP" } });
+  const { serviceImport, slices } = settle([{ cluster: "b", state: "silent", objects: null }, younger], settle([b]));
+  assert.deepEqual(serviceImport?.spec?.ports, [http, dns]);
+  assert.equal(serviceImport?.spec?.sessionAffinity, undefined);
+  assert.deepEqual(backends(slices), ["dns 10.3.0.2:8053"]);
+});
+
+Deno.test("planImport() neither changes nor deletes a user's own Service or ServiceImport", () => {
+  const derived = { metadata: { name: "derived-web" }, spec: { clusterIP: "10.0.0.5" } };
+  const taken = settle([b], { ...empty, derived });
+  assert.deepEqual([taken.derived, taken.slices], [derived, []]);
+  assert.equal(taken.serviceImport?.status?.conditions?.[0]?.reason, "ServiceNameTaken");
+  assert.equal(settle([], taken).derived, derived);
+
+  const serviceImport: ServiceImport = { metadata: {}, spec: { type: "ClusterSetIP", ports: [{ port: 80 }] } };
+  const adopted = settle([b], { ...empty, serviceImport });
+  assert.deepEqual(adopted.serviceImport?.spec, { ...serviceImport.spec, ips: ["10.0.0.9"], ipFamilies: ["IPv4"] });
+  assert.deepEqual(settle([], adopted).serviceImport?.spec, { ...serviceImport.spec, ipFamilies: ["IPv4"] });
+});
+
+Deno.test("planImport() never leads to another member's simulated pods, nor containers to the loopback", () => {
+  const sources = [source("b", "100.64.0.2"), source("c", "127.66.16.2")];
+  assert.deepEqual(backends(settle(sources).slices), []);
+  assert.deepEqual(backends(settle(sources, { ...empty, isOnLoopback: true }).slices), ["http 127.66.16.2:8080"]);
+});
+
+Deno.test("planLoadBalancer() gives a hub's load balancer the real TCP endpoints of live members", () => {
+  const spec = { type: "LoadBalancer", ports: [http, dns] };
+  const hub = { namespace: "shop", name: "web", service: { spec }, slices: [] };
+  const sources = [source("a", "10.1.0.2", { spec }), source("b", "100.64.0.2"), { ...c, state: "silent" } as const];
+  const slices = planLoadBalancer(hub, sources).map(({ object }) => object as EndpointSlice);
+  assert.deepEqual(backends(slices), ["http 10.1.0.2:8080"]);
+  assert.deepEqual(planLoadBalancer({ ...hub, slices }, sources), []);
+  const plain = { ...hub, service: { spec: { ports: [http] } }, slices };
+  assert.deepEqual(planLoadBalancer(plain, sources).map(({ verb }) => verb), ["delete", "delete"]);
+});
+
+Deno.test("derivedName() is a valid and distinct name for the longest names too", () => {
+  const names = ["a", "b"].map((end) => derivedName("x".repeat(62) + end));
+  assert.deepEqual(names.flatMap(dns1035Label), []);
+  assert.notEqual(names[0], names[1]);
+});

@@ -1,0 +1,37 @@
+import { type NewCondition, setConditions } from "../../../api/conditions.ts";
+import type { Condition } from "../../../api/gen/types.ts";
+import { equalJson } from "../../../api/json_value.ts";
+import { isDeleted, type KubeObject } from "../../../api/meta.ts";
+
+export type Kind = "Service" | "EndpointSlice" | "ServiceImport" | "ServiceExport";
+
+export interface Write {
+  readonly verb: "create" | "update" | "updateStatus" | "delete";
+  readonly kind: Kind;
+  /** Unless it is created, it has the resourceVersion that the decision was based on. */
+  readonly object: Readonly<KubeObject>;
+}
+
+/** Creates `wanted`, or replaces `existing` with it if they differ. */
+export function put<T extends KubeObject>(kind: Kind, existing: Readonly<T> | undefined, wanted: T): Write[] {
+  if (existing === undefined) return [{ verb: "create", kind, object: wanted }];
+  return equalJson(existing, wanted) ? [] : [{ verb: "update", kind, object: wanted }];
+}
+
+export function remove(kind: Kind, existing: Readonly<KubeObject> | undefined): Write[] {
+  return existing === undefined || isDeleted(existing) ? [] : [{ verb: "delete", kind, object: existing }];
+}
+
+/** Sets conditions, and other fields of the status, unless the object has them already. */
+export function putStatus(
+  kind: Kind,
+  existing: Readonly<KubeObject & { status?: { conditions?: Condition[] } }>,
+  { conditions, ...fields }: { readonly conditions: readonly NewCondition[]; readonly [field: string]: unknown },
+  now: number,
+): Write[] {
+  const observedGeneration = existing.metadata?.generation ?? 0;
+  const observed = conditions.map((each) => ({ ...each, observedGeneration }));
+  const status = { ...fields, conditions: setConditions(existing.status?.conditions, observed, now) };
+  const object = { ...existing, status };
+  return equalJson(existing.status, status) ? [] : [{ verb: "updateStatus", kind, object }];
+}

@@ -1,0 +1,104 @@
+import type { WorkQueue } from "../../client/mod.ts";
+import { type FederationDeps, Scope } from "../context.ts";
+import type { Member } from "../members.ts";
+import { planImport } from "./core/imports.ts";
+import type { Source } from "./core/types.ts";
+import { installDefinitions } from "./definitions.ts";
+import { type CacheEvents, MemberCache } from "./member_cache.ts";
+import { performWrites, startQueue } from "./writer.ts";
+
+/** What one member needs of the whole federation. */
+export interface ClusterSet extends Pick<CacheEvents, "exportChanged" | "serviceChanged"> {
+  sources(key: string): Source[];
+  exportedKeys(): string[];
+  /** A member's state has changed, which concerns every Service. */
+  stateChanged(): void;
+}
+
+/** Reads one member's exports and writes its imports, with informers and a queue that no other member shares. */
+export class MemberServices {
+  readonly #member: Member;
+  readonly #set: ClusterSet;
+  readonly #deps: FederationDeps;
+  readonly #scope: Scope;
+  readonly #queue: WorkQueue<string>;
+  #state: Source["state"];
+  /** The last one that was complete. */
+  #cache: MemberCache | null = null;
+  /** Ends the informers. Null while the member is not ready. */
+  #connection: AbortController | null = null;
+
+  constructor(member: Member, set: ClusterSet, deps: FederationDeps) {
+    this.#member = member;
+    this.#set = set;
+    this.#deps = deps;
+    this.#scope = new Scope(deps);
+    this.#state = member.isReady ? "starting" : "silent";
+    this.#queue = startQueue(member.name, (key) => this.#reconcile(key), this.#scope, deps.log);
+    member.subscribeReadiness(() => this.#followReadiness());
+    this.#followReadiness();
+  }
+
+  get cache(): MemberCache | null {
+    return this.#cache;
+  }
+
+  source(key: string): Source {
+    return { cluster: this.#member.name, state: this.#state, objects: this.#cache?.source(key) ?? null };
+  }
+
+  /** A member that is not live is reconciled as a whole when it is again. */
+  enqueue(key: string): void {
+    if (this.#state === "live") this.#queue.add(key);
+  }
+
+  stop(): Promise<void> {
+    this.#connection?.abort();
+    return this.#scope.stop();
+  }
+
+  #followReadiness(): void {
+    if (this.#scope.signal.aborted || this.#member.isReady === (this.#connection !== null)) return;
+    this.#connection?.abort();
+    this.#connection = this.#member.isReady ? new AbortController() : null;
+    if (this.#connection === null) this.#setState("silent");
+    else void this.#connect(this.#connection.signal);
+  }
+
+  /** With new informers each time, because the old ones would show a dead member's endpoints until their back-off ends. */
+  async #connect(signal: AbortSignal): Promise<void> {
+    const { name, rest } = this.#member;
+    const resources = await installDefinitions(rest, name, signal, this.#deps);
+    if (resources === null) return;
+    const cache = new MemberCache(rest, resources, this.#deps);
+    signal.addEventListener("abort", () => cache.stop());
+    await cache.start();
+    if (signal.aborted) return;
+    cache.subscribe({
+      exportChanged: this.#set.exportChanged,
+      serviceChanged: this.#set.serviceChanged,
+      importChanged: (key) => this.enqueue(key),
+      namespaceAdded: (namespace) => {
+        if (this.#state !== "live") return;
+        for (const key of this.#set.exportedKeys()) if (key.startsWith(`${namespace}/`)) this.enqueue(key);
+      },
+    });
+    this.#cache = cache;
+    this.#setState("live");
+  }
+
+  #setState(state: Source["state"]): void {
+    if (state === this.#state) return;
+    this.#state = state;
+    this.#set.stateChanged();
+  }
+
+  async #reconcile(key: string): Promise<void> {
+    const { name, rest } = this.#member;
+    const cache = this.#cache;
+    const isCurrent = () => this.#state === "live" && !this.#scope.signal.aborted;
+    if (cache === null || !isCurrent()) return;
+    const writes = planImport(cache.importer(name, key), this.#set.sources(key), this.#deps.clock.now());
+    await performWrites(writes, { rest, resources: cache.resources }, isCurrent);
+  }
+}

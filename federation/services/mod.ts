@@ -1,0 +1,47 @@
+/** Services across clusters: the Multi-Cluster Services API in the members, and the load balancers of the hub. */
+import type { RestClient } from "../../client/mod.ts";
+import type { FederationDeps, Scope } from "../context.ts";
+import type { Members } from "../members.ts";
+import { startHubServices } from "./hub_services.ts";
+import { type ClusterSet, MemberServices } from "./member_services.ts";
+
+export interface ServicesContext {
+  readonly hub: RestClient;
+  /** It must have synced: whatever was imported from a cluster that it lacks is deleted. */
+  readonly members: Pick<Members, "subscribe">;
+  readonly scope: Scope;
+}
+
+export function startMultiClusterServices({ hub, members, scope }: ServicesContext, deps: FederationDeps): void {
+  if (scope.signal.aborted) return;
+  const byName = new Map<string, MemberServices>();
+  const caches = () => [...byName.values()].flatMap(({ cache }) => cache ?? []);
+  const set: ClusterSet = {
+    sources: (key) => Array.from(byName.values(), (member) => member.source(key)),
+    exportedKeys: () => [...new Set(caches().flatMap((cache) => cache.exportedKeys()))],
+    exportChanged(key) {
+      for (const member of byName.values()) member.enqueue(key);
+    },
+    serviceChanged(key) {
+      balancers.enqueue(key);
+      if (caches().some((cache) => cache.isExported(key))) set.exportChanged(key);
+    },
+    stateChanged() {
+      balancers.enqueueAll();
+      const exported = set.exportedKeys();
+      for (const member of byName.values()) {
+        for (const key of [...exported, ...member.cache?.importedKeys() ?? []]) member.enqueue(key);
+      }
+    },
+  };
+  const balancers = startHubServices(hub, set.sources, scope, deps.log);
+  members.subscribe({
+    added: (member) => byName.set(member.name, new MemberServices(member, set, deps)),
+    removed({ name }) {
+      void byName.get(name)?.stop();
+      byName.delete(name);
+      set.stateChanged();
+    },
+  });
+  scope.signal.addEventListener("abort", () => byName.forEach((member) => void member.stop()));
+}
