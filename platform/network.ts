@@ -236,7 +236,8 @@ export interface StreamListener extends Listener {
 }
 
 export interface Streams {
-  dial(address: Address, options?: { signal?: AbortSignal }): Promise<ByteConnection>;
+  /** @param options.from the local IP address of a TCP connection. The simulator's hosts have only one. */
+  dial(address: Address, options?: { signal?: AbortSignal; from?: string }): Promise<ByteConnection>;
   /**
    * `NetworkError` with `addressInUse` when somebody else has the address.
    * @param options.reusePort several processes may share it, if all say so

@@ -102,8 +102,10 @@ class ServiceProxy {
     this.#share = kernel?.mode === "nft" ? sharing(kernel.ranges) : null;
     const own = nodeAddress === undefined ? null : { name: nodeName, address: nodeAddress };
     const permits: Permits = (connection) => this.#permits?.(connection) ?? true;
+    // The kernel would choose the other cluster's own node address, which that cluster's NetworkPolicies always allow.
+    const sourceFor = (ip: string) => inRanges(this.#machine.linkedClusters ?? [])(ip) ? nodeAddress : undefined;
     this.#dataplanes = [
-      new UserspaceDataplane(own, { ...deps, node, permits, streams: network.streams }),
+      new UserspaceDataplane(own, { ...deps, node, permits, sourceFor, streams: network.streams }),
       new DatagramDataplane(own, { ...deps, node, permits, datagrams: network.datagrams }),
     ];
     this.#healthPorts = own === null ? null : new HealthPorts(own.address, deps);

@@ -13,6 +13,8 @@ export interface Machine {
   readonly nodes: readonly LocalNode[];
   /** Addresses of the cluster's other machines, and of their nodes. */
   readonly others: readonly string[];
+  /** The ranges of the other members of a federation on this machine. */
+  readonly linkedClusters?: readonly string[];
 }
 
 /** Of a cluster whose pods are connected by its own network. */

@@ -3,6 +3,7 @@ import type { ChildProcess } from "../../platform/mod.ts";
 import type { Processor } from "../syscalls/numbers.ts";
 import { containerList } from "./container.ts";
 import { execList } from "./exec.ts";
+import { createFrameRelayStarter, type FrameRelayStarter } from "./frame_relay.ts";
 import { type HostInfo, readHostInfo } from "./host.ts";
 import { createHostMounter, type HostMounter } from "./host_mounts.ts";
 import { type HostRootfs, prepareHostRootfs } from "./host_rootfs.ts";
@@ -30,7 +31,7 @@ export interface LauncherOptions {
 export function createLauncher(
   platform: ListsPlatform,
   { directory, processor }: LauncherOptions,
-): Launcher & HostMounter & RelayStarter {
+): Launcher & HostMounter & RelayStarter & FrameRelayStarter {
   const lists = new Lists(platform, directory, processor);
   let facts: Promise<HostInfo> | null = null;
   let programs: Promise<HostRootfs> | null = null;
@@ -39,6 +40,7 @@ export function createLauncher(
   return {
     ...createHostMounter(lists, platform.disk),
     ...createRelayStarter(lists),
+    ...createFrameRelayStarter(lists),
     async runSandbox(spec) {
       const child = await lists.start(sandboxList(spec, await host(), processor), spec.directory, {
         env: spec.marks,

@@ -36,7 +36,12 @@ export interface RelaySpec {
 
 export interface RelayStarter {
   /** Starts a relay, and resolves when it is listening. */
-  startRelay(spec: RelaySpec): Promise<{ readonly pid: number; readonly ended: Promise<void> }>;
+  startRelay(spec: RelaySpec): Promise<RunningServer>;
+}
+
+export interface RunningServer {
+  readonly pid: number;
+  readonly ended: Promise<void>;
 }
 
 const waitingConnections = 1024;
@@ -104,16 +109,20 @@ function relayConnection(steps: Steps, client: Call, outlet: string): void {
 
 export function createRelayStarter(lists: Lists): RelayStarter {
   return {
-    async startRelay({ directory, marks, ...spec }) {
-      const child = await lists.start(relayList(spec), directory, { env: marks });
-      for (const stream of [child.stdout, child.stderr]) for await (const _ of stream); // both close once it is listening
-      let state = await lists.state(directory);
-      if (state.pid === 0 || state.failure !== null) {
-        await child.exited;
-        state = await lists.state(directory);
-        throw state.failure ?? new LaunchError(`listen at port ${spec.port}`, "EIO");
-      }
-      return { pid: state.pid, ended: child.exited.then(() => {}) };
-    },
+    startRelay: (spec) => startServer(lists, relayList(spec), spec),
   };
+}
+
+/** Starts a list that records its pid and closes its output once it serves, and waits for that. */
+export async function startServer(
+  lists: Lists,
+  list: readonly Call[],
+  { directory, marks }: Pick<RelaySpec, "directory" | "marks">,
+): Promise<RunningServer> {
+  const child = await lists.start(list, directory, { env: marks });
+  for (const stream of [child.stdout, child.stderr]) for await (const _ of stream);
+  const { pid, failure } = await lists.state(directory);
+  if (pid !== 0 && failure === null) return { pid, ended: child.exited.then(() => {}) };
+  await child.exited;
+  throw (await lists.state(directory)).failure ?? new LaunchError(`write ${directory}/state`, "EIO");
 }

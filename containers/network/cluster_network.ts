@@ -21,6 +21,8 @@ import {
   accept,
   address,
   beginsConnection,
+  byLinks,
+  continuesConnection,
   deleteTableMessage,
   drop,
   flipPort,
@@ -50,6 +52,8 @@ export interface ClusterNetworkConfig {
    * Returns the current addresses and pod CIDRs of the cluster's other hosts. It is absent in a single-host cluster.
    */
   readonly peers?: () => Promise<readonly string[]>;
+  /** Returns the /16 of each other cluster on this host whose pods and this cluster's may connect to one another. */
+  readonly linkedClusters?: () => Promise<readonly string[]>;
 }
 
 export interface NetworkDeps {
@@ -149,7 +153,9 @@ export function createClusterNetwork(config: ClusterNetworkConfig, { launcher, d
    * first.
    */
   async function makeTable(isRouter: boolean): Promise<NetworkFacts> {
+    const linked = (await config.linkedClusters?.() ?? []).map(parseRange);
     const outbound = [
+      ...linked.flatMap((other) => linkedClusterRules(range, other)),
       ...outboundRules(range),
       ...services.flatMap(servicePortRules),
       // The default route disappears when pasta exits, and the relay then takes over.
@@ -257,6 +263,23 @@ function peerRules(range: Range, peers: readonly Range[]): Rule[] {
       return { hook, expressions: [...address("from", "in", peer), ...address("to", "in", range), ...accept()] };
     })
   );
+}
+
+/**
+ * Pods of the other cluster may connect to this one's pods, with their own addresses, but not to its nodes. The name of
+ * the link proves where a packet comes from. These rules precede all others.
+ */
+function linkedClusterRules(range: Range, other: Range): Rule[] {
+  const outgoing = [...address("from", "in", range), ...address("to", "in", other), ...accept()];
+  const incoming = [...byLinks("from", linksOf(other)), ...address("from", "in", other), ...address("to", "in", range)];
+  return [
+    // Neither led to the egress relay nor masqueraded.
+    { hook: "prerouting", expressions: outgoing },
+    { hook: "postrouting", expressions: outgoing },
+    { hook: "forward", expressions: [...incoming, ...accept()] },
+    // Responses to the proxies and to hostNetwork pods.
+    { hook: "input", expressions: [...incoming, ...continuesConnection(), ...accept()] },
+  ];
 }
 
 /**

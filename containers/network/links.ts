@@ -56,15 +56,26 @@ export function bridgeMessage(bridge: Link): Uint8Array<ArrayBuffer> {
  */
 export function vethMessage(outer: Link, inner: Link, bridgeIndex?: number): Uint8Array<ArrayBuffer> {
   const master: Attribute[] = bridgeIndex === undefined ? [] : [[linkAttribute.master, bridgeIndex]];
-  const peer = concatBytes([
-    linkHead(inner.index),
-    encodeAttributes([...naming(inner), [linkAttribute.networkFd, sandboxNetworkFd]]),
-  ]);
+  return pairMessage(outer, master, inner, [[linkAttribute.networkFd, sandboxNetworkFd]]);
+}
+
+/** Creates a veth pair whose ends are both on the host. Fails with EEXIST when either is there. */
+export function hostVethMessage(one: Link, other: Link): Uint8Array<ArrayBuffer> {
+  return pairMessage(one, [], other, []);
+}
+
+function pairMessage(
+  outer: Link,
+  ofOuter: readonly Attribute[],
+  inner: Link,
+  ofInner: readonly Attribute[],
+): Uint8Array<ArrayBuffer> {
+  const peer = concatBytes([linkHead(inner.index), encodeAttributes([...naming(inner), ...ofInner])]);
   return encodeMessage({
     type: messageTypes.newLink,
     flags: flags.request | flags.acknowledge | flags.create | flags.exclusive,
     head: linkHead(outer.index),
-    attributes: [...naming(outer), ...master, [linkAttribute.info, [
+    attributes: [...naming(outer), ...ofOuter, [linkAttribute.info, [
       [infoAttribute.kind, "veth"],
       [infoAttribute.data, [[peerInfo, peer]]],
     ]]],

@@ -7,6 +7,7 @@ export {
   type NetworkDeps,
   type NetworkFacts,
 } from "./cluster_network.ts";
+export { type ClusterLink, createClusterLink } from "./cluster_link.ts";
 export { findFirewall } from "./firewall.ts";
 export { holdAddress, releaseAddress } from "./floating_address.ts";
 export { hasDefaultRoute, type KnownRange, readRoutedRanges } from "./host.ts";

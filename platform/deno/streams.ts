@@ -83,6 +83,9 @@ export function createStreams(): Streams {
   return {
     async dial(address, options) {
       if (options?.signal?.aborted) throw options.signal.reason;
+      if (options?.from !== undefined) {
+        return await (await import("./bound_streams.ts")).dialFrom(options.from, address, options.signal);
+      }
       const conn = await dial(address, options?.signal);
       if (!options?.signal?.aborted) return byteConnection(conn);
       conn.close();

@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { concatBytes, fromUtf8 } from "../../base/bytes.ts";
 import { maxUnreadUpgradedBytes, maxUpgradeHeadBytes } from "../limits.ts";
@@ -47,17 +48,17 @@ export function readBeginning(socket: TLSSocket, flow: FlowControl): Promise<Beg
   });
 }
 
-/** A TLS socket as a byte stream that holds its sender back. `early` has been read already. */
+/** A socket of node:tls or node:net as a byte stream that holds its sender back. `early` has been read already. */
 export class TlsBytes implements ByteConnection {
   readonly remote: string;
-  readonly #socket: TLSSocket;
+  readonly #socket: Socket;
   readonly #flow: FlowControl;
   readonly #chunks: Uint8Array[];
   #unread: number;
   #ended = false;
   #wake: () => void = () => {};
 
-  constructor(socket: TLSSocket, flow: FlowControl, early: Uint8Array) {
+  constructor(socket: Socket, flow: FlowControl, early: Uint8Array) {
     this.#socket = socket;
     this.#flow = flow;
     this.remote = `tcp:${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;

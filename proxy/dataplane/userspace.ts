@@ -20,6 +20,8 @@ export interface DataplaneDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly streams: Streams;
   readonly node: NodeNetwork;
   readonly permits: Permits;
+  /** The address from which to connect to an endpoint. Undefined: the kernel chooses. */
+  readonly sourceFor?: (endpoint: string) => string | undefined;
 }
 
 interface Bound {
@@ -182,7 +184,7 @@ export class UserspaceDataplane {
 
   /** An endpoint that does not take the connection is passed over for another; nothing has been sent to it. */
   async #dial(route: Route, endpoints: readonly Endpoint[], clientIP: string): Promise<ByteConnection | null> {
-    const { clock, random, timers, streams, log } = this.#deps;
+    const { clock, random, timers, streams, sourceFor, log } = this.#deps;
     const tried = new Set<string>();
     for (let i = 0; i < limits.maxDialTries && !this.#stopped; i++) {
       const endpoint: Endpoint | null = choose(
@@ -194,7 +196,9 @@ export class UserspaceDataplane {
       if (endpoint === null) return null;
       using deadline = abortAfter(timers, limits.dialTimeoutMs, () => new Error("the endpoint does not answer"));
       try {
-        return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), { signal: deadline.signal });
+        const from = sourceFor?.(endpoint.ip);
+        const options = { signal: deadline.signal, ...from === undefined ? {} : { from } };
+        return await streams.dial(tcpAddress(endpoint.ip, endpoint.port), options);
       } catch (error) {
         tried.add(endpointKey(endpoint));
         log.debug("failed to connect to an endpoint", {

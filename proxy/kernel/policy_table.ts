@@ -108,6 +108,15 @@ function chainsOf(policies: Policies, ranges: PodRanges, machine: Machine): Map<
     for (const [name, chain] of directionChains(direction, rules, machine)) chains.set(name, chain);
     hook(`forward-${direction}`, "forward", -10, nft.jump(direction));
   }
+  if (policies.rules.ingress !== null) {
+    // As root, another member's proxy is a process of this machine, so its connections are not forwarded.
+    const rules = (machine.linkedClusters ?? []).map((cidr) => [
+      ...nft.address("from", "in", nft.parseRange(cidr)),
+      ...nft.byLinks("to", nft.linksOf(cluster)),
+      ...nft.jump("ingress"),
+    ]);
+    if (rules.length > 0) chains.set("from-members", { at: { hook: "output", type: "filter", priority: -10 }, rules });
+  }
   if (policies.rules.egress !== null) {
     // The machine's addresses inside the cluster are nodes, which pods always reach, and proxies, which judge by themselves.
     const toOutside = nft.ownCidrs(ranges).flatMap((cidr) => nft.address("to", "outside", nft.parseRange(cidr)));
