@@ -64,6 +64,14 @@ export const layout = {
   network: "run/network",
   /** A JSON list of the address ranges of other machines that may connect to pods. */
   peers: "run/peers.json",
+  /** Of a federation's hub: its members on this machine, whose pods may connect to one another. */
+  localMembers: "run/local-members.json",
+  /** Of such a member: a JSON list of the other members' address ranges. */
+  linkedClusters: "run/linked-clusters.json",
+  /** Of a rootless member: one directory for each of those members, with the frame relay that leads there. */
+  links: "run/links",
+  /** Where the host opens connections to the pods of a rootless cluster. */
+  podsSocket: "run/pods.sock",
   /** Locked by the kubelet that evicts. */
   eviction: "run/eviction",
   /** What is broken on purpose; empty when nothing is. */

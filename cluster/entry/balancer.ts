@@ -5,6 +5,7 @@ import { maxControlPlanes } from "../model/limits.ts";
 import { ownMachine } from "../model/roster.ts";
 import { hasControlPlane, numberedInstance, tcpEndpoint, topologyOf } from "../model/topology.ts";
 import { withMappings } from "../network/port_mappings.ts";
+import { withPodAccess } from "../rootless/pod_access.ts";
 import { type Entry, readPkiFile, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
@@ -25,7 +26,7 @@ export async function balancer(entry: Entry): Promise<Component> {
     ca: readPkiFile("ca.crt"),
     timers: timers.balancer,
   }, platform);
-  return await withMetrics(entry, withMappings(balancer, currentSpec, platform));
+  return await withMetrics(entry, withPodAccess(withMappings(balancer, currentSpec, platform), spec, platform));
 }
 
 /** The apiservers of this machine, and the balancers of other machines that have some. */

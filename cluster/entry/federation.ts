@@ -1,11 +1,13 @@
 import type { Component } from "../../platform/mod.ts";
+import { withHubNetwork } from "../network/hub_network.ts";
 import { startFederationInstance } from "../wiring/federation.ts";
 import { type Entry, readIdentity, runEntry } from "./_entry.ts";
 import { withMetrics } from "./_serving.ts";
 
 export async function federation(entry: Entry): Promise<Component> {
   const instance = startFederationInstance(entry);
-  return await withMetrics(entry, instance, { tls: readIdentity("federation"), client: instance.client });
+  const component = withHubNetwork(instance, entry.spec, instance.client, entry.platform);
+  return await withMetrics(entry, component, { tls: readIdentity("federation"), client: instance.client });
 }
 
 if (import.meta.main) await runEntry(federation);

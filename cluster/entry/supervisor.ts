@@ -6,6 +6,7 @@ import { engineFlags, largeHeapEngineFlags } from "../model/engine_flags.ts";
 import { takeHandover } from "../supervisor/handover.ts";
 import { layout } from "../home.ts";
 import { processesOf } from "../model/topology.ts";
+import { ClusterLinks } from "../network/cluster_links.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify, onSignals, recordProcess } from "../host/processes.ts";
 import { denoRun, ownProgram } from "../program.ts";
@@ -26,6 +27,8 @@ await recordProcess(layout.supervisorPid, identify(Deno.pid));
 await (await clusterNetworkOf(spec, `${Deno.cwd()}/${layout.network}`, platform))?.addUnreachableRoutes();
 
 void superviseRelay(spec, Deno.cwd(), platform);
+const links = new ClusterLinks(readOwnSpec, platform);
+links.reconcileAfter(0);
 
 const entries = new EntryFiles(ownProgram);
 const supervisor = startSupervisor({
@@ -39,6 +42,7 @@ const supervisor = startSupervisor({
     // The cluster runs the pods of a removed machine elsewhere.
     await (current.isRemoved ? sweepContainers(current.name) : removeFormerWorkers(current, platform));
   },
+  relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
     // Loaded when first needed: members come and go seldom.
     void import("../reshape/members.ts")

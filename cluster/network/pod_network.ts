@@ -1,4 +1,4 @@
-import type { ClusterNetwork, ClusterNetworkConfig, Launcher, PodNetwork } from "../../containers/mod.ts";
+import type { ClusterNetwork, ClusterNetworkConfig, createLauncher, PodNetwork } from "../../containers/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { Machine, PodRanges } from "../../proxy/types.ts";
 import { clusterDirectories } from "../directory.ts";
@@ -57,12 +57,18 @@ function sharedBy(spec: ClusterSpec): ClusterNetworkConfig {
     ...(relay === undefined ? {} : { relay }),
     ...(hasCniNetwork(spec) ? { podsElsewhere: true } : {}),
     ...(hasOtherMachines(spec) ? { peers: () => readPeers(spec) } : {}),
+    linkedClusters: () => readLinkedRanges(spec),
   };
 }
 
 /** As whoever keeps the cluster's machines has written them: a /32 for each machine, a /24 for its pods. */
 async function readPeers({ name }: ClusterSpec): Promise<string[]> {
   return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.peers}`) ?? "[]");
+}
+
+/** As the supervisor has written them (`cluster_links.ts`). */
+export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]> {
+  return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.linkedClusters}`) ?? "[]");
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
@@ -78,7 +84,7 @@ export async function readMachine(spec: ClusterSpec): Promise<Machine> {
   const others = peers.map((range) => range.replace(/\/32$/, "").replace(/0\/24$/, "1"));
   // The hostNetwork pods of an isolated node send from the first address of its range.
   const namespaces = spec.isolateNodes === true ? nodes.map((node) => node.podCidr.replace("/24", "")) : [];
-  return { nodes, others: [...others, ...namespaces] };
+  return { nodes, others: [...others, ...namespaces], linkedClusters: await readLinkedRanges(spec) };
 }
 
 /**
@@ -129,7 +135,10 @@ export async function readUsedCidrs(): Promise<string[]> {
   return [...await readRoutedCidrs(), ...ranges];
 }
 
-export async function createNetworkLauncher(directory: string, platform: NetworkPlatform): Promise<Launcher> {
+export async function createNetworkLauncher(
+  directory: string,
+  platform: NetworkPlatform,
+): Promise<ReturnType<typeof createLauncher>> {
   const { createLauncher } = await import("../../containers/mod.ts");
   return createLauncher(platform, { directory, processor: Deno.build.arch });
 }

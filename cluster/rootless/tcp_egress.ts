@@ -10,7 +10,7 @@ import { type ByteConnection, type Network, splice, type StreamListener } from "
 /** Further connections are closed at once. */
 const connectionsMax = 4_096;
 /** struct sockaddr_in */
-const bytesOfAddress = 16;
+export const bytesOfAddress = 16;
 
 /** @param isClosed whether pods are denied a destination */
 export async function serveTcpEgress(

@@ -46,6 +46,8 @@ export type ControlRequest =
   | { readonly op: "faults"; readonly change: FaultChange | null }
   /** The spec has changed: starts the components that are new in it, ends those that have gone. Answered when they have. */
   | { readonly op: "reload" }
+  /** A federation's members have changed: opens and closes the paths to their pods. Answered when that is done. */
+  | { readonly op: "relink" }
   /** Ends a component in good order and starts it again. Answered when the new process runs, ready or not. */
   | { readonly op: "replace"; readonly name: string }
   /** Ends every component, then the supervisor. Answered when all have gone. */
@@ -78,6 +80,7 @@ export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
     return { op: value.op };
   }
+  if (value.op === "relink") return { op: "relink" };
   if (value.op === "listen" && typeof value.name === "string" && typeof value.pid === "number") {
     return { op: "listen", name: value.name, pid: value.pid };
   }

@@ -13,6 +13,7 @@ export interface ControlTarget {
   readonly host: ProcessHost;
   readonly faults: FaultPublisher;
   reload(): Promise<void>;
+  relink(): Promise<void>;
   replace(name: string): Promise<void>;
   /** Stops every component, calls `respond`, and then ends the supervisor. */
   shutdown(respond: () => void): void;
@@ -65,6 +66,8 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
       });
     case "reload":
       return void target.reload().then(done, refuse);
+    case "relink":
+      return void target.relink().then(done, refuse);
     case "replace":
       return void target.replace(request.name).then(done, refuse);
     case "shutdown":

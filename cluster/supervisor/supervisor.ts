@@ -25,6 +25,8 @@ export interface SupervisorConfig extends ProcessHostConfig {
   readonly inherited?: readonly Inherited[];
   /** Cleans up after instances that are no longer wanted. */
   readonly cleanUp?: () => Promise<void>;
+  /** Brings the paths to other clusters' pods up to date. */
+  readonly relink?: () => Promise<void>;
 }
 
 export interface Supervisor extends Component {
@@ -97,6 +99,7 @@ export function startSupervisor(
       host,
       faults,
       reload,
+      relink: () => serialized(async () => await config.relink?.()),
       replace: (name) => serialized(() => replace(name)),
       async shutdown(respond) {
         await stopAll();
