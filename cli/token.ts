@@ -1,4 +1,4 @@
-import type { Secret } from "../api/gen/types.ts";
+import type { ConfigMap, Secret } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
 import { configMaps, secrets } from "../api/resources.ts";
 import { decodeBase64 } from "../base/base64.ts";
@@ -9,11 +9,13 @@ import { notReadyError, usageError } from "../cluster/errors.ts";
 import { dataDirectory, layout } from "../cluster/home.ts";
 import { toolPlatform } from "../cluster/lifecycle/lifecycle.ts";
 import { authorityHash } from "../cluster/machines/authority_hash.ts";
+import { signaturePrefix } from "../cluster/machines/discovery.ts";
 import { newToken, parseToken, secretName, tokenNamespace, tokenSecret, tokenText } from "../cluster/machines/token.ts";
-import { joinConfig, joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
+import { clusterInfo, joinConfig, joinObjects, sharedSpec } from "../cluster/machines/join_objects.ts";
 import { collectKeys, encryptKeys, keyObjects } from "../cluster/machines/shared_keys.ts";
 import { hasOtherMachines } from "../cluster/model/addresses.ts";
 import type { ClusterSpec } from "../cluster/model/spec.ts";
+import { poll } from "../platform/async/mod.ts";
 import { note, ok, print, table } from "./output.ts";
 
 /** `cluster token`: who may join from another machine. */
@@ -27,6 +29,8 @@ export interface TokenOptions {
 }
 
 const hourMs = 3_600_000;
+/** Longer than a Lease of any timer profile. */
+const signedWithinMs = 20_000;
 
 export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Promise<void> {
   const { controlPlane, ttlMs = (controlPlane ? 2 : 24) * hourMs, description, waitMs, output } = options;
@@ -56,6 +60,14 @@ export async function tokenCreate(spec: ClusterSpec, options: TokenOptions): Pro
   if (certificateKey !== undefined) {
     const encrypted = await encryptKeys(await collectKeys(spec), certificateKey);
     for (const [info, object] of keyObjects(token, owner, encrypted)) await client.create(info, object);
+  }
+  // Just after a machine was lost, or a backup restored, no controller manager leads, and `join` would find no such token.
+  const isSigned = await poll(platform, { timeoutMs: Math.min(waitMs, signedWithinMs), intervalMs: 50 }, async () => {
+    const info = await client.get<ConfigMap>(configMaps, clusterInfo.name, clusterInfo.namespace).catch(() => null);
+    return info?.data?.[signaturePrefix + token.id] !== undefined;
+  });
+  if (!isSigned) {
+    note("The token works once a controller manager has signed it; deno task cluster status shows if one leads");
   }
   const hash = await authorityHash(ca);
   const command =

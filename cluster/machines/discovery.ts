@@ -26,7 +26,7 @@ export interface JoinTarget {
 const signedWithinMs = 5_000;
 const lookMs = 200;
 const answerMs = 10_000;
-const signaturePrefix = "jws-kubeconfig-";
+export const signaturePrefix = "jws-kubeconfig-";
 
 export interface Discovered {
   /** The authority by which the cluster's servers are known, PEM. */
