@@ -47,7 +47,7 @@ export async function adaptSpec(saved: ClusterSpec, destination: Destination): P
   await requireFreeAddresses(spec, present);
   // A store that is restored here replaces the one of all machines, which must not be a working one.
   for (const each of [present, listen === undefined ? null : saved]) {
-    if (each !== null) await requireOthersStopped(each, toolPlatform());
+    if (each !== null) await requireOthersStopped(each, toolPlatform(), present?.listen);
   }
   return asOnlyMachine(spec, storeIdOf(saved));
 }

@@ -90,9 +90,13 @@ export function survivalSentence(rows: readonly MachineRow[]): string {
 }
 
 /** Before this machine's data replace the store of all: @throws CliError while a member runs on another one */
-export async function requireOthersStopped(spec: ClusterSpec, platform: Platform): Promise<void> {
+export async function requireOthersStopped(
+  spec: ClusterSpec,
+  platform: Platform,
+  ownAddress = spec.listen,
+): Promise<void> {
   await Promise.all(
-    otherMachines(spec).map(async (machine) => {
+    otherMachines(spec).filter(({ address }) => address !== ownAddress).map(async (machine) => {
       if ((await closedPorts(machine, platform)).length === portsOf(machine).length) return;
       throw failedError(`Machine ${machine.name} at ${machine.address} still runs, and may have newer data`, {
         hint: "with a majority of the machines started, nothing needs to be replaced; otherwise stop it first",
