@@ -16,7 +16,7 @@ import { defineFigureTests } from "./figures.ts";
 import { eventually, figure, makeNetwork, readySince, secondsOf, setting, sleep, Writer } from "./network.ts";
 
 const firstName = Deno.hostname().toLowerCase();
-const lean = ["--control-planes", "1", "--addons", "none"];
+const lean = ["--control-planes", "1", "--addons", "storage"];
 const [faketime = ""] = (await run("sh", ["-c", "ls /usr/lib/*/faketime/libfaketime.so.1"])).stdout.split("\n");
 const denoCache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
 
