@@ -9,12 +9,13 @@ import { formatTime } from "../api/time.ts";
 import { clipUtf8 } from "../base/bytes.ts";
 import { record, text } from "../base/json.ts";
 import { omitUndefined } from "../base/objects.ts";
-import { type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
-import { type FederationDeps, onChange, Scope } from "./context.ts";
+import { referenceTo } from "../client/mod.ts";
+import { onChange, type Scope } from "./context.ts";
 import { type Requests, summarize } from "./core/capacity.ts";
-import { notReadyTaint, unreachableTaint } from "./core/names.ts";
+import { isHealthTaint, notReadyTaint, unreachableTaint } from "./core/names.ts";
+import type { Hub } from "./hub.ts";
 import { maxMessageBytes, summaryDelayMs } from "./limits.ts";
-import type { Member, Members } from "./members.ts";
+import { type Member, whileReady } from "./members.ts";
 import { clusters } from "./resources.ts";
 import type { ClusterStatus } from "./types.ts";
 
@@ -23,14 +24,12 @@ interface PodUsage extends KubeObject {
   requests?: Requests;
 }
 
-export function startClusterStatus(
-  { hub, members, recorder, scope }: { hub: RestClient; members: Members; recorder: EventRecorder; scope: Scope },
-  deps: FederationDeps,
-): void {
-  const observers = new Map<string, Observer>();
+export function startClusterStatus(context: Pick<Hub, "client" | "members" | "recorder" | "scope" | "deps">): void {
+  const { client: hub, members, recorder, scope, deps } = context;
+  const observations = new WeakMap<Member, ClusterStatus>();
   const queue = scope.queue(4, async (name) => {
     const member = members.get(name);
-    if (member !== undefined) await writeStatus(member, observers.get(name)?.status() ?? {});
+    if (member !== undefined) await writeStatus(member, observations.get(member) ?? {});
   });
 
   async function writeStatus(member: Member, observed: ClusterStatus): Promise<void> {
@@ -63,47 +62,25 @@ export function startClusterStatus(
     await hub.update(clusters, { ...cluster, spec: { ...cluster.spec, taints } });
   }
 
-  members.subscribe({
-    added(member) {
-      const observe = () => {
-        if (member.isReady === observers.has(member.name)) return;
-        void observers.get(member.name)?.stop();
-        observers.delete(member.name);
-        if (!member.isReady) return;
-        observers.set(member.name, observeMember(member, () => queue.add(member.name), deps));
-      };
-      observe();
-      member.subscribeReadiness(() => {
-        observe();
-        queue.add(member.name);
-      });
-    },
-    removed({ name }) {
-      void observers.get(name)?.stop();
-      observers.delete(name);
-    },
+  whileReady(context, (member, memberScope) => {
+    observeMember(member, memberScope, (observed) => {
+      observations.set(member, { ...observations.get(member), ...observed });
+      queue.add(member.name);
+    });
   });
+  members.subscribe({ added: (member) => member.subscribeReadiness(() => queue.add(member.name)) });
   onChange(members.clusters, ({ metadata }) => queue.add(metadata?.name ?? ""));
-  scope.signal.addEventListener("abort", () => observers.forEach((each) => void each.stop()));
 }
 
 /** Replaces the taint that stands for the Ready condition. A NoExecute taint needs a time, from which tolerations count. */
 function withHealthTaint(taints: readonly Taint[], key: string | undefined, now: number): Taint[] {
-  const isHealthTaint = (each: Taint) =>
-    each.effect === "NoSchedule" && [notReadyTaint, unreachableTaint].includes(each.key);
   const kept = taints.filter((each) => !isHealthTaint(each) || each.key === key);
   const all = key === undefined || kept.some(isHealthTaint) ? kept : [...kept, { key, effect: "NoSchedule" }];
   return all.map((each) => ({ timeAdded: formatTime(now), ...each }));
 }
 
-interface Observer {
-  status(): ClusterStatus;
-  stop(): Promise<void>;
-}
-
 /** Watches the nodes and pods of a member that is Ready. */
-function observeMember({ rest }: Member, changed: () => void, deps: FederationDeps): Observer {
-  const scope = new Scope(deps);
+function observeMember({ rest }: Member, scope: Scope, report: (observed: ClusterStatus) => void): void {
   const nodeInformer = scope.inform<Node>(rest, nodes, {
     transform: ({ metadata = {}, spec = {}, status = {} }) => ({
       metadata,
@@ -119,17 +96,12 @@ function observeMember({ rest }: Member, changed: () => void, deps: FederationDe
       return { metadata: omitUndefined({ name, namespace, uid, resourceVersion }), requests: podRequests(pod as Pod) };
     },
   });
-  let status: ClusterStatus = {};
   const queue = scope.queue(1, async (what) => {
-    if (what === "version") {
-      status = { ...status, kubernetesVersion: text(record(await (await rest.raw("/version")).json())["gitVersion"]) };
-    } else {
-      status = {
-        ...status,
-        ...summarize(nodeInformer.list(), podInformer.list().map((pod) => pod.requests ?? new Map())),
-      };
-    }
-    changed();
+    report(
+      what === "version"
+        ? { kubernetesVersion: text(record(await (await rest.raw("/version")).json())["gitVersion"]) }
+        : summarize(nodeInformer.list(), podInformer.list().map((pod) => pod.requests ?? new Map())),
+    );
   });
   queue.add("version");
   void Promise.all([nodeInformer.synced, podInformer.synced]).then(() => {
@@ -138,5 +110,4 @@ function observeMember({ rest }: Member, changed: () => void, deps: FederationDe
     onChange(nodeInformer, () => ["version", "capacity"].forEach((what) => queue.addAfter(what, summaryDelayMs)));
     onChange(podInformer, () => queue.addAfter("capacity", summaryDelayMs));
   });
-  return { status: () => status, stop: () => scope.stop() };
 }

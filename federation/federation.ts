@@ -7,8 +7,12 @@ import { startClusterStatus } from "./cluster_status.ts";
 import { type FederationDeps, Scope } from "./context.ts";
 import { managerName } from "./core/names.ts";
 import { hubObjects } from "./definitions/mod.ts";
+import { startExecutors } from "./executor.ts";
+import { observeHub } from "./hub.ts";
 import { maxRetryMs } from "./limits.ts";
 import { startMembers } from "./members.ts";
+import { startPropagation } from "./propagation.ts";
+import { startRebalancer } from "./rebalancer.ts";
 import { startMultiClusterServices } from "./services/mod.ts";
 
 /** Runs the hub's controllers. The caller makes sure that only one instance runs at a time. */
@@ -21,7 +25,12 @@ export function startFederation(deps: FederationDeps): Component {
     await install(deps, scope.signal);
     const members = startMembers(hub, scope, deps);
     await members.synced;
-    startClusterStatus({ hub, members, recorder, scope }, deps);
+    const base = { deps, scope, client: hub, recorder, members };
+    startClusterStatus(base);
+    const observed = await observeHub(base);
+    startPropagation(observed);
+    startExecutors(observed);
+    startRebalancer(observed);
     startMultiClusterServices({ hub, members, scope }, deps);
   }
 

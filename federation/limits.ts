@@ -14,8 +14,13 @@ export const gracePeriodSeconds = 600;
 export const applicationTolerationSeconds = 300;
 /** The longest silence that a member's maintenance Lease excuses. */
 export const maxMaintenanceSeconds = 3_600;
-/** How often a workload that waits for a member's failover or failback is looked at. */
-export const movePollMs = 250;
+/** A workload that waits for a failover or a failback is looked at again after at least, and at most, so long. */
+export const movePollMs = 100;
+export const maxWaitMs = 60_000;
+/** A key whose informer has yet to see the last write, or its first list, is looked at again after this. */
+export const informerLagMs = 200;
+/** An object that somebody keeps changing in a member is put right at most this often. */
+export const driftRepairMs = 1_000;
 /** Changes of a member's nodes and pods are summed up this long after the first. */
 export const summaryDelayMs = 2_000;
 /** Changes of status wait this long, so that those of several members cost one write. */

@@ -13,7 +13,7 @@ import {
   type Transport,
   TransportError,
 } from "../client/mod.ts";
-import { type FederationDeps, onChange, type Scope } from "./context.ts";
+import { type FederationDeps, onChange, Scope } from "./context.ts";
 import { Liveness } from "./core/liveness.ts";
 import { credentialsNamespace, managerName } from "./core/names.ts";
 import { credentialsOf } from "./core/registration.ts";
@@ -96,6 +96,31 @@ export function startMembers(hub: RestClient, scope: Scope, deps: FederationDeps
       for (const member of connections.values()) added.added?.(member);
     },
   };
+}
+
+/**
+ * Calls `start` whenever a member becomes Ready, with a scope that stops when it no longer is. Fresh informers see a member
+ * that returns at once, where old ones would first wait out their back-off.
+ */
+export function whileReady(
+  { members, scope, deps }: { readonly members: Members; readonly scope: Scope; readonly deps: FederationDeps },
+  start: (member: Member, scope: Scope) => void,
+): void {
+  const running = new Map<Member, Scope>();
+  function follow(member: Member, isReady: boolean): void {
+    if (isReady === running.has(member) || scope.signal.aborted) return;
+    void running.get(member)?.stop();
+    running.delete(member);
+    if (isReady) start(member, running.getOrInsert(member, new Scope(deps)));
+  }
+  members.subscribe({
+    added(member) {
+      follow(member, member.isReady);
+      member.subscribeReadiness((isReady) => follow(member, isReady));
+    },
+    removed: (member) => follow(member, false),
+  });
+  scope.signal.addEventListener("abort", () => running.forEach((each) => void each.stop()));
 }
 
 class Connection implements Member {

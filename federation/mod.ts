@@ -4,5 +4,6 @@ export * from "./resources.ts";
 export type { FederationDeps } from "./context.ts";
 export { credentialsNamespace } from "./core/names.ts";
 export { credentialsOf, memberObjects, type Registration } from "./core/registration.ts";
+export { explain } from "./explain.ts";
 export { startFederation } from "./federation.ts";
 export { removeImports } from "./services/removal.ts";

@@ -1,6 +1,7 @@
 /** The fields of Karmada's kinds that are served. Fields that Karmada lacks are marked as extensions. */
 import type { Condition, LabelSelector, NodeSelectorRequirement, Taint, Toleration } from "../api/gen/types.ts";
 import type { KubeObject } from "../api/meta.ts";
+import type { ResourceInfo } from "../api/resources.ts";
 import type { Json } from "../base/json.ts";
 
 type Quantities = Readonly<Record<string, string>>;
@@ -220,7 +221,7 @@ export interface ResourceBinding extends KubeObject {
     schedulerObservedGeneration?: number;
     schedulerObservingAffinityName?: string;
     conditions?: Condition[];
-    aggregatedStatus?: MemberStatus[];
+    aggregatedStatus?: readonly MemberStatus[];
   };
 }
 
@@ -229,12 +230,24 @@ export interface Template extends KubeObject {
   [field: string]: unknown;
 }
 
+/** A kind that the hub serves. */
+export interface Kind {
+  readonly info: ResourceInfo;
+  readonly isCustom: boolean;
+  /** The paths of the wanted and of the observed number of replicas, for a kind whose replicas can be divided. */
+  readonly scale?: { readonly spec: readonly string[]; readonly status: readonly string[] };
+}
+
 export interface Work extends KubeObject {
   spec: {
     /** Exactly one manifest. */
-    workload: { manifests: Template[] };
+    workload: { manifests: readonly Template[] };
+    /** Extension: the plural of the manifest's kind, which the hub may no longer serve when the object is deleted. */
+    resource: string;
     suspendDispatching?: boolean;
     preserveResourcesOnDeletion?: boolean;
+    /** Extension: the member's share of the replicas, before overrides. */
+    replicas?: number;
     /** Extension: the object is to be deleted from the member, and then the Work. */
     removing?: boolean;
   };

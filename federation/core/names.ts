@@ -1,4 +1,5 @@
 /** Names, labels and annotations. Those under karmada.io mean what they mean in Karmada. */
+import type { Taint } from "../../api/gen/types.ts";
 import { dns1123Subdomain } from "../../api/names.ts";
 import { nameHash } from "../../api/pods.ts";
 import { utf8 } from "../../base/bytes.ts";
@@ -21,9 +22,16 @@ export const policyAnnotation = "propagationpolicy.karmada.io/name";
 export const clusterPolicyAnnotation = "clusterpropagationpolicy.karmada.io/name";
 /** On a namespace in a member: it holds objects that were preserved, so it is never deleted. */
 export const preservedAnnotation = "sauropod.dev/holds-preserved-objects";
+/** On a ReplicaSet of the hub that only sums up those of the members. */
+export const summaryLabel = "sauropod.dev/summary-of-members";
 
 export const notReadyTaint = "cluster.karmada.io/not-ready";
 export const unreachableTaint = "cluster.karmada.io/unreachable";
+
+/** Whether the hub sets and removes this taint, as the member's Ready condition changes. */
+export function isHealthTaint({ key, effect }: Taint): boolean {
+  return effect === "NoSchedule" && (key === notReadyTaint || key === unreachableTaint);
+}
 
 const executionPrefix = "karmada-es-";
 

@@ -76,6 +76,8 @@ const work = about(
       "workload!": object({ "manifests!": { ...list(anyObject, 1), minItems: 1 } }),
       suspendDispatching: boolean,
       preserveResourcesOnDeletion: boolean,
+      "resource!": string,
+      replicas: count,
       removing: about("The object is being deleted from the member.", boolean),
     }),
     status: anyObject,

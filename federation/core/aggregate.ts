@@ -1,0 +1,199 @@
+/** Sums up the statuses in the members into that of the template, so that tools which wait for a rollout work on the hub. */
+import { type Condition, type NewCondition, setConditions } from "../../api/conditions.ts";
+import { clone, dig, items, type Json, record, text, whole } from "../../api/json_value.ts";
+import { formatTime } from "../../api/time.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import type { Kind, MemberStatus, Template } from "../types.ts";
+import { sum } from "./divide.ts";
+import { conditionIn, holds } from "./health.ts";
+import { keyOfKind, setPath } from "./kinds.ts";
+
+export interface Report extends MemberStatus {
+  /** The member has a share of the template, and is not just keeping or giving up replicas. */
+  readonly isTarget: boolean;
+}
+
+export interface Aggregation {
+  readonly kind: Kind;
+  readonly template: Readonly<Template>;
+  /** A member that is not Ready reports no status and the health Unknown, as does one that lacks the newest template. */
+  readonly reports: readonly Report[];
+  readonly isDivided: boolean;
+  /** The placement has the template's replicas and its policy's members. */
+  readonly isScheduled: boolean;
+  readonly now: number;
+}
+
+const replicaCounts = ["replicas", "readyReplicas", "availableReplicas"];
+const setCounts = [...replicaCounts, "fullyLabeledReplicas"];
+
+/** Fields that are added up. Those of other kinds are copied from the member that is furthest behind. */
+const summedFields: Readonly<Record<string, readonly string[]>> = {
+  "apps/Deployment": [...replicaCounts, "updatedReplicas", "unavailableReplicas"],
+  "apps/StatefulSet": [...replicaCounts, "updatedReplicas", "currentReplicas"],
+  "apps/ReplicaSet": setCounts,
+  "/ReplicationController": setCounts,
+  "apps/DaemonSet": [
+    "currentNumberScheduled",
+    "desiredNumberScheduled",
+    "updatedNumberScheduled",
+    "numberMisscheduled",
+    "numberReady",
+    "numberAvailable",
+    "numberUnavailable",
+  ],
+  "policy/PodDisruptionBudget": ["currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"],
+  "autoscaling/HorizontalPodAutoscaler": ["currentReplicas", "desiredReplicas"],
+};
+
+/** Helm takes more replicas than the spec has for an unfinished rollout, and Helm 3 looks for a Deployment's ReplicaSet. */
+export function isHelmRelease({ metadata }: Readonly<Template>): boolean {
+  return metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm";
+}
+
+/** The template's new status, or undefined to leave it alone. */
+export function aggregate(aggregation: Aggregation): Json | undefined {
+  const { kind, template, reports, now } = aggregation;
+  if (!kind.info.subresources.includes("status")) return undefined;
+  const key = keyOfKind(kind.info);
+  const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
+  const own = record(template["status"]);
+  const slowest = slowestOf(reports)?.status;
+  switch (key) {
+    case "batch/Job":
+      return jobStatus(own, reports, now);
+    case "batch/CronJob":
+      return omitUndefined({
+        lastScheduleTime: times(statuses, "lastScheduleTime").at(-1),
+        lastSuccessfulTime: times(statuses, "lastSuccessfulTime").at(-1),
+      });
+    case "networking.k8s.io/Ingress": {
+      const ingress = statuses.flatMap((status) => items(dig(status, "loadBalancer", "ingress")));
+      return { loadBalancer: ingress.length === 0 ? {} : { ingress } };
+    }
+    case "/PersistentVolumeClaim":
+      return slowest;
+    case "/Pod":
+      return slowest && { ...own, ...pick(slowest, ["phase", "conditions", "containerStatuses"]) };
+  }
+  const fields = summedFields[key];
+  if (fields === undefined && !kind.isCustom) return undefined;
+
+  const counted = isHelmRelease(template) && kind.scale !== undefined && !aggregation.isDivided && slowest
+    ? [slowest]
+    : statuses;
+  const generation = isObserved(aggregation) ? template.metadata?.generation : undefined;
+  if (fields === undefined) return slowest && customStatus(aggregation, slowest, counted, generation);
+  const status: Json = {
+    ...Object.fromEntries(fields.map((field) => [field, sum(counted.map((each) => whole(each[field])))])),
+    ...omitUndefined({ observedGeneration: generation ?? own["observedGeneration"] }),
+    ...pick(slowest, ["currentRevision", "updateRevision"]),
+  };
+  return key === "apps/Deployment" ? { ...status, conditions: deploymentConditions(aggregation) } : status;
+}
+
+function pick(object: Json | undefined, fields: readonly string[]): Json {
+  return Object.fromEntries(Object.entries(object ?? {}).filter(([field]) => fields.includes(field)));
+}
+
+/** In ascending order. */
+function times(statuses: readonly Json[], field: string): string[] {
+  return statuses.map((status) => text(status[field])).filter((time) => time !== "").sort();
+}
+
+function slowestOf(reports: readonly Report[]): Report | undefined {
+  const targets = reports.filter(({ isTarget, status }) => isTarget && status !== undefined);
+  return targets.find(({ health }) => health !== "Healthy") ?? targets[0];
+}
+
+function isStalled({ status }: Report): boolean {
+  return conditionIn(status, "Progressing")["reason"] === "ProgressDeadlineExceeded";
+}
+
+/**
+ * Whether every member has seen the newest template. One member's surplus can hide another's lack in a sum, so with several
+ * members each must also have finished, unless one has given up.
+ */
+function isObserved({ reports, isScheduled }: Aggregation): boolean {
+  const targets = reports.filter(({ isTarget }) => isTarget);
+  if (!isScheduled || targets.length === 0 || targets.some(({ health }) => health === "Unknown")) return false;
+  return reports.length === 1 || targets.every(({ health }) => health === "Healthy") || targets.some(isStalled);
+}
+
+function deploymentConditions({ template, reports, isScheduled, now }: Aggregation): Condition[] {
+  const targets = reports.filter(({ isTarget }) => isTarget);
+  const names = (some: readonly Report[]) => some.map(({ clusterName }) => clusterName).join(", ") || "any member";
+  const condition = (type: string, isTrue: boolean, reason: string, message: string): NewCondition => (
+    { type, status: isTrue ? "True" : "False", reason, message }
+  );
+  const lacking = targets.filter(({ status }) => !holds(status, "Available"));
+  const behind = targets.filter(({ health }) => health !== "Healthy");
+  const stalled = targets.filter((report) => report.health !== "Unknown" && isStalled(report));
+  return setConditions(items(dig(template, "status", "conditions")) as readonly Condition[], [
+    targets.length > 0 && lacking.length === 0
+      ? condition("Available", true, "MinimumReplicasAvailable", "Deployment has minimum availability.")
+      : condition("Available", false, "MinimumReplicasUnavailable", `No minimum availability in ${names(lacking)}.`),
+    stalled.length > 0
+      ? condition("Progressing", false, "ProgressDeadlineExceeded", `The rollout has timed out in ${names(stalled)}.`)
+      : isScheduled && targets.length > 0 && behind.length === 0
+      ? condition("Progressing", true, "NewReplicaSetAvailable", "The rollout has finished in every member.")
+      : condition("Progressing", true, "ReplicaSetUpdated", `The rollout has not finished in ${names(behind)}.`),
+  ], now);
+}
+
+/** The slowest member's status, with the replicas of all, and the hub's generations in place of the member's. */
+function customStatus(
+  { kind, template, reports, now }: Aggregation,
+  slowest: Json,
+  all: readonly Json[],
+  generation?: number,
+): Json {
+  const status = clone(slowest);
+  const own = record(template["status"]);
+  if (kind.scale !== undefined) {
+    const path = kind.scale.status.slice(1);
+    setPath(status, path, sum(all.map((each) => whole(dig(each, ...path)))));
+    if ("readyReplicas" in status) status["readyReplicas"] = sum(all.map((each) => whole(each["readyReplicas"])));
+  }
+  const conditions = items(status["conditions"]).map(record);
+  for (const part of [status, ...conditions].filter((each) => "observedGeneration" in each)) {
+    const before = part === status ? own : conditionIn(own, text(part["type"]));
+    part["observedGeneration"] = generation ?? whole(before["observedGeneration"]);
+  }
+  const unknown = reports.find(({ isTarget, health }) => isTarget && health === "Unknown");
+  if (unknown !== undefined && holds(status, "Ready")) {
+    const message = `${unknown.clusterName} has not reported on the newest generation`;
+    const [ready] = setConditions([conditionIn(own, "Ready") as unknown as Condition].filter(({ type }) => type), [
+      { type: "Ready", status: "Unknown", reason: "MemberPending", message },
+    ], now);
+    Object.assign(conditionIn(status, "Ready"), ready);
+  }
+  return status;
+}
+
+/** A Job has finished when it has in every member. Kubernetes lets neither its counts fall nor a finished Job change. */
+function jobStatus(own: Json, reports: readonly Report[], now: number): Json | undefined {
+  const statuses = reports.flatMap(({ status }) => status === undefined ? [] : [status]);
+  const startTime = own["startTime"] ?? times(statuses, "startTime")[0];
+  if (holds(own, "Complete") || holds(own, "Failed") || startTime === undefined) return undefined;
+  const total = (field: string) => sum(statuses.map((status) => whole(status[field])));
+  const atLeastOwn = (field: string) => Math.max(total(field), whole(own[field]));
+  const counts = { startTime, succeeded: atLeastOwn("succeeded"), failed: atLeastOwn("failed") };
+  const targets = reports.filter(({ isTarget }) => isTarget);
+  if (!targets.every(({ status }) => holds(status, "Complete") || holds(status, "Failed"))) {
+    return { ...counts, active: total("active"), ready: total("ready") };
+  }
+  const failed = targets.find(({ status }) => holds(status, "Failed"));
+  const { reason, message } = failed === undefined
+    ? { reason: "CompletionsReached", message: "Reached expected number of succeeded pods" }
+    : {
+      reason: text(conditionIn(failed.status, "Failed")["reason"]),
+      message: `The Job has failed in ${failed.clusterName}`,
+    };
+  const types = failed === undefined ? ["SuccessCriteriaMet", "Complete"] : ["FailureTarget", "Failed"];
+  return {
+    ...counts,
+    ...(failed === undefined && { completionTime: times(statuses, "completionTime").at(-1) ?? formatTime(now) }),
+    conditions: setConditions([], types.map((type) => ({ type, status: "True", reason, message })), now),
+  };
+}

@@ -1,0 +1,163 @@
+/** Chooses members for a placement, and their replicas. Health and taints are the caller's concern. */
+import type { Cluster, ClusterAffinity, Placement, SpreadConstraint, TargetCluster } from "../types.ts";
+import { apportion, approach, fill, sum } from "./divide.ts";
+import { fieldValues, matchesAffinity } from "./select.ts";
+
+export interface Candidate {
+  readonly name: string;
+  readonly cluster: Readonly<Cluster>;
+  /** Replicas that it has now. */
+  readonly current: number;
+  /** Replicas that fit besides those. Read only for dynamic weights and aggregation. */
+  readonly room: number;
+  /** Members with a higher rank are chosen first. */
+  readonly rank: number;
+  /** Why it cannot be chosen, as the end of a sentence: "is not Ready". */
+  readonly objection?: string | undefined;
+}
+
+export interface Request {
+  readonly placement: Placement;
+  /** Undefined for an object without replicas. */
+  readonly replicas: number | undefined;
+  /** The index of the first group of `clusterAffinities` to try. Earlier groups are tried last. */
+  readonly firstTerm: number;
+  /** `fresh` ignores where replicas are. `steady` never takes one from one member to give it to another. */
+  readonly mode: "fresh" | "usual" | "steady";
+  /** Decides ties, so that many workloads with one replica do not all go to the first member. */
+  readonly salt: number;
+  /** A failover may leave fewer groups than the minimum: that is better than replicas in a silent member. */
+  readonly ignoresMinimums?: boolean;
+}
+
+export interface Refusal {
+  readonly reason: "NoClusterFit" | "Unschedulable";
+  readonly message: string;
+}
+
+export type Choice = { readonly clusters: TargetCluster[] } | { readonly refusal: Refusal };
+
+export function termsOf(placement: Placement): readonly (ClusterAffinity & { affinityName?: string })[] {
+  return placement.clusterAffinities?.length ? placement.clusterAffinities : [placement.clusterAffinity ?? {}];
+}
+
+export function isDivided({ replicaScheduling }: Placement, replicas: number | undefined): boolean {
+  return replicas !== undefined && replicaScheduling !== undefined &&
+    replicaScheduling.replicaSchedulingType !== "Duplicated";
+}
+
+/** Whether the division depends on the members' capacity. */
+export function isDynamic({ replicaScheduling }: Placement): boolean {
+  return replicaScheduling?.replicaDivisionPreference === "Aggregated" ||
+    replicaScheduling?.weightPreference?.dynamicWeight !== undefined;
+}
+
+/** @param members sorted by name */
+export function choose(request: Request, members: readonly Candidate[]): Choice {
+  if (members.length === 0) return { refusal: { reason: "NoClusterFit", message: "The federation has no members" } };
+  const terms = termsOf(request.placement);
+  const refusals: Refusal[] = [];
+  for (const term of [...terms.slice(request.firstTerm), ...terms.slice(0, request.firstTerm)]) {
+    const choice = chooseWithin(term, request, members);
+    if ("clusters" in choice) return choice;
+    const { reason, message } = choice.refusal;
+    refusals.push({ reason, message: term.affinityName === undefined ? message : `${term.affinityName}: ${message}` });
+  }
+  return {
+    refusal: {
+      reason: refusals[0]?.reason ?? "NoClusterFit",
+      message: refusals.map(({ message }) => message).join(". "),
+    },
+  };
+}
+
+function chooseWithin(term: ClusterAffinity, request: Request, members: readonly Candidate[]): Choice {
+  const { placement, replicas } = request;
+  const objectionTo = (member: Candidate) =>
+    matchesAffinity(term, member.cluster) ? member.objection : "does not match the cluster affinity";
+  const refuse = (reason: Refusal["reason"], what: string): Choice => {
+    const absent = (term.clusterNames ?? []).filter((name) => !members.some((member) => member.name === name));
+    const details = [
+      ...members.flatMap((member) => objectionTo(member) === undefined ? [] : `${member.name} ${objectionTo(member)}`),
+      ...absent.map((name) => `${name} is not a member`),
+    ];
+    return { refusal: { reason, message: details.length === 0 ? what : `${what} (${details.join("; ")})` } };
+  };
+  const divides = isDivided(placement, replicas);
+  const capacity = (member: Candidate) => divides && isDynamic(placement) ? member.room + member.current : 0;
+  const eligible = members.filter((member) => objectionTo(member) === undefined)
+    .sort((a, b) => b.rank - a.rank || capacity(b) - capacity(a));
+  if (eligible.length === 0) return refuse("NoClusterFit", "No member fits");
+
+  const constraints = placement.spreadConstraints ?? [];
+  const chosen = spread(eligible, constraints);
+  const unmet = constraints.find((each) => groupCount(chosen, each) < (request.ignoresMinimums ? 1 : minimumOf(each)));
+  if (unmet !== undefined) {
+    const wanted = `${minimumOf(unmet)} groups by ${unmet.spreadByField ?? "cluster"}`;
+    return refuse(
+      "NoClusterFit",
+      `The spread constraints ask for ${wanted}, and ${groupCount(chosen, unmet)} can be had`,
+    );
+  }
+
+  const shares = replicas === undefined || !divides ? undefined : divide(replicas, request, chosen);
+  if (shares === null) {
+    return refuse("Unschedulable", `The members have room for ${sum(chosen.map(capacity))} of ${replicas} replicas`);
+  }
+  const clusters = chosen.flatMap(({ name }, i): TargetCluster[] => {
+    if (replicas === undefined) return [{ name }];
+    const share = shares?.[i] ?? replicas;
+    return share > 0 || replicas === 0 ? [{ name, replicas: share }] : [];
+  });
+  return { clusters: clusters.sort((a, b) => a.name < b.name ? -1 : 1) };
+}
+
+function minimumOf({ minGroups }: SpreadConstraint): number {
+  return minGroups || 1;
+}
+
+function groupCount(members: readonly Candidate[], { spreadByField = "cluster" }: SpreadConstraint): number {
+  return new Set(members.flatMap(({ cluster }) => fieldValues(cluster, spreadByField))).size;
+}
+
+/** Takes members in their order: first those that a minimum of zones, regions or providers needs, then all that the maximums allow. */
+function spread(eligible: readonly Candidate[], constraints: readonly SpreadConstraint[]): Candidate[] {
+  if (constraints.length === 0) return [...eligible];
+  const chosen: Candidate[] = [];
+  const fits = (member: Candidate) =>
+    !chosen.includes(member) &&
+    constraints.every((each) =>
+      groupCount([member], each) > 0 && groupCount([...chosen, member], each) <= (each.maxGroups || Infinity)
+    );
+  for (const constraint of constraints.filter(({ spreadByField = "cluster" }) => spreadByField !== "cluster")) {
+    for (const member of eligible) {
+      const groups = groupCount(chosen, constraint);
+      if (groups >= minimumOf(constraint)) break;
+      if (fits(member) && groupCount([...chosen, member], constraint) > groups) chosen.push(member);
+    }
+  }
+  for (const member of eligible) if (fits(member)) chosen.push(member);
+  return eligible.filter((member) => chosen.includes(member));
+}
+
+/** Null if the members have too little room. */
+function divide(total: number, { placement, mode, salt }: Request, members: readonly Candidate[]): number[] | null {
+  const current = members.map((member) => member.current);
+  const { replicaDivisionPreference, weightPreference } = placement.replicaScheduling ?? {};
+  if (isDynamic(placement)) {
+    const aggregates = replicaDivisionPreference === "Aggregated";
+    return mode === "fresh"
+      ? fill(total, members.map(() => 0), members.map((member) => member.room + member.current), aggregates)
+      : fill(total, current, members.map((member) => member.room), aggregates);
+  }
+  const rules = weightPreference?.staticWeightList ?? [];
+  const weightOf = ({ cluster }: Candidate) =>
+    Math.max(0, ...rules.map(({ targetCluster, weight }) => matchesAffinity(targetCluster, cluster) ? weight : 0));
+  const turn = (member: Candidate) => (members.indexOf(member) + salt) % members.length;
+  const tieOrder = members.toSorted((a, b) =>
+    b.rank - a.rank || (mode === "fresh" ? 0 : b.current - a.current) || turn(a) - turn(b)
+  );
+  const apportioned = apportion(total, tieOrder.map(weightOf));
+  const shares = members.map((member) => apportioned[tieOrder.indexOf(member)] ?? 0);
+  return mode === "steady" ? approach(current, shares) : shares;
+}

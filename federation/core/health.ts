@@ -1,0 +1,76 @@
+/** Whether an object in a member does what it should, and whether it still is what the hub sent. */
+import { dig, isRecord, items, record, whole } from "../../api/json_value.ts";
+import type { Health, Kind, Template } from "../types.ts";
+import { keyOfKind, replicasOf } from "./kinds.ts";
+
+/** The entry of `status.conditions` with this type, or an empty object. */
+export function conditionIn(status: unknown, type: string): Record<string, unknown> {
+  return record(items(dig(status, "conditions")).find((condition) => dig(condition, "type") === type));
+}
+
+export function holds(status: unknown, type: string): boolean {
+  return conditionIn(status, type)["status"] === "True";
+}
+
+/** Kinds whose controller always reports `observedGeneration`, so that its absence means that nothing has happened yet. */
+const observedKinds = [
+  "/ReplicationController",
+  "apps/DaemonSet",
+  "apps/Deployment",
+  "apps/ReplicaSet",
+  "apps/StatefulSet",
+  "policy/PodDisruptionBudget",
+];
+
+/** Unknown while the member's controller has not seen the object's newest generation. */
+export function healthOf(kind: Kind, object: Readonly<Template>): Health {
+  const status = record(object["status"]);
+  const observed = status["observedGeneration"] ?? conditionIn(status, "Ready")["observedGeneration"] ??
+    (observedKinds.includes(keyOfKind(kind.info)) ? 0 : Infinity);
+  if (typeof observed === "number" && observed < (object.metadata?.generation ?? 0)) return "Unknown";
+  return isHealthy(kind, object, status) ? "Healthy" : "Unhealthy";
+}
+
+function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string, unknown>): boolean {
+  const wanted = replicasOf(kind, object);
+  const allAre = (count: number | undefined, ...fields: string[]) =>
+    fields.every((field) => whole(status[field]) === count);
+  switch (keyOfKind(kind.info)) {
+    case "apps/Deployment":
+      return allAre(wanted, "replicas", "updatedReplicas", "availableReplicas");
+    case "apps/StatefulSet": {
+      const strategy = dig(object, "spec", "updateStrategy");
+      const exempt = dig(strategy, "type") === "OnDelete"
+        ? Infinity
+        : whole(dig(strategy, "rollingUpdate", "partition"));
+      return allAre(wanted, "replicas", "availableReplicas") &&
+        whole(status["updatedReplicas"]) >= (wanted ?? 0) - exempt;
+    }
+    case "apps/ReplicaSet":
+    case "/ReplicationController":
+      return allAre(wanted, "replicas", "availableReplicas");
+    case "apps/DaemonSet":
+      return allAre(whole(status["desiredNumberScheduled"]), "updatedNumberScheduled", "numberAvailable");
+    case "batch/Job":
+      return !holds(status, "Failed");
+    case "/Pod":
+      return status["phase"] === "Succeeded" || holds(status, "Ready");
+    case "/PersistentVolumeClaim":
+      return status["phase"] === "Bound";
+    case "apiextensions.k8s.io/CustomResourceDefinition":
+      return holds(status, "Established");
+  }
+  if (!kind.isCustom) return true;
+  const isScaled = kind.scale === undefined || wanted === undefined ||
+    whole(dig(object, ...kind.scale.status)) === wanted;
+  const ready = conditionIn(status, "Ready")["status"];
+  // Many operators call a workload without replicas not Ready.
+  return isScaled && (ready === undefined || ready === "True" || wanted === 0);
+}
+
+/** Whether `actual` has every field of `wanted`. Lists may have more items, as when a webhook adds a container. */
+export function includesFields(actual: unknown, wanted: unknown): boolean {
+  if (Array.isArray(wanted)) return wanted.every((item, i) => includesFields(items(actual)[i], item));
+  if (!isRecord(wanted)) return actual === wanted || (actual === undefined && !wanted);
+  return Object.entries(wanted).every(([field, value]) => includesFields(dig(actual, field), value));
+}

@@ -1,0 +1,131 @@
+/** What the hub knows of each kind: where its replicas and its pod spec are, what it depends on, and whether it may move. */
+import { representative } from "../../api/custom_resources.ts";
+import type { CustomResourceDefinition, Pod } from "../../api/gen/types.ts";
+import { dig, isRecord, items, record, setOwn, text } from "../../api/json_value.ts";
+import { podReferences } from "../../api/pod_references.ts";
+import { podRequests } from "../../api/pods.ts";
+import { preferred, type ResourceInfo } from "../../api/resources.ts";
+import type { Kind, Template } from "../types.ts";
+import type { Requests } from "./capacity.ts";
+import { kindKey } from "./names.ts";
+
+const templateSpec = ["spec", "template", "spec"];
+const replicas = { spec: ["spec", "replicas"], status: ["status", "replicas"] };
+
+const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
+  "/Pod": ["spec"],
+  "/ReplicationController": templateSpec,
+  "apps/DaemonSet": templateSpec,
+  "apps/Deployment": templateSpec,
+  "apps/ReplicaSet": templateSpec,
+  "apps/StatefulSet": templateSpec,
+  "batch/Job": templateSpec,
+  "batch/CronJob": ["spec", "jobTemplate", ...templateSpec],
+};
+
+const scales: Readonly<Record<string, Kind["scale"]>> = {
+  "/ReplicationController": replicas,
+  "apps/Deployment": replicas,
+  "apps/ReplicaSet": replicas,
+  "apps/StatefulSet": replicas,
+  "batch/Job": { spec: ["spec", "parallelism"], status: ["status", "active"] },
+};
+
+export function keyOfKind({ group, kind }: Pick<ResourceInfo, "group" | "kind">): string {
+  return `${group}/${kind}`;
+}
+
+export const builtInKinds: ReadonlyMap<string, Kind> = new Map(preferred.map((info) => {
+  const scale = scales[keyOfKind(info)];
+  return [keyOfKind(info), { info, isCustom: false, ...(scale && { scale }) }];
+}));
+
+/** A CRD's stored version, whose replicas are those of its `scale` subresource. Undefined until it is established. */
+export function customKind(definition: Readonly<CustomResourceDefinition>): Kind | undefined {
+  const info = representative(definition);
+  if (info === null) return undefined;
+  const scale = definition.spec.versions.find(({ name }) => name === info.version)?.subresources?.scale;
+  const path = (jsonPath: string) => jsonPath.split(".").slice(1);
+  return {
+    info,
+    isCustom: true,
+    ...(scale && { scale: { spec: path(scale.specReplicasPath), status: path(scale.statusReplicasPath) } }),
+  };
+}
+
+/** Undefined for an object without replicas. */
+export function replicasOf({ scale }: Kind, object: Readonly<Template>): number | undefined {
+  const count = scale && dig(object, ...scale.spec);
+  return typeof count === "number" && Number.isSafeInteger(count) && count >= 0 ? count : undefined;
+}
+
+/** Sets a field, and creates the objects on the way to it. */
+export function setPath(object: Template, path: readonly string[], value: unknown): void {
+  let parent = object;
+  for (const field of path.slice(0, -1)) {
+    if (!Object.hasOwn(parent, field) || !isRecord(parent[field])) setOwn(parent, field, {});
+    parent = record(parent[field]);
+  }
+  setOwn(parent, path.at(-1) ?? "", value);
+}
+
+/** The pod spec inside the object, not a copy. Undefined for a kind that runs no pods, and for custom kinds. */
+export function podSpecOf(object: Readonly<Template>): Record<string, unknown> | undefined {
+  const path = podSpecPaths[kindKey(object)];
+  return path && record(dig(object, ...path));
+}
+
+export function requestsOf(object: Readonly<Template>): Requests {
+  return podRequests({ spec: { containers: [], ...podSpecOf(object) } } as Pod);
+}
+
+export const dependencyKinds: readonly string[] = [
+  "/ConfigMap",
+  "/Secret",
+  "/PersistentVolumeClaim",
+  "/ServiceAccount",
+];
+
+/** The template keys of what the object needs in its own namespace. */
+export function dependenciesOf(object: Readonly<Template>): string[] {
+  const keys = (kind: string, names: readonly string[]) =>
+    names.filter((name) => name !== "").map((name) => `/${kind}/${object.metadata?.namespace}/${name}`);
+  if (kindKey(object) === "networking.k8s.io/Ingress") {
+    return [...new Set(keys("Secret", items(dig(object, "spec", "tls")).map((tls) => text(dig(tls, "secretName")))))];
+  }
+  const spec = podSpecOf(object);
+  if (spec === undefined) return [];
+  const pod: Template = { spec };
+  const all = [
+    ...keys("ConfigMap", podReferences.configmaps(pod)),
+    ...keys("Secret", podReferences.secrets(pod)),
+    ...keys("PersistentVolumeClaim", claimsOf(spec)),
+    ...keys("ServiceAccount", [text(spec["serviceAccountName"])].filter((name) => name !== "default")),
+  ];
+  return [...new Set(all)].sort();
+}
+
+function claimsOf(podSpec: unknown): string[] {
+  return items(dig(podSpec, "volumes")).map((volume) => text(dig(volume, "persistentVolumeClaim", "claimName")))
+    .filter((name) => name !== "");
+}
+
+/**
+ * `free`: a failover may move it. `stateful`: only if the policy says so, because data stays behind. `fixed`: never, because the
+ * copy in the silent member could not be scaled down, or its work would be done twice.
+ */
+export type Mobility = "free" | "stateful" | "fixed";
+
+/** Groups whose custom kinds only describe routes to Services. */
+const routingGroups = ["multicluster.x-k8s.io", "gateway.networking.k8s.io"];
+const statefulKinds = ["apps/StatefulSet", "/PersistentVolumeClaim", "/PersistentVolume"];
+
+export function mobilityOf(kind: Kind, object: Readonly<Template>): Mobility {
+  const key = keyOfKind(kind.info);
+  const podSpec = podSpecOf(object);
+  const isScalable = replicasOf(kind, object) !== undefined;
+  if (key === "batch/Job" || (podSpec !== undefined && !isScalable)) return "fixed";
+  if (statefulKinds.includes(key) || claimsOf(podSpec).length > 0) return "stateful";
+  // Nothing tells what an operator keeps for a custom resource.
+  return kind.isCustom && !isScalable && !routingGroups.includes(kind.info.group) ? "stateful" : "free";
+}

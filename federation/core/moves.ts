@@ -1,0 +1,121 @@
+/** Gets from one choice of members to the next without a dip: a member keeps its replicas until their successors are healthy. */
+import { formatTime, parseTime } from "../../api/time.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import { gracePeriodSeconds } from "../limits.ts";
+import type { Assignment, EvictionTask, PurgeMode, TargetCluster } from "../types.ts";
+import { termsOf } from "./choose.ts";
+import { managerName } from "./names.ts";
+import { matchesAffinity } from "./select.ts";
+import { effectiveReplicas, holdersOf, type Situation } from "./situation.ts";
+
+export type MoveReason = EvictionTask["reason"];
+
+/** -1 for a member that is not listed, so that an object without replicas compares as well. */
+function shareOf(clusters: readonly TargetCluster[] | undefined, member: string): number {
+  const found = clusters?.find(({ name }) => name === member);
+  return found === undefined ? -1 : found.replicas ?? 0;
+}
+
+/** Whether a member that must give up replicas before others get them has yet to confirm it. A silent one cannot. */
+export function isPurging({ previous, members }: Situation): boolean {
+  return (previous.gracefulEvictionTasks ?? []).some(({ fromCluster, purgeMode }) => {
+    const member = members.find(({ name }) => name === fromCluster);
+    return purgeMode === "Directly" && member?.isReady === true &&
+      member.healthyAt !== effectiveReplicas(previous, fromCluster);
+  });
+}
+
+/**
+ * The assignment that leads to `clusters`.
+ * @param reasonOf why a member loses replicas
+ */
+export function moveTo(
+  situation: Situation,
+  clusters: TargetCluster[],
+  reasonOf: (member: string) => MoveReason,
+): Assignment {
+  const { previous, members, replicas } = situation;
+  const before = previous.clusters ?? [];
+  const gains = clusters.some(({ name }) => shareOf(clusters, name) > shareOf(before, name));
+  const losers = !gains ? [] : members.filter(({ name }) => shareOf(clusters, name) < shareOf(before, name));
+  const added = losers.map(({ name }) => newTask(situation, name, reasonOf(name)));
+
+  const purged = added.filter(({ purgeMode, fromCluster }) =>
+    purgeMode === "Directly" && replicas !== undefined &&
+    losers.some(({ name, isReady }) => name === fromCluster && isReady)
+  );
+  if (purged.length > 0) {
+    // The first of two steps: those members are scaled down, and the next decision gives the replicas to others.
+    const reduced = before.flatMap((each) =>
+      purged.some(({ fromCluster }) => fromCluster === each.name)
+        ? clusters.filter(({ name }) => name === each.name)
+        : each
+    );
+    return assignment(situation, reduced, purged);
+  }
+
+  const kept = (previous.gracefulEvictionTasks ?? []).filter((task) =>
+    members.some(({ name }) => name === task.fromCluster) && !losers.some(({ name }) => name === task.fromCluster) &&
+    !isOver(task, situation, clusters)
+  );
+  const tasks = [...kept, ...added].filter(({ purgeMode }) => purgeMode !== "Directly")
+    // A workload that is scaled down meanwhile keeps no more than it has in all.
+    .map((task) => task.replicas === undefined ? task : { ...task, replicas: Math.min(task.replicas, replicas ?? 0) })
+    .filter((task) => (task.replicas ?? 0) > shareOf(clusters, task.fromCluster));
+  return assignment(situation, clusters, tasks);
+}
+
+function newTask({ settings, previous, replicas, now }: Situation, member: string, reason: MoveReason): EvictionTask {
+  const { application, cluster } = settings.failover ?? {};
+  const behavior = reason === "ApplicationFailure" ? application : cluster;
+  const purgeMode: PurgeMode = behavior?.purgeMode ?? "Gracefully";
+  const seconds = reason === "ApplicationFailure" ? application?.gracePeriodSeconds : undefined;
+  return omitUndefined({
+    fromCluster: member,
+    replicas: replicas === undefined || purgeMode === "Directly" ? undefined : effectiveReplicas(previous, member),
+    reason,
+    producer: managerName,
+    purgeMode,
+    creationTimestamp: formatTime(now),
+    // A failback is a convenience, and never worth the loss of replicas that work.
+    gracePeriodSeconds: purgeMode === "Gracefully" && reason !== "Failback" ? seconds ?? gracePeriodSeconds : undefined,
+    suppressDeletion: purgeMode === "Never" ? true : undefined,
+  });
+}
+
+/** When the task's grace period ends, in milliseconds since the epoch. */
+export function deadlineOf({ creationTimestamp, gracePeriodSeconds = Infinity }: EvictionTask): number {
+  return (parseTime(creationTimestamp) ?? 0) + gracePeriodSeconds * 1000;
+}
+
+function isOver(
+  task: EvictionTask,
+  { members, hasQuorum, now }: Situation,
+  clusters: readonly TargetCluster[],
+): boolean {
+  if (task.suppressDeletion !== undefined) return !task.suppressDeletion;
+  if (clusters.length === 0) return false;
+  if (hasQuorum && now >= deadlineOf(task)) return true;
+  return clusters.every(({ name, replicas = 0 }) => {
+    const member = members.find((each) => each.name === name);
+    return member?.isReady === true && (member.healthyAt ?? -1) >= replicas;
+  });
+}
+
+function assignment(situation: Situation, clusters: TargetCluster[], tasks: EvictionTask[]): Assignment {
+  const { previous, members, settings, mobility, replicas } = situation;
+  const active = holdersOf({ clusters, gracefulEvictionTasks: tasks });
+  // What can neither be scaled to zero nor holds data stays only where a failback may need it.
+  const retains = replicas !== undefined || mobility === "stateful" ||
+    (mobility === "free" && settings.failover?.cluster !== undefined);
+  const holders = holdersOf(previous);
+  const retained = members.filter(({ name, cluster }) =>
+    retains && holders.includes(name) && !active.includes(name) &&
+    termsOf(settings.placement ?? {}).some((term) => matchesAffinity(term, cluster))
+  ).map(({ name }) => name);
+  return {
+    clusters,
+    ...(tasks.length > 0 && { gracefulEvictionTasks: tasks }),
+    ...(retained.length > 0 && { retainedClusters: retained }),
+  };
+}

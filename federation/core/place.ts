@@ -1,0 +1,179 @@
+/** Decides where a template is to be: the first placement, scaling, failover and failback. What stands is kept. */
+import type { NewCondition } from "../../api/conditions.ts";
+import { equalJson } from "../../api/json_value.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import { maxWaitMs, movePollMs } from "../limits.ts";
+import type { Assignment, BindingSpec, TargetCluster } from "../types.ts";
+import { type Candidate, type Choice, choose, isDivided, type Refusal, type Request, termsOf } from "./choose.ts";
+import { sum } from "./divide.ts";
+import { deadlineOf, isPurging, type MoveReason, moveTo } from "./moves.ts";
+import { matchesAffinity } from "./select.ts";
+import {
+  failbackWaitMs,
+  failsBack,
+  healthObjection,
+  lastingObjection,
+  mayMove,
+  type MemberView,
+  type Situation,
+  verdictOn,
+} from "./situation.ts";
+
+export interface Decision {
+  /** With the placement and the replicas that it was made for. After a refusal those are the previous ones. */
+  readonly assignment: Assignment & Pick<BindingSpec, "placement" | "replicas" | "rescheduleTriggeredAt">;
+  readonly refusal?: Refusal;
+  /** Why replicas stay where they are although something is wrong, or wait to return. */
+  readonly waiting?: Pick<NewCondition, "reason" | "message">;
+  /** Set when this decision starts a failover or a failback. */
+  readonly move?: { readonly reason: "Failover" | "Failback"; readonly message: string };
+  /** The decision may change with time alone. */
+  readonly requeueMs?: number;
+}
+
+export function place(situation: Situation): Decision {
+  const { previous, settings: { placement = {} }, replicas, members } = situation;
+  if (isPurging(situation)) return { assignment: keep(situation, holdingsOf(previous)) };
+
+  const current = (previous.clusters ?? []).filter(({ name }) => members.some((member) => member.name === name));
+  const holds = (member: MemberView) => current.some(({ name }) => name === member.name);
+  const verdicts = members.filter(holds).flatMap((member) => {
+    const verdict = verdictOn(member, situation);
+    return verdict === undefined ? [] : [{ name: member.name, ...verdict }];
+  });
+  const evictions = verdicts.filter((verdict) => "evicts" in verdict);
+  const objectionTo = (member: MemberView) =>
+    holds(member) ? undefined : lastingObjection(member, situation) ?? healthObjection(member, situation);
+
+  const isEdited = !equalJson(previous.placement ?? {}, placement) || previous.rescheduleTriggeredAt !== undefined;
+  const home = failsBack(situation) && !isEdited ? previous.homeClusters ?? [] : [];
+  const awaited = members.filter((member) => home.includes(member.name) && !holds(member));
+  const returning = awaited.filter((member) => objectionTo(member) === undefined);
+  const isFresh = isEdited || returning.length > 0;
+  const divides = isDivided(placement, replicas);
+  const term = currentTerm(situation, current);
+  const request: Request = {
+    placement,
+    replicas,
+    salt: situation.salt,
+    firstTerm: isFresh ? 0 : Math.max(0, term),
+    mode: isFresh ? "fresh" : mayMove(situation) ? "usual" : "steady",
+  };
+  const ranksHolders = previous.rescheduleTriggeredAt === undefined;
+  const candidates = (objection: (member: MemberView) => string | undefined): Candidate[] =>
+    members.map((member) => ({
+      ...member,
+      current: current.find(({ name }) => name === member.name)?.replicas ?? 0,
+      rank: 2 * Number(home.includes(member.name)) + Number(ranksHolders && holds(member)),
+      objection: objection(member),
+    }));
+
+  const isEvicted = (member: MemberView) => evictions.some(({ name }) => name === member.name);
+  const escape = evictions.length === 0 ? undefined : choose(
+    { ...request, ignoresMinimums: divides },
+    candidates((member) => isEvicted(member) ? "is being evacuated" : objectionTo(member)),
+  );
+  // Duplicated replicas leave a member only for one that had none.
+  const escapes = escape !== undefined && "clusters" in escape &&
+    (divides || escape.clusters.some(({ name }) => !current.some((each) => each.name === name)));
+  const stands = divides && !isFresh && term >= 0 && current.length > 0 &&
+    sum(current.map((each) => each.replicas ?? 0)) === replicas && previous.replicas === replicas;
+  // While a failover lasts, the workload can still be scaled on the members that are left.
+  const usual = { ...request, ignoresMinimums: divides && awaited.length > returning.length };
+  const choice: Choice = escapes ? escape : stands ? { clusters: current } : choose(usual, candidates(objectionTo));
+  const clusters = "clusters" in choice ? choice.clusters : current;
+
+  const reasonOf = (member: string): MoveReason =>
+    evictions.find(({ name }) => name === member)?.evicts ?? (returning.length > 0 ? "Failback" : "Rescheduled");
+  const moved = moveTo(situation, clusters, reasonOf);
+  const isComplete = "clusters" in choice && moved.clusters === clusters;
+  const isUnavailable = (member: MemberView) =>
+    !clusters.some(({ name }) => name === member.name) && (isEvicted(member) || objectionTo(member) !== undefined);
+  const homeClusters = !failsBack(situation) ? [] : !isComplete || (stands && !escapes) ? home : homeOf(
+    request,
+    candidates((member) =>
+      holds(member) || home.includes(member.name) ? undefined : lastingObjection(member, situation)
+    ),
+    members.filter(isUnavailable).map(({ name }) => name),
+  );
+  const next = { ...moved, ...(homeClusters.length > 0 && { homeClusters }) };
+
+  const stuck = escapes ? undefined : evictions[0];
+  const staying = verdicts.find((verdict) => "stays" in verdict);
+  const absent = members.filter((member) => homeClusters.includes(member.name) && isUnavailable(member));
+  const waiting = stuck !== undefined
+    ? { reason: "NoPlaceToGo", message: `${stuck.message}, but no other member can take its replicas` }
+    : staying !== undefined
+    ? { reason: staying.stays, message: staying.message }
+    : absent[0] &&
+      { reason: "AwaitingFailback", message: `${absent[0].name} ${objectionTo(absent[0]) ?? "is being evacuated"}` };
+  const waitMs = Math.min(
+    ...verdicts.map((verdict) => "stays" in verdict ? verdict.waitMs : Infinity),
+    ...absent.filter(({ isReady }) => isReady).map((member) => failbackWaitMs(member, situation.settings)).filter((
+      ms,
+    ) => ms > 0),
+    ...(next.gracefulEvictionTasks ?? []).map((task) => deadlineOf(task) - situation.now).filter((ms) => ms > 0),
+  );
+  return omitUndefined({
+    assignment: isComplete ? omitUndefined({ ...next, placement, replicas }) : keep(situation, next),
+    refusal: "refusal" in choice ? choice.refusal : undefined,
+    waiting,
+    move: isComplete ? moveOf(escapes ? evictions : [], returning, clusters) : undefined,
+    requeueMs: waitMs < Infinity ? Math.min(Math.max(movePollMs, waitMs), maxWaitMs) : undefined,
+  });
+}
+
+/** The index of the first group of members that holds all replicas; -1 if the policy no longer names one of their members. */
+export function currentTerm(
+  { settings, members }: { settings: Situation["settings"]; members: readonly Pick<MemberView, "name" | "cluster">[] },
+  current: readonly TargetCluster[],
+): number {
+  const holders = members.filter((member) => current.some(({ name }) => name === member.name));
+  return termsOf(settings.placement ?? {}).findIndex((term) =>
+    holders.every(({ cluster }) => matchesAffinity(term, cluster))
+  );
+}
+
+/** The members that would be chosen if all were healthy, provided that one of them is not. */
+function homeOf(request: Request, allHealthy: readonly Candidate[], unavailable: readonly string[]): string[] {
+  if (unavailable.length === 0) return [];
+  const ideal = choose({ ...request, firstTerm: 0, mode: "fresh" }, allHealthy);
+  const names = ("clusters" in ideal ? ideal.clusters : allHealthy.filter(({ rank }) => rank > 0)).map(({ name }) =>
+    name
+  );
+  return names.some((name) => unavailable.includes(name)) ? names : [];
+}
+
+function moveOf(
+  evictions: readonly { readonly message: string }[],
+  returning: readonly MemberView[],
+  clusters: readonly TargetCluster[],
+): Decision["move"] {
+  const now = `now on ${describeClusters(clusters)}`;
+  if (evictions.length > 0) {
+    return {
+      reason: "Failover",
+      message: `${evictions.map(({ message }) => message).join("; ")}: ${now}`,
+    };
+  }
+  const back = returning.filter((member) => clusters.some(({ name }) => name === member.name));
+  return back.length === 0
+    ? undefined
+    : { reason: "Failback", message: `${back.map(({ name }) => name).join(", ")} is back: ${now}` };
+}
+
+export function describeClusters(clusters: readonly TargetCluster[]): string {
+  return clusters.map(({ name, replicas }) => replicas === undefined ? name : `${name} (${replicas})`).join(", ");
+}
+
+export function holdingsOf(
+  { clusters, gracefulEvictionTasks, retainedClusters, homeClusters }: Assignment,
+): Assignment {
+  return omitUndefined({ clusters, gracefulEvictionTasks, retainedClusters, homeClusters });
+}
+
+/** An assignment that does not fulfil the request yet, so that the next decision tries again. */
+function keep({ previous }: Situation, assignment: Assignment): Decision["assignment"] {
+  const { placement, replicas, rescheduleTriggeredAt } = previous;
+  return omitUndefined({ ...assignment, placement, replicas, rescheduleTriggeredAt });
+}

@@ -1,0 +1,62 @@
+/** Removes from a template what belongs to the hub, so that a member allots its own. */
+import { clone, dig, items, record, text } from "../../api/json_value.ts";
+import type { ObjectMeta } from "../../api/meta.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import type { Template } from "../types.ts";
+import { kindKey } from "./names.ts";
+
+const hubAnnotations = ["kubectl.kubernetes.io/last-applied-configuration", "deployment.kubernetes.io/revision"];
+const jobLabels = ["controller-uid", "batch.kubernetes.io/controller-uid"];
+
+/** Returns a copy. */
+export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Template>): Template {
+  const { name, namespace, labels, annotations } = metadata;
+  const object = clone({
+    ...fields,
+    metadata: omitUndefined({ name, namespace, labels: labels ?? {}, annotations: annotations ?? {} }),
+  }) as Template;
+  remove(object.metadata?.annotations, hubAnnotations);
+  switch (kindKey(object)) {
+    case "/Service":
+      pruneService(record(object["spec"]), metadata);
+      break;
+    case "batch/Job":
+      if (dig(object, "spec", "manualSelector") === true) break;
+      remove(object["spec"], ["selector"]);
+      remove(object.metadata?.labels, jobLabels);
+      remove(dig(object, "spec", "template", "metadata", "labels"), jobLabels);
+      break;
+    case "/Namespace":
+      remove(object, ["spec"]);
+      break;
+    case "/Secret":
+      // Its token is valid on the hub.
+      if (object["type"] !== "kubernetes.io/service-account-token") break;
+      remove(object, ["data"]);
+      remove(object.metadata?.annotations, ["kubernetes.io/service-account.uid"]);
+      break;
+    case "rbac.authorization.k8s.io/ClusterRole":
+      if (object["aggregationRule"] !== undefined) remove(object, ["rules"]);
+      break;
+  }
+  return object;
+}
+
+function remove(object: unknown, fields: readonly string[]): void {
+  for (const field of fields) delete record(object)[field];
+}
+
+/** Ports and IP families that a user chose have a field manager. Those that the hub's apiserver allotted have none. */
+function pruneService(spec: Record<string, unknown>, { managedFields = [] }: ObjectMeta): void {
+  const isChosen = (...path: string[]) =>
+    managedFields.some(({ fieldsV1 }) => dig(fieldsV1, "f:spec", ...path) !== undefined);
+  if (spec["clusterIP"] !== "None") remove(spec, ["clusterIP"]);
+  remove(spec, [
+    "clusterIPs",
+    ...["healthCheckNodePort", "ipFamilies", "ipFamilyPolicy"].filter((each) => !isChosen(`f:${each}`)),
+  ]);
+  for (const port of items(spec["ports"]).map(record)) {
+    const key = `k:${JSON.stringify({ port: port["port"], protocol: text(port["protocol"]) })}`;
+    if (!isChosen("f:ports", key, "f:nodePort")) remove(port, ["nodePort"]);
+  }
+}

@@ -1,0 +1,80 @@
+/** Turns a template and its binding into the Work for one member. */
+import { dig, record } from "../../api/json_value.ts";
+import { omitUndefined } from "../../base/objects.ts";
+import type { BindingSpec, Cluster, Kind, OverridePolicy, Template, Work } from "../types.ts";
+import { isDivided } from "./choose.ts";
+import { apportion } from "./divide.ts";
+import { replicasOf, setPath } from "./kinds.ts";
+import { conflictAnnotation, kindKey, managedLabel, templateUidAnnotation } from "./names.ts";
+import { override } from "./override.ts";
+import { prune } from "./prune.ts";
+import { effectiveReplicas, holdersOf } from "./situation.ts";
+
+export interface Rendering {
+  readonly kind: Kind;
+  readonly template: Readonly<Template>;
+  readonly binding: Readonly<BindingSpec>;
+  readonly overrides: readonly Readonly<OverridePolicy>[];
+}
+
+/** The members that are to have the object, for its own policy or for a workload that depends on it. */
+export function destinationsOf(binding: Readonly<BindingSpec>): string[] {
+  const required = (binding.requiredBy ?? []).flatMap(({ clusters }) => clusters.map(({ name }) => name));
+  return [...new Set([...holdersOf(binding), ...required])].sort();
+}
+
+export function manifestOf({ spec }: Readonly<Work>): Readonly<Template> {
+  return spec.workload.manifests[0] ?? {};
+}
+
+/** The uid of the template that an object in a member, or a Work's manifest, was made from. */
+export function originOf({ metadata }: Readonly<Template>): string | undefined {
+  return metadata?.annotations?.[templateUidAnnotation];
+}
+
+/** @param existing the member's Work, if it has one @throws OverrideError */
+export function render(
+  { kind, template, binding, overrides }: Rendering,
+  cluster: Readonly<Cluster>,
+  existing: Readonly<Work> | undefined,
+): Work["spec"] {
+  const member = cluster.metadata?.name ?? "";
+  let manifest = prune(template);
+  const replicas = replicasOf(kind, template) === undefined ? undefined : effectiveReplicas(binding, member);
+  if (kind.scale !== undefined && replicas !== undefined) setPath(manifest, kind.scale.spec, replicas);
+  if (kindKey(template) === "batch/Job") divideCompletions(manifest, binding, member, existing);
+  manifest = override(manifest, overrides, cluster);
+  // No override keeps replicas alive in a member that was evacuated.
+  if (kind.scale !== undefined && replicas === 0 && binding.replicas !== 0) setPath(manifest, kind.scale.spec, 0);
+
+  // As in Karmada, the template's annotation wins over its policy.
+  const resolution = template.metadata?.annotations?.[conflictAnnotation] ??
+    (binding.conflictResolution ?? "Abort").toLowerCase();
+  setPath(manifest, ["metadata", "labels", managedLabel], "true");
+  setPath(manifest, ["metadata", "annotations", templateUidAnnotation], template.metadata?.uid);
+  setPath(manifest, ["metadata", "annotations", conflictAnnotation], resolution);
+  const { dispatching, dispatchingOnClusters } = binding.suspension ?? {};
+  return omitUndefined({
+    workload: { manifests: [manifest] },
+    resource: kind.info.resource,
+    replicas,
+    suspendDispatching: dispatching || dispatchingOnClusters?.clusterNames?.includes(member) || undefined,
+    preserveResourcesOnDeletion: binding.preserveResourcesOnDeletion || undefined,
+  });
+}
+
+/** A Job's completions are divided as its parallelism is. They are immutable, so a member keeps those that it first got. */
+function divideCompletions(
+  job: Template,
+  binding: Readonly<BindingSpec>,
+  member: string,
+  existing?: Readonly<Work>,
+): void {
+  const spec = record(job["spec"]);
+  const { completions } = spec;
+  const { clusters = [], placement = {}, replicas } = binding;
+  if (typeof completions !== "number" || !isDivided(placement, replicas)) return;
+  const shares = apportion(completions, clusters.map((each) => each.replicas ?? 0));
+  spec["completions"] = (existing && dig(manifestOf(existing), "spec", "completions")) ??
+    shares[clusters.findIndex(({ name }) => name === member)] ?? 0;
+}

@@ -1,0 +1,165 @@
+/** Which objects may be propagated, and which policies apply to one. */
+import { dig, text } from "../../api/json_value.ts";
+import { lenientSelector, matchesSelector } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import type { LabelSelector } from "../../api/gen/types.ts";
+import type {
+  Cluster,
+  ClusterAffinity,
+  OverridePolicy,
+  PropagationPolicy,
+  ResourceSelector,
+  Template,
+} from "../types.ts";
+import { clusterPolicyAnnotation, kindKey, policyAnnotation, skipNamespaceLabel, summaryLabel } from "./names.ts";
+
+/** Each cluster has its own system namespaces, and the hub keeps the members' credentials in one of Karmada's. */
+function isReserved(namespace: string): boolean {
+  return namespace.startsWith("kube-") || namespace.startsWith("karmada-");
+}
+
+export function isPropagatedKind(key: string): boolean {
+  const group = key.slice(0, key.indexOf("/"));
+  return !group.endsWith(".karmada.io") && !["/Event", "events.k8s.io/Event", "/Node"].includes(key);
+}
+
+/** False for the hub's own objects, which no policy may send to a member. */
+export function isPropagated(template: Readonly<Template>): boolean {
+  const { namespace = "", name = "", labels = {} } = template.metadata ?? {};
+  if (isReserved(namespace) || Object.hasOwn(labels, summaryLabel)) return false;
+  switch (kindKey(template)) {
+    case "/Namespace":
+      return !isReserved(name) && name !== "default";
+    case "/ConfigMap":
+      return name !== "kube-root-ca.crt";
+    case "/Service":
+    case "/Endpoints":
+      return namespace !== "default" || name !== "kubernetes";
+    case "discovery.k8s.io/EndpointSlice":
+      return (namespace !== "default" || name !== "kubernetes") &&
+        labels["endpointslice.kubernetes.io/managed-by"] !== "federation.sauropod.dev";
+    case "apiextensions.k8s.io/CustomResourceDefinition":
+      return isPropagatedKind(`${text(dig(template, "spec", "group"))}/`);
+    default:
+      return true;
+  }
+}
+
+/** An invalid selector selects nothing. */
+function matchesLabels(selector: LabelSelector, { metadata }: Readonly<KubeObject>): boolean {
+  const parsed = lenientSelector(selector);
+  return parsed !== undefined && matchesSelector(parsed, metadata?.labels);
+}
+
+/** 0 if no selector matches; otherwise 3 for a match by name, 2 by labels, and 1 by kind alone. */
+function precision(policy: Readonly<KubeObject>, selectors: readonly ResourceSelector[], template: Readonly<Template>) {
+  const { namespace, name } = template.metadata ?? {};
+  const own = policy.metadata?.namespace;
+  // A namespaced policy reaches neither other namespaces nor cluster-scoped objects.
+  if (own !== undefined && own !== namespace) return 0;
+  const each = selectors.map((selector) => {
+    if (kindKey(selector) !== kindKey(template) || (selector.namespace && selector.namespace !== namespace)) return 0;
+    if (selector.name) return selector.name === name ? 3 : 0;
+    return selector.labelSelector === undefined ? 1 : matchesLabels(selector.labelSelector, template) ? 2 : 0;
+  });
+  return Math.max(0, ...each);
+}
+
+/** The index values under which a policy is found: `KIND/NAMESPACE/NAME` of each selector, with what it leaves open empty. */
+export function selectorKeys(policy: Readonly<PropagationPolicy | OverridePolicy>): string[] {
+  const own = policy.metadata?.namespace;
+  const { resourceSelectors = [] } = policy.spec;
+  if (resourceSelectors.length === 0) return [`*/*/${own ?? ""}/`];
+  const keys = resourceSelectors.map((each) => `${kindKey(each)}/${own ?? each.namespace ?? ""}/${each.name ?? ""}`);
+  return [...new Set(keys)];
+}
+
+/** The values of {@linkcode selectorKeys} that may select the template. */
+export function keysSelecting(template: Readonly<Template>): string[] {
+  const { namespace = "", name = "" } = template.metadata ?? {};
+  const kind = kindKey(template);
+  return [...new Set([namespace, ""])].flatMap((
+    where,
+  ) => [`${kind}/${where}/${name}`, `${kind}/${where}/`, `*/*/${where}/`]);
+}
+
+/** Namespaces go to every member without a policy. It has no name, so no annotation claims it. */
+const namespacePolicy: PropagationPolicy = {
+  spec: { resourceSelectors: [], placement: { clusterTolerations: [{ operator: "Exists" }] } },
+};
+
+/** The annotations by which a binding names its policy. */
+export function claimOf({ metadata }: Readonly<PropagationPolicy>): Record<string, string> {
+  if (metadata?.name === undefined) return {};
+  return { [metadata.namespace === undefined ? clusterPolicyAnnotation : policyAnnotation]: metadata.name };
+}
+
+/**
+ * Karmada's order: a namespaced policy before a cluster-wide one, then the priority, the more precise selector, and the name.
+ * The policy that the binding names keeps the template while it selects it, unless one that outranks it asks to preempt.
+ */
+export function policyOf(
+  template: Readonly<Template>,
+  candidates: readonly Readonly<PropagationPolicy>[],
+  binding: Readonly<KubeObject> | undefined,
+): Readonly<PropagationPolicy> | undefined {
+  const outranks = (a: PropagationPolicy, b: PropagationPolicy) =>
+    Number(a.metadata?.namespace !== undefined) - Number(b.metadata?.namespace !== undefined) ||
+    (a.spec.priority ?? 0) - (b.spec.priority ?? 0);
+  const ranked = candidates.map((policy) => ({
+    policy,
+    precision: precision(policy, policy.spec.resourceSelectors, template),
+  }))
+    .filter((each) => each.precision > 0)
+    .sort((a, b) => outranks(b.policy, a.policy) || b.precision - a.precision || compareNames(a.policy, b.policy))
+    .map(({ policy }) => policy);
+  const annotations = binding?.metadata?.annotations ?? {};
+  const holder = ranked.find((policy) =>
+    Object.entries(claimOf(policy)).some(([key, name]) => annotations[key] === name)
+  );
+  if (holder !== undefined) {
+    return ranked.find((each) => each.spec.preemption === "Always" && outranks(each, holder) > 0) ?? holder;
+  }
+  const isAutomatic = kindKey(template) === "/Namespace" && template.metadata?.labels?.[skipNamespaceLabel] !== "true";
+  return ranked[0] ?? (isAutomatic ? namespacePolicy : undefined);
+}
+
+/** In the order in which they apply: cluster-wide before namespaced, the more precise later, and then by name. */
+export function overridesOf(
+  template: Readonly<Template>,
+  candidates: readonly Readonly<OverridePolicy>[],
+): Readonly<OverridePolicy>[] {
+  const scope = (policy: OverridePolicy) => Number(policy.metadata?.namespace !== undefined);
+  return [...new Set(candidates)].map((policy) => {
+    const { resourceSelectors = [] } = policy.spec;
+    const all = [{ apiVersion: template.apiVersion ?? "", kind: template.kind ?? "" }];
+    return { policy, precision: precision(policy, resourceSelectors.length > 0 ? resourceSelectors : all, template) };
+  }).filter((each) => each.precision > 0)
+    .sort((a, b) => scope(a.policy) - scope(b.policy) || a.precision - b.precision || compareNames(a.policy, b.policy))
+    .map(({ policy }) => policy);
+}
+
+function compareNames(a: Readonly<KubeObject>, b: Readonly<KubeObject>): number {
+  const [first = "", second = ""] = [a.metadata?.name, b.metadata?.name];
+  return first < second ? -1 : Number(first > second);
+}
+
+/** The values of a member's provider, region or zone. A member may span several zones. */
+export function fieldValues({ metadata, spec }: Readonly<Cluster>, field: string): string[] {
+  const values = field === "zone"
+    ? spec.zones ?? [spec.zone]
+    : [field === "region" ? spec.region : field === "provider" ? spec.provider : metadata?.name];
+  return values.filter((value): value is string => Boolean(value));
+}
+
+export function matchesAffinity(affinity: ClusterAffinity | undefined, cluster: Readonly<Cluster>): boolean {
+  const { clusterNames = [], exclude = [], labelSelector, fieldSelector } = affinity ?? {};
+  const name = cluster.metadata?.name ?? "";
+  if (exclude.includes(name) || (clusterNames.length > 0 && !clusterNames.includes(name))) return false;
+  if (labelSelector !== undefined && !matchesLabels(labelSelector, cluster)) return false;
+  return (fieldSelector?.matchExpressions ?? []).every(({ key, operator, values = [] }) => {
+    const own = fieldValues(cluster, key);
+    const listed = (value: string) => values.includes(value);
+    return operator === "In" ? own.length > 0 && own.every(listed) : !own.some(listed);
+  });
+}

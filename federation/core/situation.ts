@@ -1,0 +1,150 @@
+/** What a placement is decided from, and what follows from it for each member: must replicas leave, and may new ones come. */
+import type { Taint, Toleration } from "../../api/gen/types.ts";
+import { findUntoleratedTaint, tolerates } from "../../api/pods.ts";
+import { parseTime } from "../../api/time.ts";
+import { applicationTolerationSeconds, failbackAfterSeconds, failoverMs } from "../limits.ts";
+import type { Assignment, BindingSpec, Cluster, EvictionTask, PropagationSettings } from "../types.ts";
+import type { Mobility } from "./kinds.ts";
+import { isHealthTaint, notReadyTaint, unreachableTaint } from "./names.ts";
+
+export interface MemberView {
+  readonly name: string;
+  readonly cluster: Readonly<Cluster>;
+  readonly isReady: boolean;
+  /** See `Liveness`. Announced maintenance is not counted as silence. */
+  readonly silentMs: number;
+  readonly readyMs: number;
+  /** More replicas of the template that fit. */
+  readonly room: number;
+  /** The share at which the template is healthy there: 0 for a kind without replicas. Undefined if it is not. */
+  readonly healthyAt: number | undefined;
+  /** For how long the member has reported the template as unhealthy; undefined if it does not. */
+  readonly unhealthyMs: number | undefined;
+}
+
+export interface Situation {
+  readonly settings: PropagationSettings;
+  /** Undefined for an object without replicas. */
+  readonly replicas: number | undefined;
+  readonly mobility: Mobility;
+  readonly salt: number;
+  /** The last decision. Its `placement` and `replicas` are those that it was made for. */
+  readonly previous: Omit<BindingSpec, "resource">;
+  /** Sorted by name. */
+  readonly members: readonly MemberView[];
+  readonly hasQuorum: boolean;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+}
+
+/** Replicas must leave a member, or they stay although it has a problem: for at least `waitMs`, which may be Infinity. */
+export type Verdict =
+  | { readonly evicts: EvictionTask["reason"]; readonly message: string }
+  | { readonly stays: string; readonly message: string; readonly waitMs: number };
+
+/** Every member that has the object, or is about to get it. */
+export function holdersOf({ clusters = [], gracefulEvictionTasks = [], retainedClusters = [] }: Assignment): string[] {
+  const names = [...clusters.map(({ name }) => name), ...gracefulEvictionTasks.map(({ fromCluster }) => fromCluster)];
+  return [...new Set([...names, ...retainedClusters])];
+}
+
+/** The replicas that a member is to run now: its share, or more while they are moving away. */
+export function effectiveReplicas({ clusters, gracefulEvictionTasks }: Assignment, member: string): number {
+  return Math.max(
+    clusters?.find(({ name }) => name === member)?.replicas ?? 0,
+    gracefulEvictionTasks?.find(({ fromCluster }) => fromCluster === member)?.replicas ?? 0,
+  );
+}
+
+export function mayMove({ mobility, settings }: Situation): boolean {
+  return mobility === "free" || (mobility === "stateful" && settings.failover?.cluster?.moveStateful === true);
+}
+
+export function failsBack(situation: Situation): boolean {
+  const { cluster } = situation.settings.failover ?? {};
+  return cluster !== undefined && cluster.failback !== false && mayMove(situation);
+}
+
+/** As on a node: the shortest time of the tolerations that match, Infinity if none has one, and 0 if none matches. */
+function toleratedMs(tolerations: readonly Toleration[], taints: readonly Taint[]): number {
+  const matching = tolerations.filter((toleration) => taints.some((taint) => tolerates(toleration, taint)));
+  return matching.length === 0
+    ? 0
+    : Math.min(...matching.map(({ tolerationSeconds = Infinity }) => tolerationSeconds * 1000));
+}
+
+function healthTaints(effect: string): Taint[] {
+  return [notReadyTaint, unreachableTaint].map((key) => ({ key, effect }));
+}
+
+/** Judges a member that has replicas. Undefined if all is well there. */
+export function verdictOn(member: MemberView, situation: Situation): Verdict | undefined {
+  const verdict = problemOf(member, situation);
+  if (verdict === undefined || ("stays" in verdict && verdict.waitMs === Infinity)) return verdict;
+  const stay = (stays: string, why: string) => ({ stays, message: `${verdict.message}, ${why}`, waitMs: Infinity });
+  if (situation.mobility === "fixed") return stay("NotMovable", "but objects of this kind never move");
+  if (!mayMove(situation)) {
+    return stay("Stateful", "but the workload has state and failover.cluster.moveStateful is not set");
+  }
+  return situation.hasQuorum ? verdict : stay("NoQuorum", "but nothing moves while most members are silent");
+}
+
+function problemOf(member: MemberView, { settings, now }: Situation): Verdict | undefined {
+  const { failover, placement } = settings;
+  const tolerations = placement?.clusterTolerations ?? [];
+  const problems: Verdict[] = [];
+  const judge = (evicts: EvictionTask["reason"], problem: string, sinceMs: number, limitMs: number) => {
+    const message = `${member.name} ${problem}`;
+    problems.push(
+      sinceMs >= limitMs ? { evicts, message } : { stays: "Tolerated", message, waitMs: limitMs - sinceMs },
+    );
+  };
+  for (const taint of member.cluster.spec.taints?.filter(({ effect }) => effect === "NoExecute") ?? []) {
+    const sinceMs = Math.max(0, now - (parseTime(taint.timeAdded ?? "") ?? now));
+    const limitMs = toleratedMs(tolerations, [taint]);
+    if (limitMs < Infinity) judge("TaintUntolerated", `has the taint ${taint.key}:NoExecute`, sinceMs, limitMs);
+  }
+  if (!member.isReady && failover?.cluster !== undefined) {
+    const limitMs = Math.max(failoverMs, toleratedMs(tolerations, healthTaints("NoExecute")));
+    judge("TaintUntolerated", "is not Ready", member.silentMs, limitMs);
+  } else if (!member.isReady) {
+    const message = `${member.name} is not Ready, but the policy does not ask for failover.cluster`;
+    problems.push({ stays: "FailoverNotRequested", message, waitMs: Infinity });
+  } else if (member.unhealthyMs !== undefined && failover?.application !== undefined) {
+    const { tolerationSeconds = applicationTolerationSeconds } = failover.application.decisionConditions;
+    judge("ApplicationFailure", "reports the workload as unhealthy", member.unhealthyMs, tolerationSeconds * 1000);
+  }
+  return problems.find((each) => "evicts" in each) ?? problems[0];
+}
+
+/** Why a member that has no replicas may not get any, whatever its health. */
+export function lastingObjection(member: MemberView, { settings, previous }: Situation): string | undefined {
+  const failedHere = ({ fromCluster, reason }: EvictionTask) =>
+    fromCluster === member.name && reason === "ApplicationFailure";
+  if (previous.gracefulEvictionTasks?.some(failedHere)) return "has just failed to run the workload";
+  // The health taint trails the probes, so `isReady` stands in for it.
+  const taints = member.cluster.spec.taints?.filter((taint) => !isHealthTaint(taint));
+  const tolerations = settings.placement?.clusterTolerations ?? [];
+  // A taint that is tolerated only for a time would drive the replicas out again.
+  const taint = findUntoleratedTaint(taints, tolerations, ["NoSchedule"]) ??
+    taints?.find((each) => each.effect === "NoExecute" && toleratedMs(tolerations, [each]) < Infinity);
+  return taint && `has the taint ${taint.key}:${taint.effect}`;
+}
+
+/** Why a member that has no replicas may not get any at the moment. */
+export function healthObjection(member: MemberView, { settings, previous, hasQuorum }: Situation): string | undefined {
+  const { cluster } = settings.failover ?? {};
+  if (!member.isReady) {
+    const isTolerated = toleratedMs(settings.placement?.clusterTolerations ?? [], healthTaints("NoSchedule")) > 0;
+    // With failover, replicas that went there would be evicted at once.
+    return isTolerated && cluster === undefined ? undefined : "is not Ready";
+  }
+  if (!previous.homeClusters?.includes(member.name)) return undefined;
+  if (failbackWaitMs(member, settings) > 0) return "has not been Ready for long enough";
+  return hasQuorum ? undefined : "is Ready, but most members are silent";
+}
+
+/** How much longer a member must stay Ready before replicas return to it. */
+export function failbackWaitMs({ readyMs }: MemberView, { failover }: PropagationSettings): number {
+  return (failover?.cluster?.failbackAfterSeconds ?? failbackAfterSeconds) * 1000 - readyMs;
+}

@@ -1,0 +1,236 @@
+/** Carries out one member's Works. It has a queue and informers of its own, so a slow member delays no other. */
+import { clone, equalJson } from "../api/json_value.ts";
+import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
+import { omitUndefined } from "../base/objects.ts";
+import { ApiError, atLeast, type Informer, isAlreadyExists, isConflict, keyOf, type WorkQueue } from "../client/mod.ts";
+import { serverSideApply, unlessNotFound } from "./apply.ts";
+import { onChange, type Scope } from "./context.ts";
+import { includesFields } from "./core/health.ts";
+import { replicasOf, setPath } from "./core/kinds.ts";
+import {
+  conflictAnnotation,
+  executionNamespace,
+  kindKey,
+  managedLabel,
+  preservedAnnotation,
+  referenceOf,
+  retainReplicasLabel,
+  templateUidAnnotation,
+  uniqueName,
+} from "./core/names.ts";
+import { manifestOf, originOf } from "./core/render.ts";
+import { memberStatus, type Outcome, workStatus } from "./core/work_status.ts";
+import { type Hub, isWorkOf } from "./hub.ts";
+import { driftRepairMs, informerLagMs, maxRetryMs, memberWorkers } from "./limits.ts";
+import { type Member, whileReady } from "./members.ts";
+import { works } from "./resources.ts";
+import type { Kind, Template, Work, WorkStatus } from "./types.ts";
+
+export function startExecutors(hub: Hub): void {
+  const executors = new Map<string, Executor>();
+  whileReady(hub, (member, scope) => {
+    const namespace = executionNamespace(member.name);
+    const executor = new Executor(hub, member, scope);
+    executors.set(namespace, executor);
+    scope.signal.addEventListener("abort", () => executors.delete(namespace));
+    for (const work of hub.works.list()) if (work.metadata?.namespace === namespace) executor.enqueue(work);
+  });
+  onChange(hub.works, (work) => executors.get(work.metadata?.namespace ?? "")?.enqueue(work));
+
+  // The Cluster owns the namespace, so the garbage collector deletes it and its Works when the member leaves.
+  const namespaceQueue = hub.scope.queue(1, async (name) => {
+    const { apiVersion = "", kind = "", metadata } = hub.members.get(name)?.cluster ?? {};
+    if (metadata?.uid === undefined) return;
+    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid }];
+    await hub.client.create(namespaces, { metadata: { name: executionNamespace(name), ownerReferences } })
+      .catch((error) => isAlreadyExists(error) || Promise.reject(error));
+  });
+  hub.members.subscribe({ added: ({ name }) => namespaceQueue.add(name) });
+  hub.templates.watch("/Namespace")?.informer.subscribe({
+    deleted: () => hub.members.list().forEach(({ name }) => namespaceQueue.add(name)),
+  });
+}
+
+/** What is remembered of a Work, because the informers may be behind. */
+interface Memory {
+  /** The Work's uid and generation. */
+  readonly version: string;
+  /** The last apply: when it was, and the resourceVersion that it left. */
+  applied?: { readonly at: number; readonly resourceVersion: string };
+  status?: WorkStatus;
+}
+
+class Executor {
+  readonly #hub: Hub;
+  readonly #member: Member;
+  readonly #scope: Scope;
+  readonly #namespace: string;
+  /** Its keys are the names of Works. */
+  readonly #queue: WorkQueue<string>;
+  /** The objects that the hub manages in the member, by version and kind. */
+  readonly #informers = new Map<string, Informer<Template>>();
+  readonly #memories = new Map<string, Memory>();
+
+  constructor(hub: Hub, member: Member, scope: Scope) {
+    this.#hub = hub;
+    this.#member = member;
+    this.#scope = scope;
+    this.#namespace = executionNamespace(member.name);
+    this.#queue = scope.queue(memberWorkers, (name) => this.#reconcile(name));
+  }
+
+  enqueue({ metadata }: Readonly<Work>): void {
+    this.#queue.add(metadata?.name ?? "");
+  }
+
+  async #reconcile(name: string): Promise<void> {
+    const work = this.#hub.works.get(`${this.#namespace}/${name}`);
+    if (work === undefined || !isWorkOf(work, this.#member.cluster) || originOf(manifestOf(work)) === undefined) {
+      return void this.#memories.delete(name);
+    }
+    if (work.spec.removing === true) return await this.#remove(name);
+    const version = `${work.metadata?.uid}/${work.metadata?.generation}`;
+    if (this.#memories.get(name)?.version !== version) this.#memories.set(name, { version });
+    const memory = this.#memories.getOrInsert(name, { version });
+    let outcome: Outcome | undefined;
+    try {
+      outcome = await this.#converge(work, memory);
+    } catch (error) {
+      // A conflict means that the object has just changed, and the next attempt sees it.
+      if (!(error instanceof ApiError) || isConflict(error)) throw error;
+      const hint = error.code === 404 ? " (the member may lack the namespace or the CRD)" : "";
+      await this.#report(work, memory, { reason: "AppliedFailed", message: error.message + hint });
+      throw error;
+    }
+    if (outcome !== undefined) await this.#report(work, memory, outcome);
+  }
+
+  /** Applies the manifest unless the member has it. Undefined if there is nothing to report yet. */
+  async #converge(work: Readonly<Work>, memory: Memory): Promise<Outcome | undefined> {
+    const { name = "" } = work.metadata ?? {};
+    const { clock } = this.#hub.deps;
+    if (work.spec.suspendDispatching === true) {
+      return { reason: "SuspendDispatching", message: "Dispatching is suspended" };
+    }
+    const manifest = manifestOf(work);
+    const kind = this.#kindOf(work);
+    const informer = this.#informerOf(kind.info);
+    const { applied } = memory;
+    const wasApplied = applied !== undefined || memberStatus(work).applied;
+    if (wasApplied && !(informer.hasSynced && atLeast(informer.resourceVersion, applied?.resourceVersion ?? ""))) {
+      return void this.#queue.addAfter(name, applied === undefined ? informerLagMs : driftRepairMs);
+    }
+    // The informer does not show an object that the member had before.
+    const object = informer.get(keyOf(manifest)) ?? await this.#get(kind.info, manifest);
+    const isOurs = object !== undefined && originOf(object) === originOf(manifest);
+    if (object !== undefined && !isOurs && manifest.metadata?.annotations?.[conflictAnnotation] !== "overwrite") {
+      // A namespace is shared with the member, which keeps it as it is.
+      if (kind.info.kind === namespaces.kind) return { object, kind };
+      this.#queue.addAfter(name, maxRetryMs);
+      return {
+        reason: "Conflict",
+        message: "The member has such an object already, and conflictResolution is not Overwrite",
+      };
+    }
+
+    const wanted = object === undefined ? manifest : adapted(manifest, object, kind);
+    if (wasApplied && isOurs) {
+      // Admission may have changed a field, so what the last apply left counts as right.
+      if (object.metadata?.resourceVersion === applied?.resourceVersion || includesFields(object, wanted)) {
+        return { object, kind };
+      }
+      const waitMs = (applied?.at ?? -Infinity) + driftRepairMs - clock.monotonic();
+      if (waitMs > 0) return void this.#queue.addAfter(name, waitMs);
+    }
+    // Not forced on creation: an object that somebody has made in the meantime keeps its values.
+    const stored = await serverSideApply(this.#member.transport, kind.info, wanted, object !== undefined);
+    memory.applied = { at: clock.monotonic(), resourceVersion: stored.metadata?.resourceVersion ?? "" };
+    return { object: stored, kind };
+  }
+
+  async #report(work: Readonly<Work>, memory: Memory, outcome: Outcome): Promise<void> {
+    const before = memory.status ?? work.status;
+    const status = workStatus(work, before, outcome, this.#hub.deps.clock.now());
+    if (equalJson(status, before) || this.#scope.signal.aborted) return;
+    const { name = "", uid } = work.metadata ?? {};
+    // If the outcome of the write stays unknown, the next report must not be skipped.
+    memory.status = {};
+    await this.#hub.client.patch(works, { namespace: this.#namespace, name, subresource: "status" }, "merge", {
+      metadata: { uid },
+      status,
+    });
+    memory.status = status;
+  }
+
+  /** Deletes or releases the member's object, if it is the hub's, and then deletes the Work. */
+  async #remove(name: string): Promise<void> {
+    const { client } = this.#hub;
+    const work = await unlessNotFound(client.get<Work>(works, name, this.#namespace));
+    if (work?.spec.removing !== true) return;
+    const manifest = manifestOf(work);
+    const { info } = this.#kindOf(work);
+    const { namespace, name: objectName } = referenceOf(manifest);
+    const isNamespace = kindKey(manifest) === "/Namespace";
+    // What it contains goes first, since some of that may have to be preserved.
+    if (isNamespace && this.#hub.works.byIndex("contents", `${this.#namespace}/${objectName}`).length > 0) {
+      return this.#queue.addAfter(name, driftRepairMs);
+    }
+    const object = await this.#get(info, manifest);
+    if (object !== undefined && originOf(object) === originOf(manifest)) {
+      const { rest } = this.#member;
+      const { uid = "", annotations = {} } = object.metadata ?? {};
+      if (work.spec.preserveResourcesOnDeletion === true || (isNamespace && preservedAnnotation in annotations)) {
+        const mark = { metadata: { annotations: { [preservedAnnotation]: "true" } } };
+        if (namespace !== undefined) await rest.patch(namespaces, { name: namespace }, "merge", mark);
+        const metadata = { uid, labels: { [managedLabel]: null }, annotations: { [templateUidAnnotation]: null } };
+        await rest.patch(info, omitUndefined({ namespace, name: objectName }), "merge", { metadata });
+      } else {
+        await unlessNotFound(
+          rest.delete(info, objectName, namespace, { propagationPolicy: "Background", preconditions: { uid } }),
+        );
+      }
+    }
+    const { uid = "", resourceVersion = "" } = work.metadata ?? {};
+    await unlessNotFound(client.delete(works, name, this.#namespace, { preconditions: { uid, resourceVersion } }));
+  }
+
+  #get(info: ResourceInfo, manifest: Readonly<Template>): Promise<Template | undefined> {
+    const { name, namespace } = referenceOf(manifest);
+    return unlessNotFound(this.#member.rest.get<Template>(info, name, namespace));
+  }
+
+  #kindOf(work: Readonly<Work>): Kind {
+    const manifest = manifestOf(work);
+    const known = this.#hub.templates.watch(kindKey(manifest))?.kind;
+    if (known !== undefined && apiVersionOf(known.info) === manifest.apiVersion) return known;
+    const [version = "", group = ""] = (manifest.apiVersion ?? "").split("/").reverse();
+    const namespaced = manifest.metadata?.namespace !== undefined;
+    return {
+      info: defineResource(group, version, manifest.kind ?? "", work.spec.resource, { namespaced }),
+      isCustom: true,
+    };
+  }
+
+  #informerOf(info: ResourceInfo): Informer<Template> {
+    return this.#informers.getOrInsertComputed(`${apiVersionOf(info)}/${info.kind}`, () => {
+      const informer = this.#scope.inform<Template>(this.#member.rest, info, { labelSelector: `${managedLabel}=true` });
+      onChange(informer, (object) => this.#queue.add(uniqueName(referenceOf(object))));
+      return informer;
+    });
+  }
+}
+
+/** The manifest for an update of this very object. Under Karmada's label it keeps the replicas that the member has set. */
+function adapted(manifest: Readonly<Template>, object: Readonly<Template>, kind: Kind): Template {
+  const { uid, resourceVersion } = object.metadata ?? {};
+  const replicas = replicasOf(kind, object);
+  // An evacuation still scales to zero, and a failback up from there.
+  const retains = manifest.metadata?.labels?.[retainReplicasLabel] === "true" &&
+    Boolean(replicas && replicasOf(kind, manifest));
+  const wanted: Template = {
+    ...(retains ? clone(manifest) : manifest),
+    metadata: omitUndefined({ ...manifest.metadata, uid, resourceVersion: retains ? resourceVersion : undefined }),
+  };
+  if (retains) setPath(wanted, kind.scale?.spec ?? [], replicas);
+  return wanted;
+}

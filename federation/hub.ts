@@ -1,0 +1,110 @@
+/** The hub's own objects, as its controllers see them. */
+import type { KubeObject } from "../api/meta.ts";
+import type { ResourceInfo } from "../api/resources.ts";
+import type { EventRecorder, Informer, InformerOptions, RestClient } from "../client/mod.ts";
+import type { FederationDeps, Scope } from "./context.ts";
+import { dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
+import { referenceOf, templateKey } from "./core/names.ts";
+import { manifestOf, originOf } from "./core/render.ts";
+import { selectorKeys } from "./core/select.ts";
+import type { Members } from "./members.ts";
+import * as resources from "./resources.ts";
+import { Templates } from "./templates.ts";
+import type { OverridePolicy, PropagationPolicy, ResourceBinding, Work } from "./types.ts";
+
+/** A namespaced kind and its cluster-scoped counterpart. */
+export class KindPair<T extends KubeObject> {
+  readonly informers: readonly [Informer<T>, Informer<T>];
+  readonly #infos: readonly [ResourceInfo, ResourceInfo];
+
+  constructor(
+    scope: Scope,
+    client: RestClient,
+    infos: readonly [ResourceInfo, ResourceInfo],
+    options: InformerOptions<T>,
+  ) {
+    this.#infos = infos;
+    this.informers = [scope.inform(client, infos[0], options), scope.inform(client, infos[1], options)];
+  }
+
+  info(namespace: string | undefined): ResourceInfo {
+    return this.#infos[namespace ? 0 : 1];
+  }
+
+  informer(namespace: string | undefined): Informer<T> {
+    return this.informers[namespace ? 0 : 1];
+  }
+
+  /** @param key `NAMESPACE/NAME`, or `NAME` for the cluster-scoped kind */
+  get(key: string): Readonly<T> | undefined {
+    return this.informers[key.includes("/") ? 0 : 1].get(key);
+  }
+
+  list(): Readonly<T>[] {
+    return this.informers.flatMap((informer) => informer.list());
+  }
+
+  byIndex(index: string, value: string): Readonly<T>[] {
+    return this.informers.flatMap((informer) => informer.byIndex(index, value));
+  }
+}
+
+export interface Hub {
+  readonly deps: FederationDeps;
+  readonly scope: Scope;
+  readonly client: RestClient;
+  readonly recorder: EventRecorder;
+  readonly members: Members;
+  readonly templates: Templates;
+  /** Index `selector`: see `selectorKeys`. */
+  readonly policies: KindPair<PropagationPolicy>;
+  readonly overrides: KindPair<OverridePolicy>;
+  /** Indexes `template` and `dependency`, both by template key. */
+  readonly bindings: KindPair<ResourceBinding>;
+  /** Indexes `template`, and `contents` by `EXECUTION NAMESPACE/NAMESPACE OF THE MANIFEST`. */
+  readonly works: Informer<Work>;
+}
+
+/** Resolves when every informer has its first list: deciding on less would delete what is merely not known yet. */
+export async function observeHub(base: Pick<Hub, "deps" | "scope" | "client" | "recorder" | "members">): Promise<Hub> {
+  const { scope, client, deps } = base;
+  const bySelector = { indexers: { selector: selectorKeys } };
+  const hub: Hub = {
+    ...base,
+    templates: new Templates(scope, client, deps),
+    policies: new KindPair<PropagationPolicy>(scope, client, [
+      resources.propagationPolicies,
+      resources.clusterPropagationPolicies,
+    ], bySelector),
+    overrides: new KindPair<OverridePolicy>(scope, client, [
+      resources.overridePolicies,
+      resources.clusterOverridePolicies,
+    ], bySelector),
+    bindings: new KindPair<ResourceBinding>(scope, client, [
+      resources.resourceBindings,
+      resources.clusterResourceBindings,
+    ], {
+      indexers: { template: (binding) => [templateKeyOf(binding)], dependency: dependencyKeysOf },
+    }),
+    works: scope.inform<Work>(client, resources.works, {
+      indexers: {
+        template: workTemplateKeys,
+        contents: (work) => [`${work.metadata?.namespace}/${manifestOf(work).metadata?.namespace}`],
+      },
+    }),
+  };
+  const informers = [...hub.policies.informers, ...hub.overrides.informers, ...hub.bindings.informers, hub.works];
+  await Promise.all([hub.templates, ...informers].map(({ synced }) => synced));
+  return hub;
+}
+
+/** The key of the Work's template, or none for a Work that the hub did not make. */
+export function workTemplateKeys(work: Readonly<Work>): string[] {
+  const manifest = manifestOf(work);
+  return originOf(manifest) === undefined ? [] : [templateKey(referenceOf(manifest))];
+}
+
+/** False for a Work that is left from an earlier member of the same name. */
+export function isWorkOf(work: Readonly<Work>, { metadata }: Readonly<KubeObject>): boolean {
+  return work.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid) === true;
+}

@@ -1,0 +1,101 @@
+import { type NewCondition, setConditions } from "../api/conditions.ts";
+import { equalJson } from "../api/json_value.ts";
+import { clipUtf8 } from "../base/bytes.ts";
+import { keyOf, type WorkQueue } from "../client/mod.ts";
+import { onChange } from "./context.ts";
+import { kindKey } from "./core/names.ts";
+import { isPropagatedKind } from "./core/select.ts";
+import { lenientSelector } from "../api/labels.ts";
+import type { Hub } from "./hub.ts";
+import { maxMessageBytes, policyStatusDelayMs } from "./limits.ts";
+import type { PropagationPolicy, ResourceSelector } from "./types.ts";
+
+type Problem = Pick<NewCondition, "reason" | "message">;
+
+/** By the type of the policy's condition. */
+export interface Problems {
+  readonly Scheduled?: Problem | undefined;
+  readonly Applied?: Problem | undefined;
+}
+
+const fine = { Scheduled: "Every selected object has its members", Applied: "No member has refused an object" };
+
+/** Says in each policy's conditions why it cannot be met. Karmada says so only in the bindings. */
+export class PolicyStatuses {
+  readonly #hub: Hub;
+  readonly #queue: WorkQueue<string>;
+  /** By policy key and template key. Only templates that have a problem are listed. */
+  readonly #problems = new Map<string, Map<string, Problems>>();
+  /** The inverse: by template key, the key of the policy that lists it. */
+  readonly #listedIn = new Map<string, string>();
+
+  constructor(hub: Hub) {
+    this.#hub = hub;
+    this.#queue = hub.scope.queue(2, (key) => this.#write(key));
+    const enqueue = (policy: Readonly<PropagationPolicy>) => this.#queue.addAfter(keyOf(policy), policyStatusDelayMs);
+    for (const informer of hub.policies.informers) onChange(informer, enqueue);
+    hub.templates.subscribeKinds(() => hub.policies.list().forEach(enqueue));
+  }
+
+  report(template: string, policy: Readonly<PropagationPolicy> | undefined, problems: Problems): void {
+    const before = this.#listedIn.get(template);
+    if (before !== undefined) {
+      const listed = this.#problems.get(before);
+      listed?.delete(template);
+      if (listed?.size === 0) this.#problems.delete(before);
+      this.#listedIn.delete(template);
+      this.#queue.addAfter(before, policyStatusDelayMs);
+    }
+    if (policy?.metadata === undefined || (problems.Scheduled ?? problems.Applied) === undefined) return;
+    this.#problems.getOrInsert(keyOf(policy), new Map()).set(template, problems);
+    this.#listedIn.set(template, keyOf(policy));
+    this.#queue.addAfter(keyOf(policy), policyStatusDelayMs);
+  }
+
+  async #write(key: string): Promise<void> {
+    const { policies, client, deps } = this.#hub;
+    const policy = policies.get(key);
+    if (policy === undefined) return;
+    const updates = (["Scheduled", "Applied"] as const).map((type): NewCondition => {
+      const problem = this.#firstProblem(key, type) ??
+        (type === "Scheduled" ? this.#selectorProblem(policy) : undefined);
+      return problem === undefined
+        ? { type, status: "True", reason: "Success", message: fine[type] }
+        : { type, status: "False", reason: problem.reason, message: clipUtf8(problem.message, maxMessageBytes) };
+    });
+    const conditions = setConditions(policy.status?.conditions, updates, deps.clock.now())
+      .map((each) => ({ ...each, observedGeneration: policy.metadata?.generation ?? 0 }));
+    if (equalJson(conditions, policy.status?.conditions)) return;
+    await client.update(policies.info(policy.metadata?.namespace), { ...policy, status: { conditions } }, "status");
+  }
+
+  /** The same one whatever the order of the reports, so that the status does not flicker. */
+  #firstProblem(key: string, type: keyof Problems): Problem | undefined {
+    const listed = [...this.#problems.get(key) ?? []].filter(([, problems]) => problems[type] !== undefined);
+    if (listed.length === 0) return undefined;
+    const [template, problems] = listed.reduce((first, each) => each[0] < first[0] ? each : first);
+    const { reason = "", message } = problems[type] ?? {};
+    const [, kind, ...name] = template.split("/");
+    const others = listed.length > 1 ? ` (and ${listed.length - 1} more)` : "";
+    return { reason, message: `${kind} ${name.filter((part) => part !== "").join("/")}${others}: ${message}` };
+  }
+
+  #selectorProblem({ metadata, spec }: Readonly<PropagationPolicy>): Problem | undefined {
+    const own = metadata?.namespace;
+    const faultOf = (selector: ResourceSelector) => {
+      if (!isPropagatedKind(kindKey(selector))) return "objects of this kind are never propagated";
+      const info = this.#hub.templates.watch(kindKey(selector))?.kind.info;
+      if (info === undefined) return "the hub does not serve this kind";
+      if (own !== undefined && !info.namespaced) return "a cluster-scoped kind needs a ClusterPropagationPolicy";
+      if (own !== undefined && (selector.namespace || own) !== own) {
+        return "a PropagationPolicy reaches only its own namespace";
+      }
+      return selector.labelSelector && lenientSelector(selector.labelSelector) === undefined
+        ? "the label selector is invalid"
+        : undefined;
+    };
+    const selector = spec.resourceSelectors.find((each) => faultOf(each) !== undefined);
+    return selector &&
+      { reason: "InvalidSelector", message: `${selector.apiVersion} ${selector.kind}: ${faultOf(selector)}` };
+  }
+}

@@ -1,0 +1,95 @@
+/** Runs the reconciliation of templates, and decides which changes call for it. */
+import { equalJson } from "../api/json_value.ts";
+import { onChange } from "./context.ts";
+import { dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
+import { kindKey, referenceOf, splitTemplateKey, templateKey } from "./core/names.ts";
+import { selectorKeys } from "./core/select.ts";
+import { type Hub, workTemplateKeys } from "./hub.ts";
+import { dependencyDelayMs, statusDelayMs, templateWorkers } from "./limits.ts";
+import { TemplateReconciler } from "./reconciler.ts";
+import type { Cluster, OverridePolicy, PropagationPolicy, ResourceBinding, Work } from "./types.ts";
+
+export function startPropagation(hub: Hub): void {
+  const { templates, policies, overrides, bindings, works, members } = hub;
+  const queue = hub.scope.queue(templateWorkers, (key) => reconciler.reconcile(key));
+  const reconciler: TemplateReconciler = new TemplateReconciler(hub, (key, delayMs) => queue.addAfter(key, delayMs));
+
+  /** Workloads come first: a failover should not wait behind thousands of ConfigMaps. */
+  function enqueueBindings(filter: (binding: Readonly<ResourceBinding>) => boolean = () => true): void {
+    const isWorkload = ({ spec }: Readonly<ResourceBinding>) => Number(spec.replicas !== undefined);
+    for (const binding of bindings.list().filter(filter).sort((a, b) => isWorkload(b) - isWorkload(a))) {
+      queue.add(templateKeyOf(binding));
+    }
+  }
+
+  function enqueueSelected(policy: Readonly<PropagationPolicy | OverridePolicy>): void {
+    for (const key of selectorKeys(policy)) {
+      const { kind, namespace, name } = splitTemplateKey(key);
+      if (kind === "*/*") {
+        enqueueBindings(({ metadata }) => namespace === "" || metadata?.namespace === namespace);
+        continue;
+      }
+      const watched = templates.watch(kind);
+      if (watched === undefined) continue;
+      if (name !== "" && (namespace !== "" || !watched.kind.info.namespaced)) {
+        queue.add(key);
+        continue;
+      }
+      const objects = namespace === "" ? watched.informer.list() : watched.informer.byIndex("namespace", namespace);
+      for (const object of objects) queue.add(templateKey(referenceOf(object)));
+    }
+  }
+
+  templates.subscribe((key) => queue.add(key));
+  templates.watch(kindKey({ apiVersion: "v1", kind: "Namespace" }));
+  for (const informer of [...policies.informers, ...overrides.informers]) {
+    informer.subscribe({
+      added: enqueueSelected,
+      deleted: enqueueSelected,
+      updated(old: Readonly<PropagationPolicy | OverridePolicy>, policy: Readonly<PropagationPolicy | OverridePolicy>) {
+        if (old.metadata?.generation !== policy.metadata?.generation) [old, policy].forEach(enqueueSelected);
+      },
+    });
+  }
+
+  function bindingChanged(
+    old: Readonly<ResourceBinding> | undefined,
+    binding: Readonly<ResourceBinding> | undefined,
+  ): void {
+    for (const each of [old, binding]) if (each !== undefined) queue.addAfter(templateKeyOf(each), statusDelayMs);
+    const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
+    if (old?.metadata?.generation === binding?.metadata?.generation && equalJson(before, after)) return;
+    for (const key of after) queue.add(key);
+    for (const key of before) if (!after.includes(key)) queue.addAfter(key, dependencyDelayMs);
+  }
+  for (const informer of bindings.informers) {
+    informer.subscribe({
+      added: (binding) => bindingChanged(undefined, binding),
+      updated: bindingChanged,
+      deleted: (binding) => bindingChanged(binding, undefined),
+    });
+  }
+  onChange(
+    works,
+    (work: Readonly<Work>) => workTemplateKeys(work).forEach((key) => queue.addAfter(key, statusDelayMs)),
+  );
+
+  members.subscribe({
+    added(member) {
+      let { isReady } = member;
+      member.subscribeReadiness((now) => {
+        if (now !== isReady) enqueueBindings();
+        isReady = now;
+      });
+      enqueueBindings();
+    },
+    removed: () => enqueueBindings(),
+  });
+  const placeOf = ({ metadata, spec }: Readonly<Cluster>) => [metadata?.labels, spec];
+  members.clusters.subscribe({
+    updated(old, cluster) {
+      if (!equalJson(placeOf(old), placeOf(cluster))) enqueueBindings();
+      else for (const key of reconciler.lackingRoom) queue.add(key);
+    },
+  });
+}

@@ -1,0 +1,88 @@
+/** Writes what the members report into a binding and its template. */
+import type { Deployment, ReplicaSet } from "../api/gen/types.ts";
+import { equalJson, type Json, whole } from "../api/json_value.ts";
+import { controllerOf } from "../api/pods.ts";
+import { deployments, replicaSets } from "../api/resources.ts";
+import { omitUndefined } from "../base/objects.ts";
+import type { Informer } from "../client/mod.ts";
+import { aggregate, isHelmRelease, type Report } from "./core/aggregate.ts";
+import { bindingStatus, type StatusInput } from "./core/binding.ts";
+import { isDivided } from "./core/choose.ts";
+import { includesFields } from "./core/health.ts";
+import { referenceOf, summaryLabel, uniqueName } from "./core/names.ts";
+import { destinationsOf } from "./core/render.ts";
+import type { Hub } from "./hub.ts";
+import type { Kind, Template } from "./types.ts";
+
+export class StatusWriter {
+  readonly #hub: Hub;
+  /** Index `owner`, by uid. */
+  readonly #summaries: Informer<ReplicaSet>;
+
+  constructor(hub: Hub) {
+    this.#hub = hub;
+    this.#summaries = hub.scope.inform<ReplicaSet>(hub.client, replicaSets, {
+      labelSelector: summaryLabel,
+      indexers: { owner: ({ metadata }) => [controllerOf(metadata)?.uid ?? ""] },
+    });
+  }
+
+  async write(
+    input: Omit<StatusInput, "now"> & { readonly kind: Kind; readonly template: Readonly<Template> },
+  ): Promise<void> {
+    const { binding, kind, template, decision } = input;
+    const { client, bindings, members, deps } = this.#hub;
+    const now = deps.clock.now();
+    const { placement = {}, replicas, clusters = [] } = binding.spec;
+    const targets = clusters.length > 0 ? clusters.map(({ name }) => name) : destinationsOf(binding.spec);
+    // What a silent member last said of its replicas may no longer be true. A Job's counts stay true.
+    const isVolatile = kind.scale !== undefined && kind.info.kind !== "Job";
+    const statuses = input.members.map(({ status, ...rest }) =>
+      isVolatile && members.get(rest.clusterName)?.isReady !== true
+        ? { ...rest, health: "Unknown" as const }
+        : omitUndefined({ ...rest, status })
+    );
+    const ownStatus = bindingStatus({ ...input, members: statuses, now });
+    if (!equalJson(ownStatus, binding.status)) {
+      await client.update(bindings.info(binding.metadata?.namespace), { ...binding, status: ownStatus }, "status");
+    }
+
+    const reports = statuses.map((each): Report => ({ ...each, isTarget: targets.includes(each.clusterName) }));
+    const isScheduled = decision === undefined ? clusters.length === 0 : decision.refusal === undefined;
+    const status = aggregate({ kind, template, reports, isDivided: isDivided(placement, replicas), isScheduled, now });
+    if (status === undefined) return;
+    if (kind.info === deployments && isHelmRelease(template)) await this.#summarize(template, status);
+    // The apiserver drops fields that are zero.
+    if (includesFields(template["status"], status) && includesFields(status, template["status"] ?? {})) return;
+    await client.update(kind.info, { ...template, status }, "status");
+  }
+
+  /** Helm 3 waits for a Deployment's newest ReplicaSet, so the hub keeps one that stands for those in the members. */
+  async #summarize(deployment: Readonly<Template>, status: Json): Promise<void> {
+    const { client } = this.#hub;
+    const { metadata: { namespace = "", name = "", uid = "", generation } = {}, spec } = deployment as Deployment;
+    if (spec === undefined) return;
+    const wanted = omitUndefined({ replicas: spec.replicas, selector: spec.selector, template: spec.template });
+    const metadata = {
+      labels: { ...spec.template.metadata?.labels, [summaryLabel]: "true" },
+      ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true }],
+    };
+    let [summary] = this.#summaries.byIndex("owner", uid);
+    if (summary === undefined) {
+      const identity = { namespace, name: uniqueName(referenceOf(deployment)) };
+      summary = await client.create<ReplicaSet>(replicaSets, { metadata: { ...identity, ...metadata }, spec: wanted });
+    } else if (!equalJson(summary.spec, wanted)) {
+      summary = await client.update(replicaSets, {
+        ...summary,
+        metadata: { ...summary.metadata, ...metadata },
+        spec: wanted,
+      });
+    }
+    const isObserved = status["observedGeneration"] === generation;
+    const ready = isObserved ? Math.min(whole(status["updatedReplicas"]), whole(status["readyReplicas"])) : 0;
+    const summed = { observedGeneration: summary.metadata?.generation ?? 0, replicas: ready, readyReplicas: ready };
+    if (!includesFields(summary.status, summed)) {
+      await client.update(replicaSets, { ...summary, status: summed }, "status");
+    }
+  }
+}

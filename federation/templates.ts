@@ -1,0 +1,91 @@
+import type { CustomResourceDefinition } from "../api/gen/types.ts";
+import { equalJson } from "../api/json_value.ts";
+import { customResourceDefinitions, services } from "../api/resources.ts";
+import { createRestClient, type Informer, type RestClient } from "../client/mod.ts";
+import { type FederationDeps, onChange, type Scope } from "./context.ts";
+import { builtInKinds, customKind, keyOfKind } from "./core/kinds.ts";
+import { managerName, referenceOf, templateKey } from "./core/names.ts";
+import { isPropagatedKind } from "./core/select.ts";
+import type { Kind, Template } from "./types.ts";
+
+export interface Watched {
+  readonly kind: Kind;
+  /** Index `namespace`. */
+  readonly informer: Informer<Template>;
+}
+
+/** The hub's objects of every kind that is asked for. Kinds are named by `kindKey`. */
+export class Templates {
+  readonly synced: Promise<void>;
+  readonly #scope: Scope;
+  readonly #client: RestClient;
+  /** A Service's managed fields tell the ports that a user chose from those that the hub allotted. */
+  readonly #managedClient: RestClient;
+  readonly #definitions: Informer<CustomResourceDefinition>;
+  /** Undefined for a kind that the hub does not serve at the moment. */
+  readonly #watched = new Map<string, Watched | undefined>();
+  readonly #listeners: ((key: string) => void)[] = [];
+  readonly #kindListeners: (() => void)[] = [];
+
+  constructor(scope: Scope, client: RestClient, { hub }: FederationDeps) {
+    this.#scope = scope;
+    this.#client = client;
+    this.#managedClient = createRestClient(hub, { encoding: "json", userAgent: managerName });
+    const keyOfDefinition = ({ spec }: Readonly<CustomResourceDefinition>) =>
+      keyOfKind({ ...spec.names, group: spec.group });
+    this.#definitions = scope.inform<CustomResourceDefinition>(client, customResourceDefinitions, {
+      indexers: { kind: (definition) => [keyOfDefinition(definition)] },
+    });
+    onChange(this.#definitions, (definition) => this.#follow(keyOfDefinition(definition)));
+    this.synced = this.#definitions.synced;
+  }
+
+  /** Calls `listener` with the template key of each object that changes. */
+  subscribe(listener: (key: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Calls `listener` when a kind that was asked for is defined, redefined or removed. */
+  subscribeKinds(listener: () => void): void {
+    this.#kindListeners.push(listener);
+  }
+
+  /** Starts to watch the kind, now or when it is defined. Undefined if it is not served, or never propagated. */
+  watch(key: string): Watched | undefined {
+    if (!this.#watched.has(key)) this.#watched.set(key, this.#start(this.#kindOf(key)));
+    return this.#watched.get(key);
+  }
+
+  #kindOf(key: string): Kind | undefined {
+    if (!isPropagatedKind(key)) return undefined;
+    return builtInKinds.get(key) ??
+      this.#definitions.byIndex("kind", key).map(customKind).find((kind) => kind !== undefined);
+  }
+
+  #follow(key: string): void {
+    const known = this.#watched.get(key);
+    const kind = this.#kindOf(key);
+    if (!this.#watched.has(key) || equalJson(known?.kind, kind)) return;
+    if (known !== undefined) this.#scope.release(known.informer);
+    this.#watched.set(key, this.#start(kind));
+    for (const object of known?.informer.list() ?? []) this.#changed(object);
+    for (const listener of this.#kindListeners) listener();
+  }
+
+  #start(kind: Kind | undefined): Watched | undefined {
+    if (kind === undefined) return undefined;
+    const informer = this.#scope.inform<Template>(
+      kind.info === services ? this.#managedClient : this.#client,
+      kind.info,
+      {
+        indexers: { namespace: ({ metadata }) => [metadata?.namespace ?? ""] },
+      },
+    );
+    onChange(informer, (object) => this.#changed(object));
+    return { kind, informer };
+  }
+
+  #changed(object: Readonly<Template>): void {
+    for (const listener of this.#listeners) listener(templateKey(referenceOf(object)));
+  }
+}
