@@ -52,6 +52,8 @@ export interface KubeletConfig extends RuntimeConfig {
   /** Beside what the host has; `cpu`, `memory`, `pods`. */
   readonly capacity?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
+  /** Of the Node, if this kubelet creates it. */
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** Common names of clients; default: kube-apiserver. */
   readonly allowedPeers?: readonly string[];
   /** Addresses of the cluster's DNS service. None: pods that want it get the node's, and an event says so. */
@@ -255,6 +257,7 @@ class Kubelet {
       address: nodeAddress,
       port,
       labels,
+      annotations: this.#config.annotations,
       capacity,
       allocatable: allocatableOf(capacity, thresholds),
       podCidr,

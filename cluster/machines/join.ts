@@ -101,7 +101,10 @@ export async function provisionJoined(
     controlPlane = omitUndefined({ machineId, controlPlanes: 1, listen: address, schedulerProfiles });
   }
   const number = await registerNode({ ...candidate, server, ca, directory }, guest, platform);
-  const own = { ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server } }), ...controlPlane };
+  const own = {
+    ...joinedSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
+    ...controlPlane,
+  };
   const spec = published === null ? own : withRoster(own, published);
   await prepareMembers(control, [], spec);
   await writeSpec(directory, spec);

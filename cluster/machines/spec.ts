@@ -6,6 +6,8 @@ export interface JoinedMachine {
   readonly number: number;
   /** Where the cluster's API answers this machine: `192.168.1.5:6443`. */
   readonly server: string;
+  /** Its own address in the network of machines. Earlier versions did not record it. */
+  readonly address?: string;
 }
 
 export { machineAnnotation } from "../../api/volume_binding.ts";

@@ -1,5 +1,5 @@
 import { uninitializedTaint } from "../../api/cloud.ts";
-import { diskLabel, otherDiskLabel } from "../../api/volume_binding.ts";
+import { diskLabel, machineAnnotation, otherDiskLabel } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import type { KubeletConfig } from "../../kubelet/mod.ts";
 import { hasDns } from "../addons.ts";
@@ -10,6 +10,7 @@ import type { InstanceContext } from "./context.ts";
 /** The part of a kubelet's configuration that follows from the topology and the spec. */
 export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {
   const worker = must(instance.worker, "a kubelet runs on a worker");
+  const machine = spec.joined && (spec.listen ?? spec.joined.address);
   return {
     nodeName: worker.node,
     nodeAddress: worker.address,
@@ -21,6 +22,8 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
       ...spec.joined && { [otherDiskLabel]: "true" },
       ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
     },
+    // For a Node that was deleted while its machine was off: without it, no route would lead to its pods.
+    annotations: machine === undefined ? undefined : { [machineAnnotation]: machine },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     hasOwnRoot: spec.isolateNodes === true,
     dataDirectory: `${dataDirectory}/data/${instance.name}`,

@@ -10,6 +10,7 @@ export interface NodeDescription {
   /** Of the kubelet's server. */
   readonly port: number;
   readonly labels: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly info: NodeSystemInfo;
@@ -23,7 +24,11 @@ export function nodeObject(node: NodeDescription, now: number): Node {
   return {
     apiVersion: "v1",
     kind: "Node",
-    metadata: { name: node.name, labels: nodeLabels(node) },
+    metadata: {
+      name: node.name,
+      labels: nodeLabels(node),
+      ...node.annotations && { annotations: { ...node.annotations } },
+    },
     spec: {
       ...(node.podCidr === "" ? {} : { podCIDR: node.podCidr, podCIDRs: [node.podCidr] }),
       ...(node.taints === undefined || node.taints.length === 0 ? {} : { taints: [...node.taints] }),
