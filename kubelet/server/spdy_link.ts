@@ -89,7 +89,11 @@ class SpdyLink implements StreamLink {
 
   #accept(stream: SpdyStream): boolean {
     const channel = byType[stream.headers.get("streamtype") ?? ""];
-    if (channel === undefined || !this.#expected.has(channel) || this.#streams.has(channel)) return false;
+    if (channel === undefined || this.#streams.has(channel)) return false;
+    // Kubernetes only counts the streams. So a client-go program works there that asks for a terminal in its URL but not in
+    // its StreamOptions, and then opens stderr in place of resize.
+    const standsIn = channel === channels.stderr && this.#expected.has(channels.resize);
+    if (!this.#expected.has(channel) && !standsIn) return false;
     this.#streams.set(channel, stream);
     if (this.#streams.size === this.#expected.size) this.#resolveComplete();
     return true;
