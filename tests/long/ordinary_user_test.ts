@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { push } from "../../containers/images/test_registry.ts";
 import { busybox, makeBusyboxRoot } from "../../containers/launch/testing.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
-import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
-import { requires, skipIf } from "../../platform/deno/test_tools.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { findKubectl, type Ran, root, run, succeeded } from "../e2e/harness.ts";
+import { run, succeeded } from "../e2e/harness.ts";
+import { noRanges, ordinaryUser } from "./ordinary_user.ts";
 
 /** `cluster up --runtime container` by somebody who is not root, on a machine that has nothing installed for it. */
 
@@ -14,17 +14,7 @@ const id = "54321";
 const page = "served without root\n";
 /** In the test's own network, as if it were somebody's on the internet. */
 const elsewhere = "198.51.100.1";
-const noRanges = requires("newuidmap", "/etc/subuid", "/etc/subgid");
 const hasRanges = noRanges === null;
-
-/** A home with what such a user must be able to read: the packages that root has fetched. */
-async function makeHome(): Promise<string> {
-  const home = await Deno.makeTempDir({ prefix: "sauropod-e2e-" });
-  const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME") ?? ""}/.cache/deno`;
-  await copyInto(`${home}/deno`, [`${cache}/npm`]);
-  for (const path of [home, `${home}/deno`]) await Deno.chown(path, Number(id), Number(id));
-  return home;
-}
 
 /** A cluster as kind's users write it. */
 async function writeKindFile(home: string): Promise<string> {
@@ -55,43 +45,15 @@ async function processesOfUser(): Promise<string[]> {
   return stdout.split("\n").filter((line) => new RegExp(`^\\s*(${id}|7000\\d{5}) [^Z]`).test(line));
 }
 
-/** The machine knows the user, and sets ids aside, as far as the user's programs see. */
-async function knownUser(home: string): Promise<string[]> {
-  const range = `tester:700000000:65536\n`;
-  const passwd = `${await Deno.readTextFile("/etc/passwd")}tester:x:${id}:${id}::${home}:/bin/sh\n`;
-  const files = { passwd, subuid: range, subgid: range };
-  for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${home}/${name}`, text);
-  const mounts = Object.keys(files).map((name) => `mount --bind ${home}/${name} /etc/${name}`);
-  return ["--mount", "sh", "-c", `${mounts.join(" && ")} && exec "$@"`, "sh"];
-}
-
 asRootInOwnNetwork(import.meta.url, () => {
   Deno.test("an ordinary user's containers are isolated, reached through the API, and leave nothing", async (t) => {
-    const home = await makeHome();
-    const copy = await readableCopy(home);
-    const kubectl = `${home}/bin/kubectl`;
-    await Deno.copyFile(await findKubectl(), kubectl);
+    const user = await ordinaryUser(Number(id), 700_000_000);
+    const { home, kubectl, run: as } = user;
     // Installed, and stopped by a security policy.
     for (const program of ["pasta", "slirp4netns"]) {
       await Deno.writeTextFile(`${home}/bin/${program}`, "#!/bin/sh\nexit 1\n", { mode: 0o755 });
     }
-    const env = {
-      PATH: `${home}/bin:${Deno.env.get("PATH")}`,
-      HOME: home,
-      TMPDIR: home,
-      DENO_DIR: `${home}/deno`,
-      SAUROPOD_HOME: `${home}/.sauropod`,
-      KUBECONFIG: `${home}/kubeconfig`,
-    };
-    const known = hasRanges ? await knownUser(home) : [];
-    const as = (program: string, args: readonly string[]): Promise<Ran> =>
-      run("unshare", [...known, "setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups", program, ...args], {
-        env,
-        cwd: home,
-        timeoutMs: 120_000,
-      });
-    const deno = ["run", "--allow-all", "--quiet", "--no-check", copy.pathOf(`${root}cluster/main.ts`)];
-    const cluster = (...args: string[]) => as(copy.deno, [...deno, ...args]).then(succeeded);
+    const cluster = (...args: string[]) => user.cluster(args).then(succeeded);
     const ok = (...args: string[]) => as(kubectl, args).then(succeeded);
     assert.equal((await run("ip", ["address", "add", `${elsewhere}/32`, "dev", "lo"])).code, 0);
     // As a company's VPN does.
