@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import type { KubeObject } from "../../api/meta.ts";
 import type { Transport } from "../../client/mod.ts";
 import { exitCode, notReadyError, usageError } from "../../cluster/errors.ts";
@@ -23,10 +24,10 @@ interface GetFlags {
   readonly allNamespaces: boolean;
   readonly selector: string | undefined;
   readonly member: string | undefined;
-  readonly output: "text" | "wide" | "json";
+  readonly output: "text" | "wide" | "json" | "yaml";
 }
 
-/** A Table, or with `-o json` a list. */
+/** A Table, or with `-o json` or `-o yaml` a list. */
 interface Listing {
   readonly columnDefinitions?: readonly { readonly name: string; readonly priority?: number }[];
   readonly rows?: readonly { readonly cells: readonly unknown[]; readonly object?: KubeObject }[] | null;
@@ -45,6 +46,7 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
   }
   const name = inReference ?? flags.object;
   checkSelector(flags.selector);
+  const isTable = flags.output === "text" || flags.output === "wide";
   async function list(transport: Transport): Promise<Found | null> {
     const resource = await findResource(transport, word);
     if (resource === null) return null;
@@ -52,7 +54,7 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
       labelSelector: flags.selector,
       fieldSelector: name && `metadata.name=${name.replace(/[\\,=]/g, "\\$&")}`,
     });
-    return { ...await getJson<Listing>(transport, path, flags.output === "json" ? undefined : asTable), resource };
+    return { ...await getJson<Listing>(transport, path, isTable ? asTable : undefined), resource };
   }
   using asked = await askMembers({ hub, member: flags.member }, toolPlatform(), list);
   const found = asked.answers.filter((each): each is Answer<Found> => each.value !== null);
@@ -60,7 +62,9 @@ export async function get(hub: ClusterSpec, flags: GetFlags): Promise<number> {
   const isEmpty = found.every(({ value }) => !(value.rows ?? value.items)?.length);
   if (isEmpty && name !== undefined) throw notReadyError(`No member that answered has ${word}/${name}`);
   if (flags.output === "json") print(JSON.stringify(found.flatMap(objectsOf), null, 2));
-  else if (isEmpty) progress("No resources found");
+  else if (flags.output === "yaml") {
+    print(stringify(found.flatMap(objectsOf), { lineWidth: 0, version: "1.1" }).trimEnd());
+  } else if (isEmpty) progress("No resources found");
   else print(mergedTable(found, flags));
   return asked.isComplete ? exitCode.ok : exitCode.notReady;
 }

@@ -20,10 +20,14 @@ type UpFlags = Omit<FederationRequest, "member"> & FederationRequest["member"] &
 export async function up({ workers, hollowNodes, runtime, addons, wait, output, ...shared }: UpFlags): Promise<void> {
   const startedAt = performance.now();
   const notices = new Set<string>();
+  const firstToSay = new Map<string, string>();
   const member = { workers, hollowNodes, runtime, ...addOnRequest(addons) };
   const hub = await federationUp({ ...shared, member }, {
     waitMs: wait,
-    onNote: note,
+    onNote(cluster, line) {
+      // What the machine lacks, every member reports.
+      if (firstToSay.getOrInsert(line, cluster) === cluster) note(`${cluster}: ${line}`);
+    },
     onReady(cluster) {
       const tookMs = Math.round(performance.now() - startedAt);
       ok(`${cluster.name.padEnd(22)} ${balancerUrl(cluster).padEnd(34)} ${tookMs} ms`);

@@ -155,6 +155,14 @@ const kubeconfig = hubVerb({
   run: async (hub, given) => (await import("../federation/membership.ts")).kubeconfig(hub, given),
 });
 
+const why = hubVerb({
+  name: "why",
+  summary: "explain which policy selects an object of the hub, and why it is in which members",
+  takes: { object: { help: "KIND/NAME, e.g. deployment/web", parse: unwrapped } },
+  flags: { namespace: { ...namespaceFlag, help: "namespace of the object" } },
+  run: async (hub, { object, namespace }) => (await import("../federation/why.ts")).why(hub, object, namespace),
+});
+
 const get = hubVerb({
   name: "get",
   summary: "list a resource in all members, with a CLUSTER column",
@@ -167,7 +175,7 @@ const get = hubVerb({
     allNamespaces: { short: "-A", help: "list the objects of all namespaces" },
     selector: selectorFlag,
     member: memberFlag,
-    output: { ...outputFlag, choices: ["text", "wide", "json"] },
+    output: { ...outputFlag, choices: ["text", "wide", "json", "yaml"] },
   },
   examples: ["deno task cluster federation get pods -l app=web -o wide"],
   notes: "A member that does not answer is named on stderr, and the exit code is then 3.",
@@ -214,5 +222,5 @@ const exec = hubVerb({
 export const federationVerbs: VerbGroup = {
   name: "federation",
   summary: "run applications over several clusters",
-  verbs: [up, down, join, leave, status, kubeconfig, get, logs, exec],
+  verbs: [up, down, join, leave, status, kubeconfig, why, get, logs, exec],
 };

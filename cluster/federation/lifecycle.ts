@@ -59,7 +59,7 @@ export interface FederationRequest {
 export interface FederationUpOptions {
   readonly waitMs: number;
   readonly onReady: (cluster: ClusterSpec) => void;
-  readonly onNote: (line: string) => void;
+  readonly onNote: (cluster: string, line: string) => void;
 }
 
 /** Resolves when the hub sees its own members Ready. What has started stays when another cluster fails. @returns the hub */
@@ -157,9 +157,7 @@ async function start(
   const options: BringUpOptions = {
     waitMs,
     onProgress(event) {
-      if (event.kind !== "ready") {
-        onNote(`${name}: ${event.kind === "log" ? event.line : `${event.name} ${event.detail}`}`);
-      }
+      if (event.kind !== "ready") onNote(name, event.kind === "log" ? event.line : `${event.name} ${event.detail}`);
     },
   };
   const creation = { retain: false, bootstrap: { nodes, objects: [] }, mergeKubeconfig: federation?.role === "hub" };

@@ -10,6 +10,7 @@ import type { Platform } from "../../platform/mod.ts";
 import { adminTls } from "../api_access.ts";
 import { stretched } from "../deadlines.ts";
 import { failedError, notReadyError } from "../errors.ts";
+import { stopCluster } from "../lifecycle/bring_up.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { readSpec, requireSpec } from "../spec_file.ts";
@@ -184,11 +185,11 @@ export function waitForMembers(
     let late: Cluster | undefined;
     await poll(platform, { timeoutMs, intervalMs: pollMs }, async () => {
       const members = await listMembers(client);
-      late = names.map((name) => requireMember(members, name)).find((each) => readyCondition(each)?.status !== "True");
+      late = names.map((name) => requireMember(members, name)).find((each) => whyNotReady(each) !== null);
       return late === undefined;
     });
     if (late === undefined) return;
-    const reason = readyCondition(late)?.message ?? "the hub has not probed it";
+    const reason = whyNotReady(late);
     throw notReadyError(
       `The member "${nameOf(late)}" was not Ready after ${Math.round(timeoutMs / 1000)} s: ${reason}`,
       {
@@ -196,6 +197,12 @@ export function waitForMembers(
       },
     );
   });
+}
+
+function whyNotReady(member: Cluster): string | null {
+  const condition = readyCondition(member);
+  if (condition?.status !== "True") return condition?.message ?? "the hub has not probed it";
+  return member.status?.nodeSummary === undefined ? "the hub has not listed its nodes" : null;
 }
 
 /** Objects in the member stay, and so does a cluster that `up` made. @returns a sentence if the hub's account stays too */
@@ -230,16 +237,23 @@ export async function removeJoinedAccounts(
   onNote: (line: string) => void,
   platform: Platform,
 ): Promise<void> {
-  await withHub(hub, platform, async (client) => {
+  const removals = await withHub(hub, platform, async (client) => {
     const joined = (await listMembers(client)).filter((each) => !ownMembersOf(hub).includes(nameOf(each)));
-    await Promise.all(joined.map(async (member) => {
-      const problem = await (await accountRemoval(hub, client, member, platform))();
-      onNote(problem ?? `${nameOf(member)} was joined: it keeps running, with its objects`);
+    return await Promise.all(joined.map(async (member) => {
+      return { name: nameOf(member), remove: await accountRemoval(hub, client, member, platform) };
     }));
   }).catch((error) => {
-    const pattern = accountName(hub, "NAME");
-    onNote(`${errorMessage(error)}, so a cluster that was joined keeps the ClusterRole ${pattern}`);
+    onNote(`${errorMessage(error)}, so any cluster that was joined keeps the ClusterRole ${accountName(hub, "NAME")}`);
+    return [];
   });
+  if (removals.length === 0) return;
+  // A running hub would create the imported Services again.
+  await stopCluster(hub.name, 0, platform);
+  await Promise.all(
+    removals.map(async ({ name, remove }) =>
+      onNote(await remove() ?? `${name} was joined: it stays, with its objects`)
+    ),
+  );
 }
 
 /** Reads the credentials now, since they go with the Cluster. The result returns a sentence when it fails. */

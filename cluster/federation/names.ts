@@ -25,7 +25,7 @@ export function clusterNameOf(hub: string, member: string): string {
 }
 
 /** Whether `federation up` made the cluster, as that hub or as one of its members. */
-export function belongsTo(hub: string, { name, federation }: ClusterSpec): boolean {
+export function belongsTo(hub: string, { name, federation }: Pick<ClusterSpec, "name" | "federation">): boolean {
   if (federation?.role !== "member") return federation !== undefined && name === hub;
   return federation.hub === hub && name === clusterNameOf(hub, federation.name);
 }

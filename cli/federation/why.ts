@@ -1,0 +1,28 @@
+import { omitUndefined } from "../../base/objects.ts";
+import { adminTransport } from "../../cluster/api_access.ts";
+import { notReadyError, usageError } from "../../cluster/errors.ts";
+import { orNull } from "../../cluster/federation/account.ts";
+import { withHub } from "../../cluster/federation/members.ts";
+import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
+import type { ClusterSpec } from "../../cluster/model/spec.ts";
+import { explain } from "../../federation/mod.ts";
+import { print } from "../output.ts";
+import { printable } from "../printable.ts";
+import { findResource, splitReference } from "./resources.ts";
+
+/** `cluster federation why` */
+export async function why(hub: ClusterSpec, object: string, namespaceFlag: string): Promise<void> {
+  const [word, name] = splitReference(object);
+  if (name === undefined) throw usageError(`Say which kind "${object}" is, as in deployment/${object}`);
+  const platform = toolPlatform();
+  const lines = await withHub(hub, platform, async (client) => {
+    const resource = await findResource(adminTransport(hub, platform), word);
+    if (resource === null) throw usageError(`The hub has no resource "${word}"`);
+    const { apiVersion, kind } = resource;
+    const namespace = resource.namespaced ? namespaceFlag : undefined;
+    const lines = await explain(client, omitUndefined({ apiVersion, kind, namespace, name })).catch(orNull);
+    if (lines !== null) return lines;
+    throw notReadyError(`The hub has no ${kind} ${name}${namespace ? ` in namespace ${namespace}` : ""}`);
+  });
+  print(lines.map(printable).join("\n"));
+}
