@@ -24,3 +24,11 @@ Deno.test(
     succeeded(await inBrowser(["stories.ts", "--foreign"], env));
   },
 );
+
+Deno.test(skipIf(missing, "cluster dashboard shows a federation's failover"), async () => {
+  await using test = await TestHome.make();
+  await test.clusterOk("federation", "up", "--members", "2", "--runtime", "hollow");
+  await using dashboard = await serveDashboard(["--name", "hub"], test.env);
+  const env = { ...test.env, LINK: dashboard.link, KUBECTL: await findKubectl() };
+  succeeded(await inBrowser(["stories.ts", "--hub"], env));
+});

@@ -4,6 +4,7 @@ import { messageOf, pause } from "../data/api.ts";
 import { ScopeContext, useAnswer, useLive, useScope, useTask, useTick } from "../data/hooks.ts";
 import { corePath, discover, type Kind, pathOf } from "../data/kinds.ts";
 import { CensusFeed } from "../map/census_feed.ts";
+import { Federation } from "../map/federation.tsx";
 import { Overview } from "../map/overview.tsx";
 import { Detail } from "../objects/detail.tsx";
 import { Events } from "../objects/events.tsx";
@@ -57,6 +58,7 @@ export function Shell({ identity }: { identity: Identity }) {
 
   function view() {
     if (id === "") return <Overview feed={feed} />;
+    if (id === "federation") return <Federation />;
     if (id === "+") return <Create />;
     if (kind === undefined) return <Waiting error={kinds.length > 0 ? t("This cluster has no {0}", id) : error} />;
     if (place.name) return <Detail kind={kind} place={place} tab={tab} />;

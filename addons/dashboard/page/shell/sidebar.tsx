@@ -1,6 +1,7 @@
 import type { SelfSubjectRulesReview } from "../../../../api/gen/types.ts";
 import { review, useAnswer, useScope } from "../data/hooks.ts";
 import { type Kind, linkTo, mayList } from "../data/kinds.ts";
+import { memberKind } from "../map/federation.tsx";
 import { Button } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
 import { Preferences, signOut } from "./sign_in.tsx";
@@ -56,6 +57,7 @@ export function Sidebar({ current, isOpen }: { current: string; isOpen: boolean 
       </div>
       <nav>
         {link({ id: "", title: t("Live map") })}
+        {allowed.some(({ id }) => id === memberKind) && link({ id: "federation", title: t("Federation") })}
         {sections.map(([title, ids]) =>
           section([title, ids.flatMap((id) => allowed.filter((kind) => kind.id === id))])
         )}

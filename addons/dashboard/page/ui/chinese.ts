@@ -181,4 +181,11 @@ export const chinese = {
   "Create from YAML": "通过 YAML 创建",
   "Create": "创建",
   "Validate": "校验",
+  "Federation": "集群联邦",
+  "Placements": "分发位置",
+  "{0} of {1} nodes ready": "{1} 个节点中 {0} 个就绪",
+  "{0} of {1}": "{0} / {1}",
+  "Applied": "已应用",
+  "Pending": "等待中",
+  "Leaving: {0}": "正在迁出：{0}",
 };
