@@ -6,6 +6,7 @@ import { controllers } from "./controllers.ts";
 import { dashboard } from "./dashboard.ts";
 import { envtest } from "./envtest.ts";
 import { failover } from "./failover.ts";
+import { federation } from "./federation.ts";
 import { ingress } from "./ingress.ts";
 import { logs } from "./logs.ts";
 import { network } from "./network.ts";
@@ -30,4 +31,5 @@ export const benchmarks: readonly Verb[] = [
   dashboard,
   envtest,
   restore,
+  federation,
 ];

@@ -1,0 +1,64 @@
+/** A federation as `federation up` makes it. This process is in a PID namespace of its own, with nothing else in it. */
+import { adminClient } from "../../cluster/api_access.ts";
+import { federationDown } from "../../cluster/federation/lifecycle.ts";
+import { defaultHub, memberNames } from "../../cluster/federation/names.ts";
+import { residentBytes } from "../../cluster/host/processes.ts";
+import { toolPlatform } from "../../cluster/mod.ts";
+import { engineFlags } from "../../cluster/model/engine_flags.ts";
+import { denoRun, ownProgram } from "../../cluster/program.ts";
+import { requireSpec } from "../../cluster/spec_file.ts";
+import { fetchDependencies } from "../../cluster/lifecycle/dependencies.ts";
+import { failedError } from "../../cluster/errors.ts";
+import { fromUtf8 } from "../../base/bytes.ts";
+import { describeMachine } from "../machine.ts";
+import { measureFailovers } from "./failover.ts";
+import { measurePropagation } from "./propagation.ts";
+import { type Clusters, secondsSince } from "./clusters.ts";
+
+/** Lets the DNS pods start, and the processes return what they needed only for their start. */
+const settleMs = 15_000;
+
+export async function benchFederation(
+  { objects, rounds, log }: { readonly objects: number; readonly rounds: number; readonly log: (line: string) => void },
+) {
+  const machine = await describeMachine();
+  const home = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
+  Deno.env.set("SAUROPOD_HOME", home);
+  Deno.env.set("KUBECONFIG", `${home}/kubeconfig`);
+  const platform = toolPlatform();
+  try {
+    await fetchDependencies(ownProgram);
+    const upSeconds = await up();
+    log(`up in ${upSeconds} s`);
+    await platform.timers.sleep(settleMs);
+    const memoryMb = Math.round(otherPids().reduce((sum, pid) => sum + residentBytes(pid), 0) / 1e6);
+    const hub = await requireSpec(defaultHub);
+    const specs = await Promise.all(memberNames(3).map(requireSpec));
+    const members = new Map(specs.map((spec) => [spec.name, adminClient(spec, platform)]));
+    const clusters: Clusters = { hub, members, platform, log };
+    const failovers = await measureFailovers(clusters, rounds);
+    const { latency, batches } = await measurePropagation(clusters, [objects, 10 * objects]);
+    const propagationMs = latency.summary("ms");
+    return {
+      result: { benchmark: "federation", machine, upSeconds, memoryMb, propagationMs, batches, failovers },
+      latency,
+    };
+  } finally {
+    await federationDown(defaultHub, { waitMs: 60_000, onRemoved: () => {}, onNote: log }, platform);
+    await Deno.remove(home, { recursive: true });
+  }
+}
+
+/** @returns the seconds that the command took */
+async function up(): Promise<number> {
+  const words = ["federation", "up", "--members", "3", "--runtime", "container"];
+  const { program, args } = denoRun(ownProgram, [engineFlags], ownProgram.file("cluster/main.ts"), ...words);
+  const startedAt = performance.now();
+  const { success, stderr } = await new Deno.Command(program, { args: [...args] }).output();
+  if (!success) throw failedError(fromUtf8(stderr));
+  return secondsSince(startedAt);
+}
+
+function otherPids(): number[] {
+  return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => pid > 1 && pid !== Deno.pid);
+}

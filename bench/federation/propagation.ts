@@ -1,0 +1,71 @@
+import type { ConfigMap } from "../../api/gen/types.ts";
+import { configMaps } from "../../api/resources.ts";
+import { createInformer } from "../../client/mod.ts";
+import { adminClient } from "../../cluster/api_access.ts";
+import { propagationPolicies, type PropagationPolicy } from "../../federation/mod.ts";
+import { mapLimit, pollUntil } from "../../platform/async/mod.ts";
+import { Latency } from "../histograms.ts";
+import { type Clusters, secondsSince } from "./clusters.ts";
+
+const namespace = "default";
+const labels = { bench: "federation" };
+const [warmUps, samples] = [50, 200];
+/** Between two single objects, so that each finds the hub idle. */
+const pauseMs = 100;
+const creationsAtOnce = 32;
+const patienceMs = 1_200_000;
+
+/** The time from the creation of ConfigMaps on the hub to their arrival in watches of the members. */
+export async function measurePropagation({ hub: spec, members, platform, log }: Clusters, sizes: readonly number[]) {
+  const hub = adminClient(spec, platform);
+  await hub.create<PropagationPolicy>(propagationPolicies, {
+    metadata: { name: "bench", namespace },
+    spec: {
+      resourceSelectors: [{ apiVersion: "v1", kind: "ConfigMap", labelSelector: { matchLabels: labels } }],
+      placement: {},
+    },
+  });
+  let arrivals: number[] = [];
+  using informers = new DisposableStack();
+  for (const client of members.values()) {
+    const informer = createInformer(client, configMaps, { namespace, labelSelector: "bench=federation" }, platform);
+    informer.subscribe({ added: () => arrivals.push(performance.now()) });
+    informer.start();
+    informers.defer(() => informer.stop());
+    await informer.synced;
+  }
+  let created = 0;
+  /** @returns when it began, and when each object arrived in each member */
+  async function send(count: number): Promise<{ startedAt: number; arrivals: number[] }> {
+    arrivals = [];
+    const startedAt = performance.now();
+    await mapLimit(
+      Array.from({ length: count }, () => `object-${created++}`),
+      creationsAtOnce,
+      (name) =>
+        hub.create<ConfigMap>(configMaps, { metadata: { name, namespace, labels }, data: { text: "x".repeat(200) } }),
+    );
+    const description = () => `${count} objects in each member: ${arrivals.length} have arrived in all`;
+    await pollUntil(
+      platform,
+      { description, timeoutMs: patienceMs, intervalMs: 20 },
+      () => arrivals.length >= count * members.size,
+    );
+    return { startedAt, arrivals };
+  }
+
+  const latency = new Latency();
+  for (let i = 0; i < warmUps + samples; i++) {
+    const { startedAt, arrivals } = await send(1);
+    if (i >= warmUps) { for (const at of arrivals) latency.record(at - startedAt); }
+    await platform.timers.sleep(pauseMs);
+  }
+  const batches = [];
+  for (const objects of sizes) {
+    const { startedAt, arrivals } = await send(objects);
+    const seconds = secondsSince(startedAt, arrivals.at(-1));
+    log(`${objects} objects in ${seconds} s`);
+    batches.push({ objects, seconds });
+  }
+  return { latency, batches };
+}
