@@ -87,6 +87,7 @@ export function scenarios(test: TestHome): Scenario[] {
     };
   };
   const laterFile = `${test.home}/clusters/default/volumes/later`;
+  const federationUp = ["federation", "up", "--members", "2", "--runtime", "hollow"];
   const recover = ["recover", "--from", ""];
 
   return [
@@ -242,6 +243,24 @@ export function scenarios(test: TestHome): Scenario[] {
         assert.doesNotMatch(await test.clusterOk("kind", "get", "clusters"), /other/);
         for (const file of ["kubeconfig", "clusters/slices.json"]) {
           assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-other/);
+        }
+      },
+    },
+    {
+      title: "federation up",
+      before: does(["federation", "down"]),
+      command: federationUp,
+      check: async () => assert.match(await test.clusterOk("federation", "status"), /member2 +Ready/),
+      after: does(["federation", "down"], ["kubeconfig", "--merge"]),
+    },
+    {
+      title: "federation down",
+      before: does(federationUp),
+      command: ["federation", "down"],
+      async check() {
+        assert.doesNotMatch(await test.clusterOk("list"), /hub|member/);
+        for (const file of ["kubeconfig", "clusters/slices.json"]) {
+          assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-hub|"hub"|"member\d"/);
         }
       },
     },

@@ -17,7 +17,10 @@ Deno.test("cluster: no refused or killed command loses anything", async (t) => {
     assert.deepEqual(await tryBadCommands(test, slice), []);
   });
 
-  const steps = [["up", 3], ["up", 34], ["down", 9], ["scale hollow-nodes from 1 to 3", 3]] as const;
+  const steps = [["up", 3], ["up", 34], ["down", 9], ["federation up", 60], [
+    "scale hollow-nodes from 1 to 3",
+    3,
+  ]] as const;
   for (const [title, step] of steps) {
     await t.step(`${title}, killed at step ${step}, is finished by repeating it or by start`, async () => {
       const scenario = scenarios(test).find((each) => each.title === title) ?? assert.fail(title);

@@ -12,23 +12,27 @@ function stepsOf(page: string): { command: string; shown: string[] }[] {
   });
 }
 
-asRootInOwnNetwork(import.meta.url, () => {
-  Deno.test("the commands of docs/how-it-works.md print what it shows", async () => {
-    await using test = await TestHome.make();
-    const steps = stepsOf(await Deno.readTextFile(`${root}docs/how-it-works.md`));
-    // One shell, because later commands use the variables of earlier ones.
-    const separator = "-- next command --";
-    const script = ["set -e", ...steps.map(({ command }) => `${command}\necho; echo '${separator}'`)].join("\n");
-    const PATH = [dirname(Deno.execPath()), dirname(await findKubectl()), Deno.env.get("PATH")].join(":");
-    const ran = await run("bash", ["-c", script], { env: { ...test.env, PATH }, timeoutMs: 300_000 });
-    succeeded(ran);
-    const outputs = ran.stdout.split(separator);
-    assert.ok(steps.length > 15);
-    for (const [i, { command, shown }] of steps.entries()) {
-      for (const line of shown) {
-        const pattern = new RegExp(line.split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
-        assert.match(outputs[i] ?? "", pattern, `${command} printed: ${outputs[i]}`);
-      }
+async function followPage(page: string): Promise<void> {
+  await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
+  const steps = stepsOf(await Deno.readTextFile(`${root}${page}`));
+  // One shell, because later commands use the variables of earlier ones.
+  const separator = "-- next command --";
+  const script = ["set -e", ...steps.map(({ command }) => `${command}\necho; echo '${separator}'`)].join("\n");
+  const PATH = [dirname(Deno.execPath()), dirname(await findKubectl()), Deno.env.get("PATH")].join(":");
+  const ran = await run("bash", ["-c", script], { env: { ...test.env, PATH }, timeoutMs: 300_000 });
+  succeeded(ran);
+  const outputs = ran.stdout.split(separator);
+  assert.ok(steps.length > 15);
+  for (const [i, { command, shown }] of steps.entries()) {
+    for (const line of shown) {
+      const pattern = new RegExp(line.split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
+      assert.match(outputs[i] ?? "", pattern, `${command} printed: ${outputs[i]}`);
     }
-  });
+  }
+}
+
+asRootInOwnNetwork(import.meta.url, () => {
+  for (const page of ["docs/how-it-works.md", "docs/federation-tutorial.md"]) {
+    Deno.test(`the commands of ${page} print what it shows`, () => followPage(page));
+  }
 });
