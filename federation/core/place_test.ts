@@ -1,0 +1,165 @@
+import { deepEqual, equal, match, ok } from "node:assert/strict";
+import fc from "fast-check";
+import type { Assignment, Placement, PropagationSettings } from "../types.ts";
+import { sum } from "./divide.ts";
+import { type Decision, describeClusters, place } from "./place.ts";
+import { effectiveReplicas, holdersOf, type MemberView, type Situation } from "./situation.ts";
+import { cluster, member, silent, situation } from "./testing.ts";
+
+const divided: Placement = { replicaScheduling: {} };
+const failover = { cluster: {} };
+
+/** Decides once for each change, always from the decision before. */
+function story(first: Partial<Situation>, ...changes: Partial<Situation>[]): Decision[] {
+  let current = situation(first);
+  return [{}, ...changes].map((change) => {
+    const decision = place(current = { ...current, ...change });
+    current = { ...current, previous: decision.assignment };
+    return decision;
+  });
+}
+
+function shares(decisions: readonly Decision[]): string[] {
+  return decisions.map(({ assignment }) => describeClusters(assignment.clusters ?? []));
+}
+
+function members(states: Record<string, Partial<MemberView>>): Pick<Situation, "members"> {
+  return { members: Object.entries(states).map(([name, state]) => member(name, state)) };
+}
+
+Deno.test("place() duplicates without replicaScheduling, divides with an empty one, and moves nothing to a new member", () => {
+  const grown = members({ a: {}, b: {}, c: {}, d: {} });
+  deepEqual(shares(story({ replicas: 2 }, grown)), ["a (2), b (2), c (2)", "a (2), b (2), c (2), d (2)"]);
+  deepEqual(shares(story({ settings: { placement: divided } }, grown)), ["a (2), b (2), c (2)", "a (2), b (2), c (2)"]);
+});
+
+Deno.test("place() spreads single replicas by the salt", () => {
+  const first = (salt: number) => shares(story({ settings: { placement: divided }, replicas: 1, salt }))[0];
+  deepEqual([0, 1, 2].map(first).sort(), ["a (1)", "b (1)", "c (1)"]);
+});
+
+Deno.test("place() takes one member of each zone before a second of any", () => {
+  const zoned = ["a:1", "b:1", "c:2"].map((each) =>
+    member(each[0] ?? "", { cluster: cluster(each[0] ?? "", { zones: [each.slice(2)] }) })
+  );
+  const spreadConstraints = [{ spreadByField: "zone", minGroups: 2 } as const, { maxGroups: 2 }];
+  deepEqual(shares(story({ settings: { placement: { spreadConstraints } }, replicas: undefined, members: zoned })), [
+    "a, c",
+  ]);
+});
+
+Deno.test("place() keeps replicas where they were until their successors are healthy, in a failover and in a failback", () => {
+  const decisions = story(
+    { settings: { placement: divided, failover } },
+    members({ a: { ...silent, silentMs: 4_000 }, b: { healthyAt: 2 }, c: { healthyAt: 2 } }),
+    members({ a: silent, b: { healthyAt: 2 }, c: { healthyAt: 2 } }),
+    members({ a: silent, b: { healthyAt: 3 }, c: { healthyAt: 3 } }),
+    members({ a: { readyMs: 19_000, healthyAt: 0 }, b: { healthyAt: 3 }, c: { healthyAt: 3 } }),
+    members({ a: { healthyAt: 0 }, b: { healthyAt: 3 }, c: { healthyAt: 3 } }),
+    { now: 86_400_000 },
+    members({ a: { healthyAt: 2 }, b: { healthyAt: 3 }, c: { healthyAt: 3 } }),
+  );
+  const running = ({ assignment }: Decision) =>
+    ["a", "b", "c"].map((name) => effectiveReplicas(assignment, name)).join("");
+  deepEqual(decisions.map(running), ["222", "222", "233", "033", "033", "233", "233", "222"]);
+  deepEqual(decisions.map(({ move }) => move?.reason).filter(Boolean), ["Failover", "Failback"]);
+  deepEqual([decisions[1]?.requeueMs, decisions[4]?.requeueMs], [1_000, 1_000]);
+  deepEqual(decisions.at(-1)?.assignment, decisions[0]?.assignment);
+});
+
+Deno.test("place() says why replicas stay in a silent member", () => {
+  const reason = (more: Partial<Situation>, settings: PropagationSettings = {}) => {
+    const [before, after] = story({ settings: { placement: divided, failover, ...settings } }, {
+      ...members({ a: silent, b: {}, c: {} }),
+      ...more,
+    });
+    deepEqual(after?.assignment.clusters, before?.assignment.clusters);
+    return after?.waiting?.reason;
+  };
+  const clusterTolerations = [{
+    key: "cluster.karmada.io/not-ready",
+    operator: "Exists",
+    effect: "NoExecute",
+    tolerationSeconds: 300,
+  }];
+  equal(reason({}, { failover: {} }), "FailoverNotRequested");
+  equal(reason({ hasQuorum: false }), "NoQuorum");
+  equal(reason({ mobility: "stateful" }), "Stateful");
+  equal(reason({ mobility: "fixed" }), "NotMovable");
+  equal(reason({}, { placement: {} }), "NoPlaceToGo");
+  equal(reason({}, { placement: { ...divided, clusterTolerations } }), "Tolerated");
+});
+
+Deno.test("place() with the purge mode Directly scales down before it scales up, unless the member is silent", () => {
+  const clusterAffinities = ["a", "b"].map((name) => ({ affinityName: name, clusterNames: [name] }));
+  const decisions = story(
+    { settings: { placement: { clusterAffinities }, failover: { cluster: { purgeMode: "Directly" } } }, replicas: 1 },
+    members({ a: silent, b: {} }),
+    members({ a: { healthyAt: 0 }, b: { healthyAt: 1 } }),
+    members({ a: { healthyAt: 0 }, b: {} }),
+    members({ a: { healthyAt: 0 }, b: { healthyAt: 0 } }),
+  );
+  const running = ({ assignment }: Decision) => ["a", "b"].map((name) => effectiveReplicas(assignment, name)).join("");
+  deepEqual(decisions.map(running), ["10", "01", "00", "00", "10"]);
+});
+
+Deno.test("place() keeps the last placement when an edited policy cannot be met, and obeys an edit without a quorum", () => {
+  const only = (name: string) => ({
+    settings: { placement: { ...divided, clusterAffinity: { clusterNames: [name] } } },
+  });
+  const decisions = story(only("a"), only("typo"), {
+    ...only("c"),
+    ...members({ a: silent, b: silent, c: {} }),
+    hasQuorum: false,
+  });
+  deepEqual(shares(decisions), ["a (6)", "a (6)", "c (6)"]);
+  match(decisions[1]?.refusal?.message ?? "", /typo is not a member/);
+});
+
+Deno.test("place() never drops a named member, divides exactly, and comes to rest, whatever the members do", () => {
+  const state = fc.record({
+    isReady: fc.boolean(),
+    ms: fc.constantFrom(0, 60_000),
+    healthyAt: fc.constantFrom(undefined, 0, 9),
+  });
+  const step = fc.record({ states: fc.tuple(state, state, state), replicas: fc.nat(7), hasQuorum: fc.boolean() });
+  const placements = fc.constantFrom<Placement>(
+    divided,
+    { replicaScheduling: { replicaDivisionPreference: "Aggregated" } },
+    {
+      replicaScheduling: { weightPreference: { dynamicWeight: "AvailableReplicas" } },
+      spreadConstraints: [{ maxGroups: 2 }],
+    },
+    {
+      ...divided,
+      clusterAffinities: [{ affinityName: "1", clusterNames: ["a"] }, { affinityName: "2", exclude: ["a"] }],
+    },
+  );
+  const purgeModes = fc.constantFrom("Gracefully" as const, "Directly" as const);
+  fc.assert(
+    fc.property(placements, purgeModes, fc.array(step, { maxLength: 8 }), (placement, purgeMode, steps) => {
+      const settings = { placement, failover: { cluster: { purgeMode } } };
+      let previous: Assignment = {};
+      const decide = (more: Partial<Situation>) => {
+        const { assignment } = place(situation({ settings, previous, ...more }));
+        ok(holdersOf(previous).every((name) => holdersOf(assignment).includes(name)), "a member was dropped");
+        previous = assignment;
+      };
+      for (const { states, ...more } of steps) {
+        const views = states.map(({ isReady, ms, healthyAt }, i) =>
+          member("abc"[i] ?? "", { isReady, silentMs: isReady ? 0 : ms, readyMs: isReady ? ms : 0, healthyAt })
+        );
+        decide({ ...more, members: views });
+      }
+      const healthy = () =>
+        ["a", "b", "c"].map((name) => member(name, { healthyAt: effectiveReplicas(previous, name) }));
+      for (let times = 0; times < 5; times++) decide({ members: healthy() });
+      const rested = previous;
+      decide({ members: healthy() });
+      deepEqual(previous, rested);
+      deepEqual([rested.gracefulEvictionTasks, rested.homeClusters], [undefined, undefined]);
+      equal(sum(["a", "b", "c"].map((name) => effectiveReplicas(rested, name))), 6);
+    }),
+    { seed: 1, numRuns: 1_000 },
+  );
+});

@@ -1,0 +1,39 @@
+import { equal } from "node:assert/strict";
+import type { PropagationPolicy, ResourceSelector } from "../types.ts";
+import { claimOf, policyOf } from "./select.ts";
+
+const template = { apiVersion: "v1", kind: "Secret", metadata: { namespace: "team", name: "s", labels: { a: "b" } } };
+
+function policy(
+  key: string,
+  selector: Partial<ResourceSelector> = {},
+  spec: Partial<PropagationPolicy["spec"]> = {},
+): PropagationPolicy {
+  const [name = "", namespace] = key.split("/").reverse();
+  const resourceSelectors = [{ apiVersion: "v1", kind: "Secret", ...selector }];
+  return { metadata: { name, ...(namespace && { namespace }) }, spec: { resourceSelectors, ...spec } };
+}
+
+Deno.test("policyOf() ranks by scope, priority, precision and name", () => {
+  const ranked = [
+    policy("team/z", {}, { priority: 1 }),
+    policy("team/y", { name: "s" }),
+    policy("team/x", { labelSelector: { matchLabels: { a: "b" } } }),
+    policy("team/a"),
+    policy("team/b"),
+    policy("wide", { name: "s" }, { priority: 9 }),
+  ];
+  for (const [i, best] of ranked.entries()) equal(policyOf(template, ranked.slice(i).reverse(), undefined), best);
+});
+
+Deno.test("policyOf() leaves a template with its policy, unless a higher one preempts", () => {
+  const holder = policy("team/first");
+  const binding = { metadata: { annotations: claimOf(holder) } };
+  equal(policyOf(template, [holder, policy("team/later", {}, { priority: 1 })], binding), holder);
+  const preempting = policy("team/later", {}, { priority: 1, preemption: "Always" });
+  equal(policyOf(template, [holder, preempting], binding), preempting);
+});
+
+Deno.test("policyOf() lets no policy select an object of another namespace", () => {
+  equal(policyOf(template, [policy("other/p", { namespace: "team" })], undefined), undefined);
+});
