@@ -19,6 +19,7 @@ import { caughtUp } from "./members.ts";
 import { endProcesses, identify, killAlone } from "../host/processes.ts";
 import { keepProgram } from "../program.ts";
 import { findOnPath } from "../host/find_program.ts";
+import { announceMaintenance } from "./maintenance.ts";
 import { withNodeLeasesRenewed } from "../lifecycle/node_leases.ts";
 import type { Reshaping } from "./reshaping.ts";
 import { definitionOf } from "../model/components.ts";
@@ -54,6 +55,7 @@ export async function replaceComponents(
   all: boolean,
 ): Promise<void> {
   const { client, platform, waitMs, tell } = reshaping;
+  await using _maintenance = await announceMaintenance(reshaping);
   for (const component of inUpgradeOrder(components)) {
     const definition = definitionOf(component);
     if (definition.upgrade === "on request" && !all) continue;
