@@ -15,28 +15,10 @@ import { requireMergeable } from "../kubeconfig/kubeconfig_file.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { ownProgram } from "../program.ts";
 import { checkName, isClusterName, readSpec } from "../spec_file.ts";
+import { hubControllers } from "../model/hub.ts";
 import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
 import { registerOwnMember, removeJoinedAccounts, requireFreeNames, waitForMembers } from "./membership.ts";
 import { belongsTo, clusterNameOf, lastSpecOf, maxOwnMembers, memberNames, zoneOf } from "./names.ts";
-
-/** What keeps the API itself in order. Workloads get no pods, Services no endpoints and claims no volumes: they are templates. */
-export const hubControllers: readonly string[] = [
-  "namespace",
-  "garbagecollector",
-  "serviceaccount",
-  "serviceaccount-token",
-  "legacy-serviceaccount-token-cleaner",
-  "clusterrole-aggregation",
-  "certificatesigningrequest",
-  "ttl-after-finished",
-  "service-cidr",
-  // It allots the one address that leads to all members.
-  "service-lb-controller",
-  // Admission gives these kinds a finalizer, which only their controllers remove.
-  "pvc-protection",
-  "pv-protection",
-  "volumeattributesclass-protection",
-];
 
 const defaultMembers = 3;
 /** More would only slow each other down, towards their deadlines. */

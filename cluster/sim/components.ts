@@ -8,6 +8,7 @@ import { apiServerConfig } from "../wiring/apiserver.ts";
 import { apiTransport, componentClient } from "../wiring/clients.ts";
 import type { InstanceContext } from "../wiring/context.ts";
 import { startControllerManagerInstance } from "../wiring/controller_manager.ts";
+import { startFederationInstance } from "../wiring/federation.ts";
 import { kubeletConfig } from "../wiring/kubelet.ts";
 import { startMachinesInstance } from "../wiring/machines.ts";
 import { startSchedulerInstance } from "../wiring/scheduler.ts";
@@ -50,6 +51,7 @@ export const simulatedKinds: Readonly<Partial<Record<ComponentKind, Start>>> = {
     const { scheduler } = startSchedulerInstance(context, {}, {});
     return { component: scheduler, leads: () => scheduler.isLeader };
   },
+  federation: (context) => ({ component: startFederationInstance(context) }),
   kubelet(context, capacity) {
     const config = kubeletConfig(context);
     // JSON: the msgpack codec is loaded on first use by the event loop, at a moment that no seed decides.

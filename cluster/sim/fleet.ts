@@ -1,6 +1,6 @@
 import { isAlreadyExists } from "../../client/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { createSimAuthority, type World } from "../../platform/sim/mod.ts";
+import { createSimAuthority, type SimHost, type World } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
 import { applySpec, componentsReady } from "../lifecycle/cluster_control.ts";
 import { joinedSpec, joinObjects, sharedSpec } from "../machines/join_objects.ts";
@@ -13,8 +13,11 @@ import { callLimitMs } from "./limits.ts";
 import { type SimKind, SimProcess } from "./process.ts";
 import { type SimSite, SimSupervisor } from "./supervisor.ts";
 
-export interface FleetOptions extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers"> {
+export interface FleetOptions
+  extends Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "controllers" | "federation"> {
   readonly capacity: SimSite["capacity"];
+  /** For one of several clusters in a world: its name, and the second byte of its components' addresses. */
+  readonly among?: { readonly name: string; readonly slice: number };
 }
 
 /** The addresses by which the machines know each other. Nothing dials them. */
@@ -24,24 +27,29 @@ const machinePrefix = "192.168.0";
 export class Fleet {
   /** The machine with the control planes. */
   readonly first: SimSupervisor;
+  /** Where the supervisors and the administrator run. */
+  readonly admin: SimHost;
   readonly #site: SimSite;
   readonly #joined: SimSupervisor[] = [];
   /** As the reshape lock of a live cluster. */
   readonly #changes = new Mutex();
 
-  constructor(world: World, { capacity, ...shape }: FleetOptions) {
-    this.#site = { world, authority: createSimAuthority("sim"), platform: world.host("admin").platform, capacity };
+  constructor(world: World, { capacity, among, ...shape }: FleetOptions) {
+    const { name, slice } = among ?? { name: "sim", slice: 64 };
+    const prefix = among === undefined ? "" : `${name}/`;
+    this.admin = world.host(`${prefix}admin`);
+    this.#site = { world, authority: createSimAuthority(name), platform: this.admin.platform, prefix, capacity };
     this.first = new SimSupervisor(this.#site, {
       version: 1,
-      name: "sim",
-      clusterId: "sim",
+      name,
+      clusterId: name,
       ...shape,
       hollowNodes: 0,
       // For the addresses of a cluster with a pod network. The kubelets' containers are hollow all the same.
       runtime: "container",
-      podCidr: "10.244.0.0/16",
+      podCidr: `10.${among?.slice ?? 244}.0.0/16`,
       serviceCidr: "10.96.0.0/16",
-      slice: 64,
+      slice,
       port: apiServerPort,
     });
   }

@@ -8,6 +8,7 @@ export {
   startSimCluster,
   type Within,
 } from "./sim_cluster.ts";
+export { type SimFederation, type SimFederationOptions, startSimFederation } from "./sim_federation.ts";
 export type { Duration } from "./duration.ts";
 export type { SimKind, SimMachine } from "./process.ts";
 export type { Manifest } from "./manifests.ts";

@@ -8,7 +8,7 @@ import { wasRemoved } from "../wiring/store.ts";
 import type { Running } from "./components.ts";
 
 /** A worker is a kubelet with hollow containers: records, no processes. `machines` exists once a machine has joined. */
-export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker" | "machines";
+export type SimKind = "store" | "apiserver" | "controller-manager" | "scheduler" | "worker" | "machines" | "federation";
 
 /** One instance. Each has a simulated host of its own, so that it can lose power or be cut off alone. */
 export interface SimMachine {

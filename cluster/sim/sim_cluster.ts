@@ -11,8 +11,16 @@ import { scaleWorkers } from "../reshape/nodes.ts";
 import { driveClient } from "./drive_client.ts";
 import { Driver } from "./driver.ts";
 import { type Duration, milliseconds } from "./duration.ts";
-import { Fleet, type FleetOptions } from "./fleet.ts";
-import { callLimitMs, changeLimitMs, leaderLimitMs, lookMs, maxSimWorkers, startLimitMs } from "./limits.ts";
+import { Fleet } from "./fleet.ts";
+import {
+  callLimitMs,
+  changeLimitMs,
+  defaultCapacity,
+  leaderLimitMs,
+  lookMs,
+  maxSimWorkers,
+  startLimitMs,
+} from "./limits.ts";
 import { type Manifest, objectsOf, resourceOf } from "./manifests.ts";
 import type { SimMachine } from "./process.ts";
 import { parseTarget } from "./readiness.ts";
@@ -112,17 +120,18 @@ export async function startSimCluster(options: SimOptions): Promise<SimCluster> 
   checkOptions(options);
   const { seed, onLog, logLevel = "info" } = options;
   const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
-  const cluster = new Simulation(world, {
+  const fleet = new Fleet(world, {
     controlPlanes: options.controlPlanes ?? 3,
     workers: options.workers ?? 3,
     timers: options.timers ?? "fast",
-    capacity: options.capacity ?? { cpu: "4", memory: "8Gi", pods: "110" },
+    capacity: options.capacity ?? defaultCapacity,
   });
+  const cluster = new Simulation(world, new Driver(world), fleet);
   await cluster.start();
   return cluster;
 }
 
-class Simulation implements SimCluster {
+export class Simulation implements SimCluster {
   readonly client: RestClient;
   readonly clock: SimClock;
   readonly chaos: SimChaos;
@@ -132,11 +141,11 @@ class Simulation implements SimCluster {
   readonly #admin: SimHost;
   readonly #client: RestClient;
 
-  constructor(world: World, options: FleetOptions) {
+  constructor(world: World, driver: Driver, fleet: Fleet) {
     this.#world = world;
-    this.#driver = new Driver(world);
-    this.#fleet = new Fleet(world, options);
-    this.#admin = world.host("admin");
+    this.#driver = driver;
+    this.#fleet = fleet;
+    this.#admin = fleet.admin;
     this.#client = this.#fleet.first.client("admin");
     this.client = driveClient(this.#client, this.#driver, callLimitMs);
     this.clock = {
@@ -160,7 +169,7 @@ class Simulation implements SimCluster {
     await this.#inWorld("start", async () => this.#fleet.first.startAll());
     await this.until(() => this.#fleet.ready, { within: startLimitMs });
     const workers = this.machines.filter(({ kind }) => kind === "worker");
-    await Promise.all(workers.map(({ name }) => this.ready(`node/${name}`)));
+    await Promise.all(workers.map(({ name }) => this.ready(`node/${name.split("/").at(-1)}`)));
   }
 
   async apply(manifest: Manifest): Promise<void> {
@@ -278,7 +287,9 @@ class Simulation implements SimCluster {
       },
       partition: (names) => {
         for (const name of names) this.#fleet.machine(name);
-        const others = [...this.machines.map(({ name }) => name), "admin"].filter((name) => !names.includes(name));
+        const others = [...this.machines.map(({ name }) => name), this.#admin.name].filter((name) =>
+          !names.includes(name)
+        );
         network.partition(names, others);
       },
       heal: () => network.heal(),

@@ -25,6 +25,8 @@ export interface SimSite {
   readonly authority: SimAuthority;
   /** Where the supervisors and the administrator run. */
   readonly platform: Platform;
+  /** Begins the name of each host, so that several clusters can share a world. */
+  readonly prefix: string;
   /** Of every node. */
   readonly capacity: Readonly<Record<string, string>>;
 }
@@ -43,7 +45,7 @@ export class SimSupervisor {
     this.pool = this.#newPool();
     const changes = new Mutex();
     this.control = {
-      platform: site.platform,
+      platform: withOwnSockets(site.platform, site.prefix),
       directory: "/cluster",
       readSpec: async () => this.spec,
       changeSpec: async (change) => this.spec = change(this.spec),
@@ -96,7 +98,7 @@ export class SimSupervisor {
       currentSpec: () => this.spec,
       instance,
       timers: timersOf(this.spec.timers),
-      platform,
+      platform: withOwnSockets(platform, this.#site.prefix),
       dataDirectory: "",
       identity: (name) => this.identity(name),
       reportRole,
@@ -117,11 +119,28 @@ export class SimSupervisor {
   #processOf(instance: Instance): SimProcess {
     return this.#processes.getOrInsertComputed(instance.name, () => {
       const machine = this.spec.joined === undefined ? "" : `@${topologyOf(this.spec).local.name}`;
-      return new SimProcess(instance, this.#site.world.host(instance.worker?.node ?? instance.name + machine), this);
+      const { world, prefix } = this.#site;
+      return new SimProcess(instance, world.host(prefix + (instance.worker?.node ?? instance.name + machine)), this);
     });
   }
 }
 
 function simulatedInstances(spec: ClusterSpec): Instance[] {
   return instancesOf(spec).filter(({ kind }) => kind in simulatedKinds);
+}
+
+/** Unix sockets are named relative to a cluster's directory, but a world has one address space. */
+function withOwnSockets(platform: Platform, prefix: string): Platform {
+  const { frames } = platform.network;
+  const own = (address: string) => address.replace(/^unix:/, `unix:${prefix}`);
+  return {
+    ...platform,
+    network: {
+      ...platform.network,
+      frames: {
+        dial: (address, options) => frames.dial(own(address), options),
+        listen: (address, options, accept) => frames.listen(own(address), options, accept),
+      },
+    },
+  };
 }

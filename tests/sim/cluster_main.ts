@@ -1,10 +1,12 @@
 /**
  * `deno task sim --cluster --seeds N [--from S]` runs N seeds of the whole cluster, `--controllers` of the controllers under
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
- * upgraded, `--cluster --machines` of one that loses whole machines; `--seed S` runs one with its log.
+ * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
+ * `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
+import { runFederationSeed } from "./federation/run.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 import { ControllersFailure, runControllersSeed } from "./controllers/run.ts";
@@ -20,7 +22,9 @@ function parse(args: readonly string[]): Arguments {
   const named = new Map<string, number>();
   for (let i = 0; i < args.length; i++) {
     const [name = "", inline] = (args[i] ?? "").split("=");
-    if (["--cluster", "--controllers", "--bad-objects", "--operations", "--machines"].includes(name)) continue;
+    if (["--cluster", "--controllers", "--bad-objects", "--operations", "--machines", "--federation"].includes(name)) {
+      continue;
+    }
     if (!["--seeds", "--from", "--seed"].includes(name)) throw new RangeError(`Unknown argument: ${args[i]}`);
     const text = inline ?? args[++i] ?? "";
     const value = Number(text);
@@ -36,6 +40,8 @@ function parse(args: readonly string[]): Arguments {
       ? runOperationsSeed
       : args.includes("--machines")
       ? runMachinesSeed
+      : args.includes("--federation")
+      ? runFederationSeed
       : runClusterSeed,
     seeds: named.get("--seeds") ?? 20,
     from: named.get("--from") ?? 1,

@@ -1,0 +1,92 @@
+import { loadParser } from "../../api/cel/parse.ts";
+import { loadPatterns } from "../../api/cel/patterns.ts";
+import { hasCondition } from "../../api/conditions.ts";
+import { secrets } from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import { type Cluster, clusters, memberObjects } from "../../federation/mod.ts";
+import { createWorld } from "../../platform/sim/mod.ts";
+import { hubControllers } from "../model/hub.ts";
+import { apiServerUrls } from "../model/topology.ts";
+import { Driver } from "./driver.ts";
+import { Fleet, type FleetOptions } from "./fleet.ts";
+import { defaultCapacity } from "./limits.ts";
+import { type SimCluster, type SimOptions, Simulation } from "./sim_cluster.ts";
+
+export interface SimFederationOptions extends Pick<SimOptions, "seed" | "onLog" | "logLevel"> {
+  /** They are called member1, member2 and so on, in zones zone1, zone2 and so on. Default 3. */
+  readonly members?: number;
+  /** By cluster, "hub" among them. Default 1. */
+  readonly controlPlanes?: Readonly<Record<string, number>>;
+}
+
+/** A hub and its members in one world. A machine's name begins with its cluster's: `member1/store-0`. */
+export interface SimFederation extends AsyncDisposable {
+  readonly hub: SimCluster;
+  readonly members: ReadonlyMap<string, SimCluster>;
+  /** Nothing passes between the hub and these members, until any cluster's `chaos.heal()`. */
+  cutOff(members: readonly string[]): void;
+  /** Delays what passes between the hub and a member, each way. */
+  slowDown(member: string, delayMs: number): void;
+}
+
+/** Resolves when every member is Ready in the hub. */
+export async function startSimFederation(options: SimFederationOptions): Promise<SimFederation> {
+  const { seed, onLog, logLevel = "info", members: count = 3, controlPlanes = {} } = options;
+  // The hub's CRDs need them, and loading takes real time.
+  await Promise.all([loadParser(), loadPatterns()]);
+  const world = createWorld({ seed, ...(onLog === undefined ? {} : { logSink: onLog, logLevel }) });
+  const driver = new Driver(world);
+  function create(name: string, index: number, shape: Pick<FleetOptions, "workers" | "controllers" | "federation">) {
+    const among = { name, slice: 64 + index };
+    const fleet = new Fleet(world, {
+      ...shape,
+      among,
+      controlPlanes: controlPlanes[name] ?? 1,
+      timers: "fast",
+      capacity: defaultCapacity,
+    });
+    return { name, fleet, cluster: new Simulation(world, driver, fleet) };
+  }
+  const { cluster: hub } = create("hub", 0, {
+    workers: 0,
+    controllers: hubControllers,
+    federation: { role: "hub", members: [] },
+  });
+  const members = Array.from({ length: count }, (_, i) => create(`member${i + 1}`, i + 1, { workers: 1 }));
+  const all = [hub, ...members.map(({ cluster }) => cluster)];
+  await Promise.all(all.map((cluster) => cluster.start()));
+
+  for (const [i, { name, fleet: { first } }] of members.entries()) {
+    const credentials = { endpoints: apiServerUrls(first.spec), tls: first.identity("admin") };
+    const { cluster, secret } = memberObjects({ name, zones: [`zone${i + 1}`], credentials });
+    // With several control planes, the hub is ready before its leader has installed the CRDs.
+    await hub.until(async () => Boolean(await hub.client.list(clusters)));
+    await hub.client.create(secrets, secret);
+    await hub.client.create(clusters, cluster);
+  }
+  await hub.until(async () =>
+    (await hub.client.list<Cluster>(clusters)).items.every((each) =>
+      hasCondition(each, "Ready") && each.status?.nodeSummary
+    )
+  );
+
+  const byName = new Map<string, SimCluster>(members.map(({ name, cluster }) => [name, cluster]));
+  const hostsOf = ({ machines }: SimCluster) => machines.map(({ name }) => name);
+  const hostsOfMember = (name: string) => hostsOf(must(byName.get(name), `${name} is a member`));
+  return {
+    hub,
+    members: byName,
+    cutOff: (names) => world.network.partition(hostsOf(hub), names.flatMap(hostsOfMember)),
+    slowDown(member, delayMs) {
+      for (const here of hostsOf(hub)) {
+        for (const there of hostsOfMember(member)) {
+          world.network.setLink(here, there, { delayMs });
+          world.network.setLink(there, here, { delayMs });
+        }
+      }
+    },
+    async [Symbol.asyncDispose]() {
+      for (const cluster of all) await cluster[Symbol.asyncDispose]();
+    },
+  };
+}

@@ -1,0 +1,283 @@
+import { deepEqual, equal, match, notEqual, ok, rejects } from "node:assert/strict";
+import { hasCondition } from "../../../api/conditions.ts";
+import { dig } from "../../../api/json_value.ts";
+import type { ConfigMap, Deployment, Job, Secret, Service } from "../../../api/gen/types.ts";
+import {
+  configMaps,
+  customResourceDefinitions,
+  defineResource,
+  deployments,
+  jobs,
+  namespaces,
+  persistentVolumeClaims,
+  pods,
+  secrets,
+  services,
+} from "../../../api/resources.ts";
+import {
+  clusterPropagationPolicies,
+  clusters,
+  explain,
+  overridePolicies,
+  type OverridePolicy,
+  propagationPolicies,
+  type PropagationPolicy,
+  resourceBindings,
+  type Template,
+  works,
+} from "../../../federation/mod.ts";
+import { deployment } from "../cluster_story.ts";
+import { divided, FederationWorld, namespace, selecting } from "./world.ts";
+
+function configMap(name: string, data: Record<string, string> = {}): ConfigMap {
+  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data };
+}
+
+function on(...clusterNames: string[]) {
+  return { clusterAffinity: { clusterNames } };
+}
+
+/** One federation serves all steps: starting it is most of the cost. Each step has objects of its own. */
+Deno.test("a hub propagates objects to its members", async (t) => {
+  await using world = await FederationWorld.start({ seed: 1, members: 2 });
+  const { hub } = world;
+  const first = world.member("member1");
+  const dataIn = async (member: string, name: string) => (await world.find<ConfigMap>(member, configMaps, name))?.data;
+
+  await t.step("replicas are divided by weight, overridden, summed, put right after drift, and deleted", async () => {
+    const staticWeightList = [1, 2].map((weight) => ({ targetCluster: { clusterNames: [`member${weight}`] }, weight }));
+    await hub.client.create<OverridePolicy>(overridePolicies, {
+      metadata: { name: "web", namespace },
+      spec: {
+        resourceSelectors: [selecting(deployments, "web")],
+        overrideRules: [{
+          targetCluster: { clusterNames: ["member2"] },
+          overriders: { imageOverrider: [{ component: "Tag", operator: "replace", value: "2" }] },
+        }],
+      },
+    });
+    await hub.apply(deployment("web", 3));
+    await world.policy("web", { placement: { replicaScheduling: { weightPreference: { staticWeightList } } } });
+    await hub.ready("deploy/web");
+    deepEqual(await world.replicas("web", "ready"), [1, 2]);
+    const imageIn = async (member: string) =>
+      (await world.find<Deployment>(member, deployments, "web"))?.spec?.template.spec?.containers[0]?.image;
+    deepEqual([await imageIn("member1"), await imageIn("member2")], ["sauropod.dev/pause:1", "sauropod.dev/pause:2"]);
+    deepEqual(await explain(hub.client, { ...selecting(deployments, "web"), namespace, name: "web" }), [
+      "The PropagationPolicy web selects Deployment web.",
+      "member1: 1 replica; applied, health Healthy.",
+      "member2: 2 replicas; applied, health Healthy; changed by the OverridePolicy web.",
+    ]);
+
+    await world.change(deployments, "web", { metadata: { labels: { own: "yes" } }, spec: { replicas: 4 } }, first);
+    await world.settles("web", [1, 2]);
+    equal((await world.find("member1", deployments, "web"))?.metadata?.labels?.["own"], "yes");
+
+    await hub.client.delete(deployments, "web", namespace);
+    await world.settles("web", [null, null]);
+    await hub.until(async () => (await hub.client.list(works)).items.length === 0);
+  });
+
+  await t.step("what a member had is overwritten only when asked, and is never deleted unless it was", async () => {
+    for (const name of ["theirs", "taken"]) {
+      await first.apply(configMap(name, { owner: "member" }));
+      await hub.apply(configMap(name, { owner: "hub" }));
+      await world.policy(name, { resourceSelectors: [selecting(configMaps, name)] });
+      match(await world.condition(propagationPolicies, name, "Applied", "AppliedFailed"), /member1: .* already/);
+      deepEqual([await dataIn("member1", name), await dataIn("member2", name)], [{ owner: "member" }, {
+        owner: "hub",
+      }]);
+    }
+    await world.change(propagationPolicies, "taken", { spec: { conflictResolution: "Overwrite" } });
+    await world.condition(resourceBindings, "taken-configmap", "FullyApplied", "FullyAppliedSuccess");
+    deepEqual(await dataIn("member1", "taken"), { owner: "hub" });
+    for (const name of ["theirs", "taken"]) await hub.client.delete(configMaps, name, namespace);
+    await hub.until(async () => (await hub.client.list(works)).items.length === 0);
+    deepEqual([await dataIn("member1", "theirs"), await dataIn("member1", "taken")], [{ owner: "member" }, undefined]);
+  });
+
+  await t.step(
+    "deleting a policy, a binding or a member's Works deletes nothing; neither does an orphaning deletion",
+    async () => {
+      for (const name of ["kept", "orphan", "preserved"]) {
+        await hub.apply(configMap(name, { version: "1" }));
+        const preserveResourcesOnDeletion = name === "preserved";
+        await world.policy(name, { resourceSelectors: [selecting(configMaps, name)], preserveResourcesOnDeletion });
+        await world.condition(resourceBindings, `${name}-configmap`, "FullyApplied", "FullyAppliedSuccess");
+      }
+      const uid = (await world.find("member1", configMaps, "kept"))?.metadata?.uid;
+      await hub.client.delete(resourceBindings, "kept-configmap", namespace);
+      await hub.client.delete(namespaces, "karmada-es-member1");
+      await hub.clock.advance("12s");
+      await world.condition(resourceBindings, "kept-configmap", "FullyApplied", "FullyAppliedSuccess");
+      await hub.client.delete(propagationPolicies, "kept", namespace);
+      await world.condition(resourceBindings, "kept-configmap", "Scheduled", "NoPolicy");
+      await world.change(configMaps, "kept", { data: { version: "2" } });
+      await hub.client.delete(configMaps, "orphan", namespace, { propagationPolicy: "Orphan" });
+      await hub.client.delete(configMaps, "preserved", namespace);
+      await hub.until(async () => (await hub.client.list(works)).items.length === 2);
+      for (const name of ["kept", "orphan", "preserved"]) {
+        deepEqual(
+          await dataIn("member1", name),
+          { version: "1" },
+          name,
+        );
+      }
+      equal((await world.find("member1", configMaps, "kept"))?.metadata?.uid, uid);
+    },
+  );
+
+  await t.step("dependencies follow a workload, and its claim outlives it", async () => {
+    const app = deployment("app", 0);
+    const volumes = [{ name: "a", configMap: { name: "app" } }, {
+      name: "b",
+      persistentVolumeClaim: { claimName: "app" },
+    }];
+    Object.assign(app.spec?.template.spec ?? {}, { volumes });
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } };
+    await world.policy("app", { placement: on("member2"), propagateDeps: true });
+    await hub.apply([app, configMap("app", { a: "b" })]);
+    await hub.client.create<Template>(persistentVolumeClaims, { metadata: { name: "app", namespace }, spec });
+    await hub.until(async () =>
+      Boolean(await dataIn("member2", "app") && await world.find("member2", persistentVolumeClaims, "app"))
+    );
+    equal(await dataIn("member1", "app"), undefined);
+    await hub.client.delete(deployments, "app", namespace);
+    await hub.until(async () => await dataIn("member2", "app") === undefined);
+    await hub.clock.advance("1s");
+    equal((await world.find("member2", persistentVolumeClaims, "app"))?.metadata?.name, "app");
+    await hub.client.delete(persistentVolumeClaims, "app", namespace);
+    await hub.until(async () => await world.find("member2", persistentVolumeClaims, "app") === undefined);
+  });
+
+  await t.step("a member allots a Service's address and ports, except a port that the user chose", async () => {
+    const ports = [{ name: "chosen", port: 80, nodePort: 30_080 }, { name: "any", port: 81 }];
+    await hub.client.create<Service>(services, {
+      metadata: { name: "ports", namespace },
+      spec: { type: "NodePort", ports },
+    });
+    const allotted = (await hub.client.get<Service>(services, "ports", namespace)).spec;
+    const blocker = { type: "NodePort", clusterIP: allotted?.clusterIP ?? "", ports: allotted?.ports?.slice(1) ?? [] };
+    await first.client.create<Service>(services, { metadata: { name: "blocker", namespace }, spec: blocker });
+    await world.policy("ports", { resourceSelectors: [selecting(services, "ports")] });
+    await world.condition(resourceBindings, "ports-service", "FullyApplied", "FullyAppliedSuccess");
+    const { spec } = await world.find<Service>("member1", services, "ports") ?? {};
+    equal(spec?.ports?.[0]?.nodePort, 30_080);
+    notEqual(spec?.clusterIP, allotted?.clusterIP);
+  });
+
+  await t.step("a Job's completions are divided, and it completes on the hub", async () => {
+    const container = { name: "main", image: "sauropod.dev/pause:1" };
+    const template = { spec: { restartPolicy: "Never", containers: [container] } };
+    await hub.client.create<Job>(jobs, {
+      metadata: { name: "job", namespace },
+      spec: { parallelism: 2, completions: 2, template },
+    });
+    await world.policy("job", { resourceSelectors: [selecting(jobs, "job")], placement: divided });
+    await hub.until(async () => (await hub.client.get<Job>(jobs, "job", namespace)).status?.active === 2);
+    for (const member of world.federation.members.values()) {
+      equal((await member.client.get<Job>(jobs, "job", namespace)).spec?.completions, 1);
+      const [pod] = (await member.client.list(pods, { labelSelector: "job-name=job" })).items;
+      const target = { name: pod?.metadata?.name ?? "", namespace, subresource: "status" };
+      await member.client.patch(pods, target, "merge", { status: { phase: "Succeeded" } });
+    }
+    await hub.until(async () => hasCondition(await hub.client.get<Job>(jobs, "job", namespace), "Complete"));
+    equal((await hub.client.get<Job>(jobs, "job", namespace)).status?.succeeded, 2);
+  });
+
+  await t.step(
+    "a custom resource is divided by its scale subresource, and is Ready when it is in every member",
+    async () => {
+      const widgets = defineResource("example.com", "v1", "Widget", "widgets");
+      await world.policy("widget", { resourceSelectors: [selecting(widgets, "w")], placement: divided });
+      match(
+        await world.condition(propagationPolicies, "widget", "Scheduled", "InvalidSelector"),
+        /does not serve this kind/,
+      );
+      const scale = { specReplicasPath: ".spec.size", statusReplicasPath: ".status.size" };
+      const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+      const versions = [{ name: "v1", served: true, storage: true, schema, subresources: { status: {}, scale } }];
+      await hub.client.create<Template>(customResourceDefinitions, {
+        metadata: { name: "widgets.example.com" },
+        spec: { group: widgets.group, scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions },
+      });
+      await hub.until(async () =>
+        Boolean(await hub.client.create<Template>(widgets, { metadata: { name: "w", namespace }, spec: { size: 4 } }))
+      );
+      match(
+        await world.condition(propagationPolicies, "widget", "Applied", "AppliedFailed"),
+        /lack the namespace or the CRD/,
+      );
+      await hub.client.create<PropagationPolicy>(clusterPropagationPolicies, {
+        metadata: { name: "widgets" },
+        spec: { resourceSelectors: [selecting(customResourceDefinitions, "widgets.example.com")] },
+      });
+      await world.condition(resourceBindings, "w-widget", "FullyApplied", "FullyAppliedSuccess");
+      const report = (member: string, status: string, reason: string) =>
+        world.member(member).client.patch(widgets, { name: "w", namespace, subresource: "status" }, "merge", {
+          status: { size: 2, conditions: [{ type: "Ready", status, reason }] },
+        });
+      await report("member1", "True", "Fine");
+      await report("member2", "False", "Starting");
+      await world.condition(widgets, "w", "Ready", "Starting");
+      await report("member2", "True", "Fine");
+      await world.condition(widgets, "w", "Ready", "Fine");
+      equal(dig(await hub.client.get(widgets, "w", namespace), "status", "size"), 4);
+      deepEqual((await world.find<Template>("member2", widgets, "w"))?.["spec"], { size: 2 });
+    },
+  );
+
+  await t.step("no policy sends out the members' credentials, and no override leaves its namespace", async () => {
+    await hub.client.create<Secret>(secrets, { metadata: { name: "plain", namespace } });
+    await hub.client.create<OverridePolicy>(overridePolicies, {
+      metadata: { name: "escape", namespace },
+      spec: {
+        resourceSelectors: [selecting(secrets, "plain")],
+        targetCluster: { clusterNames: ["member1"] },
+        overriders: { plaintext: [{ path: "/metadata/namespace", operator: "replace", value: "kube-system" }] },
+      },
+    });
+    await hub.client.create<PropagationPolicy>(clusterPropagationPolicies, {
+      metadata: { name: "secrets" },
+      spec: { resourceSelectors: [{ apiVersion: "v1", kind: "Secret" }] },
+    });
+    match(await world.condition(clusterPropagationPolicies, "secrets", "Applied", "AppliedFailed"), /may not change/);
+    const secretsOf = async (member: string) =>
+      (await world.member(member).client.list(secrets)).items.map(({ metadata }) =>
+        `${metadata?.namespace}/${metadata?.name}`
+      );
+    deepEqual([await secretsOf("member1"), await secretsOf("member2")], [[], ["default/plain"]]);
+  });
+
+  await t.step("a field that is not served is refused by name, and a policy that cannot be met says why", async () => {
+    for (
+      const [field, value] of Object.entries({
+        activationPreference: "Lazy",
+        schedulePriority: {},
+        dependentOverrides: ["a"],
+      })
+    ) {
+      await rejects(world.policy("refused", { [field]: value }), new RegExp(`${field} is not supported`));
+    }
+    await hub.apply(deployment("wide", 1));
+    await world.policy("wide", {
+      placement: { ...on("member1", "member9"), spreadConstraints: [{ spreadByField: "zone", minGroups: 2 }] },
+    });
+    equal(
+      await world.condition(propagationPolicies, "wide", "Scheduled", "NoClusterFit"),
+      "Deployment default/wide: The spread constraints ask for 2 groups by zone, and 1 can be had " +
+        "(member2 does not match the cluster affinity; member9 is not a member)",
+    );
+  });
+
+  await t.step("namespaces need no policy, and a member that leaves keeps what it has", async () => {
+    await hub.client.create(namespaces, { metadata: { name: "team" } });
+    await hub.apply(deployment("stays", 2));
+    await world.policy("stays", { placement: divided });
+    await world.settles("stays", [1, 1]);
+    await hub.client.delete(clusters, "member2");
+    await world.settles("stays", [2, 1]);
+    await hub.until(async () => (await hub.client.list(works, { namespace: "karmada-es-member2" })).items.length === 0);
+    ok(await world.find("member2", namespaces, "team"));
+  });
+});
