@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import type { ConfigMap, Pod } from "../../api/gen/types.ts";
-import { configMaps, pods, secrets } from "../../api/resources.ts";
+import { configMaps, nodes, pods, secrets } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { readRoster } from "../../cluster/machines/roster_object.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
@@ -230,6 +230,14 @@ asRootInOwnNetwork(import.meta.url, () => {
       await b.join(await a.invite("--control-plane"));
       await w.join(await a.invite());
       using client = a.client();
+      // A worker that was taken for lost comes back, and must be reachable like any other.
+      await w.powerOff();
+      await client.delete(nodes, "w");
+      succeeded(await w.powerOn());
+      await eventually(
+        "a reaches the kubelet of w",
+        () => a.ok("kubectl", "--", "get", "--raw", "/api/v1/nodes/w/proxy/healthz"),
+      );
       for (const exitCode of [11, 12]) {
         const context = `${b.home}/context`;
         await shell(`mkdir -p ${context}; cp "$(command -v busybox)" ${context}`);
