@@ -94,7 +94,8 @@ export interface Failover {
   };
   application?: {
     decisionConditions: { tolerationSeconds?: number };
-    purgeMode?: PurgeMode;
+    /** Immediately and Graciously are Karmada's older names for Directly and Gracefully. */
+    purgeMode?: PurgeMode | "Immediately" | "Graciously";
     gracePeriodSeconds?: number;
   };
 }

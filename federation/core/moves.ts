@@ -67,8 +67,8 @@ export function moveTo(
 
 function newTask({ settings, previous, replicas, now }: Situation, member: string, reason: MoveReason): EvictionTask {
   const { application, cluster } = settings.failover ?? {};
-  const behavior = reason === "ApplicationFailure" ? application : cluster;
-  const purgeMode: PurgeMode = behavior?.purgeMode ?? "Gracefully";
+  const { purgeMode: asked = "Gracefully" } = (reason === "ApplicationFailure" ? application : cluster) ?? {};
+  const purgeMode: PurgeMode = asked === "Immediately" ? "Directly" : asked === "Graciously" ? "Gracefully" : asked;
   const seconds = reason === "ApplicationFailure" ? application?.gracePeriodSeconds : undefined;
   return omitUndefined({
     fromCluster: member,

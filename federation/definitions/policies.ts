@@ -86,7 +86,7 @@ const clusterFailover = object({
 
 const applicationFailover = object({
   "decisionConditions!": object({ tolerationSeconds: usually(applicationTolerationSeconds, count) }),
-  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully", "Never")),
+  purgeMode: usually("Gracefully", oneOf("Directly", "Gracefully", "Never", "Immediately", "Graciously")),
   gracePeriodSeconds: integer(1),
 });
 
