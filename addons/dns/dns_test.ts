@@ -110,10 +110,20 @@ Deno.test("startDns() answers by UDP and TCP, asks others once, and serves a cha
     newService.resolve("gone");
     assert.deepEqual(await ask("gone.shop.svc.cluster.local"), ["gone.shop.svc.cluster.local. 5 IN A 10.0.0.21"]);
 
-    corefile.resolve(`. {\n  hosts {\n    192.0.2.7 printer.example.org\n    fallthrough\n  }\n}`);
+    corefile.resolve(`. {
+      hosts {
+        192.0.2.7 printer.example.org
+        fallthrough
+      }
+      kubernetes set.example {
+        multicluster set.example
+      }
+    }`);
     const deadline = performance.now() + 5000;
     while (await ask("printer.example.org") === rcodes.nameError) assert.ok(performance.now() < deadline);
     assert.deepEqual(await ask("printer.example.org"), ["printer.example.org. 3600 IN A 192.0.2.7"]);
+    assert.deepEqual(await ask("web.shop.svc.set.example"), ["web.shop.svc.set.example. 5 IN A 10.0.0.30"]);
+    assert.equal(await ask("web.shop.svc.clusterset.local"), rcodes.refused);
     assert.equal(await ask("www.example.org"), rcodes.refused);
     assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.refused);
   } finally {

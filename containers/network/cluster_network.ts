@@ -271,12 +271,15 @@ function peerRules(range: Range, peers: readonly Range[]): Rule[] {
  */
 function linkedClusterRules(range: Range, other: Range): Rule[] {
   const outgoing = [...address("from", "in", range), ...address("to", "in", other), ...accept()];
-  const incoming = [...byLinks("from", linksOf(other)), ...address("from", "in", other), ...address("to", "in", range)];
+  const arriving = [...byLinks("from", linksOf(other)), ...address("to", "in", range)];
+  const incoming = [...arriving, ...address("from", "in", other)];
   return [
     // Neither led to the egress relay nor masqueraded.
     { hook: "prerouting", expressions: outgoing },
     { hook: "postrouting", expressions: outgoing },
     { hook: "forward", expressions: [...incoming, ...accept()] },
+    // A forged source address could be one that this cluster's NetworkPolicies allow.
+    { hook: "forward", expressions: [...arriving, ...drop()] },
     // Responses to the proxies and to hostNetwork pods.
     { hook: "input", expressions: [...incoming, ...continuesConnection(), ...accept()] },
   ];

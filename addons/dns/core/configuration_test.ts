@@ -28,6 +28,7 @@ Deno.test("readCorefile() names what it cannot serve, and its line", () => {
     [".:5353 {\n}", /only port 53 is served/],
     [`${block("errors")}${block("errors")}`, /two server blocks for \./],
     [block("rewrite name regex (a+)+b c"), /repeats a group/],
+    [block("kubernetes cluster.local {\n multicluster set.example\n }"), /must be zones of kubernetes too/],
     ["", /no server block/],
   ];
   for (const [text, reason] of refusals) {

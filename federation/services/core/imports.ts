@@ -9,6 +9,7 @@ import {
   sourceClusterLabel,
 } from "../../../api/multicluster.ts";
 import { omitUndefined } from "../../../base/objects.ts";
+import { templateUidAnnotation } from "../../core/names.ts";
 import { type ClusterExport, exportConditions, type Exported, merge, validExports } from "./exports.ts";
 import { copySlices, retainedSlices, shortHash, type SliceCopy, sliceWrites, sourceOf } from "./slices.ts";
 import { managedByLabel, manager, type ServiceName, serviceNameLabel, type Source } from "./types.ts";
@@ -35,8 +36,10 @@ export function derivedName(name: string): string {
   return whole.length <= maxNameLength ? whole : whole.slice(0, maxNameLength - suffix.length) + suffix;
 }
 
+/** Not one that a policy has taken over since: the two controllers would overwrite each other for ever. */
 function isManaged(object: Readonly<KubeObject> | undefined): boolean {
-  return object?.metadata?.labels?.[managedByLabel] === manager;
+  const { labels, annotations } = object?.metadata ?? {};
+  return labels?.[managedByLabel] === manager && annotations?.[templateUidAnnotation] === undefined;
 }
 
 /** @param sources every member, the importer too. One that is not among them has left. */

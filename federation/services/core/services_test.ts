@@ -168,6 +168,13 @@ Deno.test("planImport() neither changes nor deletes a user's own Service or Serv
   assert.deepEqual(settle([], adopted).serviceImport?.spec, { ...serviceImport.spec, ipFamilies: ["IPv4"] });
 });
 
+Deno.test("planImport() leaves an import to the policy that has overwritten it", () => {
+  const state = settle([b]);
+  const metadata = { ...state.serviceImport?.metadata, annotations: { "resourcetemplate.karmada.io/uid": "1" } };
+  const serviceImport = { ...state.serviceImport, metadata };
+  assert.deepEqual(planImport({ ...state, serviceImport }, [b], 0), []);
+});
+
 Deno.test("planImport() never leads to another member's simulated pods, nor containers to the loopback", () => {
   const sources = [source("b", "100.64.0.2"), source("c", "127.66.16.2")];
   assert.deepEqual(backends(settle(sources).slices), []);
