@@ -7,7 +7,8 @@ import { exists, run } from "./commands.ts";
 export const image = { name: "box:1", archive: "/opt/box.tar" } as const;
 
 /** Tests of the checkout whose result depends on the kernel. */
-export const kernelTests = ["devices", "sandbox", "untrusted_paths"].map((name) => `containers/launch/${name}_test.ts`);
+export const kernelTests = ["launch/devices", "launch/sandbox", "launch/untrusted_paths", "network/cluster_link"]
+  .map((name) => `containers/${name}_test.ts`);
 
 const checkout = new URL("../..", import.meta.url).pathname;
 

@@ -59,7 +59,7 @@ async function root(guest: Guest): Promise<void> {
     await caller.webAnswers();
   });
   await caller.down("sudo sauropod down");
-  await checks.step("the launcher's tests of devices, sandboxes and paths, on this kernel", async () => {
+  await checks.step("the launcher's tests of devices, sandboxes, paths and frame relays, on this kernel", async () => {
     await checks.run(`cd /opt/sauropod; deno test -A --no-check ${kernelTests.join(" ")}`);
   });
 }
