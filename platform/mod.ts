@@ -6,6 +6,7 @@
 import type { Network } from "./network.ts";
 
 export * from "./network.ts";
+export { parseAddress } from "./address.ts";
 export type { Archives, FileTree, TreeEntry, TreeFile } from "./archives.ts";
 export { splice, type SpliceOptions } from "./splice.ts";
 export type { TlsStreams } from "./tls_streams.ts";

@@ -1,6 +1,6 @@
 /**
  * The supervisor's part in a federation on one machine: it admits the other members' pods, and in a rootless cluster also
- * routes to them (docs/adr/0056-links-between-clusters.md). What it has made stays while it, or the hub, is down.
+ * routes to them (docs/adr/0057-links-between-clusters.md). What it has made stays while it, or the hub, is down.
  */
 import { Mutex } from "../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";

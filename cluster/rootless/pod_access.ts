@@ -2,12 +2,11 @@
  * Connections from the host to the pods of a rootless cluster, for the load balancers of a federation's hub. They pass a
  * unix socket in the cluster's directory, by the protocol of the TCP egress in the other direction.
  */
-import { parseIpv4 } from "../../base/ip.ts";
+import { isHostOf, parseCidr, parseIpv4 } from "../../base/ip.ts";
 import { type ByteConnection, type Component, NetworkError, type Platform, type Streams } from "../../platform/mod.ts";
 import { layout } from "../home.ts";
 import { clusterCidr } from "../model/addresses.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
-import { overlap } from "../network/ranges.ts";
 import { bytesOfAddress, serveTcpEgress } from "./tcp_egress.ts";
 
 /** Serves that socket for as long as `component` runs, if the cluster is rootless. */
@@ -17,7 +16,8 @@ export function withPodAccess(
   { disk, network }: Pick<Platform, "disk" | "network">,
 ): Component {
   if (!isRootless(spec)) return component;
-  const isClosed = (host: string) => !overlap(clusterCidr(spec), `${host}/32`);
+  const range = parseCidr(clusterCidr(spec));
+  const isClosed = (host: string) => range === undefined || !isHostOf(range, host);
   // A killed process leaves its socket behind.
   const listener = disk.remove(layout.podsSocket)
     .then(() => serveTcpEgress(`unix:${layout.podsSocket}`, isClosed, network));

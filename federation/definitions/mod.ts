@@ -3,7 +3,7 @@ import { type Manifest, manifest, partOfRole, rule } from "../../addons/common/m
 import { namespaces } from "../../api/resources.ts";
 import { credentialsNamespace, executionNamespace } from "../core/names.ts";
 import * as resources from "../resources.ts";
-import { multiclusterDefinitions } from "../services/definitions.ts";
+import { multiclusterDefinitions } from "./multicluster.ts";
 import { overrideSpec, propagationSpec } from "./policies.ts";
 import {
   about,

@@ -13,7 +13,7 @@ import {
 import { onChange } from "../context.ts";
 import { derivedName, type Importer } from "./core/imports.ts";
 import { manager, serviceNameLabel, sliceManagedByLabel, type SourceObjects } from "./core/types.ts";
-import type { ServedResources } from "./definitions.ts";
+import type { ServedResources } from "./install.ts";
 
 /** Keys are the `namespace/name` of an exported Service. */
 export interface CacheEvents {

@@ -3,7 +3,7 @@ import { type FederationDeps, Scope } from "../context.ts";
 import type { Member } from "../members.ts";
 import { planImport } from "./core/imports.ts";
 import type { Source } from "./core/types.ts";
-import { installDefinitions } from "./definitions.ts";
+import { installDefinitions } from "./install.ts";
 import { type CacheEvents, MemberCache } from "./member_cache.ts";
 import { performWrites, startQueue } from "./writer.ts";
 

@@ -4,7 +4,7 @@ import { isNotFound, type RestClient, type WorkQueue } from "../../client/mod.ts
 import type { Log } from "../../platform/mod.ts";
 import type { Scope } from "../context.ts";
 import type { Kind, Write } from "./core/writes.ts";
-import type { ServedResources } from "./definitions.ts";
+import type { ServedResources } from "./install.ts";
 import * as limits from "./limits.ts";
 
 /** Starts the work queue of one cluster. Its keys are `namespace/name`. */

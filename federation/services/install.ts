@@ -1,5 +1,4 @@
-/** The CustomResourceDefinitions of the Multi-Cluster Services API. */
-import type { Manifest } from "../../addons/common/manifests.ts";
+/** Installs the Multi-Cluster Services API in a member. */
 import { hasCondition } from "../../api/conditions.ts";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { multiclusterVersions, serviceExports, serviceImports } from "../../api/multicluster.ts";
@@ -7,75 +6,9 @@ import { customResourceDefinitions, type ResourceInfo } from "../../api/resource
 import { backoffMs } from "../../base/backoff.ts";
 import { isNotFound, type RestClient } from "../../client/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import {
-  about,
-  conditions,
-  definer,
-  integer,
-  list,
-  listOf,
-  object,
-  oneOf,
-  string,
-  stringMap,
-} from "../definitions/schema.ts";
+import { exportDefinition, importDefinition } from "../definitions/multicluster.ts";
 import { maxRetryMs } from "../limits.ts";
 import * as limits from "./limits.ts";
-
-const definition = definer();
-
-const exportSchema = about(
-  "Makes the Service of the same name available to the other clusters of the federation.",
-  object({
-    spec: object({
-      exportedLabels: about("Labels for the ServiceImports.", stringMap),
-      exportedAnnotations: about("Annotations for the ServiceImports.", stringMap),
-    }),
-    status: object({ conditions }),
-  }),
-);
-
-const port = object({ name: string, protocol: string, appProtocol: string, "port!": integer(1, 65_535) });
-
-const importSchema = about(
-  "A Service that clusters of the federation export. Its name is NAME.NAMESPACE.svc.clusterset.local.",
-  object({
-    spec: object({
-      "type!": oneOf("ClusterSetIP", "Headless"),
-      "ports!": { type: "array", items: port },
-      ips: about("Its addresses in this cluster.", list(string, 2)),
-      ipFamilies: list(string, 2),
-      sessionAffinity: string,
-      sessionAffinityConfig: object({ clientIP: object({ timeoutSeconds: integer(0) }) }),
-      internalTrafficPolicy: string,
-      trafficDistribution: string,
-    }),
-    status: object({ clusters: listOf(object({ "cluster!": string }), "cluster"), conditions }),
-  }),
-);
-
-function inAllVersions([, object]: Manifest): CustomResourceDefinition {
-  const { spec, ...rest } = object as CustomResourceDefinition;
-  const versions = spec.versions.flatMap((version) =>
-    multiclusterVersions.map((name) => ({ ...version, name, storage: name === version.name }))
-  );
-  return { ...rest, spec: { ...spec, versions } };
-}
-
-function statusOf(type: string): string {
-  return `.status.conditions[?(@.type=="${type}")].status`;
-}
-
-const exportDefinition = inAllVersions(
-  definition(serviceExports, exportSchema, { Valid: statusOf("Valid"), Conflict: statusOf("Conflict") }),
-);
-const importDefinition = inAllVersions(
-  definition(serviceImports, importSchema, { Type: ".spec.type", IP: ".spec.ips[0]" }),
-);
-
-/** The hub has them too, so that policies can propagate exports. */
-export const multiclusterDefinitions: readonly Manifest[] = [exportDefinition, importDefinition]
-  .map((each) => [customResourceDefinitions, each]);
 
 /** The two resources, each in a version that one cluster serves. */
 export interface ServedResources {
