@@ -77,6 +77,19 @@ Deno.test("reconcileStatefulSet() scales down from the top, one at a time", () =
   equal(world.events.at(-1), "SuccessfulDelete Delete Pod web-1 in StatefulSet web successful");
 });
 
+Deno.test("reconcileStatefulSet() makes a Pending pod's claim again, with either policy", () => {
+  for (const podManagementPolicy of ["OrderedReady", "Parallel"]) {
+    const world = new StatefulWorld(statefulSet({ podManagementPolicy, volumeClaimTemplates: [data] }));
+    world.settle();
+    world.claims.delete("data-web-1");
+    world.reconcile();
+    ok(!world.claims.has("data-web-1"), "not for a pod that runs");
+    world.setPhase("web-1", "Pending");
+    world.reconcile();
+    ok(world.claims.has("data-web-1"), podManagementPolicy);
+  }
+});
+
 Deno.test("reconcileStatefulSet() makes and removes all at once when Parallel", () => {
   const world = new StatefulWorld(statefulSet({ podManagementPolicy: "Parallel" }));
   world.reconcile();

@@ -168,7 +168,7 @@ function deletion(state: StatefulState, doomed: readonly Readonly<Pod>[]): Actio
 function tend(state: StatefulState, ordinal: number, pod: Readonly<Pod>): Action[] {
   if (isDeleted(pod)) return [];
   const patch = missingIdentity(state.set, ordinal, pod);
-  const claims = tendClaims(state, ordinal, pod, patch?.["spec"] !== undefined);
+  const claims = tendClaims(state, ordinal, pod, isPending(pod) || patch?.["spec"] !== undefined);
   if (patch === undefined) {
     // Upstream reports new owners of a pod's claims as an update of the pod.
     const { done } = podEvents(state, "Update");
