@@ -21,7 +21,7 @@ import {
 import { manifestOf, originOf } from "./core/render.ts";
 import { memberStatus, type Outcome, workStatus } from "./core/work_status.ts";
 import { type Hub, isWorkOf } from "./hub.ts";
-import { driftRepairMs, informerLagMs, maxRetryMs, memberWorkers } from "./limits.ts";
+import { driftRepairMs, maxRetryMs, memberWorkers } from "./limits.ts";
 import { type Member, whileReady } from "./members.ts";
 import { works } from "./resources.ts";
 import type { Kind, Template, Work, WorkStatus } from "./types.ts";
@@ -57,6 +57,8 @@ interface Memory {
   readonly version: string;
   /** The last apply: when it was, and the resourceVersion that it left. */
   applied?: { readonly at: number; readonly resourceVersion: string };
+  /** Since when the Work has waited for the member's informer. */
+  behindSince?: number;
   status?: WorkStatus;
 }
 
@@ -117,11 +119,16 @@ class Executor {
     const informer = this.#informerOf(kind.info);
     const { applied } = memory;
     const wasApplied = applied !== undefined || memberStatus(work).applied;
-    if (wasApplied && !(informer.hasSynced && atLeast(informer.resourceVersion, applied?.resourceVersion ?? ""))) {
-      return void this.#queue.addAfter(name, applied === undefined ? informerLagMs : driftRepairMs);
+    const isBehind = !informer.hasSynced || !atLeast(informer.resourceVersion, applied?.resourceVersion ?? "");
+    if (wasApplied && isBehind) {
+      // An informer never catches up if the member has lost the CRD, so the object is read once the wait is over.
+      memory.behindSince ??= clock.monotonic();
+      this.#queue.addAfter(name, maxRetryMs);
+      if (clock.monotonic() - memory.behindSince < maxRetryMs) return undefined;
     }
+    delete memory.behindSince;
     // The informer does not show an object that the member had before.
-    const object = informer.get(keyOf(manifest)) ?? await this.#get(kind.info, manifest);
+    const object = (isBehind ? undefined : informer.get(keyOf(manifest))) ?? await this.#get(kind.info, manifest);
     const isOurs = object !== undefined && originOf(object) === originOf(manifest);
     if (object !== undefined && !isOurs && manifest.metadata?.annotations?.[conflictAnnotation] !== "overwrite") {
       // A namespace is shared with the member, which keeps it as it is.

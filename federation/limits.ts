@@ -28,6 +28,8 @@ export const statusDelayMs = 50;
 export const policyStatusDelayMs = 250;
 /** An object that a workload no longer needs stays this long, in case that the workload's binding is only being replaced. */
 export const dependencyDelayMs = 2_000;
+/** An object that many workloads need follows them after this. */
+export const sharedDependencyDelayMs = 500;
 /** Concurrent reconciliations: of templates on the hub, and of Works for each member. */
 export const templateWorkers = 32;
 export const memberWorkers = 16;

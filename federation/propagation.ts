@@ -5,7 +5,7 @@ import { dependencyKeysOf, templateKeyOf } from "./core/binding.ts";
 import { kindKey, referenceOf, splitTemplateKey, templateKey } from "./core/names.ts";
 import { selectorKeys } from "./core/select.ts";
 import { type Hub, workTemplateKeys } from "./hub.ts";
-import { dependencyDelayMs, statusDelayMs, templateWorkers } from "./limits.ts";
+import { dependencyDelayMs, maxRequiredBy, sharedDependencyDelayMs, statusDelayMs, templateWorkers } from "./limits.ts";
 import { TemplateReconciler } from "./reconciler.ts";
 import type { Cluster, OverridePolicy, PropagationPolicy, ResourceBinding, Work } from "./types.ts";
 
@@ -59,7 +59,11 @@ export function startPropagation(hub: Hub): void {
     for (const each of [old, binding]) if (each !== undefined) queue.addAfter(templateKeyOf(each), statusDelayMs);
     const [before = [], after = []] = [old, binding].map((each) => each && dependencyKeysOf(each));
     if (old?.metadata?.generation === binding?.metadata?.generation && equalJson(before, after)) return;
-    for (const key of after) queue.add(key);
+    for (const key of after) {
+      // Reconciling what thousands of workloads share reads all their bindings.
+      const isShared = (bindings.byIndex("template", key)[0]?.spec.requiredBy?.length ?? 0) >= maxRequiredBy;
+      queue.addAfter(key, isShared ? sharedDependencyDelayMs : 0);
+    }
     for (const key of before) if (!after.includes(key)) queue.addAfter(key, dependencyDelayMs);
   }
   for (const informer of bindings.informers) {

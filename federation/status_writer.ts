@@ -47,7 +47,11 @@ export class StatusWriter {
       await client.update(bindings.info(binding.metadata?.namespace), { ...binding, status: ownStatus }, "status");
     }
 
-    const reports = statuses.map((each): Report => ({ ...each, isTarget: targets.includes(each.clusterName) }));
+    const reports = statuses.map((each): Report => ({
+      ...each,
+      isTarget: targets.includes(each.clusterName),
+      share: clusters.find(({ name }) => name === each.clusterName)?.replicas ?? 0,
+    }));
     const isScheduled = decision === undefined ? clusters.length === 0 : decision.refusal === undefined;
     const status = aggregate({ kind, template, reports, isDivided: isDivided(placement, replicas), isScheduled, now });
     if (status === undefined) return;

@@ -11,6 +11,7 @@ import { keyOfKind, setPath } from "./kinds.ts";
 export interface Report extends MemberStatus {
   /** The member has a share of the template, and is not just keeping or giving up replicas. */
   readonly isTarget: boolean;
+  readonly share: number;
 }
 
 export interface Aggregation {
@@ -111,13 +112,15 @@ function isStalled({ status }: Report): boolean {
 }
 
 /**
- * Whether every member has seen the newest template. One member's surplus can hide another's lack in a sum, so with several
- * members each must also have finished, unless one has given up.
+ * Whether every member has seen the newest template. Where one member's surplus could hide another's lack in the sum, each
+ * must also have finished, unless one has given up.
  */
-function isObserved({ reports, isScheduled }: Aggregation): boolean {
+function isObserved({ kind, reports, isScheduled, isDivided }: Aggregation): boolean {
   const targets = reports.filter(({ isTarget }) => isTarget);
   if (!isScheduled || targets.length === 0 || targets.some(({ health }) => health === "Unknown")) return false;
-  return reports.length === 1 || targets.every(({ health }) => health === "Healthy") || targets.some(isStalled);
+  const hasSurplus = ({ status, share }: Report) => whole(status?.["updatedReplicas"] ?? status?.["replicas"]) > share;
+  const mayHide = kind.scale !== undefined && (reports.some(hasSurplus) || (!isDivided && targets.length > 1));
+  return !mayHide || targets.every(({ health }) => health === "Healthy") || targets.some(isStalled);
 }
 
 function deploymentConditions({ template, reports, isScheduled, now }: Aggregation): Condition[] {

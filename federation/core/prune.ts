@@ -21,6 +21,8 @@ export function prune({ status: _status, metadata = {}, ...fields }: Readonly<Te
       pruneService(record(object["spec"]), metadata);
       break;
     case "batch/Job":
+      // The hub's Job expires. If a member's did, it would be created and run again.
+      remove(object["spec"], ["ttlSecondsAfterFinished"]);
       if (dig(object, "spec", "manualSelector") === true) break;
       remove(object["spec"], ["selector"]);
       remove(object.metadata?.labels, jobLabels);

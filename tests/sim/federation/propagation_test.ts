@@ -171,12 +171,13 @@ Deno.test("a hub propagates objects to its members", async (t) => {
     const template = { spec: { restartPolicy: "Never", containers: [container] } };
     await hub.client.create<Job>(jobs, {
       metadata: { name: "job", namespace },
-      spec: { parallelism: 2, completions: 2, template },
+      spec: { parallelism: 2, completions: 2, ttlSecondsAfterFinished: 60, template },
     });
     await world.policy("job", { resourceSelectors: [selecting(jobs, "job")], placement: divided });
     await hub.until(async () => (await hub.client.get<Job>(jobs, "job", namespace)).status?.active === 2);
     for (const member of world.federation.members.values()) {
-      equal((await member.client.get<Job>(jobs, "job", namespace)).spec?.completions, 1);
+      const { spec } = await member.client.get<Job>(jobs, "job", namespace);
+      deepEqual([spec?.completions, spec?.ttlSecondsAfterFinished], [1, undefined]);
       const [pod] = (await member.client.list(pods, { labelSelector: "job-name=job" })).items;
       const target = { name: pod?.metadata?.name ?? "", namespace, subresource: "status" };
       await member.client.patch(pods, target, "merge", { status: { phase: "Succeeded" } });
