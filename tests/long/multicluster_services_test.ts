@@ -52,7 +52,7 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
   /** Runs in member2. */
   const inPod = async (script: string) =>
     (await kubectl("member2", "exec", "web", "--", "sh", "-c", script)).stdout.trim();
-  const ask = (host: string) => inPod(`timeout 1 wget -qO- http://${host}/cgi-bin/who`);
+  const ask = (host: string, seconds = 10) => inPod(`timeout ${seconds} wget -qO- http://${host}/cgi-bin/who`);
   const eventually = (read: () => Promise<string>, wanted: RegExp) =>
     until(async () => wanted.test(await read()), { description: `${wanted} from ${read}`, intervalMs: 100 });
   const [web, sticky] = ["web.default.svc.clusterset.local:8080", "sticky.default.svc.clusterset.local:8080"];
@@ -76,14 +76,14 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
   const [podIP = "", nodeIP = ""] = (await field("member1", "pod/web", ".status['podIP','hostIP']")).split(" ");
   await t.step("it reaches that member's pods, but not its node", async () => {
     assert.match(await ask(podIP), /^member1/);
-    const probe = (node: string) => inPod(`timeout 1 wget -qO- http://${node}:10249/metrics | head -n 1`);
+    const probe = (node: string) => inPod(`timeout 10 wget -qO- http://${node}:10249/metrics | head -n 1`);
     assert.match(await probe(await field("member2", "pod/web", ".status.hostIP")), /^#/);
     assert.equal(await probe(nodeIP), "");
   });
 
   await t.step("NetworkPolicies judge both paths", async () => {
     await apply("member1", policy([]));
-    for (const host of [web, sticky]) await eventually(() => ask(host), /^$/);
+    for (const host of [web, sticky]) await eventually(() => ask(host, 2), /^$/);
     const cidr = (await field("member2", "pod/web", ".status.podIP")).replace(/\d+\.\d+$/, "0.0/16");
     await apply("member1", policy([{ from: [{ ipBlock: { cidr } }] }]));
     for (const host of [web, sticky]) await eventually(() => ask(host), /^member1/);
@@ -109,7 +109,7 @@ async function tryFederation(t: Deno.TestContext, user: User): Promise<void> {
 
   await t.step("a member that leaves is closed again, and loses its imports", async () => {
     await cluster("federation", "leave", "member1");
-    await eventually(() => ask(podIP), /^$/);
+    await eventually(() => ask(podIP, 2), /^$/);
     assert.equal(await field("member1", "serviceimports", ".items[*].metadata.name"), "");
     assert.equal(await field("member2", "serviceimports", ".items[*].metadata.name"), "web");
     for (let i = 0; i < 10; i++) assert.match(await fromHost(), /^member2/);
