@@ -7,7 +7,8 @@ import { type Cluster, clusters } from "../../federation/mod.ts";
 import { type Component, parseAddress, type Platform, type Streams } from "../../platform/mod.ts";
 import { inRanges, startProxy } from "../../proxy/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
-import { balancerUrl, clusterCidr } from "../model/addresses.ts";
+import { balancerUrl, clusterCidr, simulatedRange } from "../model/addresses.ts";
+import { runtimeOf } from "../model/runtimes.ts";
 import { type ClusterSpec, isRootless } from "../model/spec.ts";
 import { dialPod } from "../rootless/pod_access.ts";
 import { callControl } from "../supervisor/control.ts";
@@ -27,6 +28,8 @@ export function withHubNetwork(
   const queue = createWorkQueue<"members">(platform, { maxDelayMs: responseMs });
   /** The names of the rootless members, by the range of their pods. */
   const rootless = new Map<string, string>();
+  /** Of members whose workers simulate their pods, at addresses of the loopback. */
+  let isSimulated = inRanges([]);
   let proxy: Component | null = null;
   let isStopped = false;
   /** Null until this process has told the members once. */
@@ -36,11 +39,17 @@ export function withHubNetwork(
     if (isStopped) return;
     const registered = informer.list().filter((cluster) => !isDeleted(cluster));
     const [specs, before] = await Promise.all([readLocalSpecs(), readLocalMembers(hub.name)]);
-    for (const spec of registered.flatMap((cluster) => specAt(cluster, specs) ?? []).filter(isRootless)) {
-      rootless.set(clusterCidr(spec), spec.name);
-    }
+    const local = registered.flatMap((cluster) => specAt(cluster, specs) ?? []);
+    for (const spec of local.filter(isRootless)) rootless.set(clusterCidr(spec), spec.name);
+    isSimulated = inRanges(
+      local.filter((spec) => runtimeOf(spec).images === "none").map(({ slice }) => `127.${slice}.0.0/16`),
+    );
     if (!isStopped) {
-      proxy ??= startProxy({ nodeName: "", timers: {} }, { ...platform, client, network: { ...network, streams } });
+      proxy ??= startProxy({ nodeName: "", ...simulatedRange(hub), timers: {} }, {
+        ...platform,
+        client,
+        network: { ...network, streams },
+      });
     }
     const members = localMembersOf(registered, specs, before);
     if (equalJson(members, announced)) return;
@@ -59,6 +68,9 @@ export function withHubNetwork(
     listen: (address, options, accept) => network.streams.listen(address, options, accept),
     dial(address, options) {
       const at = parseAddress(address);
+      if (at.kind === "tcp" && isSimulated(at.host)) {
+        return Promise.reject(new NetworkError(`${at.host} is the address of a simulated pod`, { notSent: true }));
+      }
       const member = at.kind === "tcp" ? [...rootless].find(([range]) => inRanges([range])(at.host)) : undefined;
       if (member === undefined || at.kind !== "tcp") return network.streams.dial(address, options);
       return dialPod(`../${member[1]}/${layout.podsSocket}`, at, network.streams, options?.signal);
