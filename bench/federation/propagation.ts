@@ -2,9 +2,12 @@ import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
 import { adminClient } from "../../cluster/api_access.ts";
+import { requireRunning } from "../../cluster/lifecycle/lifecycle.ts";
 import { propagationPolicies, type PropagationPolicy } from "../../federation/mod.ts";
 import { mapLimit, pollUntil } from "../../platform/async/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { Latency } from "../histograms.ts";
+import { cpuSeconds } from "../machine.ts";
 import { type Clusters, secondsSince } from "./clusters.ts";
 
 const namespace = "default";
@@ -60,12 +63,25 @@ export async function measurePropagation({ hub: spec, members, platform, log }: 
     if (i >= warmUps) { for (const at of arrivals) latency.record(at - startedAt); }
     await platform.timers.sleep(pauseMs);
   }
+  const cpuOf = () => Promise.all([[spec.name], [...members.keys()]].map((names) => cpuOfClusters(names, platform)));
   const batches = [];
   for (const objects of sizes) {
+    const before = await cpuOf();
     const { startedAt, arrivals } = await send(objects);
+    const [hubCpuSeconds = 0, membersCpuSeconds = 0] = (await cpuOf()).map((each, i) =>
+      Math.round(10 * (each - (before[i] ?? 0))) / 10
+    );
     const seconds = secondsSince(startedAt, arrivals.at(-1));
     log(`${objects} objects in ${seconds} s`);
-    batches.push({ objects, seconds });
+    batches.push({ objects, seconds, hubCpuSeconds, membersCpuSeconds });
   }
   return { latency, batches };
+}
+
+async function cpuOfClusters(names: readonly string[], platform: Platform): Promise<number> {
+  const statuses = await Promise.all(names.map((name) => requireRunning(name, platform)));
+  return statuses.flatMap(({ components }) => components).reduce(
+    (sum, { pid }) => sum + (pid ? cpuSeconds(pid) : 0),
+    0,
+  );
 }

@@ -30,7 +30,12 @@ export const federation = verb({
       ["member silent to replicas Ready elsewhere", `${each("failoverSeconds")} s`],
       ["member back to replicas back", `${each("failbackSeconds")} s`],
       ["fewest of 6 replicas Ready meanwhile", each("fewestReady")],
-      ...batches.map(({ objects, seconds }) => [`${objects} objects to three members`, `${seconds} s`]),
+      ...batches.map((
+        { objects, seconds, hubCpuSeconds, membersCpuSeconds },
+      ) => [
+        `${objects} objects to three members`,
+        `${seconds} s; CPU: hub ${hubCpuSeconds} s, members ${membersCpuSeconds} s`,
+      ]),
     ];
     return await emit({ output, out }, result, () => table(["WHAT", "RESULT"], rows), { propagation: latency });
   },
