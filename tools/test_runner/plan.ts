@@ -11,6 +11,7 @@ const needsRegistry: readonly string[] = [
   "tests/e2e/clients_test.ts",
   "tests/long/client_node_test.ts",
   "tests/long/dashboard_test.ts",
+  "tests/long/federation_helm_test.ts",
   "tests/long/kubectl_suite_test.ts",
   "tests/long/long_life_test.ts",
   "tests/long/observing_test.ts",
