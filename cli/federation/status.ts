@@ -114,8 +114,10 @@ function placementOf({ spec, status }: ResourceBinding, readyMembers: ReadonlySe
   const required = requiredBy.flatMap((each) => each.clusters).map(({ name }) => [name, null] as const);
   const placed = new Map([...required, ...clusters.map(({ name, replicas = null }) => [name, replicas] as const)]);
   const members = [...placed].map(([name, replicas]) => {
-    const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name)?.status;
-    const ready = replicas !== null && readyMembers.has(name) ? Number(dig(reported, "readyReplicas") ?? 0) : null;
+    const reported = status?.aggregatedStatus?.find((each) => each.clusterName === name);
+    // Jobs and many custom resources have no such field.
+    const count = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? replicas : 0));
+    const ready = replicas !== null && readyMembers.has(name) ? count : null;
     return { name, replicas, ready };
   });
   const moves = spec.gracefulEvictionTasks?.map(({ fromCluster, reason }) => `leaving ${fromCluster} (${reason})`) ??

@@ -39,6 +39,7 @@ interface Binding extends KubeObject {
     readonly aggregatedStatus?: {
       readonly clusterName: string;
       readonly applied?: boolean;
+      readonly health?: string;
       readonly status?: unknown;
     }[];
   };
@@ -140,7 +141,9 @@ function Share({ binding: { spec, status }, member }: { binding: Binding; member
     if (spec.replicas === undefined || assigned === undefined) {
       return !isReady(member) ? ["bad", "?"] : reported?.applied ? ["good", t("Applied")] : ["warn", t("Pending")];
     }
-    const [ready, wanted] = [Number(dig(reported?.status, "readyReplicas") ?? 0), assigned.replicas ?? 0];
+    const wanted = assigned.replicas ?? 0;
+    // Jobs and many custom resources have no such field.
+    const ready = Number(dig(reported?.status, "readyReplicas") ?? (reported?.health === "Healthy" ? wanted : 0));
     if (!isReady(member)) return ["bad", `? / ${count(wanted)}`];
     return [ready >= wanted ? "good" : "warn", `${count(ready)} / ${count(wanted)}`];
   }
