@@ -55,7 +55,7 @@ export async function explain(client: RestClient, reference: TemplateReference):
       ? "Namespaces go to every member without a policy."
       : `The ${titleOf(policy)} selects ${kind} ${name}.`,
   ];
-  if (better !== undefined && better !== policy) {
+  if (better !== undefined && better.metadata !== policy?.metadata) {
     lines.push(`The ${titleOf(better)} ranks higher, but came later and does not preempt.`);
   }
   if (binding === undefined) return [...lines, "It is in no member."];

@@ -8,6 +8,8 @@ export const hubControllers: readonly string[] = [
   "clusterrole-aggregation",
   "certificatesigningrequest",
   "ttl-after-finished",
+  // Admission refuses objects under a quota that nobody has counted.
+  "resourcequota",
   "service-cidr",
   // It allots the one address that leads to all members.
   "service-lb-controller",

@@ -68,9 +68,11 @@ function isHealthy(kind: Kind, object: Readonly<Template>, status: Record<string
   return isScaled && (ready === undefined || ready === "True" || wanted === 0);
 }
 
-/** Whether `actual` has every field of `wanted`. Lists may have more items, as when a webhook adds a container. */
+/** Whether `actual` has every field of `wanted`. Only an apply can tell whether a list may keep a surplus item. */
 export function includesFields(actual: unknown, wanted: unknown): boolean {
-  if (Array.isArray(wanted)) return wanted.every((item, i) => includesFields(items(actual)[i], item));
+  if (Array.isArray(wanted)) {
+    return wanted.length === items(actual).length && wanted.every((item, i) => includesFields(items(actual)[i], item));
+  }
   if (!isRecord(wanted)) return actual === wanted || (actual === undefined && !wanted);
   return Object.entries(wanted).every(([field, value]) => includesFields(dig(actual, field), value));
 }

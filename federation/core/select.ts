@@ -7,6 +7,7 @@ import type {
   Cluster,
   ClusterAffinity,
   OverridePolicy,
+  Placement,
   PropagationPolicy,
   ResourceSelector,
   Template,
@@ -83,10 +84,10 @@ export function keysSelecting(template: Readonly<Template>): string[] {
   ) => [`${kind}/${where}/${name}`, `${kind}/${where}/`, `*/*/${where}/`]);
 }
 
+const everyMember: Placement = { clusterTolerations: [{ operator: "Exists" }] };
+
 /** Namespaces go to every member without a policy. It has no name, so no annotation claims it. */
-const namespacePolicy: PropagationPolicy = {
-  spec: { resourceSelectors: [], placement: { clusterTolerations: [{ operator: "Exists" }] } },
-};
+const namespacePolicy: PropagationPolicy = { spec: { resourceSelectors: [], placement: everyMember } };
 
 /** The annotations by which a binding names its policy. */
 export function claimOf({ metadata }: Readonly<PropagationPolicy>): Record<string, string> {
@@ -117,11 +118,13 @@ export function policyOf(
   const holder = ranked.find((policy) =>
     Object.entries(claimOf(policy)).some(([key, name]) => annotations[key] === name)
   );
-  if (holder !== undefined) {
-    return ranked.find((each) => each.spec.preemption === "Always" && outranks(each, holder) > 0) ?? holder;
-  }
+  const chosen = holder === undefined
+    ? ranked[0]
+    : ranked.find((each) => each.spec.preemption === "Always" && outranks(each, holder) > 0) ?? holder;
   const isAutomatic = kindKey(template) === "/Namespace" && template.metadata?.labels?.[skipNamespaceLabel] !== "true";
-  return ranked[0] ?? (isAutomatic ? namespacePolicy : undefined);
+  if (!isAutomatic) return chosen;
+  // A narrower placement would delete the namespace, with all that is in it, from members that have it already.
+  return chosen === undefined ? namespacePolicy : { ...chosen, spec: { ...chosen.spec, placement: everyMember } };
 }
 
 /** In the order in which they apply: cluster-wide before namespaced, the more precise later, and then by name. */

@@ -1,7 +1,15 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from "node:assert/strict";
 import { hasCondition } from "../../../api/conditions.ts";
 import { dig } from "../../../api/json_value.ts";
-import type { ConfigMap, Deployment, Job, Secret, Service } from "../../../api/gen/types.ts";
+import type {
+  ConfigMap,
+  Deployment,
+  Job,
+  ResourceQuota,
+  RoleBinding,
+  Secret,
+  Service,
+} from "../../../api/gen/types.ts";
 import {
   configMaps,
   customResourceDefinitions,
@@ -11,6 +19,8 @@ import {
   namespaces,
   persistentVolumeClaims,
   pods,
+  resourceQuotas,
+  roleBindings,
   secrets,
   services,
 } from "../../../api/resources.ts";
@@ -269,6 +279,50 @@ Deno.test("a hub propagates objects to its members", async (t) => {
       "Deployment default/wide: The spread constraints ask for 2 groups by zone, and 1 can be had " +
         "(member2 does not match the cluster affinity; member9 is not a member)",
     );
+  });
+
+  await t.step("a member keeps a finished Job in spite of its TTL, so that it does not run again", async () => {
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "sauropod.dev/pause:1" }] } };
+    const spec = { ttlSecondsAfterFinished: 30, template };
+    await hub.client.create<Job>(jobs, { metadata: { name: "once", namespace }, spec });
+    await world.policy("once", { resourceSelectors: [selecting(jobs, "once")] });
+    await world.condition(resourceBindings, "once-job", "FullyApplied", "FullyAppliedSuccess");
+    equal(dig(await world.find("member1", jobs, "once"), "spec", "ttlSecondsAfterFinished"), undefined);
+    await hub.client.delete(jobs, "once", namespace, { propagationPolicy: "Background" });
+  });
+
+  await t.step("an item that is added to one of the hub's lists is taken out again", async () => {
+    const subjects = [{ kind: "User", name: "a" }];
+    const roleRef = { apiGroup: roleBindings.group, kind: "ClusterRole", name: "view" };
+    await hub.client.create<RoleBinding>(roleBindings, { metadata: { name: "viewers", namespace }, roleRef, subjects });
+    await world.policy("viewers", { resourceSelectors: [selecting(roleBindings, "viewers")] });
+    await world.condition(resourceBindings, "viewers-rolebinding", "FullyApplied", "FullyAppliedSuccess");
+    await world.change(roleBindings, "viewers", { subjects: [...subjects, { kind: "User", name: "b" }] }, first);
+    await hub.clock.advance("2s");
+    equal((await world.find<RoleBinding>("member1", roleBindings, "viewers"))?.subjects?.length, 1);
+  });
+
+  await t.step(
+    "a policy for a namespace does not delete it, with a member's own objects, from the others",
+    async () => {
+      await hub.client.create(namespaces, { metadata: { name: "shop" } });
+      await hub.until(async () => await world.find("member2", namespaces, "shop") !== undefined);
+      await hub.client.create<PropagationPolicy>(clusterPropagationPolicies, {
+        metadata: { name: "shop" },
+        spec: { resourceSelectors: [selecting(namespaces, "shop")], placement: on("member1") },
+      });
+      await hub.clock.advance("3s");
+      equal(dig(await world.find("member2", namespaces, "shop"), "status", "phase"), "Active");
+    },
+  );
+
+  await t.step("a ResourceQuota on the hub lets templates be created", async () => {
+    await hub.client.create<ResourceQuota>(resourceQuotas, {
+      metadata: { name: "quota", namespace: "shop" },
+      spec: { hard: { configmaps: "5" } },
+    });
+    await hub.clock.advance("1s");
+    await hub.client.create(configMaps, { metadata: { name: "counted", namespace: "shop" } });
   });
 
   await t.step("namespaces need no policy, and a member that leaves keeps what it has", async () => {
