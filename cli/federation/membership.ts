@@ -1,15 +1,15 @@
+import { omitUndefined } from "../../base/objects.ts";
 import type { TransportOptions } from "../../client/mod.ts";
-import { CredentialPluginError, KubeconfigError, openKubeconfig } from "../../client/read_kubeconfig.ts";
-import { failedError, usageError } from "../../cluster/errors.ts";
+import { usageError } from "../../cluster/errors.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
 import { federationKubeconfig, writeFederationKubeconfig } from "../../cluster/federation/kubeconfig.ts";
 import { joinMember, leaveMember } from "../../cluster/federation/membership.ts";
 import { clusterNameOf } from "../../cluster/federation/names.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
-import { readUserFileIfPresent } from "../../cluster/user_file.ts";
-import { kubeconfigHost } from "../../platform/node/mod.ts";
+import type { Platform } from "../../platform/mod.ts";
 import { note, ok, print } from "../output.ts";
+import { openUserContext } from "../user_context.ts";
 
 interface JoinFlags {
   readonly member: string;
@@ -25,27 +25,24 @@ interface JoinFlags {
 /** `cluster federation join` */
 export async function join(hub: ClusterSpec, flags: JoinFlags): Promise<void> {
   const { member: name, zone: zones, region, provider, label: labels, wait } = flags;
-  const access = await readAccess(flags.kubeconfig, flags.context);
-  const expiresAt = await joinMember(hub, { name, access, zones, region, provider, labels }, wait, toolPlatform());
+  const platform = toolPlatform();
+  const access = await readAccess(flags.kubeconfig, flags.context, platform);
+  const expiresAt = await joinMember(hub, { name, access, zones, region, provider, labels }, wait, platform);
   ok(`${name} is a member, and Ready`);
   if (expiresAt === undefined) return;
   note(`No controller of ${name} fills token Secrets, so the hub has a token that expires at ${expiresAt}`);
   note("Repeat this command to renew it");
 }
 
-async function readAccess(path: string, context: string | undefined): Promise<TransportOptions> {
-  const host = { ...kubeconfigHost, readFile: readUserFileIfPresent };
-  const access = await openKubeconfig(host, { paths: [path], ...context === undefined ? {} : { context } })
-    .catch((error) => {
-      if (error instanceof CredentialPluginError) throw failedError(error.message);
-      throw error instanceof KubeconfigError ? usageError(error.message, { hint: error.hint }) : error;
-    });
-  const [server = ""] = access.endpoints;
+async function readAccess(path: string, context: string | undefined, { clock }: Platform): Promise<TransportOptions> {
+  const { server, ca, overrides, credentials } = await openUserContext([path], context, clock);
   if (URL.parse(server)?.protocol !== "https:") {
     throw usageError(`The server of ${path} is not an https:// URL, so the hub's token would travel in the clear`);
   }
-  if (access.overrides?.serverName) throw usageError(`A member cannot have tls-server-name, which ${path} uses`);
-  return access;
+  if (overrides?.serverName) throw usageError(`A member cannot have tls-server-name, which ${path} uses`);
+  const { cert, key, token } = await credentials();
+  const tls = { ...ca ? { ca } : {}, ...cert && key ? { cert, key } : {} };
+  return omitUndefined({ endpoints: [server], tls, token: token || undefined, overrides });
 }
 
 /** `cluster federation leave` */

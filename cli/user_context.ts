@@ -1,0 +1,22 @@
+import { CredentialPluginError, KubeconfigError, openContext } from "../client/config/mod.ts";
+import { failedError, usageError } from "../cluster/errors.ts";
+import { readUserFileIfPresent } from "../cluster/user_file.ts";
+import type { Clock } from "../platform/mod.ts";
+import { kubeconfigHost } from "../platform/node/mod.ts";
+
+/** A context of the user's kubeconfigs. It and its `credentials` fail with a CliError. */
+export async function openUserContext(
+  paths: readonly string[],
+  wanted: string | undefined,
+  clock: Clock,
+): ReturnType<typeof openContext> {
+  const host = { ...kubeconfigHost, readFile: readUserFileIfPresent, now: () => clock.now() };
+  const context = await openContext(host, paths, wanted).catch(throwCliError);
+  return { ...context, credentials: () => context.credentials().catch(throwCliError) };
+}
+
+function throwCliError(error: unknown): never {
+  if (error instanceof CredentialPluginError) throw failedError(error.message);
+  if (!(error instanceof KubeconfigError)) throw error;
+  throw usageError(error.message, { hint: error.hint });
+}
