@@ -24,11 +24,19 @@ export function isPropagatedKind(key: string): boolean {
   return !group.endsWith(".karmada.io") && !["/Event", "events.k8s.io/Event", "/Node"].includes(key);
 }
 
+/** An apiserver puts them on the roles, bindings and APIServices that every cluster has. */
+const builtInLabels = ["kubernetes.io/bootstrapping", "kube-aggregator.kubernetes.io/automanaged"];
+
 /** False for the hub's own objects, which no policy may send to a member. */
 export function isPropagated(template: Readonly<Template>): boolean {
   const { namespace = "", name = "", labels = {} } = template.metadata ?? {};
   if (isReserved(namespace) || Object.hasOwn(labels, summaryLabel)) return false;
+  if (builtInLabels.some((label) => Object.hasOwn(labels, label))) return false;
   switch (kindKey(template)) {
+    case "scheduling.k8s.io/PriorityClass":
+      return !name.startsWith("system-");
+    case "networking.k8s.io/ServiceCIDR":
+      return name !== "kubernetes";
     case "/Namespace":
       return !isReserved(name) && name !== "default";
     case "/ConfigMap":

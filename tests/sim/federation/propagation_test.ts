@@ -11,6 +11,7 @@ import type {
   Service,
 } from "../../../api/gen/types.ts";
 import {
+  clusterRoles,
   configMaps,
   customResourceDefinitions,
   defineResource,
@@ -315,6 +316,19 @@ Deno.test("a hub propagates objects to its members", async (t) => {
       equal(dig(await world.find("member2", namespaces, "shop"), "status", "phase"), "Active");
     },
   );
+
+  await t.step("a policy for all ClusterRoles takes over none that every cluster has", async () => {
+    await hub.client.create(clusterRoles, { metadata: { name: "own" } });
+    const resourceSelectors = [{ apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole" }];
+    await hub.client.create<PropagationPolicy>(clusterPropagationPolicies, {
+      metadata: { name: "roles" },
+      spec: { resourceSelectors, conflictResolution: "Overwrite" },
+    });
+    await hub.clock.advance("2s");
+    const { items } = await first.client.list(clusterRoles, { labelSelector: "karmada.io/managed" });
+    // The hub's two roles for policies are not built into members, and do no harm there.
+    deepEqual(items.map(({ metadata }) => metadata?.name).filter((name) => !name?.includes("federation")), ["own"]);
+  });
 
   await t.step("a ResourceQuota on the hub lets templates be created", async () => {
     await hub.client.create<ResourceQuota>(resourceQuotas, {
