@@ -23,7 +23,9 @@ function unitDirectory(): string {
 
 function textFor(name: string): string {
   const home = resolve(homeDirectory());
-  const inherited = ["HOME", "PATH", "DENO_DIR"].map((key) => [key, Deno.env.get(key)]).filter(([, value]) => value);
+  const inherited = ["HOME", "PATH", "XDG_CACHE_HOME", "DENO_DIR"].map((key) => [key, Deno.env.get(key)]).filter((
+    [, value],
+  ) => value);
   const KUBECONFIG = kubeconfigPaths().map((path) => resolve(path)).join(":");
   return unitText({
     name,

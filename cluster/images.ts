@@ -41,7 +41,10 @@ export function unpackerProgram(): UnpackerProgram {
   const command = denoRun(ownProgram, [], ownProgram.file("cluster/entry/unpack_layers.ts"));
   // Images have directories that their owner may not write to.
   const isOrdinary = Deno.build.os === "linux" && Deno.uid() !== 0;
-  return { ...isOrdinary ? inUserNamespace(command, null) : command, env: given("HOME", "DENO_DIR", "PATH") };
+  return {
+    ...isOrdinary ? inUserNamespace(command, null) : command,
+    env: given("HOME", "XDG_CACHE_HOME", "DENO_DIR", "PATH"),
+  };
 }
 
 /** Of this process's environment, what is there. */
