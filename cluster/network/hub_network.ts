@@ -4,7 +4,7 @@ import { equalJson } from "../../api/json_value.ts";
 import { isDeleted } from "../../api/meta.ts";
 import { createInformer, createWorkQueue, type RestClient, runWorkers } from "../../client/mod.ts";
 import { type Cluster, clusters } from "../../federation/mod.ts";
-import { type Component, parseAddress, type Platform, type Streams } from "../../platform/mod.ts";
+import { type Component, NetworkError, parseAddress, type Platform, type Streams } from "../../platform/mod.ts";
 import { inRanges, startProxy } from "../../proxy/mod.ts";
 import { layout, writeTextAtomic } from "../home.ts";
 import { balancerUrl, clusterCidr, simulatedRange } from "../model/addresses.ts";
