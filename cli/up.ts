@@ -1,5 +1,5 @@
 import { onSignals } from "../cluster/host/processes.ts";
-import { createCluster, type CreateOptions, resumeCluster } from "../cluster/lifecycle/bring_up.ts";
+import { createCluster, type CreateOptions, hasUserContext, resumeCluster } from "../cluster/lifecycle/bring_up.ts";
 import { readManifests } from "../cluster/config/bootstrap.ts";
 import { type ClusterExtras, type ImageSource, noExtras } from "../cluster/config/types.ts";
 import { exitCode, failedError } from "../cluster/errors.ts";
@@ -11,7 +11,7 @@ import { balancerUrl, hasOtherMachines } from "../cluster/model/addresses.ts";
 import { hasPodNetwork } from "../cluster/model/runtimes.ts";
 import type { UpRequest } from "../cluster/lifecycle/provision.ts";
 import { checkName, readSpec } from "../cluster/spec_file.ts";
-import { type ClusterSpec, isWorkerOnly } from "../cluster/model/spec.ts";
+import { type ClusterSpec } from "../cluster/model/spec.ts";
 import { bad, note, ok, print, progress } from "./output.ts";
 import { statusJson, statusTable } from "./status.ts";
 
@@ -97,7 +97,7 @@ async function reportText(spec: ClusterSpec, tookMs: number): Promise<void> {
   const platform = toolPlatform();
   const { text, memory } = await statusTable(spec, platform);
   print(text);
-  if (isWorkerOnly(spec)) return progress(`Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}`);
+  if (!hasUserContext(spec)) return progress(`Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}`);
   progress(
     `Ready in ${(tookMs / 1000).toFixed(2)} s, ${memory}. kubectl context: ${contextName(spec)} (${balancerUrl(spec)})`,
   );

@@ -254,8 +254,8 @@ export async function resumeLocked(name: string, options: BringUpOptions, platfo
   return spec;
 }
 
-/** A federation's member has none, so that kubectl stays with the hub when a member is started. */
-function hasUserContext(spec: ClusterSpec): boolean {
+/** Whether the user's kubeconfig gets its context. A federation's member has none, so that kubectl stays with the hub. */
+export function hasUserContext(spec: ClusterSpec): boolean {
   return !isWorkerOnly(spec) && spec.federation?.role !== "member";
 }
 

@@ -148,6 +148,8 @@ Deno.test("federation: it makes, restarts and deletes its own clusters, and no o
     assertRefused(await federation("status"), /The hub "lab" does not run/);
     await federationOk("up");
     assert.deepEqual(await memberStates(test), ["member1 Ready", "member2 Ready", "member3 Ready"]);
+    assert.doesNotMatch(await test.clusterOk("start", "--name", "lab-member2"), /kubectl/);
+    assert.equal((await test.ok("config", "current-context")).trim(), "sauropod-lab");
     await test.until("the new member has the Deployment", async () =>
       (await federation("get", "deploy/web", "--member", "member1")).code === 0);
   });
