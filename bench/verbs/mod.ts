@@ -1,4 +1,5 @@
 import type { Verb } from "../../cli/verb.ts";
+import { account } from "./account.ts";
 import { apiserver } from "./apiserver.ts";
 import { cluster, endurance, scale } from "./cluster.ts";
 import { containers } from "./containers.ts";
@@ -17,6 +18,7 @@ import { store } from "./store.ts";
 /** What `deno task bench` measures, in the order of its help. */
 export const benchmarks: readonly Verb[] = [
   scheduling,
+  account,
   failover,
   store,
   apiserver,

@@ -1,0 +1,45 @@
+import { countDuring, type Counts } from "./counters.ts";
+import { openLoop } from "./pod_load.ts";
+
+const messageBytes = 1_024;
+const warmUpMessages = 200;
+
+/** The counts of bare processes that send and sync as often as a write, or a pod, must: floor_process.ts. */
+export async function countFloor(
+  unit: "write" | "pod",
+  { controlPlanes, rate, seconds }: { readonly controlPlanes: number; readonly rate: number; readonly seconds: number },
+): Promise<Record<string, Counts>> {
+  await using stack = new AsyncDisposableStack();
+  const directory = await Deno.makeTempDir({ prefix: "sauropod-floor-" });
+  stack.defer(() => Deno.remove(directory, { recursive: true }));
+  const followers = Array.from({ length: controlPlanes - 1 }, (_, i) => `store-${i + 1}`);
+  const processes = [
+    ...followers.map((name) => [name]),
+    ["store-0", ...followers],
+    ["apiserver", "store-0"],
+    ...unit === "pod" ? [["scheduler", "apiserver"]] : [],
+  ];
+  const pids = new Map<string, number>();
+  for (const names of processes) {
+    const args = ["run", "--allow-all", "--no-config", `${import.meta.dirname}/floor_process.ts`, directory, ...names];
+    const child = new Deno.Command(Deno.execPath(), { args, stdin: "piped", stdout: "piped" }).spawn();
+    const output = child.stdout.getReader();
+    stack.defer(async () => void await Promise.all([child.stdin.close(), child.status, output.cancel()]));
+    if ((await output.read()).done) throw new Error(`The floor's ${names[0]} did not start`);
+    pids.set(names[0] ?? "", child.pid);
+  }
+  const conn = stack.use(await Deno.connect({ transport: "unix", path: `${directory}/apiserver` }));
+  const message = new Uint8Array(messageBytes).fill(unit === "pod" ? 1 : 0, 0, 1);
+  async function receive(count: number): Promise<void> {
+    const buffer = new Uint8Array(messageBytes);
+    for (let left = count * messageBytes * (unit === "pod" ? 2 : 1); left > 0;) {
+      const length = await conn.read(buffer);
+      if (length === null) throw new Error("The floor's apiserver has ended");
+      left -= length;
+    }
+  }
+  const run = (count: number) =>
+    Promise.all([openLoop(count, rate, async () => void await conn.write(message)), receive(count)]);
+  await run(Math.min(warmUpMessages, rate));
+  return await countDuring(pids, rate * seconds, () => run(rate * seconds));
+}

@@ -1,0 +1,155 @@
+import type { Node, Pod } from "../../api/gen/types.ts";
+import { nodes as nodesInfo, pathOf, pods as podsInfo } from "../../api/resources.ts";
+import { createInformer } from "../../client/mod.ts";
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import type { LiveCluster } from "../live_cluster.ts";
+import { inParallel } from "../workers.ts";
+import { defaultNode, podOf } from "../workloads/workload.ts";
+
+/** What the load generator needs of a cluster, ours or Kubernetes. */
+export type Target = Pick<LiveCluster, "transports" | "direct" | "platform">;
+
+export interface Load {
+  readonly pods: number;
+  /** Pods a second in an open loop; null: a closed loop of `concurrency` creations under way. */
+  readonly rate: number | null;
+  readonly concurrency: number;
+}
+
+/** What fits on one of scheduler_perf's default nodes at 100m CPU a pod. */
+export const podsPerNode = 40;
+const timeoutMs = 300_000;
+
+/** @throws CliError */
+export function requireRoom(pods: number, nodes: number): void {
+  if (pods <= nodes * podsPerNode) return;
+  throw new CliError(exitCode.usage, `${pods} pods do not fit on ${nodes} nodes: each holds ${podsPerNode}`);
+}
+
+function nodeObject(index: number): Node {
+  const name = `scheduler-perf-${String(index).padStart(5, "0")}`;
+  return { ...defaultNode, metadata: { name, labels: { "kubernetes.io/hostname": name } } };
+}
+
+function podObject(name: string): Pod {
+  return { ...podOf(), metadata: { name, namespace: "default" } };
+}
+
+const headers = { "content-type": "application/json", accept: "application/json", "user-agent": "sauropod-bench" };
+const encoder = new TextEncoder();
+
+export async function post(cluster: Target, index: number, path: string, object: unknown): Promise<void> {
+  const transport = cluster.transports[index % cluster.transports.length];
+  if (transport === undefined) throw new Error("No apiserver");
+  const response = await transport(path, { method: "POST", headers, body: encoder.encode(JSON.stringify(object)) });
+  if (response.ok) await response.body?.cancel();
+  else throw new Error(`POST ${path}: ${response.status} ${await response.text()}`);
+}
+
+export async function createNodes(cluster: Target, count: number, width: number): Promise<void> {
+  const path = pathOf(nodesInfo);
+  await inParallel(count, width, (i) => post(cluster, i, path, nodeObject(i)));
+}
+
+export interface BoundWatch {
+  /** Name of the pod -> performance.now() when the watch showed it with a node. */
+  readonly boundAt: Map<string, number>;
+  /** Resolves when so many pods are bound in all. */
+  reached(count: number): Promise<void>;
+  stop(): void;
+}
+
+/**
+ * A watch of pods that have a node, on the apiservers themselves and resumed where it broke off, as every component's
+ * own: what is measured is the cluster, and a watch that moves on is part of it.
+ */
+export async function watchBound(cluster: Target): Promise<BoundWatch> {
+  const boundAt = new Map<string, number>();
+  let wanted = { count: Infinity, resolve: () => {} };
+  const informer = createInformer<Pod>(
+    cluster.direct,
+    podsInfo,
+    { namespace: "default", fieldSelector: "spec.nodeName!=", gatherMs: 0 },
+    cluster.platform,
+  );
+  informer.subscribe({
+    added({ metadata }) {
+      boundAt.set(metadata?.name ?? "", performance.now());
+      if (boundAt.size >= wanted.count) wanted.resolve();
+    },
+  });
+  informer.start();
+  await informer.synced;
+  return {
+    boundAt,
+    reached(count) {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      wanted = { count, resolve };
+      if (boundAt.size >= count) resolve();
+      return promise;
+    },
+    stop: () => informer.stop(),
+  };
+}
+
+interface LoadRun {
+  readonly createToBoundMs: readonly number[];
+  readonly createMs: readonly number[];
+  readonly lastBoundAt: number;
+}
+
+/** Creates the pods and waits until the watch has shown all of them bound. */
+export async function loadPods(
+  cluster: Target,
+  watch: BoundWatch,
+  options: Load,
+  prefix: string,
+): Promise<LoadRun> {
+  const names = Array.from({ length: options.pods }, (_, i) => `${prefix}-${i}`);
+  const createdAt = new Map<string, number>();
+  const createMs: number[] = [];
+  const path = pathOf(podsInfo, "default");
+  const deadline = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    deadline.reject(new Error(`Only ${watch.boundAt.size} pods were bound after ${timeoutMs / 1_000} s`));
+  }, timeoutMs);
+  const all = watch.reached(watch.boundAt.size + options.pods);
+  const create = async (index: number, dueAt: number) => {
+    const name = names[index] ?? "";
+    createdAt.set(name, dueAt);
+    await post(cluster, index, path, podObject(name));
+    createMs.push(performance.now() - dueAt);
+  };
+  const { rate } = options;
+  const creations = rate === null
+    ? inParallel(options.pods, options.concurrency, (i) => create(i, performance.now()))
+    : openLoop(options.pods, rate, create);
+  try {
+    await Promise.race([Promise.all([creations, all]), deadline.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
+  let lastBoundAt = 0;
+  for (const name of names) lastBoundAt = Math.max(lastBoundAt, watch.boundAt.get(name) ?? 0);
+  const createToBoundMs = [...createdAt].map(([name, at]) => (watch.boundAt.get(name) ?? Infinity) - at);
+  return { createToBoundMs, createMs, lastBoundAt };
+}
+
+/** Starts each call when it is due, however many are under way; time is counted from then (no coordinated omission). */
+export async function openLoop(
+  count: number,
+  rate: number,
+  call: (index: number, dueAt: number) => Promise<void>,
+): Promise<void> {
+  const beganAt = performance.now();
+  const underWay: Promise<unknown>[] = [];
+  const failures: unknown[] = [];
+  for (let i = 0; i < count && failures.length === 0; i++) {
+    const dueAt = beganAt + i / rate * 1_000;
+    // A timer may fire early, and a call that began before it was due would look faster than it was.
+    while (performance.now() < dueAt) await new Promise((resolve) => setTimeout(resolve, dueAt - performance.now()));
+    underWay.push(call(i, dueAt).catch((error) => failures.push(error)));
+  }
+  await Promise.all(underWay);
+  if (failures.length > 0) throw failures[0];
+}

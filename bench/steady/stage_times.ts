@@ -1,0 +1,50 @@
+import { Latency } from "../histograms.ts";
+import type { LiveCluster } from "../live_cluster.ts";
+
+const pollMs = 500;
+const drainMs = 5_000;
+
+export function emptyLatencies() {
+  return {
+    createToBound: new Latency(),
+    create: new Latency(),
+    queue: new Latency(),
+    decision: new Latency(),
+    bind: new Latency(),
+  };
+}
+
+type Timings = ReturnType<typeof emptyLatencies>;
+
+/** Adds what the schedulers have recorded since the last call. */
+async function collectTimings(cluster: LiveCluster, cursors: Map<string, number>, into: Timings): Promise<void> {
+  for (let i = 0; i < cluster.spec.controlPlanes; i++) {
+    const name = `scheduler-${i}`;
+    const text = await cluster.ask(name, `/timings?after=${cursors.get(name) ?? 0}`);
+    if (text === null) continue;
+    const { next, timings } = JSON.parse(text) as {
+      next: number;
+      timings: { queuedMs: number; decisionMs: number; bindMs: number }[];
+    };
+    cursors.set(name, next);
+    for (const { queuedMs, decisionMs, bindMs } of timings) {
+      into.queue.record(queuedMs);
+      into.decision.record(decisionMs);
+      into.bind.record(bindMs);
+    }
+  }
+}
+
+/** The last binds may be seen by the watch before the scheduler has its answer: waits until `count` are there. */
+export async function drainTimings(
+  cluster: LiveCluster,
+  cursors: Map<string, number>,
+  into: Timings,
+  count: number,
+): Promise<void> {
+  const deadline = performance.now() + drainMs;
+  while (into.bind.count < count && performance.now() < deadline) {
+    await collectTimings(cluster, cursors, into);
+    if (into.bind.count < count) await new Promise((resolve) => setTimeout(resolve, pollMs));
+  }
+}
