@@ -16,8 +16,17 @@ export const nodeColumns = {
   nonZeroCpu: 8,
   nonZeroMemory: 9,
   balance: 10,
+  // The kernel derives these from the others.
+  freeCpu: 11,
+  freeMemory: 12,
+  freeEphemeral: 13,
+  freePods: 14,
+  spareCpu: 15,
+  spareMemory: 16,
+  unitCpu: 17,
+  unitMemory: 18,
 } as const;
-export const nodeColumnCount = 11;
+export const nodeColumnCount = 19;
 
 export const slotColumns = { code: 0, taints: 1, affinity: 2 } as const;
 export const slotColumnCount = 3;

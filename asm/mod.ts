@@ -7,6 +7,7 @@ export * from "./layout.ts";
 /** The functions of asm/assembly/score.ts; all addresses in bytes. */
 interface ScoreExports {
   readonly memory: WebAssembly.Memory;
+  derive(base: number, capacity: number): void;
   filter(
     base: number,
     capacity: number,
@@ -77,6 +78,8 @@ export interface ScoreEngine {
   readonly scores: Int32Array;
   /** Words of {@linkcode resultWords}; written by filter and score. */
   readonly result: Int32Array;
+  /** Must be called after a node's columns have changed. */
+  derive(index: number): void;
   /** All three work on the nodes from `from`, a multiple of four, up to `count`. */
   filter(count: number, slot: number, useExtra: boolean, request: ScoreRequest, from?: number): void;
   score(count: number, slot: number, request: ScoreRequest, weights: ScoreWeights, from?: number): void;
@@ -106,10 +109,11 @@ function place(capacity: number, slots: number): {
 
 /**
  * A fresh instance with room for `capacity` nodes; memory starts as zeros. To grow, make another and fill it again.
- * @param capacity at least 4; rounded up to a multiple of four
+ * @param capacity is rounded up
  */
 export function createScoreEngine(capacity: number, slots: number): ScoreEngine {
-  const rounded = Math.max(4, Math.ceil(capacity / 4) * 4);
+  // An odd number of cache lines: with a power of two, one node's entries of all columns would compete for the same set.
+  const rounded = Math.ceil(capacity / 16) * 16 + 8;
   const at = place(rounded, slots);
   const instance = new WebAssembly.Instance(scoreModule);
   // The module's own exports, as asm/assembly/score.ts declares them; score_test.ts calls each.
@@ -139,6 +143,7 @@ export function createScoreEngine(capacity: number, slots: number): ScoreEngine 
     reasons: ints(at.reasons),
     scores: ints(at.scores),
     result: ints(at.result, resultWordCount),
+    derive: (index) => wasm.derive(at.base + index * 8, rounded),
     filter(count, slot, useExtra, request, from = 0) {
       wasm.filter(
         at.base + from * 8,

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { prng } from "../base/prng.ts";
 import { bitCpu, codeAbsent, createScoreEngine, nodeColumns, resultWords, type ScoreRequest } from "./mod.ts";
 
 const request: ScoreRequest = { cpu: 1000, memory: 0, ephemeral: 0, any: true, nonZeroCpu: 1000, nonZeroMemory: 0 };
@@ -18,6 +19,7 @@ function engineWith(cpus: readonly number[]) {
     set(nodeColumns.allocMemory, 8 * 2 ** 30);
     set(nodeColumns.allocPods, 10);
     set(nodeColumns.balance, 100);
+    engine.derive(i);
   });
   engine.slot(0).code.fill(codeAbsent, cpus.length);
   return engine;
@@ -47,7 +49,50 @@ Deno.test("createScoreEngine() scores capacities beyond 2^53 / 100 in int64", ()
   memory[0] = 9_007_199_254_740_991;
   // Just less than 11 % is free; in float64, (capacity - requested) * 100 / capacity is 11.
   used[0] = 8_016_407_336_719_482;
+  engine.derive(0);
   engine.filter(1, 0, false, { ...request, cpu: 0 });
   engine.score(1, 0, { ...request, cpu: 0, memory: 0 }, weights);
   assert.equal(engine.scores[0], Math.floor((75 + 10) / 2) + 300);
+});
+
+Deno.test("createScoreEngine() scores as int64 does, one unit either side of every whole percentage", () => {
+  const random = prng(1);
+  const count = 64;
+  const engine = engineWith(Array.from({ length: count }, () => 1));
+  const [allocatable, used] = [engine.columns[nodeColumns.allocMemory], engine.columns[nodeColumns.nonZeroMemory]];
+  assert.ok(allocatable && used);
+  const nothing = { ...request, cpu: 0, nonZeroCpu: 0 };
+  for (let round = 0; round < 2_000; round++) {
+    const expected = Array.from({ length: count }, (_, i) => {
+      // Up to twice the largest capacity that is scored by a multiplication.
+      const capacity = Math.ceil(random.next() * 2 ** (1 + random.int(44)));
+      const free = Math.min(capacity, Math.max(0, Math.round(capacity * random.int(101) / 100) + random.int(3) - 1));
+      [allocatable[i], used[i]] = [capacity, capacity - free];
+      engine.derive(i);
+      return (100 + Number(BigInt(free) * 100n / BigInt(capacity))) >> 1;
+    });
+    engine.filter(count, 0, false, nothing);
+    engine.score(count, 0, nothing, { ...weights, taints: 0 });
+    assert.deepEqual([...engine.scores.subarray(0, count)], expected);
+  }
+});
+
+Deno.test("createScoreEngine() rounds a balance as upstream's float64 operations do, also at whole percentages", () => {
+  const random = prng(2);
+  const count = 64;
+  const engine = engineWith(Array.from({ length: count }, () => 4_000));
+  const [cpu, memory] = [engine.columns[nodeColumns.usedCpu], engine.columns[nodeColumns.usedMemory]];
+  const allocatable = engine.columns[nodeColumns.allocMemory]?.fill(100 * 2 ** 20);
+  assert.ok(cpu && memory && allocatable);
+  for (let round = 0; round < 200; round++) {
+    const expected = Array.from({ length: count }, (_, i) => {
+      [cpu[i], memory[i]] = [40 * random.int(76), random.int(110) * 2 ** 20 + round % 2];
+      engine.derive(i);
+      const difference = ((cpu[i] ?? 0) + request.cpu) / 4_000 - Math.min((memory[i] ?? 0) / (100 * 2 ** 20), 1);
+      return 50 + Math.trunc((Math.trunc((1 - Math.abs(difference / 2)) * 100) - 50) / 2);
+    });
+    engine.filter(count, 0, false, request);
+    engine.score(count, 0, request, { fit: 0, balance: 1, taints: 0, affinity: 0 });
+    assert.deepEqual([...engine.scores.subarray(0, count)], expected);
+  }
 });

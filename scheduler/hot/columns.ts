@@ -80,6 +80,7 @@ export class Columns {
     this.#set(nodeColumns.nonZeroCpu, index, nonZero.cpu);
     this.#set(nodeColumns.nonZeroMemory, index, nonZero.memory);
     this.#set(nodeColumns.balance, index, balance(used, allocatable));
+    this.#engine.derive(index);
   }
 
   #set(column: number, index: number, value: number): void {
