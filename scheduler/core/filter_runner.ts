@@ -37,6 +37,15 @@ export class FilterRunner {
     return this.#firstCode(node) || (this.#amongNominated(node, () => this.#firstCode(node)) ?? 0);
   }
 
+  /** Whether only NodeResourcesFit can object to the node, whichever pods it has, and only for what the kernel adds up. */
+  dependsOnlyOnSums(node: NodeInfo): boolean {
+    return this.pod.request.extended.length === 0 &&
+      this.#checks().every(({ filter: { compiles }, check }) =>
+        compiles === "signature" ? check(node).length === 0 : compiles !== null
+      ) &&
+      this.snapshot.nominations.on(node.name).every(({ terms }) => terms.length === 0);
+  }
+
   /** The messages for a node's status code. */
   texts(code: number, node: NodeInfo): readonly string[] {
     const { reason, plugins } = this.preselected;

@@ -11,6 +11,7 @@ import {
   preemptionReason,
 } from "../core/plugin.ts";
 import type { Listers } from "../core/listers.ts";
+import { shortages } from "./shortages.ts";
 
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
@@ -69,7 +70,7 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
     for (const node of hopeful.slice(first).concat(hopeful.slice(0, first))) {
       // Why the others will not do only matters while none does.
       if (best !== null && isTooSmall(filterRunner, node)) continue;
-      const found = selectVictims(filterRunner, node);
+      const found = selectVictims(filterRunner, node, filterRunner.dependsOnlyOnSums(node));
       if (!("victims" in found)) {
         for (const text of found) adjust(reasons, text, 1);
         continue;
@@ -85,35 +86,83 @@ function search({ filterRunner, evaluation, random }: FailedAttempt, args: Defau
 /** Whether the remaining and the nominated pods leave too little: known without asking the filters. */
 function isTooSmall({ pod, snapshot }: PodFilters, node: NodeInfo): boolean {
   let { cpu, memory } = node.allocatable;
-  for (const { priority, request } of [...node.pods.values(), ...snapshot.nominations.before(pod, node.name)]) {
-    if (priority < pod.priority) continue;
+  const subtract = ({ priority, request }: PodInfo) => {
+    if (priority < pod.priority) return;
     cpu -= request.cpu;
     memory -= request.memory;
-  }
+  };
+  node.pods.forEach(subtract);
+  snapshot.nominations.before(pod, node.name).forEach(subtract);
   return pod.request.cpu > Math.max(cpu, 0) || pod.request.memory > Math.max(memory, 0);
 }
 
+/** A node from which pods are taken, and to which they are returned, to see whether the pod would fit. */
+interface Trial {
+  suppose(other: PodInfo, sign: 1 | -1): void;
+  fits(): boolean;
+}
+
+function trialByFilters(filterRunner: PodFilters, node: NodeInfo): Trial {
+  return {
+    suppose: (other, sign) => filterRunner.snapshot.suppose(node, other, sign),
+    fits: () => filterRunner.code(node) === 0,
+  };
+}
+
+/** The same for a node that only NodeResourcesFit objects to, without changing the snapshot or calling a filter. */
+class TrialBySums implements Trial {
+  readonly #pod: PodInfo;
+  readonly #allocatable: NodeInfo["allocatable"];
+  readonly #used: NodeInfo["used"];
+  #pods: number;
+
+  constructor({ pod, snapshot }: PodFilters, node: NodeInfo) {
+    this.#pod = pod;
+    this.#allocatable = node.allocatable;
+    this.#used = { ...node.used };
+    this.#pods = node.pods.size;
+    for (const other of snapshot.nominations.before(pod, node.name)) this.suppose(other, 1);
+  }
+
+  suppose({ request }: PodInfo, sign: 1 | -1): void {
+    this.#used.cpu += sign * request.cpu;
+    this.#used.memory += sign * request.memory;
+    this.#used.ephemeral += sign * request.ephemeral;
+    this.#pods += sign;
+  }
+
+  fits(): boolean {
+    return shortages(this.#pod, this.#allocatable, this.#used, this.#pods).length === 0;
+  }
+}
+
 /** Supposes all weaker pods gone, then lets each stay that can. @returns or why that would not do */
-function selectVictims(filterRunner: PodFilters, node: NodeInfo): Candidate | readonly string[] {
+function selectVictims(filterRunner: PodFilters, node: NodeInfo, bySums: boolean): Candidate | readonly string[] {
   const { pod, snapshot } = filterRunner;
-  const weaker = [...node.pods.values()].filter(({ priority }) => priority < pod.priority).sort(byImportance);
+  const weaker: PodInfo[] = [];
+  for (const other of node.pods.values()) if (other.priority < pod.priority) weaker.push(other);
   if (weaker.length === 0) return [noVictims];
-  for (const other of weaker) snapshot.suppose(node, other, -1);
-  const code = filterRunner.code(node);
-  if (code !== 0) {
-    const texts = filterRunner.texts(code, node);
-    for (const other of weaker) snapshot.suppose(node, other, 1);
+  weaker.sort(byImportance);
+  const trial = bySums ? new TrialBySums(filterRunner, node) : trialByFilters(filterRunner, node);
+  for (const other of weaker) trial.suppose(other, -1);
+  if (!trial.fits()) {
+    // The words are the filters'.
+    if (bySums) return selectVictims(filterRunner, node, false);
+    const texts = filterRunner.texts(filterRunner.code(node), node);
+    for (const other of weaker) trial.suppose(other, 1);
     return texts;
   }
   const guarded = beyondBudgets(weaker, snapshot.listers);
   const victims: PodInfo[] = [];
-  for (const other of [...guarded, ...weaker.filter((each) => !guarded.includes(each))]) {
-    snapshot.suppose(node, other, 1);
-    if (filterRunner.code(node) === 0) continue;
-    snapshot.suppose(node, other, -1);
+  for (
+    const other of guarded.length === 0 ? weaker : [...guarded, ...weaker.filter((each) => !guarded.includes(each))]
+  ) {
+    trial.suppose(other, 1);
+    if (trial.fits()) continue;
+    trial.suppose(other, -1);
     victims.push(other);
   }
-  for (const victim of victims) snapshot.suppose(node, victim, 1);
+  for (const victim of victims) trial.suppose(victim, 1);
   const [foremost] = victims.sort(byImportance);
   if (foremost === undefined) return [noVictims];
   const broken = victims.filter((each) => guarded.includes(each)).length;
@@ -133,6 +182,7 @@ function byImportance(a: PodInfo, b: PodInfo): number {
 
 /** Those that a disruption budget could not spare if all went, in their order. */
 function beyondBudgets(pods: readonly PodInfo[], listers: Listers): PodInfo[] {
+  if (pods.every(({ namespace }) => listers.budgets(namespace).length === 0)) return [];
   const spent = new Map<object, number>();
   return pods.filter(({ namespace, name, pod }) => {
     const exceeded = listers.budgets(namespace).filter((budget) => {

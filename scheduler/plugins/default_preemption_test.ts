@@ -3,11 +3,12 @@ import type { PodDisruptionBudget, PodSpec } from "../../api/gen/types.ts";
 import { prng } from "../../base/prng.ts";
 import { decide } from "../core/cycle.ts";
 import { podInfo } from "../core/node_info.ts";
+import { Profile } from "../core/profile.ts";
 import { Snapshot } from "../core/snapshot.ts";
 import { emptyListers } from "../core/listers.ts";
 import { hotEvaluator } from "../hot/evaluator.ts";
 import { node, pod } from "../testing.ts";
-import { defaultProfile } from "./mod.ts";
+import { defaultProfile, plugins } from "./mod.ts";
 
 /** Nodes have 4 cpu. */
 type Running = readonly [name: string, cpu: number, priority: number, startedAt?: number];
@@ -65,4 +66,35 @@ Deno.test("DefaultPreemption ends who is in the way of anti-affinity, and nobody
     victims([[["a", 1, 1], ["b", 3, 10]], [["c", 4, 10]]], 2),
     "preemption: 0/2 nodes are available: 1 Insufficient cpu, 1 No preemption victims found for incoming pod.",
   );
+});
+
+Deno.test("DefaultPreemption chooses by sums alone what it chooses by asking every filter", () => {
+  // A filter that is not compiled may read anything, so it rules the sums out.
+  const asking = new Profile([...plugins, { name: "Passes", filter: { reject: () => [] } }]);
+  let preemptions = 0;
+  for (let seed = 0; seed < 300; seed++) {
+    const random = prng(seed);
+    const some = (name: string, priority: number, cpuMax: number) => {
+      const requests = { cpu: `${random.int(cpuMax + 1)}`, memory: `${random.int(4)}Gi` };
+      return podInfo(pod(name, { requests, spec: { priority } }));
+    };
+    const snapshot = new Snapshot();
+    for (let i = 0; i < 4; i++) {
+      const taints = random.int(5) === 0 ? [{ key: "closed", effect: "NoSchedule" }] : [];
+      snapshot.setNode(
+        node(`n${i}`, { allocatable: { cpu: "4", memory: "8Gi", pods: `${4 + random.int(2)}` }, taints }),
+      );
+      for (let j = 0; j < 4; j++) snapshot.setPod(some(`p${i}-${j}`, random.int(12), 2), `n${i}`);
+      if (random.int(3) === 0) {
+        snapshot.nominations.set({ pod: some(`w${i}`, 9 + random.int(3), 2), node: `n${i}`, victims: [] });
+      }
+    }
+    const wanted = some("new", 10, 4);
+    const [bySums, byFilters] = [defaultProfile, asking].map((profile) =>
+      decide(snapshot, wanted, { evaluator: hotEvaluator(profile), random: prng(seed) }, { explain: 1 })
+    );
+    assert.deepEqual(bySums, byFilters, `seed ${seed}`);
+    if (bySums?.ok === false && bySums.remedy?.kind === "preempt") preemptions++;
+  }
+  assert.ok(preemptions > 100, `only ${preemptions} preemptions`);
 });
