@@ -85,10 +85,11 @@ Deno.test("createScoreEngine() rounds a balance as upstream's float64 operations
   const allocatable = engine.columns[nodeColumns.allocMemory]?.fill(100 * 2 ** 20);
   assert.ok(cpu && memory && allocatable);
   for (let round = 0; round < 200; round++) {
-    const expected = Array.from({ length: count }, (_, i) => {
+    const expected: number[] = Array.from({ length: count }, (_, i): number => {
       [cpu[i], memory[i]] = [40 * random.int(76), random.int(110) * 2 ** 20 + round % 2];
       engine.derive(i);
-      const difference = ((cpu[i] ?? 0) + request.cpu) / 4_000 - Math.min((memory[i] ?? 0) / (100 * 2 ** 20), 1);
+      const difference: number = ((cpu[i] ?? 0) + request.cpu) / 4_000 -
+        Math.min((memory[i] ?? 0) / (100 * 2 ** 20), 1);
       return 50 + Math.trunc((Math.trunc((1 - Math.abs(difference / 2)) * 100) - 50) / 2);
     });
     engine.filter(count, 0, false, request);
