@@ -56,11 +56,15 @@ ${html}
 function summaryTable(latencies: Readonly<Record<string, Latency>>): string {
   const rows = Object.entries(latencies).map(([name, latency]) => {
     const { count, p50, p90, p99, p999, max } = latency.summary("ms");
-    const cells = [p50, p90, p99, p999, max].map((each) => `<td>${each}</td>`).join("");
-    return `<tr><td>${escapeHtml(name)}</td><td>${count}</td>${cells}</tr>`;
+    return [name, count, p50, p90, p99, p999, max].map(String);
   });
-  return `<table><tr><th>ms</th><th>count</th><th>p50</th><th>p90</th><th>p99</th><th>p99.9</th><th>max</th></tr>` +
-    `${rows.join("")}</table>`;
+  return htmlTable(["ms", "count", "p50", "p90", "p99", "p99.9", "max"], rows);
+}
+
+export function htmlTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const row = (tag: string, cells: readonly string[]) =>
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join("")}</tr>`;
+  return `<table>${row("th", head)}${rows.map((cells) => row("td", cells)).join("")}</table>`;
 }
 
 export interface Curve {
@@ -69,16 +73,37 @@ export interface Curve {
 }
 
 /** Percentiles to the right in decades of 1/(1 - share), milliseconds upwards, both logarithmic. */
-export function plot(given: readonly Curve[]): string {
+export function plot(curves: readonly Curve[]): string {
+  const lines = curves.map(({ name, points }) => ({
+    name,
+    points: points.map(({ percentile, ms }) => ({ at: decadesOf(percentile), ms })),
+  }));
+  const decades = Math.max(1, ...lines.map(({ points }) => points.at(-1)?.at ?? 0));
+  const ticks = [0, 50, 90, 99, 99.9, 99.99].map((each) => ({ at: decadesOf(each), label: `p${each}` }));
+  return logPlot({ title: "latency by percentile", lines, ticks: ticks.filter(({ at }) => at <= decades) });
+}
+
+interface LogPlot {
+  readonly title: string;
+  /** `at` is the place on the horizontal axis, in any linear unit. */
+  readonly lines: readonly { readonly name: string; readonly points: readonly { at: number; ms: number }[] }[];
+  readonly ticks: readonly { readonly at: number; readonly label: string }[];
+  /** Each point gets a dot. */
+  readonly marked?: boolean;
+}
+
+/** Milliseconds upwards, logarithmic. */
+export function logPlot({ title, lines: given, ticks, marked = false }: LogPlot): string {
   const curves = given.filter(({ points }) => points.length > 0);
   const all = curves.flatMap(({ points }) => points.map(({ ms }) => Math.max(ms, 0.001)));
   if (all.length === 0) return "<p>Nothing was recorded.</p>";
   const low = Math.floor(Math.log10(Math.min(...all)));
   const high = Math.max(low + 1, Math.ceil(Math.log10(Math.max(...all))));
-  const decades = Math.max(1, ...curves.map(({ points }) => decadesOf(points[points.length - 1]?.percentile ?? 0)));
+  const places = [...ticks, ...curves.flatMap(({ points }) => points)].map(({ at }) => at);
+  const [first, last] = [Math.min(...places), Math.max(...places)];
   const innerWidth = size.width - size.left - size.right;
   const innerHeight = size.height - size.top - size.bottom;
-  const x = (percentile: number) => size.left + decadesOf(percentile) / decades * innerWidth;
+  const x = (at: number) => size.left + (first === last ? 0.5 : (at - first) / (last - first)) * innerWidth;
   const y = (ms: number) => size.top + (high - Math.log10(Math.max(ms, 0.001))) / (high - low) * innerHeight;
   const grid: string[] = [];
   for (let power = low; power <= high; power++) {
@@ -86,20 +111,22 @@ export function plot(given: readonly Curve[]): string {
     grid.push(`<line x1="${size.left}" x2="${size.left + innerWidth}" y1="${at}" y2="${at}" stroke="#ddd"/>`);
     grid.push(`<text x="${size.left - 8}" y="${at}" text-anchor="end" dy="4">${10 ** power} ms</text>`);
   }
-  for (const percentile of [0, 50, 90, 99, 99.9, 99.99].filter((each) => decadesOf(each) <= decades)) {
-    const at = x(percentile).toFixed(1);
+  for (const tick of ticks) {
+    const at = x(tick.at).toFixed(1);
     grid.push(`<line x1="${at}" x2="${at}" y1="${size.top}" y2="${size.top + innerHeight}" stroke="#eee"/>`);
-    grid.push(`<text x="${at}" y="${size.height - size.bottom + 20}" text-anchor="middle">p${percentile}</text>`);
+    grid.push(`<text x="${at}" y="${size.height - size.bottom + 20}" text-anchor="middle">${tick.label}</text>`);
   }
   const lines = curves.map(({ name, points }, i) => {
     const colour = colours[i % colours.length];
-    const path = points.map(({ percentile, ms }) => `${x(percentile).toFixed(1)},${y(ms).toFixed(1)}`).join(" ");
+    const path = points.map(({ at, ms }) => `${x(at).toFixed(1)},${y(ms).toFixed(1)}`).join(" ");
+    const dots = (marked ? points : [])
+      .map(({ at, ms }) => `<circle cx="${x(at).toFixed(1)}" cy="${y(ms).toFixed(1)}" r="3" fill="${colour}"/>`);
     const labelY = size.top + 16 + 20 * i;
-    return `<polyline fill="none" stroke="${colour}" stroke-width="2" points="${path}"/>` +
+    return `<polyline fill="none" stroke="${colour}" stroke-width="2" points="${path}"/>${dots.join("")}` +
       `<rect x="${size.left + innerWidth + 14}" y="${labelY - 9}" width="12" height="4" fill="${colour}"/>` +
       `<text x="${size.left + innerWidth + 32}" y="${labelY}">${escapeHtml(name)}</text>`;
   });
-  return `<svg viewBox="0 0 ${size.width} ${size.height}" role="img" aria-label="latency by percentile">` +
+  return `<svg viewBox="0 0 ${size.width} ${size.height}" role="img" aria-label="${escapeHtml(title)}">` +
     `${grid.join("")}${lines.join("")}</svg>`;
 }
 

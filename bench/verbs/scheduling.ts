@@ -3,6 +3,11 @@ import { verb } from "../../cli/verb.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { controlPlanesFlag, count, emit, line, log, outputFlags, profileFlag } from "./emit.ts";
 
+function rates(text: string): readonly number[] | "sweep" {
+  if (text === "sweep") return text;
+  return [...new Set(text.split(",").map(count(1, 100_000)))].sort((a, b) => a - b);
+}
+
 export const scheduling = verb({
   name: "scheduling",
   summary: "create -> bound of scheduler_perf's SchedulingBasic, or of many workloads",
@@ -11,9 +16,14 @@ export const scheduling = verb({
       value: "<n>",
       help: "scheduler_perf's default nodes",
       parse: count(1, 5_000),
-      defaultText: "100; of a suite 500",
+      defaultText: "100; of a suite 500; when rates are compared 1,000",
     },
-    pods: { value: "<m>", help: "pods that are measured", parse: count(1, 100_000), default: 500 },
+    pods: {
+      value: "<m>",
+      help: "pods that are measured",
+      parse: count(1, 100_000),
+      defaultText: "500; when rates are compared, by --seconds",
+    },
     initPods: {
       value: "<n>",
       help: "pods scheduled before the clock starts (default: half of them, 1,000 at most)",
@@ -22,8 +32,14 @@ export const scheduling = verb({
     withKubelets: { help: "a simulated kubelet behind every node" },
     rate: {
       value: "<pps>",
-      help: "open loop: so many pods a second, however slow the answers",
-      parse: count(1, 100_000),
+      help: "open loop: so many pods a second, however slow the answers; several by commas; sweep: up to saturation",
+      parse: rates,
+    },
+    seconds: {
+      value: "<s>",
+      help: "of each rate, when rates or clusters are compared",
+      parse: count(1, 240),
+      default: 10,
     },
     concurrency: {
       value: "<n>",
@@ -67,21 +83,36 @@ export const scheduling = verb({
       await emit(given, result, () => text, latencies, html);
       return result.workloads.some(({ violations }) => violations.length > 0) ? exitCode.violated : exitCode.ok;
     }
-    if (
-      given.full || given.failover || (given.only ?? given.kubeconfig ?? given.against ?? given.compare) !== undefined
-    ) {
+    if (given.full || given.failover || (given.only ?? given.kubeconfig ?? given.compare) !== undefined) {
       throw new CliError(
         exitCode.usage,
-        "--full, --only, --kubeconfig, --against, --compare and --failover go with --suite default or --workload",
+        "--full, --only, --kubeconfig, --compare and --failover go with --suite default or --workload",
       );
+    }
+    const { rate, against, pods = 500 } = given;
+    if (rate === undefined && against !== undefined) {
+      throw new CliError(exitCode.usage, "--against goes with --rate, --suite default or --workload");
+    }
+    if (rate === "sweep" || rate !== undefined && (rate.length > 1 || against !== undefined)) {
+      if (given.withKubelets || profile !== undefined) {
+        throw new CliError(exitCode.usage, "--with-kubelets and --profile go with one rate, and without --against");
+      }
+      const { benchSweep } = await import("../steady/sweep.ts");
+      const { sweepPage, sweepText } = await import("../steady/sweep_report.ts");
+      const { seconds, concurrency, controlPlanes, nodes = 1_000, initPods = 1_000 } = given;
+      const sizes = { seconds, pods: given.pods, nodes, initPods, concurrency, controlPlanes };
+      const result = await benchSweep({ rates: rate, ...sizes, against, log });
+      await emit(given, result, () => sweepText(result), {}, sweepPage(result));
+      return exitCode.ok;
     }
     const { benchScheduling } = await import("../scheduling.ts");
     const { result, latencies } = await benchScheduling({
       ...given,
       ...(profile === undefined ? {} : { profile }),
       nodes: given.nodes ?? 100,
-      initPods: given.initPods ?? Math.min(1_000, Math.ceil(given.pods / 2)),
-      rate: given.rate ?? null,
+      initPods: given.initPods ?? Math.min(1_000, Math.ceil(pods / 2)),
+      pods,
+      rate: rate?.[0] ?? null,
       log,
     });
     const text = () =>

@@ -3,7 +3,7 @@ import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
 import { readUserFile } from "../../cluster/user_file.ts";
 import { escapeHtml } from "../../experiments/report_plots.ts";
-import { type Curve, page, plot } from "../report.ts";
+import { type Curve, htmlTable, page, plot } from "../report.ts";
 
 /** One workload on one scheduler, once. */
 export interface Measured {
@@ -39,17 +39,12 @@ export function comparisonText(all: readonly Measured[]): string {
 }
 
 export function comparisonPage(all: readonly Measured[]): string {
-  const row = (tag: string, cells: readonly string[]) =>
-    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join("")}</tr>`;
   const plots = [...Map.groupBy(all, ({ name }) => name)].map(([name, runs]) =>
     `<h2>${escapeHtml(name)}: created to bound</h2>${
       plot(runs.map(({ subject, curve }) => ({ name: subject, points: curve })))
     }`
   );
-  return page(
-    "scheduling",
-    `<table>${row("th", head)}${rowsOf(all).map((cells) => row("td", cells)).join("")}</table>${plots.join("\n")}`,
-  );
+  return page("scheduling", htmlTable(head, rowsOf(all)) + plots.join("\n"));
 }
 
 /** The runs that `--out DIRECTORY` has kept, named after it. */

@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import type { FailoverResult } from "../../bench/failover.ts";
 import type { Summary } from "../../bench/histograms.ts";
 import type { SchedulingResult } from "../../bench/scheduling.ts";
+import type { AccountResult } from "../../bench/steady/account.ts";
+import type { SweepResult } from "../../bench/steady/sweep.ts";
+import { skipIf } from "../../platform/deno/test_tools.ts";
 import { processesUnder, run } from "../e2e/harness.ts";
+import { upstreamMissing } from "./upstream.ts";
 
 /** The benchmarks, tiny: that they run, that their numbers fit together, that nothing stays. Not how fast. */
 
@@ -59,6 +63,46 @@ Deno.test("bench scheduling binds every pod once, reports each latency of each p
   }
 });
 
+Deno.test({
+  ...skipIf(upstreamMissing(), "bench scheduling measures each rate on both clusters, A B B A, and plots them"),
+  async fn() {
+    await using stack = new AsyncDisposableStack();
+    const out = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
+    const ran = await bench(
+      ...["scheduling", "--rate", "40,20", "--pods", "10", "--against", "kubernetes", "--control-planes", "1"],
+      ...["--nodes", "5", "--init-pods", "5", "-o", "json", "--out", out],
+    );
+    assert.equal(ran.code, 0, ran.stderr);
+    const { points } = JSON.parse(ran.stdout) as SweepResult; // our own program's output
+    assert.deepEqual(
+      points.map(({ subject, rate }) => `${subject} ${rate}`),
+      ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"].flatMap((subject) => [`${subject} 20`, `${subject} 40`]),
+    );
+    for (const { subject, createToBoundMs, stagesMs, cpuMsPerPod } of points) {
+      assertOrdered(createToBoundMs, 10);
+      assert.equal(stagesMs["bind"]?.count, subject === "Sauropod" ? 10 : undefined);
+      assert.ok(cpuMsPerPod > 0);
+    }
+    const page = await Deno.readTextFile(`${out}/scheduling.html`);
+    for (const label of ["Kubernetes p99", "Sauropod p50", "bind", "40/s"]) {
+      assert.ok(page.includes(`>${label}<`), label);
+    }
+  },
+});
+
+Deno.test("bench account counts every process of a cluster and of the floor", async () => {
+  const ran = await bench(
+    ...["account", "--only", "write,pod,floor-pod", "--rate", "20", "--seconds", "1", "--control-planes", "1"],
+    ...["--nodes", "5", "--warm-up", "5", "-o", "json"],
+  );
+  assert.equal(ran.code, 0, ran.stderr);
+  const { accounts } = JSON.parse(ran.stdout) as AccountResult; // our own program's output
+  assert.deepEqual(accounts.map(({ step }) => step), ["write", "pod", "floor-pod"]);
+  for (const { processes } of accounts) assert.ok((processes["store-0"]?.wakeUps ?? 0) > 0);
+  // Without perf there is no count of system calls.
+  assert.equal(accounts[2]?.total.syncs ?? 2, 2);
+});
+
 Deno.test("bench failover loses no acknowledged write when the store's leader is killed", async () => {
   const ran = await bench("failover", "--kills", "1", "-o", "json");
   assert.equal(ran.code, 0, ran.stderr);
@@ -74,5 +118,6 @@ Deno.test("bench refuses what cannot be measured before it starts anything", asy
   assert.equal(full.code, 2);
   assert.match(full.stderr, /do not fit on 1 nodes: each holds 40/);
   assert.equal((await bench("scheduling", "--nodes", "0")).code, 2);
+  assert.equal((await bench("scheduling", "--rate", "100,fast")).code, 2);
   assert.equal((await bench("failover", "-o", "yaml")).code, 2);
 });

@@ -1,0 +1,130 @@
+import { CliError, exitCode } from "../../cluster/errors.ts";
+import { TransportError } from "../../client/mod.ts";
+import { upstreamMissing } from "../../tests/long/upstream.ts";
+import type { Summary } from "../histograms.ts";
+import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import { cpuPerPod, round } from "../scheduling.ts";
+import { startKubernetes } from "./kubernetes.ts";
+import { createNodes, loadPods, podsPerNode, requireRoom, type Target, watchBound } from "./pod_load.ts";
+import { drainTimings, emptyLatencies } from "./stage_times.ts";
+
+/** Latency against offered load, ours alone or beside Kubernetes: METHOD.md. */
+export interface SweepOptions {
+  /** Pods a second, ascending; `sweep` doubles them until the cluster is saturated or its nodes are full. */
+  readonly rates: readonly number[] | "sweep";
+  readonly seconds: number;
+  /** At each rate, instead of as many as `seconds` take. */
+  readonly pods: number | undefined;
+  readonly nodes: number;
+  readonly initPods: number;
+  readonly concurrency: number;
+  readonly controlPlanes: number;
+  readonly against: "kubernetes" | undefined;
+  readonly log: (line: string) => void;
+}
+
+/** One rate on one cluster. */
+export interface Point {
+  readonly subject: "Sauropod" | "Kubernetes";
+  readonly rate: number;
+  readonly podsPerSecond: number;
+  readonly isSaturated: boolean;
+  readonly createToBoundMs: Summary;
+  /** Kubernetes has `create` alone. */
+  readonly stagesMs: Readonly<Record<string, Summary>>;
+  readonly cpuMsPerPod: number;
+  readonly cpuMsPerPodByKind: Readonly<Record<string, number>>;
+}
+
+export interface SweepResult {
+  readonly benchmark: "scheduling";
+  readonly input: Omit<SweepOptions, "log">;
+  readonly machine: Machine;
+  /** In the order in which they were measured. */
+  readonly points: readonly Point[];
+  /** Rates at which a cluster left a creation unanswered: they have no figures. */
+  readonly overloaded: readonly Pick<Point, "subject" | "rate">[];
+}
+
+const sweptRates = Array.from({ length: 10 }, (_, i) => 50 * 2 ** i);
+/** A cluster is saturated when half of the pods wait longer. */
+const saturatedMs = 1_000;
+
+export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
+  const { log, ...input } = options;
+  const { rates, nodes, initPods, controlPlanes, against } = input;
+  const planned = rates === "sweep" ? sweptRates.slice(0, 1) : rates;
+  requireRoom(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
+  const missing = against === undefined ? null : upstreamMissing();
+  if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
+  const machine = await describeMachine();
+  const points: Point[] = [];
+  const overloaded: Pick<Point, "subject" | "rate">[] = [];
+  const order: Point["subject"][] = against === undefined
+    ? ["Sauropod"]
+    : ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"];
+  for (const subject of order) {
+    await using ours = subject === "Sauropod" ? await startLiveCluster({ controlPlanes, hollowNodes: 0, log }) : null;
+    await using theirs = ours === null ? await startKubernetes() : null;
+    const cluster = ours ?? theirs;
+    for await (const point of cluster === null ? [] : climb(subject, cluster, ours, options)) {
+      if ("createToBoundMs" in point) points.push(point);
+      else overloaded.push(point);
+      const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";
+      log(`${subject}, ${point.rate} pods/s: ${outcome}`);
+    }
+  }
+  return { benchmark: "scheduling", input, machine, points, overloaded };
+}
+
+function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
+  return pods ?? Math.ceil(rate * seconds);
+}
+
+/** @param ours the same cluster, where its schedulers can be asked for their stages */
+async function* climb(
+  subject: Point["subject"],
+  cluster: Target & Pick<LiveCluster, "cpu">,
+  ours: LiveCluster | null,
+  options: SweepOptions,
+): AsyncGenerator<Point | Pick<Point, "subject" | "rate">> {
+  const { rates, nodes, initPods, concurrency, log } = options;
+  await createNodes(cluster, nodes, concurrency);
+  const watch = await watchBound(cluster);
+  using _stopping = { [Symbol.dispose]: watch.stop };
+  await loadPods(cluster, watch, { pods: initPods, rate: null, concurrency }, "init");
+  const cursors = new Map<string, number>();
+  if (ours !== null) await drainTimings(ours, cursors, emptyLatencies(), initPods);
+  for (const rate of rates === "sweep" ? sweptRates : rates) {
+    const pods = podsAt(rate, options);
+    if (watch.boundAt.size + pods > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
+    const cpuBefore = await cluster.cpu();
+    const startedAt = performance.now();
+    const run = await loadPods(cluster, watch, { pods, rate, concurrency }, `pod-${rate}`).catch((error) => {
+      if (error instanceof TransportError) return null;
+      throw error;
+    });
+    if (run === null) return yield { subject, rate };
+    const cpuMsPerPodByKind = cpuPerPod(cpuBefore, await cluster.cpu(), pods);
+    const latencies = emptyLatencies();
+    if (ours !== null) await drainTimings(ours, cursors, latencies, pods);
+    const { createToBound, ...stages } = latencies;
+    for (const tookMs of run.createToBoundMs) createToBound.record(tookMs);
+    for (const tookMs of run.createMs) stages.create.record(tookMs);
+    const createToBoundMs = createToBound.summary("ms");
+    const isSaturated = createToBoundMs.p50 > saturatedMs;
+    const measured = Object.entries(stages).filter(([, { count }]) => count > 0);
+    yield {
+      subject,
+      rate,
+      podsPerSecond: round(pods / (run.lastBoundAt - startedAt) * 1_000, 1),
+      isSaturated,
+      createToBoundMs,
+      stagesMs: Object.fromEntries(measured.map(([stage, latency]) => [stage, latency.summary("ms")])),
+      cpuMsPerPod: round(Object.values(cpuMsPerPodByKind).reduce((sum, each) => sum + each, 0), 3),
+      cpuMsPerPodByKind,
+    };
+    if (isSaturated && rates === "sweep") return;
+  }
+}
