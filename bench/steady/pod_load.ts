@@ -147,7 +147,9 @@ export async function openLoop(
   for (let i = 0; i < count && failures.length === 0; i++) {
     const dueAt = beganAt + i / rate * 1_000;
     // A timer may fire early, and a call that began before it was due would look faster than it was.
-    while (performance.now() < dueAt) await new Promise((resolve) => setTimeout(resolve, dueAt - performance.now()));
+    for (let waitMs = dueAt - performance.now(); waitMs > 0; waitMs = dueAt - performance.now()) {
+      await new Promise((resolve) => setTimeout(resolve, waitMs));
+    }
     underWay.push(call(i, dueAt).catch((error) => failures.push(error)));
   }
   await Promise.all(underWay);
