@@ -37,7 +37,8 @@ export async function countDuring(
   units: number,
   work: () => Promise<unknown>,
 ): Promise<Record<string, Counts>> {
-  const stopPerf = await startPerf([...pids.values()]);
+  // perf gives up when a thread ends while it attaches.
+  const stopPerf = await startPerf([...pids.values()]) ?? await startPerf([...pids.values()]);
   const before = [...pids].map(([name, pid]) => ({ name, pid, first: sample(pid) }));
   const samples = await work().then(
     () => before.map((each) => ({ ...each, last: sample(each.pid) })),
