@@ -52,6 +52,11 @@ export interface EventRecorderDeps {
   readonly log: Log;
   /** Only repetitions of a message are limited, as with the API events.k8s.io. */
   readonly limitsByMessage?: boolean;
+  /**
+   * Events that follow a write within this time wait for its end, and then share a request and a sync of the store's log.
+   * The first after a quiet time leaves at once. Default 0.
+   */
+  readonly gatherMs?: number;
 }
 
 /** A reference to `object` for {@linkcode EventRecorder.event}. */
@@ -110,6 +115,8 @@ class Recorder implements EventRecorder {
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
+  #isFlushing = false;
+  #endPause = () => {};
 
   constructor(
     source: { readonly component: string; readonly host?: string },
@@ -141,6 +148,7 @@ class Recorder implements EventRecorder {
       message: clipUtf8(message, limits.maxEventMessageBytes),
       at: this.#deps.clock.now(),
     });
+    if (this.#queue.size >= limits.maxConcurrentEvents) this.#endPause();
     if (!this.#writing) {
       this.#writing = true;
       this.#idle = this.#drain();
@@ -148,20 +156,43 @@ class Recorder implements EventRecorder {
   }
 
   flush(): Promise<void> {
+    this.#isFlushing = this.#writing;
+    this.#endPause();
     return this.#idle;
   }
 
   stop(): void {
     this.#stop.abort();
     this.#queue.clear();
+    this.#endPause();
   }
 
   async #drain(): Promise<void> {
     try {
-      while (this.#queue.size > 0) await Promise.all(this.#takeRound().map((pending) => this.#write(pending)));
+      while (this.#queue.size > 0) {
+        const round = this.#takeRound();
+        const hasBacklog = this.#queue.size > 0;
+        await Promise.all(round.map((pending) => this.#write(pending)));
+        if (!hasBacklog) await this.#pause();
+      }
     } finally {
       this.#writing = false;
+      this.#isFlushing = false;
     }
+  }
+
+  /** Lets Events gather, unless a round is full or somebody waits for them. */
+  #pause(): Promise<void> | undefined {
+    const { gatherMs = 0, timers } = this.#deps;
+    const isUrgent = this.#isFlushing || this.#stop.signal.aborted || this.#queue.size >= limits.maxConcurrentEvents;
+    if (gatherMs === 0 || isUrgent) return;
+    return new Promise((resolve) => {
+      const timer = timers.schedule(gatherMs, resolve);
+      this.#endPause = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
   }
 
   /** The next Events, of one object each: those of the same object keep their order, and count up one series. */

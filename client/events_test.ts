@@ -94,3 +94,23 @@ Deno.test("createEventRecorder() lets a success pass after a flood of warnings",
   await recorder.flush();
   assert.deepEqual(written().map(({ reason }) => reason), ["Failed", "Done"]);
 });
+
+Deno.test("createEventRecorder() with gatherMs writes the first Event at once, the next together, and all at flush()", async () => {
+  const time = new VirtualTime();
+  const api = createFakeApi({ clock: time.clock });
+  const deps = { client: api.client, clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
+  const recorder = createEventRecorder({ component: "scheduler" }, { ...deps, gatherMs: 100 });
+  let recorded = 0;
+  async function writtenAfter(count: number, waitMs: number): Promise<number> {
+    for (let i = 0; i < count; i++) recorder.event({ name: `p${recorded++}` }, "Normal", "Scheduled", "");
+    await time.advance(waitMs);
+    return api.objects(events).length;
+  }
+  assert.equal(await writtenAfter(1, 0), 1);
+  assert.equal(await writtenAfter(2, 99), 1);
+  assert.equal(await writtenAfter(0, 1), 3);
+  assert.equal(await writtenAfter(3 * limits.maxConcurrentEvents + 1, 0), recorded, "a backlog does not wait");
+  assert.equal(await writtenAfter(1, 0), recorded - 1);
+  await recorder.flush();
+  assert.deepEqual([api.objects(events).length, recorder.dropped], [recorded, 0]);
+});

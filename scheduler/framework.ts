@@ -46,6 +46,7 @@ export class Framework {
       ...deps,
       client: deps.eventClient ?? client,
       limitsByMessage: true,
+      gatherMs: limits.eventGatherMs,
     });
     this.loadedPlugins = userPlugins.map((each) =>
       new LoadedPlugin(each, {

@@ -7,6 +7,10 @@ export const sliceMs = 8;
  * it decides.
  */
 export const standbyGatherMs = 250;
+/** Events that follow one another wait this long, to be written together. */
+export const eventGatherMs = 100;
+/** How long a scheduler that stops waits for its last Events to be written. */
+export const eventFlushMs = 250;
 /** Decisions kept for `cluster why`. */
 export const maxDecisions = 1000;
 /** Nodes named in one decision record: the best ones of a success, the first ones by name of a failure. */

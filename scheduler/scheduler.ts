@@ -1,6 +1,7 @@
 import type { Pod } from "../api/gen/types.ts";
 import { must } from "../base/assert.ts";
 import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
+import { raceTimeout } from "../platform/async/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { Attempts } from "./attempts.ts";
 import { followChanges } from "./changes.ts";
@@ -136,6 +137,8 @@ class Shell implements Scheduler {
     this.#markStopped();
     this.#wake?.cancel();
     await this.#attempts.finish();
+    const flushed = Promise.all(this.#frameworks.map(({ recorder }) => recorder.flush()));
+    await raceTimeout(this.#deps.timers, limits.eventFlushMs, flushed, () => []);
     for (const framework of this.#frameworks) framework.stop();
     await this.#election.stop();
     for (const informer of this.#sources.all) informer.stop();
