@@ -33,6 +33,8 @@ export const limits = {
   watcherPendingEvents: 16_384,
   /** Changes within this time of the last write are written together. */
   watchFlushMs: 2,
+  /** After a quiet time so many more writes go out at once: a pod's binding follows its creation within that time. */
+  watchFlushesSaved: 3,
   /** That time is at least this for each watcher that wrote, so that writing takes half of a busy server's at most. */
   watchFlushMsAWrite: 0.05,
   /** While no pause passes without a change it doubles, up to this, for who did not say how long it can wait. */

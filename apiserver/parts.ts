@@ -64,7 +64,7 @@ export function makeParts(
     store,
     feed,
     gate: new ReadGate(store),
-    pacers: new WatchPacers(deps.timers, config.timers.watchFlushMs ?? limits.watchFlushMs),
+    pacers: new WatchPacers(deps, config.timers.watchFlushMs ?? limits.watchFlushMs),
     clock: deps.clock,
     timers: deps.timers,
     random: deps.random,

@@ -1,6 +1,8 @@
 import { concatBytes } from "../../base/bytes.ts";
-import type { Timer, Timers } from "../../platform/mod.ts";
+import type { Platform, Timer } from "../../platform/mod.ts";
 import { limits } from "../limits.ts";
+
+type Time = Pick<Platform, "clock" | "timers">;
 
 /**
  * Says when watchers write. The first change after a quiet time goes out in its own turn; what follows within a period
@@ -10,11 +12,14 @@ import { limits } from "../limits.ts";
  * bounded part of the time. Periods that follow one another without a quiet one double, up to `busyMs`.
  */
 export class FlushPacer {
-  readonly #timers: Timers;
+  readonly #time: Time;
   readonly #periodMs: number;
   readonly #busyMs: number;
+  readonly #creditMs: number;
   /** Periods since the last quiet one. */
   #streak = 0;
+  /** The end of the running period. A timer is set only when somebody waits for it: each is a wake-up. */
+  #freeAt = -Infinity;
   #waiting = new Set<() => void>();
   #scheduled = false;
   #timer: Timer | null = null;
@@ -23,22 +28,33 @@ export class FlushPacer {
   #lastParts: readonly Uint8Array<ArrayBuffer>[] = [];
   #lastJoined = new Uint8Array(0);
 
-  /** @param periodMs 0: everything leaves in its own turn */
-  constructor(timers: Timers, periodMs: number, busyMs = periodMs) {
-    this.#timers = timers;
+  /**
+   * @param periodMs 0: everything leaves in its own turn
+   * @param creditMs so much of a quiet time counts towards the next periods: a few changes in a row do not wait
+   */
+  constructor(time: Time, periodMs: number, { busyMs = periodMs, creditMs = 0 } = {}) {
+    this.#time = time;
     this.#periodMs = periodMs;
     this.#busyMs = busyMs;
+    this.#creditMs = creditMs;
   }
 
   /** Runs `flush` once: in this turn's microtasks, or at the end of the running period. */
   request(flush: () => void): void {
     this.#waiting.add(flush);
     if (this.#timer !== null || this.#scheduled) return;
+    const waitMs = this.#stopped ? 0 : this.#freeAt - this.#time.clock.monotonic();
+    if (waitMs > 0) {
+      this.#timer = this.#time.timers.schedule(waitMs, () => {
+        this.#timer = null;
+        this.#begin(Math.min(this.#streak + 1, streakMax), 0);
+      });
+      return;
+    }
     this.#scheduled = true;
     queueMicrotask(() => {
       this.#scheduled = false;
-      const flushed = this.#run();
-      if (this.#periodMs > 0 && !this.#stopped) this.#arm(flushed);
+      this.#begin(0, this.#creditMs);
     });
   }
 
@@ -60,28 +76,23 @@ export class FlushPacer {
     this.#run();
   }
 
-  /** @param flushed how many watchers have just written */
-  #arm(flushed: number): void {
-    const loadedMs = Math.min(flushed * limits.watchFlushMsAWrite, limits.watchFlushMsLoaded);
-    const busyMs = Math.min(this.#periodMs * 2 ** this.#streak, this.#busyMs);
-    this.#timer = this.#timers.schedule(Math.max(busyMs, loadedMs), () => {
-      this.#timer = null;
-      const { size } = this.#waiting;
-      this.#streak = size === 0 ? 0 : Math.min(this.#streak + 1, streakMax);
-      if (size === 0) return;
-      // Armed first: a flush may ask for the next one.
-      this.#arm(size);
-      this.#run();
-    });
+  /** Begins a period, before those who wait write: a flush may ask for the next one. */
+  #begin(streak: number, creditMs: number): void {
+    this.#streak = streak;
+    if (this.#periodMs > 0) {
+      const loadedMs = Math.min(this.#waiting.size * limits.watchFlushMsAWrite, limits.watchFlushMsLoaded);
+      const busyMs = Math.min(this.#periodMs * 2 ** streak, this.#busyMs);
+      this.#freeAt = Math.max(this.#freeAt, this.#time.clock.monotonic() - creditMs) + Math.max(busyMs, loadedMs);
+    }
+    this.#run();
   }
 
-  #run(): number {
+  #run(): void {
     const waiting = this.#waiting;
     this.#waiting = new Set();
     for (const flush of waiting) flush();
     this.#lastParts = [];
     this.#lastJoined = new Uint8Array(0);
-    return waiting.size;
   }
 }
 
@@ -95,12 +106,15 @@ export class WatchPacers {
   readonly #unsaid: FlushPacer;
 
   /** @param promptMs the shortest period; 0: everything leaves in its own turn, whatever patience there is */
-  constructor(timers: Timers, promptMs: number) {
-    this.#prompt = new FlushPacer(timers, promptMs);
-    this.#unsaid = promptMs === 0 ? this.#prompt : new FlushPacer(timers, promptMs, limits.watchFlushMsBusy);
+  constructor(time: Time, promptMs: number) {
+    const creditMs = promptMs * limits.watchFlushesSaved;
+    this.#prompt = new FlushPacer(time, promptMs, { creditMs });
+    this.#unsaid = promptMs === 0
+      ? this.#prompt
+      : new FlushPacer(time, promptMs, { busyMs: limits.watchFlushMsBusy, creditMs });
     this.#patient = promptMs === 0
       ? []
-      : limits.watchGatherMs.map((periodMs) => ({ periodMs, pacer: new FlushPacer(timers, periodMs) }));
+      : limits.watchGatherMs.map((periodMs) => ({ periodMs, pacer: new FlushPacer(time, periodMs) }));
   }
 
   /** The slowest that does not make a watcher wait longer than it said. @param gatherMs null: it said nothing */

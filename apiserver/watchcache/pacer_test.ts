@@ -5,7 +5,7 @@ import { FlushPacer, preferredGatherMs, WatchPacers } from "./pacer.ts";
 
 Deno.test("FlushPacer sends the first at once, gathers what follows within a period, and falls silent when idle", async () => {
   const time = new VirtualTime();
-  const pacer = new FlushPacer(time, 2);
+  const pacer = new FlushPacer({ clock: time, timers: time }, 2);
   const sent: string[] = [];
   const flushes = Object.fromEntries(["a", "b"].map((name) => [name, () => void sent.push(name)]));
   const request = (name: "a" | "b") => pacer.request(flushes[name] ?? (() => {}));
@@ -34,7 +34,7 @@ Deno.test("FlushPacer sends the first at once, gathers what follows within a per
 
 Deno.test("FlushPacer waits longer the more watchers wrote, up to a bound", async () => {
   const time = new VirtualTime();
-  const pacer = new FlushPacer(time, 2);
+  const pacer = new FlushPacer({ clock: time, timers: time }, 2);
   let sent = 0;
   const flushes = Array.from({ length: 1_000 }, () => () => void sent++);
   for (const flush of flushes) pacer.request(flush);
@@ -53,7 +53,7 @@ Deno.test("FlushPacer waits longer the more watchers wrote, up to a bound", asyn
 
 Deno.test("FlushPacer doubles its period while none passes without a change, and begins anew after a quiet one", async () => {
   const time = new VirtualTime();
-  const pacer = new FlushPacer(time, 2, 8);
+  const pacer = new FlushPacer({ clock: time, timers: time }, 2, { busyMs: 8 });
   const sentAt: number[] = [];
   const flush = () => void sentAt.push(time.monotonic());
   const change = async (everyMs: number, count: number) => {
@@ -72,9 +72,26 @@ Deno.test("FlushPacer doubles its period while none passes without a change, and
   pacer.stop();
 });
 
+Deno.test("FlushPacer with credit sends a few changes in a row at once, sets no timer for them, and paces a burst", async () => {
+  const time = new VirtualTime();
+  const pacer = new FlushPacer({ clock: time, timers: time }, 2, { creditMs: 4 });
+  let sent = 0;
+  const flush = () => void sent++;
+  for (let i = 1; i <= 3; i++) {
+    pacer.request(flush);
+    await time.advance(0);
+    assert.deepEqual([sent, time.pending], [i, 0]);
+  }
+  for (let i = 0; i < 20; i++) {
+    pacer.request(flush);
+    await time.advance(1);
+  }
+  assert.equal(sent, 3 + 10);
+});
+
 Deno.test("WatchPacers let nobody wait longer than it said, and the prompt not behind the patient", async () => {
   const time = new VirtualTime();
-  const pacers = new WatchPacers(time, 2);
+  const pacers = new WatchPacers({ clock: time, timers: time }, 2);
   assert.notEqual(pacers.of(null), pacers.of(0));
   assert.equal(pacers.of(9), pacers.of(0));
   assert.equal(pacers.of(99), pacers.of(50));
@@ -93,7 +110,7 @@ Deno.test("WatchPacers let nobody wait longer than it said, and the prompt not b
   assert.deepEqual(sent, ["patient", "prompt", "patient"]);
   pacers.stop();
   assert.equal(time.pending, 0);
-  const unpaced = new WatchPacers(time, 0);
+  const unpaced = new WatchPacers({ clock: time, timers: time }, 0);
   assert.equal(unpaced.of(500), unpaced.of(null), "a server without a pace has none for anybody");
 });
 

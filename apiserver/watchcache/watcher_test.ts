@@ -24,7 +24,7 @@ function object(name: string, revision: number, bytes = 0): CachedObject {
 function watcher(more: Partial<WatcherOptions> = {}): { watcher: Watcher; ended: string[] } {
   const ended: string[] = [];
   const made = new Watcher({
-    pacer: new FlushPacer(new VirtualTime(), 0),
+    pacer: new FlushPacer(standingTime(), 0),
     trigger: null,
     matches: () => true,
     encode: encodeJsonFrame,
@@ -92,7 +92,7 @@ Deno.test("changes that the client knows already are not repeated", async () => 
 });
 
 Deno.test("watchers that write the same frames share one chunk, and others get their own", async () => {
-  const pacer = new FlushPacer(new VirtualTime(), 2);
+  const pacer = new FlushPacer(standingTime(), 2);
   const made = Array.from({ length: 3 }, (_, i) => watcher({ pacer, after: i === 2 ? 1 : 0 }).watcher);
   const readers = made.map(({ body }) => body.getReader());
   const reads = readers.map((reader) => reader.read());
@@ -109,3 +109,8 @@ Deno.test("watchers that write the same frames share one chunk, and others get t
   for (const reader of readers) await reader.cancel();
   pacer.stop();
 });
+
+function standingTime() {
+  const time = new VirtualTime();
+  return { clock: time, timers: time };
+}
