@@ -53,6 +53,9 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #watchList: boolean;
   #failures = 0;
   #gatherMs: number | undefined;
+  /** Changes since `#countedSince`, for `busyGatherMs`. */
+  #changes = 0;
+  #countedSince = -Infinity;
   /** Ends the watch under way, so that it is opened again. */
   #reopen = new AbortController();
   readonly #waiting = new Set<{ readonly version: string; readonly resolve: () => void }>();
@@ -250,6 +253,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       this.#reached(version);
       return;
     }
+    this.#followRate();
     const key = keyOf(change.object);
     const object = this.#transform(change.object);
     if (change.type === "DELETED") {
@@ -261,6 +265,20 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     const notify = this.#put(key, object);
     this.#reached(version);
     for (const each of notify) this.#notify(each);
+  }
+
+  /** Changes the pace once a second at most, and between the two rates not at all: each change opens the watch again. */
+  #followRate(): void {
+    const { gatherMs = 0, busyGatherMs } = this.#options;
+    if (busyGatherMs === undefined) return;
+    this.#changes++;
+    const now = this.#deps.clock.monotonic();
+    if (now - this.#countedSince < 1_000) return;
+    const perSecond = this.#changes / (now - this.#countedSince) * 1_000;
+    this.#changes = 0;
+    this.#countedSince = now;
+    if (perSecond >= limits.busyChangesPerSecond) this.pace(busyGatherMs);
+    else if (perSecond < limits.busyChangesPerSecond / 2) this.pace(gatherMs);
   }
 
   /** Takes a full state: all of the cache is brought up to date first, then handlers hear of the differences. */

@@ -214,3 +214,35 @@ Deno.test("an informer confines an exception in a handler, an indexer or the tra
   informer.stop();
   await settle();
 });
+
+Deno.test("createInformer() asks for busyGatherMs while changes come fast, and misses none of them", async () => {
+  const time = new VirtualTime();
+  const api = createFakeApi({ clock: time.clock });
+  const paces: (number | undefined)[] = [];
+  const watch: typeof api.client.watch = (info, options) => {
+    paces.push(options.gatherMs);
+    return api.client.watch(info, options);
+  };
+  const deps = { clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
+  const informer = createInformer({ ...api.client, watch }, configMaps, { gatherMs: 10, busyGatherMs: 50 }, deps);
+  informer.start();
+  await informer.synced;
+  let made = 0;
+  async function changeForTwoSeconds(perSecond: number): Promise<void> {
+    for (let tenth = 0; tenth < 20; tenth++) {
+      for (let i = 0; i < perSecond / 10; i++) {
+        await api.client.create(configMaps, { metadata: { name: `c${made++}`, namespace: "d" } });
+      }
+      await time.advance(100);
+    }
+  }
+  await changeForTwoSeconds(100);
+  assert.deepEqual(paces, [10]);
+  await changeForTwoSeconds(200);
+  await changeForTwoSeconds(100);
+  assert.deepEqual(paces, [10, 50]);
+  await changeForTwoSeconds(10);
+  assert.deepEqual(paces, [10, 50, 10]);
+  assert.equal(informer.list().length, made);
+  informer.stop();
+});

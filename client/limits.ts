@@ -34,6 +34,8 @@ export const reflectorBackoffMaxMs = 10_000;
 export const reflectorBackoffResetMs = 5_000;
 /** How long an informer that is to have caught up waits for the watch to say so. */
 export const catchUpMs = 500;
+/** From this rate on an informer takes its `busyGatherMs`, until the rate has halved. */
+export const busyChangesPerSecond = 150;
 /** client-go asks for a watch of 5 to 10 minutes, so that connections spread over apiservers again. */
 export const watchTimeoutSecondsMin = 300;
 

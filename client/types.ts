@@ -98,6 +98,8 @@ export interface InformerOptions<T> {
   readonly watchList?: boolean;
   /** The pace to begin with: {@linkcode Informer.pace}. */
   readonly gatherMs?: number;
+  /** Takes the place of `gatherMs` while changes come so often that waking for each costs more than handling it. */
+  readonly busyGatherMs?: number;
   /** Drops what the cache need not hold (managedFields, say). Must not change metadata.name, namespace, uid, resourceVersion. */
   readonly transform?: (object: T) => T;
   /** Named indexes: each object is found under every value it returns. */

@@ -211,6 +211,7 @@ function openInformers(inform: Inform, gates: readonly FeatureGate[]) {
     }),
     podDisruptionBudgets: inform<PodDisruptionBudget>(resources.podDisruptionBudgets),
     pods: inform<Pod>(resources.pods, {
+      busyGatherMs: limits.busyPodsGatherMs,
       indexers: {
         ...controlled,
         [index.node]: (pod) => pod.spec?.nodeName ? [pod.spec.nodeName] : [],

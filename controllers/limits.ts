@@ -11,6 +11,8 @@ export const ownWriteTimeoutMs = 30_000;
 export const gatherMs = 20;
 /** How long an apiserver may gather changes for the controllers, once some have gone out: less than `gatherMs`. */
 export const watchGatherMs = 10;
+/** The same for pods while they change all the time. */
+export const busyPodsGatherMs = 50;
 /** How often a key that waits for its own write looks again, besides being woken by the informer's events. */
 export const ownWritePollMs = 100;
 /** Pods that a ReplicaSet makes or deletes in one round (upstream's burst of replicas). */
