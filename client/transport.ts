@@ -79,8 +79,8 @@ interface Endpoint {
  * Requests to whichever apiserver answers. The last good endpoint is tried first; when its connection fails, the next
  * one at once. A GET is then repeated there; a write only if it was certainly not sent, else the call rejects with
  * {@linkcode TransportError} "unknown". Answers 429 and 503 that name a Retry-After are retried a bounded number of times.
- * Watches (`init.stream`) have connections of their own. An apiserver whose watches are silent, or whose response is late, is
- * probed; if it does not answer, everything under way there is ended.
+ * Watches (`init.stream`) have connections of their own, but for the first ones with `http2: "only"`. An apiserver whose watches
+ * are silent, or whose response is late, is probed; if it does not answer, everything under way there is ended.
  */
 export function createTransport(options: TransportOptions, deps: TransportDeps): ClosableTransport {
   const pool = new EndpointPool(options, deps);
@@ -299,7 +299,9 @@ class EndpointPool {
   #watchClient(endpoint: Endpoint): WatchClient {
     let watch = endpoint.watches.find((each) => each.open < limits.streamsPerWatchClient);
     if (watch === undefined) {
-      watch = { client: this.#client(), open: 0 };
+      // Our own HTTP/2 holds no stream up for another. A response and the change that it made then arrive in one read.
+      const shares = this.#options.http2 === "only" && endpoint.watches.length === 0;
+      watch = { client: shares ? endpoint.unary ??= this.#client() : this.#client(), open: 0 };
       endpoint.watches.push(watch);
     }
     watch.open++;

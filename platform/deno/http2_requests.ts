@@ -1,3 +1,4 @@
+import { nextTick } from "node:process";
 import { brief } from "../../base/byte_pool.ts";
 import { BytesRequest, BytesResponse, PartsResponse } from "../bytes_response.ts";
 import { headerLines } from "../header_lines.ts";
@@ -31,6 +32,8 @@ export function serveRequests(wire: Wire, answer: RequestHandler, time: Time): H
     concurrentStreamsMax: http2StreamsPerConnection,
     nuisanceBurst: http2ResetsAtOnce,
     write: (bytes) => wire.write(bytes),
+    // After all microtasks of this turn: a response takes many more of them than the watch's change that goes with it.
+    defer: (flush) => queueMicrotask(() => nextTick(flush)),
     end: () => wire.close(),
     now: () => performance.now(),
     onStream: (stream, fields, ended) => {

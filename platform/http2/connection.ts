@@ -26,6 +26,8 @@ export interface Http2Options {
   readonly role: "server" | "client";
   /** Takes bytes to the other end, in order; resolves when the kernel has them. */
   readonly write: (bytes: Uint8Array) => Promise<void>;
+  /** Calls `flush` when what is queued is to be written. Default: in a microtask. */
+  readonly defer?: (flush: () => void) => void;
   /** Ends the transport, behind what was written. */
   readonly end: () => void;
   /** Monotonic milliseconds. */
@@ -90,7 +92,7 @@ export class Http2Connection {
       http2Limits.nuisancePerSecond,
       options.now,
     );
-    this.#outbox = new Outbox(options.write, () => this.#pump(), (error) => this.#shut(error));
+    this.#outbox = new Outbox(options.write, () => this.#pump(), (error) => this.#shut(error), options.defer);
     this.#port = {
       writeHeaders: (stream, fields, end) => this.#writeHeaders(stream.id, fields, end),
       ready: (stream) => this.#enqueue(stream),

@@ -11,6 +11,7 @@ export class Outbox {
   readonly #write: (bytes: Uint8Array) => Promise<void>;
   readonly #drained: () => void;
   readonly #failed: (error: Error) => void;
+  readonly #defer: (flush: () => void) => void;
   #parts: Uint8Array[] = [];
   #bytes = 0;
   #writing = false;
@@ -19,7 +20,13 @@ export class Outbox {
   /** For large writes, made when the first one comes. */
   #buffer: Uint8Array | null = null;
 
-  constructor(write: (bytes: Uint8Array) => Promise<void>, drained: () => void, failed: (error: Error) => void) {
+  constructor(
+    write: (bytes: Uint8Array) => Promise<void>,
+    drained: () => void,
+    failed: (error: Error) => void,
+    defer = (flush: () => void) => queueMicrotask(flush),
+  ) {
+    this.#defer = defer;
     this.#write = write;
     this.#drained = drained;
     this.#failed = failed;
@@ -36,7 +43,7 @@ export class Outbox {
     this.#bytes += bytes.length;
     if (this.#writing) return;
     this.#writing = true;
-    queueMicrotask(() => void this.#flush());
+    this.#defer(() => void this.#flush());
   }
 
   /** Takes no more, writes what is there, then calls `then`. */
