@@ -12,17 +12,15 @@ import {
   type FileInfo,
   type Scratch,
 } from "../mod.ts";
+import { SyncTimes } from "./sync_times.ts";
 
 /** A write of up to this goes to the page cache at once: a trip to another thread and back costs ten times the copy. */
 const directWriteBytes = 256 * 1024;
 /**
  * A sync after at most so many written bytes runs on this thread, which costs half of what the trip to another one and
- * back costs (docs/adr/0020), as long as the disk is quick. After one that took longer than `slowSyncMs` the next
- * `patientSyncs` run on another thread: a disk that is busy or ill must not stop the event loop again and again.
+ * back costs (docs/adr/0020), as long as the disk is quick: see {@linkcode SyncTimes}.
  */
 const directSyncBytes = 256 * 1024;
-const slowSyncMs = 2;
-const patientSyncs = 64;
 /**
  * What a scratch file has held for so long is sent to the disk, one file after the other. Left to the kernel, all that the
  * last half minute left goes at once, and every sync waits behind it: 240 ms were seen (docs/adr/0032). Most of what is
@@ -84,8 +82,7 @@ export class DenoFile implements DiskFile {
   #position = 0;
   /** Written since the last sync. */
   #unsyncedBytes = 0;
-  /** Syncs to come that must not run on this thread. */
-  #patientSyncs = 0;
+  readonly #syncTimes = new SyncTimes();
 
   constructor(path: string, file: Deno.FsFile) {
     this.path = path;
@@ -162,14 +159,14 @@ export class DenoFile implements DiskFile {
   }
 
   sync(): Promise<void> {
-    const direct = this.#queued === 0 && !this.#closed && this.#patientSyncs === 0 &&
+    const direct = this.#queued === 0 && !this.#closed && this.#syncTimes.isQuick &&
       this.#unsyncedBytes <= directSyncBytes;
     if (direct) return this.#syncNow();
     return this.#enqueue("sync", async () => {
       const began = performance.now();
       this.#unsyncedBytes = 0;
       await this.#file.syncData();
-      this.#noticeSync(performance.now() - began);
+      this.#syncTimes.add(performance.now() - began);
     });
   }
 
@@ -178,14 +175,10 @@ export class DenoFile implements DiskFile {
       const began = performance.now();
       this.#unsyncedBytes = 0;
       this.#file.syncDataSync();
-      this.#noticeSync(performance.now() - began);
+      this.#syncTimes.add(performance.now() - began);
     } catch (error) {
       throw diskError(error, `sync ${this.path}`);
     }
-  }
-
-  #noticeSync(tookMs: number): void {
-    this.#patientSyncs = tookMs > slowSyncMs ? patientSyncs : Math.max(0, this.#patientSyncs - 1);
   }
 
   close(): void {

@@ -1,0 +1,19 @@
+import { equal, ok } from "node:assert/strict";
+import { SyncTimes } from "./sync_times.ts";
+
+function after(...samplesMs: readonly number[]): SyncTimes {
+  const times = new SyncTimes();
+  for (const tookMs of samplesMs) times.add(tookMs);
+  return times;
+}
+
+Deno.test("a disk stays quick through single late syncs, and is slow after a stall or many slow ones", () => {
+  ok(after(...Array.from({ length: 200 }, (_, i) => i % 20 === 0 ? 8 : 0.4)).isQuick);
+  equal(after(40).isQuick, false);
+  equal(after(...Array(10).fill(5)).isQuick, false);
+});
+
+Deno.test("a disk is quick again some 60 syncs after the longest stall", () => {
+  equal(after(60_000, ...Array(40).fill(0.4)).isQuick, false);
+  ok(after(60_000, ...Array(64).fill(0.4)).isQuick);
+});
