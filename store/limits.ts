@@ -58,6 +58,8 @@ export const storeLimits = {
   /** After another member became leader, what the old one has not answered by then counts as lost. */
   clientLeaderGraceMs: 300,
   clientSweepMs: 100,
+  /** A client wakes resting members when a call has had no response for so long. */
+  clientOverdueMs: 25,
   /** A leader that no connection leads to for so long may be a new member. */
   clientMembersMs: 500,
   /** Members a client keeps connections to, those that it was told of included. */

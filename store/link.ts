@@ -1,7 +1,7 @@
 import { backoffMs, withJitter } from "../base/backoff.ts";
 import type { Address, FrameConnection, Platform, Timer } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
-import { answer, asError, MessageReader, sendMessage, watchCode, watchFields } from "./messages.ts";
+import { answer, asError, MessageReader, overdueCode, sendMessage, watchCode, watchFields } from "./messages.ts";
 import type { Routes } from "./routes.ts";
 import { type Revision, StoreError, type WatchRequest, type WatchSink } from "./types.ts";
 import { asArray, asBytes, asInteger, asText, decodeEvents, pack, unpack } from "./wire.ts";
@@ -16,6 +16,8 @@ export interface LeaderHint {
   /** "": it knows of none. */
   readonly leaderId: string;
   readonly term: number;
+  /** Its heartbeats are slow: it must be told when a call is overdue. */
+  readonly isResting: boolean;
 }
 
 /** The link broke, or its member no longer leads, before the answer came: whether the call ran is not known. */
@@ -107,6 +109,11 @@ export class Link {
       },
       requestProgress: () => tell(watchCode.progress),
     };
+  }
+
+  /** Wakes the member if it rests, so that it looks whether the leader is still there. */
+  reportOverdue(): void {
+    if (this.#news?.isResting) this.#connection?.send(pack([overdueCode, 0]));
   }
 
   /** Gives up on what was asked so far. */
@@ -229,7 +236,12 @@ export class Link {
         // Members of earlier releases do not name their store.
         const isOther = this.#clusterId !== undefined && (message[5] ?? this.#clusterId) !== this.#clusterId;
         if (isOther) return this.#drop("it belongs to another store");
-        this.#news = { memberId: asText(message[2]), leaderId: asText(message[3]), term: asInteger(message[4]) };
+        this.#news = {
+          memberId: asText(message[2]),
+          leaderId: asText(message[3]),
+          term: asInteger(message[4]),
+          isResting: message[6] === true,
+        };
         this.#redials = 0;
         return this.#changed();
       }

@@ -128,7 +128,13 @@ export async function startMember(
     tell: (member, note) => replica.tell(member, note),
     timers: platform.timers,
   });
-  const server = new ClientServer({ front, timers: platform.timers, log: platform.log, clusterId: config.clusterId });
+  const server = new ClientServer({
+    front,
+    timers: platform.timers,
+    log: platform.log,
+    clusterId: config.clusterId,
+    rest: replica,
+  });
   const listener = await new Routes(platform.network.frames, config)
     .listen(own?.clientAddress ?? "", (connection) => server.accept(connection))
     .catch(async (error) => {
@@ -153,6 +159,7 @@ export async function startMember(
     );
   };
   const unsubscribe = replica.onLeaderChange(onLeader);
+  const unsubscribeRest = replica.onRestChange(() => server.leaderChanged());
   const unsubscribeFull = replica.onDiskFull(() => warden.full());
   const unsubscribeTold = replica.onTold((from, note) => {
     try {
@@ -170,6 +177,7 @@ export async function startMember(
   let closing: Promise<void> | null = null;
   const close = async () => {
     unsubscribe();
+    unsubscribeRest();
     unsubscribeFull();
     unsubscribeTold();
     hashCheck.close();

@@ -6,6 +6,9 @@ import { asBytes, asInteger, asText, WireError } from "./wire.ts";
 /** A client's messages about watches: `[code, id, ...]`. All others are in `protocol.ts`. An id names a call, or a watch, until it is answered or ended. */
 export const watchCode = { begin: 3, cancel: 4, progress: 5 } as const;
 
+/** `[code, 0]`, without a response: a call is overdue. Only for a member that has said that it rests. */
+export const overdueCode = 17;
+
 /** What a server says: `[kind, id, ...]`. */
 export const answer = {
   ok: 0,
@@ -14,7 +17,7 @@ export const answer = {
   watchEvents: 3,
   watchProgress: 4,
   watchClosed: 5,
-  /** `[leader, 0, memberId, leaderId, term]`: on connecting, on every change, and as a beat. */
+  /** `[leader, 0, memberId, leaderId, term, clusterId?, isResting?]`: on connecting, on every change, and as a beat. */
   leader: 6,
 } as const;
 

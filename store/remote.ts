@@ -233,6 +233,7 @@ class RemoteStore implements Store {
     const deadlineMs = this.#deps.clock.monotonic() + timeoutMs;
     for (let attempt = 0;; attempt++) {
       const link = await this.#pick(route, deadlineMs);
+      const overdue = this.#reportIfOverdue();
       try {
         return await link.call(code, fields, deadlineMs);
       } catch (error) {
@@ -247,8 +248,18 @@ class RemoteStore implements Store {
         if (attempt > 0 || this.#linkFor(route) === link) {
           await this.#changeWithin(Math.min(storeLimits.clientRetryMs, deadlineMs - this.#deps.clock.monotonic()));
         }
+      } finally {
+        overdue?.cancel();
       }
     }
+  }
+
+  /** Members rest only while calls are few, so this costs no timer under load. */
+  #reportIfOverdue(): Timer | null {
+    if (!this.#links.some((link) => link.news?.isResting)) return null;
+    return this.#deps.timers.schedule(storeLimits.clientOverdueMs, () => {
+      for (const link of this.#links) link.reportOverdue();
+    });
   }
 
   /** The link to use, as soon as there is one below its in-flight limit; rejects with NoLeader (nothing was sent) at the deadline. */

@@ -1,10 +1,16 @@
 import type { FrameConnection, Log, Timer, Timers } from "../platform/mod.ts";
 import { type StoreFront } from "./front.ts";
 import { storeLimits } from "./limits.ts";
-import { answer, asWatch, errorFields, MessageReader, sendMessage, watchCode } from "./messages.ts";
+import { answer, asWatch, errorFields, MessageReader, overdueCode, sendMessage, watchCode } from "./messages.ts";
 import { dispatcher, type Handlers } from "./protocol.ts";
 import { type RangeResponse, StoreError, type StoreEvent, type Watch, type WatchSink } from "./types.ts";
 import { asInteger, encodeEvents, pack, unpack, WireError } from "./wire.ts";
+
+/** A member's slow heartbeats, as far as clients take part in them. */
+export interface Rest {
+  isResting(): boolean;
+  overdue(): void;
+}
 
 /** Serves one member's store to clients over frames: pipelined calls, watches, and who leads. */
 export class ClientServer {
@@ -12,6 +18,7 @@ export class ClientServer {
   readonly #timers: Timers;
   readonly #log: Log;
   readonly #clusterId: string | undefined;
+  readonly #rest: Rest | undefined;
   readonly #answer: (question: readonly unknown[]) => Promise<unknown>;
   readonly #sessions = new Set<Session>();
   /** Events as bytes, made once for all watches that were handed the same list. */
@@ -19,7 +26,8 @@ export class ClientServer {
   #beat: Timer | null = null;
   #closed = false;
 
-  constructor(parts: { front: StoreFront; timers: Timers; log: Log; clusterId?: string }) {
+  constructor(parts: { front: StoreFront; timers: Timers; log: Log; clusterId?: string; rest?: Rest }) {
+    this.#rest = parts.rest;
     this.#clusterId = parts.clusterId;
     this.#front = parts.front;
     this.#answer = dispatcher(handlersOf(parts.front));
@@ -35,6 +43,7 @@ export class ClientServer {
       front: this.#front,
       answer: this.#answer,
       encode: (events) => this.#encode(events),
+      overdue: () => this.#rest?.overdue(),
       ended: (error) => {
         this.#sessions.delete(session);
         if (error instanceof WireError) this.#log.warn("disconnected a client after a protocol error", { error });
@@ -45,7 +54,7 @@ export class ClientServer {
     session.send(this.#leaderMessage());
   }
 
-  /** Tells every client who leads now. */
+  /** Tells every client who leads now, and whether this member rests. */
   leaderChanged(): void {
     const message = this.#leaderMessage();
     for (const session of this.#sessions) session.send(message);
@@ -59,14 +68,9 @@ export class ClientServer {
 
   #leaderMessage(): Uint8Array {
     const { memberId, leaderId, term } = this.#front.statusNow();
-    return pack([
-      answer.leader,
-      0,
-      memberId,
-      leaderId,
-      term,
-      ...this.#clusterId === undefined ? [] : [this.#clusterId],
-    ]);
+    const fields = [answer.leader, 0, memberId, leaderId, term];
+    if (this.#rest?.isResting()) return pack([...fields, this.#clusterId ?? null, true]);
+    return pack(this.#clusterId === undefined ? fields : [...fields, this.#clusterId]);
   }
 
   #scheduleBeat(): void {
@@ -91,6 +95,7 @@ interface SessionDeps {
   readonly front: StoreFront;
   readonly answer: (question: readonly unknown[]) => Promise<unknown>;
   readonly encode: (events: readonly StoreEvent[]) => Uint8Array;
+  readonly overdue: () => void;
   readonly ended: (error?: unknown) => void;
 }
 
@@ -145,6 +150,8 @@ class Session {
         return;
       case watchCode.progress:
         return this.#watches.get(id)?.requestProgress();
+      case overdueCode:
+        return this.#deps.overdue();
     }
     if (this.#inFlight >= storeLimits.connectionInFlightMax) {
       const text = `Cannot take another request: ${this.#inFlight} are in flight on this connection`;

@@ -4,7 +4,13 @@ import { invariant } from "../../base/assert.ts";
 export type TimerProfile = "fast" | "network" | "upstream";
 
 export interface ClusterTimers {
-  readonly store: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
+  readonly store: {
+    readonly tickMs: number;
+    readonly heartbeatTicks: number;
+    readonly electionTicks: number;
+    readonly batchesAppends?: boolean;
+    readonly rest?: { readonly ticks: number; readonly maxRequests: number };
+  };
   readonly leaderElection: {
     readonly leaseDurationMs: number;
     readonly renewDeadlineMs: number;
@@ -26,7 +32,13 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
   // where members are away for longer, they learn to wait longer (store/raft/election_timer.ts). A killed leader is noticed by
   // the end of its connections, not by this timeout.
   fast: {
-    store: { tickMs: 25, heartbeatTicks: 1, electionTicks: 6 },
+    store: {
+      tickMs: 25,
+      heartbeatTicks: 1,
+      electionTicks: 6,
+      batchesAppends: true,
+      rest: { ticks: 10, maxRequests: 12 },
+    },
     // A killed leader's Lease is released by the supervisor; its length only bounds a leader that hangs, and must
     // outlast what a machine at many times its capacity makes of a renewal.
     leaderElection: { leaseDurationMs: 5_000, renewDeadlineMs: 4_000, retryPeriodMs: 1_000 },

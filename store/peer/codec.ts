@@ -36,6 +36,10 @@ export type PeerFrame =
   | { readonly kind: "welcome"; readonly version: number }
   /** Since version 5, in both directions of a connection between machines. */
   | { readonly kind: "keepalive" }
+  /** Since version 6, from a leader: its next heartbeat comes in so many ticks. */
+  | { readonly kind: "rest"; readonly ticks: number }
+  /** Since version 6: the sender ticks again, and the receiver must too. */
+  | { readonly kind: "wake" }
   /** Refuses a hello: its sender was removed from the cluster. */
   | { readonly kind: "removed" }
   /** Refuses a hello: its sender's store was replaced by a recovery or a restore. */
@@ -44,7 +48,9 @@ export type PeerFrame =
   | { readonly kind: "refused"; readonly reason: string };
 
 /** Two members talk in the newest version that both speak. */
-export const protocolVersions = { oldest: 4, newest: 5 } as const;
+export const protocolVersions = { oldest: 4, newest: 6 } as const;
+/** The first version with `rest` and `wake`. */
+export const restVersion = 6;
 
 const hello = 1;
 const chunk = 2;
@@ -55,6 +61,8 @@ const welcome = 6;
 const keepalive = 7;
 const superseded = 8;
 const refused = 9;
+const rest = 10;
+const wake = 11;
 /** Message kinds, from 16 on; the place in this list is the wire code. Append only. */
 const kinds = [
   "preVote",
@@ -117,10 +125,15 @@ export function encodePeerFrame(frame: PeerFrame): Uint8Array<ArrayBuffer> {
       writer.u8(refused);
       writer.text(frame.reason);
       break;
+    case "rest":
+      writer.u8(rest);
+      writer.u8(frame.ticks);
+      break;
+    case "wake":
     case "keepalive":
     case "removed":
     case "superseded":
-      writer.u8({ keepalive, removed, superseded }[frame.kind]);
+      writer.u8({ wake, keepalive, removed, superseded }[frame.kind]);
       break;
   }
   return writer.finish();
@@ -227,6 +240,10 @@ function readFrame(reader: ByteReader, link: { from: MemberId; to: MemberId }): 
       return { kind: "welcome", version: reader.u32() };
     case keepalive:
       return { kind: "keepalive" };
+    case rest:
+      return { kind: "rest", ticks: reader.u8() };
+    case wake:
+      return { kind: "wake" };
     case superseded:
       return { kind: "superseded" };
     case refused:

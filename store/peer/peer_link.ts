@@ -32,8 +32,8 @@ export class PeerLink {
   #ageTicks = 0;
   /** Null for a unix socket, whose end the kernel reports. */
   #keepalive: Keepalive | null = null;
-  /** The peer has answered the offer, so it speaks version 5 or later. */
-  #isWelcome = false;
+  /** What the peer has answered to the offer; null before that, and for a peer of version 4. */
+  #version: number | null = null;
   #waitTicks = 0;
   #backoffTicks = redialTicksMin;
   #closed = false;
@@ -45,6 +45,15 @@ export class PeerLink {
 
   get connected(): boolean {
     return this.#connection !== null;
+  }
+
+  /** The protocol version of the current connection. */
+  get version(): number {
+    return this.#version ?? protocolVersions.oldest;
+  }
+
+  get #isWelcome(): boolean {
+    return this.#version !== null;
   }
 
   get isRemote(): boolean {
@@ -130,7 +139,7 @@ export class PeerLink {
     this.#dialing = null;
     this.#connection = connection;
     this.#ageTicks = 0;
-    this.#isWelcome = false;
+    this.#version = null;
     this.#keepalive = this.isRemote ? new Keepalive() : null;
     connection.onFrame = (bytes) => {
       if (this.#connection === connection) this.#receive(decodePeerFrame(bytes, { from: hello.to, to: hello.from }));
@@ -147,7 +156,7 @@ export class PeerLink {
     this.#keepalive?.heard();
     if (frame?.kind === "keepalive") return;
     if (frame?.kind === "welcome") {
-      this.#isWelcome = true;
+      this.#version = frame.version;
       return this.#options.onWelcome();
     }
     if (frame !== null) this.#options.onRefused(frame);

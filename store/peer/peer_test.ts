@@ -58,11 +58,29 @@ const frames: readonly PeerFrame[] = [
   { kind: "removed" },
   { kind: "offer", version: 5 },
   { kind: "welcome", version: 5 },
+  { kind: "rest", ticks: 10 },
+  { kind: "wake" },
   { kind: "keepalive" },
   { kind: "superseded" },
   { kind: "refused", reason: "why" },
   { kind: "note", data: new Uint8Array([1, 2, 3]) },
 ];
+
+const ignoredEvents: TransportEvents = {
+  onMessage: () => {},
+  wasRemoved: () => false,
+  onNote: () => {},
+  onRest: () => {},
+  onWake: () => {},
+  onConnected: () => {},
+  onConnectionLost: () => {},
+  onDropped: () => {},
+  onSnapshotSent: () => {},
+  onRemoved: () => {},
+  onSuperseded: () => {},
+  configurationIn: () => noConfiguration,
+  loadSnapshot: () => Promise.resolve(null),
+};
 
 Deno.test("decodePeerFrame() gives back every kind of frame that encodePeerFrame() writes", () => {
   for (const frame of frames) {
@@ -134,17 +152,9 @@ Deno.test("Transport refuses strangers: another cluster, another addressee, no m
   const world = createWorld({ seed: 1 });
   const seen: Message[] = [];
   const events: TransportEvents = {
+    ...ignoredEvents,
     onMessage: (message) => void seen.push(message),
-    onNote: () => {},
-    onConnected: () => {},
-    onConnectionLost: () => {},
-    onDropped: () => {},
-    onSnapshotSent: () => {},
-    onRemoved: () => {},
-    onSuperseded: () => {},
     wasRemoved: (member) => member === "gone",
-    configurationIn: () => noConfiguration,
-    loadSnapshot: () => Promise.resolve(null),
   };
   const { network, log } = world.host("a").platform;
   const transport = new Transport(
@@ -195,17 +205,8 @@ Deno.test("Transport takes in a bounded number of members that it has not heard 
   const world = createWorld({ seed: 1 });
   const [seen, dialled]: [string[], string[]] = [[], []];
   const events: TransportEvents = {
+    ...ignoredEvents,
     onMessage: ({ from }) => void seen.push(from),
-    onNote: () => {},
-    onConnected: () => {},
-    onConnectionLost: () => {},
-    onDropped: () => {},
-    onSnapshotSent: () => {},
-    onRemoved: () => {},
-    onSuperseded: () => {},
-    wasRemoved: () => false,
-    configurationIn: () => noConfiguration,
-    loadSnapshot: () => Promise.resolve(null),
   };
   const { network, log } = world.host("a").platform;
   const config = { clusterId: "c", id: "a", address: "tcp:a:2380", tickMs: 25 };
@@ -270,4 +271,26 @@ Deno.test("a peer of version 4 gets only frames that it can decode, and keeps it
   }
   const [hello, chunkAck] = [1, 3];
   deepEqual(codes, [hello, chunkAck]);
+});
+
+Deno.test("only a peer that has agreed on version 6 is told of a rest or its end", async () => {
+  for (const version of [5, 6]) {
+    const world = createWorld({ seed: 1 });
+    const received: (string | undefined)[] = [];
+    await world.complete(
+      world.host("b").platform.network.frames.listen("tcp:b:2380", {}, (connection) => {
+        connection.onFrame = (bytes) => void received.push(decodePeerFrame(bytes, { from: "a", to: "b" })?.kind);
+        connection.send(encodePeerFrame({ kind: "welcome", version }));
+      }),
+    );
+    const { network, log } = world.host("a").platform;
+    const config = { clusterId: "c", id: "a", address: undefined, tickMs: 25 };
+    const transport = new Transport(config, { frames: network.frames, log }, ignoredEvents);
+    transport.setPeers([{ id: "b", peerAddress: "tcp:b:2380" }]);
+    await world.complete(transport.start());
+    await world.run(world.nowMs + 100);
+    transport.sendWake();
+    await world.run(world.nowMs + 100);
+    deepEqual([transport.canRest, received.includes("wake")], [version === 6, version === 6]);
+  }
 });

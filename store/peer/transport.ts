@@ -9,7 +9,7 @@ import type {
 } from "../raft/messages.ts";
 import { isTcp, type RouteConfig, Routes } from "../routes.ts";
 import { type MemberIdentity, refusalOf } from "./admission.ts";
-import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions } from "./codec.ts";
+import { decodePeerFrame, encodePeerFrame, type PeerFrame, protocolVersions, restVersion } from "./codec.ts";
 import { Keepalive } from "./keepalive.ts";
 import { helloTicks, lingerTicks, maxLoggedProblems, maxUnidentifiedConnections, maxUnknownMembers } from "./limits.ts";
 import { PeerLink } from "./peer_link.ts";
@@ -25,6 +25,10 @@ export interface TransportConfig extends MemberIdentity, RouteConfig {
 export interface TransportEvents {
   onMessage(message: Message): void;
   onNote(from: MemberId, note: Uint8Array): void;
+  /** This peer leads, and its next heartbeat comes in so many ticks. */
+  onRest(from: MemberId, ticks: number): void;
+  /** This peer's rest has ended. */
+  onWake(from: MemberId): void;
   /** This peer can be talked to. */
   onConnected(member: MemberId): void;
   /** A connection with this peer, of either direction, has ended. */
@@ -153,6 +157,25 @@ export class Transport {
   /** Past the log, to a peer that can be reached; otherwise it is lost. */
   sendNote(to: MemberId, data: Uint8Array): void {
     this.#peers.get(to)?.link.send({ kind: "note", data });
+  }
+
+  /** Every peer can be told of a rest. One that is leaving still counts ticks, so there must be none. */
+  get canRest(): boolean {
+    return this.#peers.values().every(({ link, leavingTicks }) =>
+      leavingTicks === null && link.canSend && link.version >= restVersion
+    );
+  }
+
+  /** To every peer; only if {@linkcode canRest}. */
+  sendRest(ticks: number): void {
+    for (const { link } of this.#peers.values()) link.send({ kind: "rest", ticks });
+  }
+
+  /** @param to absent: to every peer */
+  sendWake(to?: MemberId): void {
+    for (const [id, { link }] of this.#peers) {
+      if ((to ?? id) === id && link.version >= restVersion) link.send({ kind: "wake" });
+    }
   }
 
   tick(): void {
@@ -287,6 +310,10 @@ export class Transport {
         return this.#events.onMessage(frame.message);
       case "note":
         return this.#events.onNote(from, frame.data);
+      case "rest":
+        return this.#events.onRest(from, frame.ticks);
+      case "wake":
+        return this.#events.onWake(from);
       case "chunk":
         return this.#receiveChunk(from, peer, frame);
       case "chunkAck":

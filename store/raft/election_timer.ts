@@ -42,10 +42,22 @@ export class ElectionTimer {
   tick(): void {
     this.#silentTicks++;
     this.#unheardTicks++;
-    if (++this.#windowTicks < silenceWindowTicks) return;
+    this.age(1);
+  }
+
+  /** Time passes for what was learned, and for nothing else. */
+  age(ticks: number): void {
+    this.#windowTicks += ticks;
+    if (this.#windowTicks < silenceWindowTicks) return;
     this.#windowTicks = 0;
     this.#longestBefore = this.#longest;
     this.#longest = 0;
+  }
+
+  /** Somebody else has waited for the peer for so many ticks. */
+  overdue(ticks: number): void {
+    this.#silentTicks = Math.max(this.#silentTicks, ticks);
+    this.#unheardTicks = Math.max(this.#unheardTicks, ticks);
   }
 
   /** Raises the timeout as if a silence of that many ticks had ended. */

@@ -47,5 +47,9 @@ export const electionTimeoutCeiling = 8;
 export const followerTimeoutFactor = 1.5;
 /** Ticks for which an ended silence is remembered at least; at most twice as many. */
 export const silenceWindowTicks = 400;
+/** Entries that wait for a tick on their way to a follower that the quorum does not need. More leave at once. */
+export const maxBatchedEntries = 32;
+/** A follower with more unanswered appends is not counted on for the next quorum. */
+export const maxPromptInflight = 1;
 /** Election timeouts after which a handover has failed. */
 export const leaderTransferElections = 3;

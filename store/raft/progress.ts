@@ -34,6 +34,8 @@ export class Progress {
   owedCommit: LogIndex = 0;
   /** Send an append even if it is empty: a heartbeat's answer showed that one may have been lost. */
   nudge = false;
+  /** Entries were sent since the last tick. */
+  sentInTick = false;
 
   /** @param next the first entry that it may lack @param electionTimer what earlier leads have taught */
   constructor(next: LogIndex, maxInflight: number, electionTimer: ElectionTimer) {
@@ -118,6 +120,7 @@ export class Progress {
     else if (count > 0) {
       invariant(this.#state === "replicate" && last >= this.#next, "appends are sent in order");
       this.#next = last + 1;
+      this.sentInTick = true;
       this.#inflight.push(last);
     }
   }

@@ -11,6 +11,7 @@ import type { Progress } from "./progress.ts";
 import { readIndex } from "./reads.ts";
 import { advance, ready } from "./ready.ts";
 import { snapshotSent } from "./replication.ts";
+import { canRest, rest } from "./rest.ts";
 import { drawJitter } from "./roles.ts";
 import { RaftState } from "./state.ts";
 import { step } from "./step.ts";
@@ -61,11 +62,26 @@ export class Raft {
     return this.#state.progress.get(member);
   }
 
+  /** This member leads, and nothing needs the next ticks. */
+  canRest(): boolean {
+    return canRest(this.#state);
+  }
+
   // ---- inputs -------------------------------------------------------------------------------------------------
 
   /** One unit of time passed. */
   tick(): void {
     tick(this.#state);
+  }
+
+  /** So many ticks will be left out, here and on the other members. */
+  rest(ticks: number): void {
+    rest(this.#state, ticks);
+  }
+
+  /** While ticks were left out, a client has waited for the leader for so many. */
+  leaderOverdue(ticks: number): void {
+    if (this.#state.role === "follower") this.#state.electionTimer.overdue(ticks);
   }
 
   /** Takes a peer's message. */

@@ -1,4 +1,5 @@
 import { invariant } from "../../base/assert.ts";
+import { batchedFollowers } from "./batching.ts";
 import { countVote } from "./campaign.ts";
 import { decodeConfiguration } from "./configuration.ts";
 import { commitByCounting } from "./leader_log.ts";
@@ -23,7 +24,8 @@ export function ready(state: RaftState): Ready {
   if (state.role === "leader") {
     leaveJointIfDue(state);
     openReadRound(state);
-    for (const peer of state.peers) sendAppends(state, peer);
+    const batched = batchedFollowers(state);
+    for (const peer of state.peers) if (!batched.includes(peer)) sendAppends(state, peer);
     if (state.reads.size > 0) answerReads(state);
   }
   const messages = state.messages.length === 0 ? nothing : state.messages;

@@ -44,6 +44,8 @@ export class RaftState {
   leader: MemberId | null = null;
   /** Someone on this member waits for what is committed. */
   wantsCommits = true;
+  /** The next tick is far off: rest.ts */
+  isResting = false;
 
   // When to campaign: campaign.ts, tick.ts, connections.ts
   /** With the leader; its silence begins anew with every campaign. */

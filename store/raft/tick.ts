@@ -10,6 +10,7 @@ import { reconsiderPreVote } from "./voting.ts";
 
 /** One unit of time passed. */
 export function tick(state: RaftState): void {
+  state.isResting = false;
   learnFromDisk(state);
   if (state.role === "leader") return tickLeader(state);
   state.electionTimer.tick();
@@ -33,7 +34,10 @@ function campaignTicks({ soonTicks, electionTimer, jitterTicks }: RaftState): nu
 
 function tickLeader(state: RaftState): void {
   tickLeaderTransfer(state);
-  for (const progress of state.progress.values()) progress.electionTimer.tick();
+  for (const progress of state.progress.values()) {
+    progress.electionTimer.tick();
+    progress.sentInTick = false;
+  }
   if (!quorumIsActive(state)) return resign(state);
   if (++state.heartbeatElapsed >= state.config.heartbeatTicks) sendHeartbeats(state);
 }

@@ -27,6 +27,8 @@ export interface RaftConfig {
    * where longer silences are usual more (see ElectionTimer).
    */
   readonly electionTicks: number;
+  /** Followers that the quorum does not need get one append a tick. */
+  readonly batchesAppends?: boolean | undefined;
   readonly random: Prng;
   readonly limits: RaftLimits;
   readonly quorum: Quorum;

@@ -15,7 +15,8 @@ export function stepVote(state: RaftState, message: VoteMessage): void {
     if (!granted) {
       refusePreVote(state, message.from);
       // The leader is gone and the asker lacks what we have: with two left, only we can win, so why wait our turn.
-      if (state.lostLeader && state.role === "follower") campaign(state);
+      const isSilent = state.leader !== null && state.electionTimer.missing && future;
+      if ((state.lostLeader || isSilent) && state.role === "follower") campaign(state);
       return;
     }
     state.messages.push({ kind: "preVoteAnswer", ...envelope(state, message.from), term: message.term, granted });

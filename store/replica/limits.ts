@@ -26,3 +26,7 @@ export const retainedShare = 0.5;
 export const snapshotTurnMs = 5;
 /** How often a running member moves its watermark up to its log. */
 export const watermarkIntervalMs = 250;
+/** A resting follower wakes when the leader has been silent for this many of its slow heartbeats. */
+export const missedRestBeats = 2;
+/** Members do not rest for this many ticks after a stall, an overdue request or a missed heartbeat. */
+export const alertTicks = 40;

@@ -32,8 +32,8 @@ export class ReadyLoop<R> {
   #wakePending = false;
   /** More is committed than was applied in this turn. */
   #backlog = false;
-  /** The tick at which the save under way began. */
-  #savingSince: number | null = null;
+  /** Of the save under way. */
+  #savingTicks: number | null = null;
 
   constructor(state: ReplicaState, { machine, requests, applier, leadership, snapshots }: ReadyLoopParts<R>) {
     this.#state = state;
@@ -54,10 +54,11 @@ export class ReadyLoop<R> {
     return this.#backlog;
   }
 
-  /** The save under way has taken so long that the disk must hang. */
-  get stuck(): boolean {
-    const { tick, config } = this.#state;
-    return this.#savingSince !== null && tick - this.#savingSince > stuckDiskElections * config.timers.electionTicks;
+  /** A leader whose disk hangs must fall silent, or it would hold on to leadership and commit nothing. */
+  tickCore(): void {
+    const { raft, config } = this.#state;
+    if (this.#savingTicks !== null && ++this.#savingTicks > stuckDiskElections * config.timers.electionTicks) return;
+    raft.tick();
   }
 
   /** One pump a turn, after all that the turn brings: that is what groups proposals, acks and syncs. */
@@ -113,7 +114,7 @@ export class ReadyLoop<R> {
 
   async #persist(save: Save): Promise<void> {
     const { raft, transport, storage, deps, failpoint, fail } = this.#state;
-    this.#savingSince = this.#state.tick;
+    this.#savingTicks = 0;
     const began = deps.clock.monotonic();
     try {
       failpoint("beforePersist");
@@ -121,7 +122,7 @@ export class ReadyLoop<R> {
       failpoint("afterSnapshotFile");
       await storage.wal.append(recordsOf(save)); // one write, one sync
       failpoint("afterPersist");
-      this.#savingSince = null;
+      this.#savingTicks = null;
       if (this.#state.phase === "stopped") return;
       const tookMs = deps.clock.monotonic() - began;
       const { tickMs, electionTicks } = this.#state.config.timers;

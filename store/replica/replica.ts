@@ -1,9 +1,9 @@
 import { prng } from "../../base/prng.ts";
-import type { Timer } from "../../platform/mod.ts";
 import { Transport } from "../peer/transport.ts";
 import { type ConfigurationChange, isVoter } from "../raft/configuration.ts";
 import { raftLimits } from "../raft/limits.ts";
 import { LostLogError } from "../raft/log.ts";
+import type { Message } from "../raft/messages.ts";
 import { majorityQuorum } from "../raft/quorum.ts";
 import { Raft, type RaftConfig, type RaftCore } from "../raft/mod.ts";
 import { type ClusterMember, StoreError } from "../types.ts";
@@ -13,12 +13,18 @@ import { lostForGood, readWatermark, Watermark } from "../wal/watermark.ts";
 import { Applier } from "./applier.ts";
 import { Leadership } from "./leadership.ts";
 import { defaultLogResidentBytes, minRequestMs, requestTimeoutElections, watermarkIntervalMs } from "./limits.ts";
+import { Pace } from "./pace.ts";
 import { ReadyLoop } from "./ready_loop.ts";
 import { Requests } from "./requests.ts";
 import { configurationAtStart, MemberTable } from "./member_table.ts";
 import { OwnSnapshots } from "./snapshots.ts";
 import { input, type ReplicaState } from "./state.ts";
 import type { Machine, Replica, ReplicaConfig, ReplicaDeps, ReplicaStatus, ReplicaTesting } from "./types.ts";
+
+/** What a healthy cluster sends. Any other message ends a rest. */
+const routineMessages: ReadonlySet<Message["kind"]> = new Set(
+  ["append", "appendAccepted", "commit", "heartbeat", "heartbeatAnswer", "readIndex", "readIndexAnswer"] as const,
+);
 
 /** Restores the newest snapshot, replays the log, joins the others. */
 export async function startReplica<R>(
@@ -57,9 +63,9 @@ class RunningReplica<R> implements Replica<R> {
   readonly #leadership: Leadership<R>;
   readonly #snapshots: OwnSnapshots<R>;
   readonly #loop: ReadyLoop<R>;
+  readonly #pace: Pace;
   readonly #fullListeners = new Set<() => void>();
   readonly #noteListeners = new Set<(from: string, note: Uint8Array) => void>();
-  #timer: Timer | null = null;
   #watermark: Watermark | null = null;
 
   constructor(
@@ -104,6 +110,11 @@ class RunningReplica<R> implements Replica<R> {
       leadership: this.#leadership,
       snapshots: this.#snapshots,
     });
+    this.#pace = new Pace(state, {
+      elapse: (ticks) => this.#elapse(ticks),
+      tickCore: () => this.#loop.tickCore(),
+    });
+    this.#leadership.onChange(() => this.#pace.wake());
   }
 
   #createTransport(config: ReplicaConfig, deps: ReplicaDeps, storage: Storage, memberTable: MemberTable): Transport {
@@ -111,13 +122,15 @@ class RunningReplica<R> implements Replica<R> {
       { ...config, address: memberTable.ownAddresses?.peerAddress, tickMs: config.timers.tickMs },
       { frames: deps.network.frames, log: deps.log },
       {
-        onMessage: (message) => input(this.#state, () => this.#state.raft.step(message)),
+        onMessage: (message) => input(this.#state, () => this.#step(message)),
+        onRest: (member, ticks) => input(this.#state, () => this.#pace.toldToRest(member, ticks)),
+        onWake: () => input(this.#state, () => this.#pace.alert()),
         onNote: (member, note) => {
           if (this.#state.phase === "stopped") return;
           for (const listener of this.#noteListeners) listener(member, note);
         },
-        onConnected: (member) => input(this.#state, () => this.#state.raft.peerConnected(member)),
-        onConnectionLost: (member) => input(this.#state, () => this.#state.raft.peerConnectionLost(member)),
+        onConnected: (member) => this.#connectionChanged(() => this.#state.raft.peerConnected(member)),
+        onConnectionLost: (member) => this.#connectionChanged(() => this.#state.raft.peerConnectionLost(member)),
         onDropped: (member) => this.#state.raft.unreachable(member),
         onSnapshotSent: (member, delivered) =>
           input(this.#state, () => this.#state.raft.snapshotSent(member, delivered)),
@@ -146,7 +159,7 @@ class RunningReplica<R> implements Replica<R> {
     const { voters, outgoing } = raft.status().configuration;
     if (voters.length === 1 && outgoing.length === 0) raft.campaign(); // nobody to wait for
     this.#loop.pump();
-    this.#schedule();
+    this.#pace.start();
   }
 
   /** A frame of its own for each start, before any vote: every copy of the log from an earlier run then ends too early. */
@@ -159,29 +172,31 @@ class RunningReplica<R> implements Replica<R> {
 
   // ---- time ---------------------------------------------------------------------------------------------------
 
-  #schedule(): void {
-    const { config, deps } = this.#state;
-    const { tickMs, electionTicks } = config.timers;
-    const dueAt = deps.clock.monotonic() + tickMs;
-    this.#timer = deps.timers.schedule(tickMs, () => {
-      if (this.#state.phase === "stopped") return;
-      const lateMs = Math.round(deps.clock.monotonic() - dueAt);
-      if (lateMs > tickMs * electionTicks / 2) deps.log.warn("this member's event loop stalled", { lateMs });
-      this.#schedule();
-      input(this.#state, () => this.#onTick());
-    });
+  #elapse(ticks: number): void {
+    const state = this.#state;
+    const watermarkTicks = Math.ceil(watermarkIntervalMs / state.config.timers.tickMs);
+    for (let i = 0; i < ticks; i++) {
+      state.transport.tick();
+      if (++state.tick % watermarkTicks === 0) this.#watermark?.advance(state.storage.wal.lastFrame);
+    }
+    this.#requests.tick(state.tick);
+    if (state.memberTable.hasLeft(state.tick)) this.#leave();
   }
 
-  #onTick(): void {
-    const state = this.#state;
-    const tick = ++state.tick;
-    // A leader whose disk hangs must fall silent, or it would hold on to leadership and commit nothing.
-    if (!this.#loop.stuck) state.raft.tick();
-    state.transport.tick();
-    this.#requests.tick(tick);
-    const watermarkTicks = Math.ceil(watermarkIntervalMs / state.config.timers.tickMs);
-    if (tick % watermarkTicks === 0) this.#watermark?.advance(state.storage.wal.lastFrame);
-    if (state.memberTable.hasLeft(tick)) this.#leave();
+  #step(message: Message): void {
+    const { raft } = this.#state;
+    raft.step(message);
+    if (!this.#pace.isResting) return;
+    if (!routineMessages.has(message.kind)) this.#pace.wake();
+    else if (message.from === raft.status().leader) this.#pace.heardLeader();
+  }
+
+  /** Whatever happens to a connection ends a rest. */
+  #connectionChanged(tellCore: () => void): void {
+    input(this.#state, () => {
+      tellCore();
+      this.#pace.wake();
+    });
   }
 
   #leave(): never {
@@ -191,18 +206,22 @@ class RunningReplica<R> implements Replica<R> {
   // ---- what the replica is asked for --------------------------------------------------------------------------
 
   propose(command: Uint8Array, onAppended?: (index: number, term: number) => void): Promise<R> {
+    this.#pace.requested();
     return this.#requests.propose(command, onAppended);
   }
 
   change(changes: readonly ConfigurationChange[], context: Uint8Array): Promise<void> {
+    this.#pace.wake();
     return this.#requests.change(changes, context);
   }
 
   readIndex(): Promise<void> {
+    this.#pace.requested();
     return this.#requests.readIndex();
   }
 
   transferLeadership(target?: string): Promise<void> {
+    this.#pace.wake();
     return this.#leadership.transfer(target);
   }
 
@@ -241,6 +260,18 @@ class RunningReplica<R> implements Replica<R> {
 
   onLeaderChange(listener: (leaderId: string | null) => void): () => void {
     return this.#leadership.onChange(listener);
+  }
+
+  isResting(): boolean {
+    return this.#pace.isResting;
+  }
+
+  onRestChange(listener: () => void): () => void {
+    return this.#pace.onChange(listener);
+  }
+
+  overdue(): void {
+    input(this.#state, () => this.#pace.overdue());
   }
 
   onDiskFull(listener: () => void): () => void {
@@ -289,7 +320,7 @@ class RunningReplica<R> implements Replica<R> {
   async #release(why: string, isLost = false): Promise<void> {
     const { transport, storage } = this.#state;
     this.#state.phase = "stopped";
-    this.#timer?.cancel();
+    this.#pace.stop();
     this.#snapshots.logMoved();
     this.#requests.failAll(why);
     await transport.close();
@@ -312,6 +343,7 @@ function createCore(
     id: config.id,
     heartbeatTicks: config.timers.heartbeatTicks,
     electionTicks: config.timers.electionTicks,
+    batchesAppends: config.timers.batchesAppends,
     random: prng(deps.random.int(0x7fffffff)),
     limits: raftLimits,
     quorum: majorityQuorum,

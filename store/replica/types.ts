@@ -24,6 +24,16 @@ export interface MachineSnapshot {
   close(): void;
 }
 
+export interface ReplicaTimers {
+  readonly tickMs: number;
+  readonly heartbeatTicks: number;
+  readonly electionTicks: number;
+  /** Followers that the quorum does not need get one append a tick. For members that share a machine. */
+  readonly batchesAppends?: boolean;
+  /** A leader that gets at most `maxRequests` in `ticks` (255 at most) beats once in that time. Absent: it never rests. */
+  readonly rest?: { readonly ticks: number; readonly maxRequests: number };
+}
+
 export interface ReplicaConfig extends RouteConfig {
   readonly id: string;
   /** Identifies the store: logs and peers with another id are refused. */
@@ -41,7 +51,7 @@ export interface ReplicaConfig extends RouteConfig {
   readonly dataDirectory: string;
   /** Makes the member refuse to start from a log that was lost or rolled back. */
   readonly watermark?: WatermarkConfig;
-  readonly timers: { readonly tickMs: number; readonly heartbeatTicks: number; readonly electionTicks: number };
+  readonly timers: ReplicaTimers;
   /** Applied entries between snapshots. */
   readonly snapshotEntries?: number;
   /** A segment of the log is filled with zeros before it is written. Default 16 MiB. */
@@ -118,6 +128,12 @@ export interface Replica<R> {
   watched(): void;
   /** Called when the leader changes, with null when it is lost. @return unsubscribes */
   onLeaderChange(listener: (leaderId: string | null) => void): () => void;
+  /** Heartbeats are slow, so a silent leader is noticed late unless a client says that it is `overdue`. */
+  isResting(): boolean;
+  /** Called when a rest begins or ends. @return unsubscribes */
+  onRestChange(listener: () => void): () => void;
+  /** A client's request has had no response for `storeLimits.clientOverdueMs`. */
+  overdue(): void;
   /** Called when something could not be written for want of space, and the member goes on. @return unsubscribes */
   onDiskFull(listener: () => void): () => void;
   /** Whether the log can grow. */

@@ -149,10 +149,12 @@ export class SimCluster {
   #config(id: string): MemberConfig {
     const first = memberIds.some((name) => name === id);
     const members = (first ? memberIds : everyId).map(placeOf); // who joins is told of all that it may meet
-    const { snapshotEntries, segmentBytes } = this.#swarm;
-    const config = { clusterId: "sim", id, members, join: !first, dataDirectory: directory, timers };
+    const { snapshotEntries, segmentBytes, batchesAppends, restTicks, restRequests } = this.#swarm;
+    const rest = restTicks === 0 ? {} : { rest: { ticks: restTicks, maxRequests: restRequests } };
+    const config = { clusterId: "sim", id, members, join: !first, dataDirectory: directory };
     return {
       ...config,
+      timers: { ...timers, batchesAppends, ...rest },
       ...(this.#hasWatermarks ? { watermark: { path: "/members/watermark", expectsLog: false } } : {}),
       snapshotEntries,
       segmentBytes,

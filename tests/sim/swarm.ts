@@ -45,6 +45,10 @@ export interface Swarm {
   readonly rotShare: number;
   /** Share of crashes after which one member's data are gone or rolled back; 0: the members run without watermarks. */
   readonly forgetShare: number;
+  readonly batchesAppends: boolean;
+  /** Ticks between the heartbeats of a resting leader (0: it never rests), and the requests that it takes in that time. */
+  readonly restTicks: number;
+  readonly restRequests: number;
 }
 
 export function drawSwarm(seed: number): Swarm {
@@ -92,6 +96,9 @@ export function drawSwarm(seed: number): Swarm {
     writeErrorRate: some(0.1, 0.002),
     rotShare: some(0.15, 0.3),
     forgetShare: some(0.3, 1),
+    batchesAppends: random.next() < 0.6,
+    restTicks: Math.ceil(some(0.6, 12)),
+    restRequests: 4 << random.int(8),
   };
 }
 
@@ -108,6 +115,7 @@ export function describeSwarm(swarm: Swarm): string {
 }
 
 function short(value: unknown): string {
+  if (typeof value === "boolean") return String(value);
   return typeof value === "number" && Number.isFinite(value)
     ? String(Number.isInteger(value) ? value : Number(value.toPrecision(3)))
     : "never";

@@ -1,0 +1,33 @@
+import { maxBatchedEntries, maxPromptInflight } from "./limits.ts";
+import type { MemberId } from "./messages.ts";
+import type { Progress } from "./progress.ts";
+import { outcome, type RaftState } from "./state.ts";
+
+/**
+ * A follower that the quorum does not need gets one append a tick, so that it wakes and syncs once for many entries. It
+ * gets them at once again when a member of the quorum falls behind (docs/adr/0020).
+ */
+
+/** The followers whose new entries wait for the next tick. */
+export function batchedFollowers(state: RaftState): readonly MemberId[] {
+  const { config, log, peers, progress } = state;
+  if (config.batchesAppends !== true || state.isResting || state.savingTicks > 0) return [];
+  if (state.transferTarget !== null || state.pendingChange > log.handed) return [];
+  return peers.filter((peer) => {
+    const own = progress.get(peer);
+    if (own === undefined || !mayWait(own, log.lastIndex)) return false;
+    // A strict order, so that two followers never wait for each other.
+    const isAhead = (voter: MemberId) => {
+      const other = progress.get(voter);
+      if (other?.state !== "replicate" || other.inflight > maxPromptInflight) return false;
+      return other.match > own.match || (other.match === own.match && voter < peer);
+    };
+    return outcome(state, (voter) => voter === config.id || isAhead(voter) || undefined) === "won";
+  });
+}
+
+function mayWait(progress: Progress, lastIndex: number): boolean {
+  const unsent = lastIndex + 1 - progress.next;
+  return progress.state === "replicate" && progress.sentInTick && !progress.commitIsUrgent && unsent > 0 &&
+    unsent < maxBatchedEntries;
+}

@@ -1,0 +1,145 @@
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { utf8 } from "../base/bytes.ts";
+import { createWorld, type World } from "../platform/sim/mod.ts";
+import { type Member, startMember } from "./member.ts";
+import { connectStore } from "./remote.ts";
+import type { ReplicaTimers } from "./replica/types.ts";
+import type { Store } from "./types.ts";
+
+const ids = ["a", "b", "c"];
+const members = ids.map((id) => ({ id, peerAddress: `unix:${id}.peer`, clientAddress: `unix:${id}.client` }));
+const plain: ReplicaTimers = { tickMs: 25, heartbeatTicks: 1, electionTicks: 6 };
+const fast: ReplicaTimers = { ...plain, batchesAppends: true, rest: { ticks: 10, maxRequests: 12 } };
+const seeds = Number(Deno.env.get("REST_SEEDS") ?? 12);
+
+/** Three members that have been idle for a while, and a client. */
+class Cluster {
+  readonly world: World;
+  readonly members = new Map<string, Member>();
+  readonly saves = new Map<string, number>();
+  readonly store: Store;
+
+  private constructor(seed: number) {
+    this.world = createWorld({ seed });
+    const endpoints = members.map((member) => member.clientAddress);
+    this.store = connectStore({ endpoints }, this.world.host("client").platform);
+  }
+
+  static async start(timers: ReplicaTimers, seed = 1): Promise<Cluster> {
+    const cluster = new Cluster(seed);
+    const { world, saves } = cluster;
+    for (const id of ids) {
+      const config = { clusterId: "c", id, members, dataDirectory: "/data", segmentBytes: 65_536, timers };
+      const failpoint = (name: string) => void (name === "afterPersist" && saves.set(id, (saves.get(id) ?? 0) + 1));
+      cluster.members.set(id, await world.complete(startMember(config, world.host(id).platform, { failpoint })));
+    }
+    await cluster.wait(1_500 + world.random.int(250));
+    return cluster;
+  }
+
+  statuses(): ReturnType<Member["status"]>[] {
+    return [...this.members.values()].map((member) => member.status());
+  }
+
+  get leader(): string {
+    return this.statuses()[0]?.leaderId ?? "";
+  }
+
+  wait(delayMs: number): Promise<void> {
+    return this.world.run(this.world.nowMs + delayMs);
+  }
+
+  /** Begins a put every `everyMs` until `isDone`. @returns when each began and was acknowledged, as far as they were */
+  async write(everyMs: number, isDone: (acknowledged: number) => boolean): Promise<{ from: number; to: number }[]> {
+    const { world, store } = this;
+    const puts: { from: number; to: number }[] = [];
+    const request = { compare: [], success: [{ kind: "put", key: utf8("k"), value: utf8("v") } as const], failure: [] };
+    for (const limitMs = world.nowMs + 20_000; !isDone(puts.length); await this.wait(everyMs)) {
+      ok(world.nowMs < limitMs, "writes are not acknowledged");
+      const from = world.nowMs;
+      store.txn(request).then(() => puts.push({ from, to: world.nowMs }), () => {});
+    }
+    return puts;
+  }
+}
+
+Deno.test("an idle store does less than a quarter of the work when it rests, and keeps its leader", async () => {
+  const tasks: number[] = [];
+  for (const timers of [plain, fast]) {
+    const cluster = await Cluster.start(timers);
+    const { executed } = cluster.world;
+    const terms = cluster.statuses().map(({ term }) => term);
+    await cluster.wait(10_000);
+    tasks.push(cluster.world.executed - executed);
+    deepEqual(cluster.statuses().map(({ term }) => term), terms);
+  }
+  ok(4 * (tasks[1] ?? Infinity) < (tasks[0] ?? 0), `tasks: ${tasks}`);
+});
+
+for (const fault of ["killed", "paused"] as const) {
+  for (const before of ["at rest", "under load"] as const) {
+    Deno.test(`a leader that is ${fault} ${before} is replaced as soon as without rest and batches`, async () => {
+      const meansMs: number[] = [];
+      for (const timers of [plain, fast]) {
+        let sumMs = 0;
+        for (let seed = 1; seed <= seeds; seed++) {
+          const cluster = await Cluster.start(timers, seed);
+          if (before === "under load") await cluster.write(4, (count) => count > 30 + seed % 7);
+          const host = cluster.world.host(cluster.leader);
+          const struckMs = cluster.world.nowMs;
+          if (fault === "killed") host.crash();
+          else host.stall(60_000);
+          const [first] = await cluster.write(4, (count) => count > 0);
+          sumMs += (first?.to ?? Infinity) - struckMs;
+        }
+        meansMs.push(sumMs / seeds);
+      }
+      const [plainMs = 0, fastMs = Infinity] = meansMs;
+      if (Deno.env.has("REST_SEEDS")) {
+        console.log(`mean ${plainMs.toFixed(1)} ms without, ${fastMs.toFixed(1)} ms with`);
+      }
+      // The random part of the election timeout does not even out over few seeds.
+      ok(fastMs < plainMs + (fault === "paused" ? plain.tickMs : 2), `means: ${meansMs}`);
+    });
+  }
+}
+
+Deno.test("a silent leader is replaced within a second though no client asks for anything", async () => {
+  const cluster = await Cluster.start(fast);
+  const { leader } = cluster;
+  cluster.world.host(leader).stall(60_000);
+  await cluster.wait(1_000);
+  ok(cluster.statuses().some(({ memberId, leaderId }) => memberId === leaderId && memberId !== leader));
+});
+
+Deno.test("a resting leader that is cut off from its followers steps down", async () => {
+  const cluster = await Cluster.start(fast);
+  const { leader } = cluster;
+  cluster.world.network.partition([leader], ids.filter((id) => id !== leader));
+  await cluster.wait(1_000);
+  equal(cluster.members.get(leader)?.status().leaderId, "");
+});
+
+Deno.test("under load one follower saves in batches, and has every write a tick later", async () => {
+  const cluster = await Cluster.start(fast);
+  await cluster.write(4, (count) => count > 50);
+  cluster.saves.clear();
+  await cluster.write(4, (count) => count > 200);
+  const [fewest = Infinity, next = 0] = [...cluster.saves.values()].toSorted((a, b) => a - b);
+  ok(3 * fewest < next, `saves: ${[...cluster.saves]}`);
+  await cluster.wait(3 * fast.tickMs);
+  equal(new Set(cluster.statuses().map(({ revision }) => revision)).size, 1);
+});
+
+Deno.test("a follower that stalls delays no write by more than a tick", async () => {
+  for (const place of [0, 1]) {
+    for (const everyMs of [4, 15, 100]) {
+      const cluster = await Cluster.start(fast);
+      await cluster.write(everyMs, (count) => count > 20);
+      cluster.world.host(ids.filter((id) => id !== cluster.leader)[place] ?? "").stall(60_000);
+      const puts = await cluster.write(everyMs, (count) => count > 20);
+      const longestMs = Math.max(...puts.map(({ from, to }) => to - from));
+      ok(longestMs < fast.tickMs + 5, `${longestMs} ms with a put every ${everyMs} ms`);
+    }
+  }
+});
