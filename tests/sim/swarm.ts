@@ -95,7 +95,7 @@ export function drawSwarm(seed: number): Swarm {
     diskFullMsMax: between(random, 20, 500),
     writeErrorRate: some(0.1, 0.002),
     rotShare: some(0.15, 0.3),
-    forgetShare: some(0.3, 1),
+    forgetShare: some(0.5, 1),
     batchesAppends: random.next() < 0.6,
     restTicks: Math.ceil(some(0.6, 12)),
     restRequests: 4 << random.int(8),
