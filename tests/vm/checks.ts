@@ -1,5 +1,6 @@
 /** What every kind of user must be able to do in the guest. Each command is a login of its own. */
 import assert from "node:assert/strict";
+import type { Pod } from "../../api/gen/types.ts";
 import { user as ordinary } from "./base_image.ts";
 import { step } from "./commands.ts";
 import type { Guest } from "./guest.ts";
@@ -138,7 +139,7 @@ const leftovers = [
   `ls -d /root/.sauropod/*/ /home/${ordinary.name}/.sauropod/*/ /root/.kube/config /home/${ordinary.name}/.kube/config`,
 ].join("; ");
 
-function pod(name: string, script: string, container: object = {}, restartPolicy = "Always"): unknown {
+export function pod(name: string, script: string, container: object = {}, restartPolicy = "Always"): Pod {
   return {
     apiVersion: "v1",
     kind: "Pod",

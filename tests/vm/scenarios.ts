@@ -1,12 +1,19 @@
 /** Each scenario begins on a freshly booted guest without a cluster, and ends without one. */
 import assert from "node:assert/strict";
+import type { KubeObject } from "../../api/meta.ts";
 import { user } from "./base_image.ts";
-import { Checks, clusterProcesses, up, wait } from "./checks.ts";
+import { Checks, clusterProcesses, pod, up, wait } from "./checks.ts";
 import { step } from "./commands.ts";
 import type { Guest } from "./guest.ts";
 import { image, kernelTests } from "./payload.ts";
 
-export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = { rootless, root, fix, cri };
+export const scenarios: Readonly<Record<string, (guest: Guest) => Promise<void>>> = {
+  rootless,
+  root,
+  fix,
+  cri,
+  federation,
+};
 
 async function everydayUse(guest: Guest, checks: Checks): Promise<void> {
   await checks.firstUse();
@@ -135,4 +142,50 @@ async function cri(guest: Guest): Promise<void> {
     await checks.run("sauropod down");
     await guest.until("root", "! pgrep -a 'deno|httpd|sleep'", 120_000);
   });
+}
+
+async function federation(guest: Guest): Promise<void> {
+  const checks = new Checks(guest, user.name);
+  await checks.step("federation up", async () => {
+    await checks.run(`sauropod image load ${image.archive}`);
+    await checks.run(`sauropod federation up --members 2 --timers upstream ${wait}`);
+  });
+  await checks.step("policies send a server to one member, and a client to the other", async () => {
+    const metadata = { name: "web" };
+    const server = [
+      pod("web", "mkdir /www; echo served >/www/index.html; exec httpd -f -h /www -p 0.0.0.0:80"),
+      {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata,
+        spec: { type: "LoadBalancer", selector: metadata, ports: [{ port: 8080, targetPort: 80 }] },
+      },
+      { apiVersion: "multicluster.x-k8s.io/v1beta1", kind: "ServiceExport", metadata },
+    ];
+    const client = [pod("client", "exec sleep 100000")];
+    await checks.apply(
+      ...server,
+      ...client,
+      policyFor("web", "member1", server),
+      policyFor("client", "member2", client),
+    );
+    await checks.run("kubectl wait pod/web pod/client --for=condition=Ready --timeout=900s");
+  });
+  await checks.step(
+    "the client reaches the server by clusterset.local, and the host by the hub's address",
+    async () => {
+      const url = "http://web.default.svc.clusterset.local:8080";
+      assert.equal(await guest.until(user.name, `sauropod federation exec client -- wget -qO- ${url}`), "served");
+      const address = await checks.run("kubectl get service web -o jsonpath={.status.loadBalancer.ingress[0].ip}");
+      const request = `console.log((await (await fetch("http://${address}:8080")).text()).trim())`;
+      assert.equal(await guest.until(user.name, `deno eval '${request}'`), "served");
+    },
+  );
+  await checks.down("sauropod federation down");
+}
+
+function policyFor(name: string, member: string, objects: readonly KubeObject[]): object {
+  const resourceSelectors = objects.map(({ apiVersion, kind }) => ({ apiVersion, kind, name }));
+  const spec = { resourceSelectors, placement: { clusterAffinity: { clusterNames: [member] } } };
+  return { apiVersion: "policy.karmada.io/v1alpha1", kind: "PropagationPolicy", metadata: { name }, spec };
 }
