@@ -86,7 +86,7 @@ export class HpackDecoder {
   }
 
   #integer(prefixBits: number): number {
-    const mask = 2 ** prefixBits - 1;
+    const mask = (1 << prefixBits) - 1;
     let value = (this.#bytes[this.#at++] as number) & mask; // the caller has seen this byte
     if (value < mask) return value;
     for (let shift = 0;; shift += 7) {
@@ -99,16 +99,42 @@ export class HpackDecoder {
   }
 }
 
-const staticFields = new Map(staticTable.map(([name, value], i) => [`${name}\0${value}`, i + 1]));
+/** Numbers by name and value. A key joined of both would be built and hashed anew for every field that is sent. */
+class FieldMap {
+  readonly #byName = new Map<string, Map<string, number>>();
+
+  get([name, value]: Field): number | undefined {
+    return this.#byName.get(name)?.get(value);
+  }
+
+  set([name, value]: Field, number: number): void {
+    this.#byName.set(name, (this.#byName.get(name) ?? new Map<string, number>()).set(value, number));
+  }
+
+  delete([name, value]: Field): void {
+    const values = this.#byName.get(name);
+    if (values?.delete(value) === true && values.size === 0) this.#byName.delete(name);
+  }
+}
+
+const staticFields = new FieldMap();
+for (const [i, field] of staticTable.entries()) staticFields.set(field, i + 1);
 const staticNames = new Map([...staticTable].reverse().map(([name], i) => [name, staticTable.length - i]));
 /** What both ends must not remember (RFC 7541 7.1.3), and what hardly ever comes twice. */
 const secret: ReadonlySet<string> = new Set(["authorization", "cookie", "token"]);
-const oneOff: ReadonlySet<string> = new Set(["grpc-message", "grpc-timeout", "content-length", "date", "audit-id"]);
+const oneOff: ReadonlySet<string> = new Set([
+  ":path",
+  "grpc-message",
+  "grpc-timeout",
+  "content-length",
+  "date",
+  "audit-id",
+]);
 const rememberedBytesMax = 256;
 
 /** The sending end. */
 export class HpackEncoder {
-  readonly #known = new Map<string, number>();
+  readonly #known = new FieldMap();
   readonly #table: DynamicTable;
   readonly #ownBytesMax: number;
   #smallest: number | null = null;
@@ -117,9 +143,8 @@ export class HpackEncoder {
   /** @param tableBytesMax what we want to remember at most, whatever the other end would */
   constructor(tableBytesMax: number) {
     this.#ownBytesMax = tableBytesMax;
-    this.#table = new DynamicTable(tableBytesMax, ([name, value], serial) => {
-      const key = `${name}\0${value}`;
-      if (this.#known.get(key) === serial) this.#known.delete(key);
+    this.#table = new DynamicTable(tableBytesMax, (field, serial) => {
+      if (this.#known.get(field) === serial) this.#known.delete(field);
     });
   }
 
@@ -146,10 +171,9 @@ export class HpackEncoder {
 
   #field(field: Field): void {
     const [name, value] = field;
-    const key = `${name}\0${value}`;
-    const fixed = staticFields.get(key);
+    const fixed = staticFields.get(field);
     if (fixed !== undefined) return this.#integer(fixed, 7, 0x80);
-    const serial = this.#known.get(key);
+    const serial = this.#known.get(field);
     if (serial !== undefined) return this.#integer(firstDynamic + this.#table.serial - 1 - serial, 7, 0x80);
     const remember = !secret.has(name) && !oneOff.has(name) && fieldSize(field) <= rememberedBytesMax;
     const index = staticNames.get(name) ?? 0;
@@ -158,9 +182,9 @@ export class HpackEncoder {
     if (index === 0) this.#text(name, remember);
     this.#text(value, remember);
     if (!remember) return;
-    this.#known.set(key, this.#table.serial);
+    this.#known.set(field, this.#table.serial);
     this.#table.add(field);
-    if (this.#table.get(0) !== field) this.#known.delete(key); // it was over the table's bound
+    if (this.#table.get(0) !== field) this.#known.delete(field); // it was over the table's bound
   }
 
   /** @param shorten by the Huffman code: not what is sent with every request, where the few bytes are not worth both ends' time */
@@ -177,7 +201,7 @@ export class HpackEncoder {
   }
 
   #integer(value: number, prefixBits: number, flags: number): void {
-    const mask = 2 ** prefixBits - 1;
+    const mask = (1 << prefixBits) - 1;
     if (value < mask) return void this.#out.push(flags | value);
     this.#out.push(flags | mask);
     for (let rest = value - mask;; rest = Math.floor(rest / 128)) {
