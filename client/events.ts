@@ -115,6 +115,7 @@ class Recorder implements EventRecorder {
   #idle: Promise<void> = Promise.resolve();
   #writing = false;
   #dropped = 0;
+  #gatherUntil = -Infinity;
   #isFlushing = false;
   #endPause = () => {};
 
@@ -168,12 +169,15 @@ class Recorder implements EventRecorder {
   }
 
   async #drain(): Promise<void> {
+    const { clock, gatherMs = 0 } = this.#deps;
     try {
       while (this.#queue.size > 0) {
+        const waitMs = this.#gatherUntil - clock.monotonic();
+        if (waitMs > 0 && !this.#isFlushing && this.#queue.size < limits.maxConcurrentEvents) await this.#pause(waitMs);
         const round = this.#takeRound();
         const hasBacklog = this.#queue.size > 0;
+        this.#gatherUntil = hasBacklog ? -Infinity : clock.monotonic() + gatherMs;
         await Promise.all(round.map((pending) => this.#write(pending)));
-        if (!hasBacklog) await this.#pause();
       }
     } finally {
       this.#writing = false;
@@ -181,13 +185,10 @@ class Recorder implements EventRecorder {
     }
   }
 
-  /** Lets Events gather, unless a round is full or somebody waits for them. */
-  #pause(): Promise<void> | undefined {
-    const { gatherMs = 0, timers } = this.#deps;
-    const isUrgent = this.#isFlushing || this.#stop.signal.aborted || this.#queue.size >= limits.maxConcurrentEvents;
-    if (gatherMs === 0 || isUrgent) return;
+  /** Ends early when a round is full, and at `flush()` and `stop()`. */
+  #pause(waitMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = timers.schedule(gatherMs, resolve);
+      const timer = this.#deps.timers.schedule(waitMs, resolve);
       this.#endPause = () => {
         timer.cancel();
         resolve();

@@ -107,6 +107,7 @@ Deno.test("createEventRecorder() with gatherMs writes the first Event at once, t
     return api.objects(events).length;
   }
   assert.equal(await writtenAfter(1, 0), 1);
+  assert.equal(time.pending, 0, "no timer runs while nothing waits");
   assert.equal(await writtenAfter(2, 99), 1);
   assert.equal(await writtenAfter(0, 1), 3);
   assert.equal(await writtenAfter(3 * limits.maxConcurrentEvents + 1, 0), recorded, "a backlog does not wait");
