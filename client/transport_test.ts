@@ -11,7 +11,7 @@ import { type ClosableTransport, createTransport } from "./transport.ts";
 type Responder = (url: string, init: RequestInit) => Response | Promise<Response>;
 
 /** An HTTP world: one answer function a host; a missing one refuses connections. */
-function setUp(hosts: Record<string, Responder>, seed = 1) {
+function setUp(hosts: Record<string, Responder>, seed = 1, http2: true | "only" = true) {
   const time = new VirtualTime();
   const sent: string[] = [];
   const open = new Set<HttpClient>();
@@ -42,7 +42,7 @@ function setUp(hosts: Record<string, Responder>, seed = 1) {
     },
   };
   const transport: ClosableTransport = createTransport(
-    { endpoints: ["https://a", "https://b", "https://c"] },
+    { endpoints: ["https://a", "https://b", "https://c"], http2 },
     { network, clock: time.clock, timers: time.timers, random: testRandom(seed), log: silentLog, metrics },
   );
   const get = () => transport("/x", { method: "GET", headers: {} });
@@ -227,4 +227,20 @@ Deno.test("createTransport() leaves a silent apiserver in time and closes its co
   await time.advance(limits.silentApiServerMs);
   assert.deepEqual([status, connection && open.has(connection)], [200, false]);
   transport.close();
+});
+
+Deno.test("createTransport() with our own HTTP/2 has one connection for requests and the first watches, and keeps it", async () => {
+  const streaming: Responder = (url) => new Response(url.includes("watch") ? new ReadableStream() : "fine");
+  const { get, watch, transport, open, clients } = setUp({ a: streaming, b: streaming, c: streaming }, 1, "only");
+  await get();
+  const watches: Response[] = [];
+  for (let i = 0; i < limits.streamsPerWatchClient; i++) watches.push(await watch());
+  assert.equal(clients(), 1);
+  watches.push(await watch());
+  assert.equal(clients(), 2);
+  for (const { body } of watches) await body?.cancel();
+  await get();
+  assert.deepEqual([clients(), open.size], [2, 1]);
+  transport.close();
+  assert.equal(open.size, 0);
 });

@@ -2,6 +2,10 @@ import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { concatBytes, equalBytes } from "../../base/bytes.ts";
 import { BytesResponse, PartsResponse } from "../bytes_response.ts";
 import type { HttpClient, HttpHandler, HttpListener } from "../mod.ts";
+import { Http2Connection } from "../http2/mod.ts";
+import { requestFields, settle } from "../http2/testing.ts";
+import { createClock, createTimers } from "./clock.ts";
+import { serveRequests } from "./http2_requests.ts";
 import { join } from "./http2_transport.ts";
 import { createDenoPlatform } from "./mod.ts";
 import { createTestAuthority } from "./test_certificates.ts";
@@ -129,4 +133,36 @@ Deno.test("an HTTP/2 server that closes finishes a handshake under way, and says
     await Promise.all([ended.promise, closed]);
     ok(wasTold);
   });
+});
+
+Deno.test("HTTP/2 responses of one turn leave in one write, however many microtasks each takes", async () => {
+  let toServer = (_: Uint8Array) => {};
+  let onEnd = () => {};
+  let writes = 0;
+  const client = new Http2Connection({
+    role: "client",
+    write: (bytes) => Promise.resolve().then(() => toServer(bytes)),
+    end: () => {},
+    now: () => 0,
+  });
+  const released = Promise.withResolvers<void>();
+  let requests = 0;
+  serveRequests({
+    start: (receive, ended) => void ([toServer, onEnd] = [receive, ended]),
+    write: (bytes) => Promise.resolve().then(() => (writes++, client.receive(bytes))),
+    close: () => {},
+    destroy: () => {},
+  }, async () => {
+    const microtasks = 30 * requests++;
+    await released.promise;
+    await settle(microtasks);
+    return new Response(null, { status: 204 });
+  }, { clock: createClock(), timers: createTimers() });
+  const answers = [0, 1].map(() => new Promise((resolve) => client.open(requestFields, true).onHeaders = resolve));
+  await new Promise((resolve) => setTimeout(resolve));
+  writes = 0;
+  released.resolve();
+  await Promise.all(answers);
+  onEnd();
+  equal(writes, 1);
 });
