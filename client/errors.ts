@@ -21,6 +21,12 @@ export function isNotFound(error: unknown): boolean {
   return failureCode(error) === 404;
 }
 
+/** For `catch`: a 404 becomes null, and any other error is thrown again. */
+export function nullIfNotFound(error: unknown): null {
+  if (isNotFound(error)) return null;
+  throw error;
+}
+
 /** A stale resourceVersion or uid precondition: read again, decide again. */
 export function isConflict(error: unknown): boolean {
   return failureCode(error) === 409 && failureReason(error) !== "AlreadyExists";

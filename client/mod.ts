@@ -5,7 +5,16 @@ export { createBatchingTransport } from "./batching.ts";
 export { createYieldingLanes } from "./yielding.ts";
 export { type AccessAttributes, createDelegatedAuth, type DelegatedAuth } from "./delegated_auth.ts";
 export { keyOf, splitKey } from "./cache.ts";
-export { ApiError, isAlreadyExists, isConflict, isExpired, isNotFound, TransportError, wasNotSent } from "./errors.ts";
+export {
+  ApiError,
+  isAlreadyExists,
+  isConflict,
+  isExpired,
+  isNotFound,
+  nullIfNotFound,
+  TransportError,
+  wasNotSent,
+} from "./errors.ts";
 export {
   createEventRecorder,
   type EventObject,

@@ -4,7 +4,7 @@ import { localProvisioner, waitsForConsumer } from "../api/volume_binding.ts";
 import type { Manifest } from "../addons/common/mod.ts";
 import type { Secret } from "../api/gen/types.ts";
 import { secrets } from "../api/resources.ts";
-import { isAlreadyExists, isNotFound } from "../client/mod.ts";
+import { isAlreadyExists, isNotFound, nullIfNotFound } from "../client/mod.ts";
 import type { RestClient } from "../client/types.ts";
 import type { Program } from "../kubelet/mod.ts";
 import { selfSigned } from "../platform/deno/mod.ts";
@@ -84,17 +84,16 @@ const savedClass = { namespace: "kube-system", name: "sauropod-default-class" };
  * mode is immutable, so the class is replaced. It is saved first, and the next call finishes an interrupted one.
  */
 export async function delayVolumeBinding(client: RestClient): Promise<void> {
-  const orNull = (error: unknown) => isNotFound(error) ? null : Promise.reject(error);
   const name = defaultClass.metadata?.name ?? "";
-  const old = await client.get<StorageClass>(storageClasses, name).catch(orNull);
+  const old = await client.get<StorageClass>(storageClasses, name).catch(nullIfNotFound);
   if (old?.provisioner === localProvisioner && !waitsForConsumer(old)) {
     const { labels = {}, annotations = {} } = old.metadata ?? {};
     const next = { ...old, metadata: { name, labels, annotations }, volumeBindingMode: "WaitForFirstConsumer" };
-    await client.delete(configMaps, savedClass.name, savedClass.namespace).catch(orNull);
+    await client.delete(configMaps, savedClass.name, savedClass.namespace).catch(nullIfNotFound);
     await client.create<ConfigMap>(configMaps, { metadata: savedClass, data: { class: JSON.stringify(next) } });
     await client.delete(storageClasses, name);
   }
-  const saved = await client.get<ConfigMap>(configMaps, savedClass.name, savedClass.namespace).catch(orNull);
+  const saved = await client.get<ConfigMap>(configMaps, savedClass.name, savedClass.namespace).catch(nullIfNotFound);
   if (saved === null) return;
   await createIfMissing([storageClasses, JSON.parse(saved.data?.["class"] ?? "")], client);
   await client.delete(configMaps, savedClass.name, savedClass.namespace);

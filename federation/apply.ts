@@ -4,7 +4,7 @@ import { pathOf, type ResourceInfo } from "../api/resources.ts";
 import { errorFromBody } from "../api/status.ts";
 import { utf8 } from "../base/bytes.ts";
 import { tryParseJson } from "../base/json.ts";
-import { isNotFound, type Transport } from "../client/mod.ts";
+import type { Transport } from "../client/mod.ts";
 import { managerName } from "./core/names.ts";
 
 /**
@@ -31,9 +31,4 @@ export async function serverSideApply<T extends KubeObject>(
   const body = tryParseJson(await response.text());
   if (!response.ok || body === undefined) throw errorFromBody(response.status, body);
   return withoutNulls(body) as T;
-}
-
-/** Resolves with undefined in place of a 404. */
-export function unlessNotFound<T>(response: Promise<T>): Promise<T | undefined> {
-  return response.catch((error: unknown) => isNotFound(error) ? undefined : Promise.reject(error));
 }

@@ -2,8 +2,17 @@
 import { clone, equalJson } from "../api/json_value.ts";
 import { apiVersionOf, defineResource, namespaces, type ResourceInfo } from "../api/resources.ts";
 import { omitUndefined } from "../base/objects.ts";
-import { ApiError, atLeast, type Informer, isAlreadyExists, isConflict, keyOf, type WorkQueue } from "../client/mod.ts";
-import { serverSideApply, unlessNotFound } from "./apply.ts";
+import {
+  ApiError,
+  atLeast,
+  type Informer,
+  isAlreadyExists,
+  isConflict,
+  keyOf,
+  nullIfNotFound,
+  type WorkQueue,
+} from "../client/mod.ts";
+import { serverSideApply } from "./apply.ts";
 import { onChange, type Scope } from "./context.ts";
 import { includesFields } from "./core/health.ts";
 import { replicasOf, setPath } from "./core/kinds.ts";
@@ -172,7 +181,7 @@ class Executor {
   /** Deletes or releases the member's object, if it is the hub's, and then deletes the Work. */
   async #remove(name: string): Promise<void> {
     const { client } = this.#hub;
-    const work = await unlessNotFound(client.get<Work>(works, name, this.#namespace));
+    const work = await client.get<Work>(works, name, this.#namespace).catch(nullIfNotFound);
     if (work?.spec.removing !== true) return;
     const manifest = manifestOf(work);
     const { info } = this.#kindOf(work);
@@ -192,18 +201,19 @@ class Executor {
         const metadata = { uid, labels: { [managedLabel]: null }, annotations: { [templateUidAnnotation]: null } };
         await rest.patch(info, omitUndefined({ namespace, name: objectName }), "merge", { metadata });
       } else {
-        await unlessNotFound(
-          rest.delete(info, objectName, namespace, { propagationPolicy: "Background", preconditions: { uid } }),
-        );
+        await rest.delete(info, objectName, namespace, { propagationPolicy: "Background", preconditions: { uid } })
+          .catch(nullIfNotFound);
       }
     }
     const { uid = "", resourceVersion = "" } = work.metadata ?? {};
-    await unlessNotFound(client.delete(works, name, this.#namespace, { preconditions: { uid, resourceVersion } }));
+    await client.delete(works, name, this.#namespace, { preconditions: { uid, resourceVersion } }).catch(
+      nullIfNotFound,
+    );
   }
 
-  #get(info: ResourceInfo, manifest: Readonly<Template>): Promise<Template | undefined> {
+  async #get(info: ResourceInfo, manifest: Readonly<Template>): Promise<Template | undefined> {
     const { name, namespace } = referenceOf(manifest);
-    return unlessNotFound(this.#member.rest.get<Template>(info, name, namespace));
+    return await this.#member.rest.get<Template>(info, name, namespace).catch(nullIfNotFound) ?? undefined;
   }
 
   #kindOf(work: Readonly<Work>): Kind {

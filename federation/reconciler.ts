@@ -4,8 +4,7 @@ import { isDeleted, type KubeObject } from "../api/meta.ts";
 import { utf8 } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { omitUndefined } from "../base/objects.ts";
-import { atLeast, type Informer, keyOf, referenceTo } from "../client/mod.ts";
-import { unlessNotFound } from "./apply.ts";
+import { atLeast, type Informer, keyOf, nullIfNotFound, referenceTo } from "../client/mod.ts";
 import { bindingOf, reconstruct, settingsOf } from "./core/binding.ts";
 import { termsOf } from "./core/choose.ts";
 import { mobilityOf, replicasOf } from "./core/kinds.ts";
@@ -112,7 +111,7 @@ export class TemplateReconciler {
     if (binding === undefined && [...view.works.values()].every(({ spec }) => spec.removing === true)) return;
     const { namespace, name } = splitTemplateKey(key);
     if (watched !== undefined) {
-      if (await unlessNotFound(this.#hub.client.get(watched.kind.info, name, namespace || undefined)) !== undefined) {
+      if (await this.#hub.client.get(watched.kind.info, name, namespace || undefined).catch(nullIfNotFound) !== null) {
         return;
       }
     } else if (binding !== undefined) {
@@ -136,12 +135,12 @@ export class TemplateReconciler {
     force = false,
   ): Promise<boolean> {
     const { client, bindings } = this.#hub;
-    const live = await unlessNotFound(client.get(bindings.info(namespace), name, namespace));
-    if (live === undefined) return true;
+    const live = await client.get(bindings.info(namespace), name, namespace).catch(nullIfNotFound);
+    if (live === null) return true;
     const { uid = "", resourceVersion = "", ownerReferences = [] } = live.metadata ?? {};
     if (ownerReferences.length === 0 && !force) return false;
-    await unlessNotFound(
-      client.delete(bindings.info(namespace), name, namespace, { preconditions: { uid, resourceVersion } }),
+    await client.delete(bindings.info(namespace), name, namespace, { preconditions: { uid, resourceVersion } }).catch(
+      nullIfNotFound,
     );
     return true;
   }
@@ -290,7 +289,7 @@ export class TemplateReconciler {
       const { namespace, name = "" } = work.metadata ?? {};
       const cluster = members.get(memberOfNamespace(namespace) ?? "")?.cluster;
       if (cluster === undefined || !isWorkOf(work, cluster)) {
-        return await unlessNotFound(client.delete(works, name, namespace));
+        return await client.delete(works, name, namespace).catch(nullIfNotFound);
       }
       if (work.spec.removing === true) return;
       const spec = { ...work.spec, removing: true, ...(preserves && { preserveResourcesOnDeletion: true }) };

@@ -4,9 +4,8 @@ import { formatSelector, type Labels, selectorFromLabels, selectorFromObject } f
 import { errorFromBody } from "../../api/status.ts";
 import { must } from "../../base/assert.ts";
 import { errorMessage } from "../../base/errors.ts";
-import type { Transport } from "../../client/mod.ts";
+import { nullIfNotFound, type Transport } from "../../client/mod.ts";
 import { exitCode, notReadyError, usageError } from "../../cluster/errors.ts";
-import { orNull } from "../../cluster/federation/account.ts";
 import { writeFederationKubeconfig } from "../../cluster/federation/kubeconfig.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import { isReady } from "../../cluster/model/ready.ts";
@@ -50,7 +49,7 @@ async function findPods(
       (await getJson<{ items: Pod[] }>(transport, withQuery(pathOf(pods, namespace), { labelSelector }))).items;
     if (name === undefined) return await select(selector);
     const resource = await findResource(transport, word);
-    const object = resource && await getJson<Pod>(transport, pathOf(resource, namespace, name)).catch(orNull);
+    const object = resource && await getJson<Pod>(transport, pathOf(resource, namespace, name)).catch(nullIfNotFound);
     if (object === null) return [];
     if (object.kind === "Pod") return [object];
     const own = podSelectorOf(object);

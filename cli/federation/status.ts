@@ -1,7 +1,7 @@
 import { dig } from "../../api/json_value.ts";
 import { errorMessage } from "../../base/errors.ts";
+import { nullIfNotFound } from "../../client/mod.ts";
 import { CliError, exitCode } from "../../cluster/errors.ts";
-import { orNull } from "../../cluster/federation/account.ts";
 import { ownMembersOf } from "../../cluster/federation/hub_state.ts";
 import { listMembers, nameOf, readyCondition, withHub } from "../../cluster/federation/members.ts";
 import { clusterNameOf } from "../../cluster/federation/names.ts";
@@ -75,8 +75,8 @@ function readStatus(hub: ClusterSpec, platform: Platform): Promise<FederationSta
   return withHub(hub, platform, async (client) => {
     const [members, ...bindings] = await Promise.all([
       listMembers(client),
-      client.list<ResourceBinding>(resourceBindings).catch(orNull),
-      client.list<ResourceBinding>(clusterResourceBindings).catch(orNull),
+      client.list<ResourceBinding>(resourceBindings).catch(nullIfNotFound),
+      client.list<ResourceBinding>(clusterResourceBindings).catch(nullIfNotFound),
     ]);
     const rows = members.map((member) => memberRow(hub, member));
     const ready = new Set(rows.filter(({ state }) => state === "Ready").map(({ name }) => name));

@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../base/objects.ts";
+import { nullIfNotFound } from "../../client/mod.ts";
 import { adminTransport } from "../../cluster/api_access.ts";
 import { notReadyError, usageError } from "../../cluster/errors.ts";
-import { orNull } from "../../cluster/federation/account.ts";
 import { withHub } from "../../cluster/federation/members.ts";
 import { toolPlatform } from "../../cluster/lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../../cluster/model/spec.ts";
@@ -20,7 +20,7 @@ export async function why(hub: ClusterSpec, object: string, namespaceFlag: strin
     if (resource === null) throw usageError(`The hub has no resource "${word}"`);
     const { apiVersion, kind } = resource;
     const namespace = resource.namespaced ? namespaceFlag : undefined;
-    const lines = await explain(client, omitUndefined({ apiVersion, kind, namespace, name })).catch(orNull);
+    const lines = await explain(client, omitUndefined({ apiVersion, kind, namespace, name })).catch(nullIfNotFound);
     if (lines !== null) return lines;
     throw notReadyError(`The hub has no ${kind} ${name}${namespace ? ` in namespace ${namespace}` : ""}`);
   });

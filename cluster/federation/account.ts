@@ -9,7 +9,7 @@ import {
   secrets,
   serviceAccounts,
 } from "../../api/resources.ts";
-import { isAlreadyExists, isNotFound, type RestClient } from "../../client/mod.ts";
+import { isAlreadyExists, nullIfNotFound, type RestClient } from "../../client/mod.ts";
 import { credentialsNamespace as namespace } from "../../federation/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -75,7 +75,7 @@ async function requestToken(member: RestClient, name: string): Promise<AccountTo
 
 /** One request, so that the account can remove itself: it ends its rights, and the garbage collector deletes the rest. */
 export async function removeAccount(member: RestClient, name: string): Promise<void> {
-  await member.delete(clusterRoles, name, undefined, { propagationPolicy: "Background" }).catch(orNull);
+  await member.delete(clusterRoles, name, undefined, { propagationPolicy: "Background" }).catch(nullIfNotFound);
 }
 
 /** What is left of an earlier account of the name gets the new owner, or the garbage collector would delete it. */
@@ -88,9 +88,4 @@ async function getOrCreate<T extends KubeObject>(client: RestClient, info: Resou
     const target = { name, ...namespace === undefined ? {} : { namespace } };
     return await client.patch<T>(info, target, "merge", { metadata: { ownerReferences } });
   }
-}
-
-export function orNull(error: unknown): null {
-  if (isNotFound(error)) return null;
-  throw error;
 }

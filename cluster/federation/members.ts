@@ -6,6 +6,7 @@ import {
   ApiError,
   createRestClient,
   createTransport,
+  nullIfNotFound,
   type RestClient,
   type Transport,
   TransportError,
@@ -18,7 +19,6 @@ import { stretched } from "../deadlines.ts";
 import { failedError, notReadyError } from "../errors.ts";
 import { askStatus } from "../lifecycle/lifecycle.ts";
 import type { ClusterSpec } from "../model/spec.ts";
-import { orNull } from "./account.ts";
 import { federationCommand } from "./names.ts";
 
 const responseMs = 10_000;
@@ -68,7 +68,7 @@ export function readyCondition({ status }: Cluster): { status: string; message?:
 
 /** Sorted by name. A hub that has only just started does not serve the kind yet, and has none. */
 export async function listMembers(hub: RestClient): Promise<Cluster[]> {
-  const list = await hub.list<Cluster>(clusters).catch(orNull);
+  const list = await hub.list<Cluster>(clusters).catch(nullIfNotFound);
   return list?.items.sort((a, b) => naturally(nameOf(a), nameOf(b))) ?? [];
 }
 
@@ -83,7 +83,7 @@ export function requireMember(members: readonly Cluster[], name: string): Cluste
 /** @throws CliError when the member's Secret is missing */
 export async function readCredentials(hub: RestClient, member: Cluster): Promise<MemberCredentials> {
   const { name, namespace } = member.spec.secretRef;
-  const secret = await hub.get<Secret>(secrets, name, namespace).catch(orNull);
+  const secret = await hub.get<Secret>(secrets, name, namespace).catch(nullIfNotFound);
   if (secret === null) throw failedError(`The hub has no Secret ${namespace}/${name} with the member's credentials`);
   return credentialsOf(member, secret);
 }

@@ -3,7 +3,7 @@ import type { Namespace, Secret } from "../../api/gen/types.ts";
 import { namespaces, secrets } from "../../api/resources.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import type { RestClient, TransportOptions } from "../../client/mod.ts";
+import { nullIfNotFound, type RestClient, type TransportOptions } from "../../client/mod.ts";
 import { type Cluster, clusters, credentialsNamespace, memberObjects, removeImports } from "../../federation/mod.ts";
 import { poll, raceTimeout } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -14,7 +14,7 @@ import { stopCluster } from "../lifecycle/bring_up.ts";
 import { balancerUrl } from "../model/addresses.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { readSpec, requireSpec } from "../spec_file.ts";
-import { accountName, createAccount, orNull, removeAccount } from "./account.ts";
+import { accountName, createAccount, removeAccount } from "./account.ts";
 import { changeOwnMembers, lockFederation, ownMembersOf } from "./hub_state.ts";
 import {
   connect,
@@ -116,7 +116,7 @@ function register(
 /** As Karmada tells clusters apart. */
 async function clusterIdOf(client: RestClient): Promise<string | undefined> {
   try {
-    return (await client.get<Namespace>(namespaces, "kube-system").catch(orNull))?.metadata?.uid;
+    return (await client.get<Namespace>(namespaces, "kube-system").catch(nullIfNotFound))?.metadata?.uid;
   } catch (error) {
     // The response was not JSON.
     if (error instanceof SyntaxError) return undefined;
@@ -131,8 +131,8 @@ async function waitForKinds(
   platform: Platform,
 ): Promise<void> {
   const isServed = async () =>
-    await client.list(clusters, { limit: 1 }).catch(orNull) &&
-    await client.get(namespaces, credentialsNamespace).catch(orNull);
+    await client.list(clusters, { limit: 1 }).catch(nullIfNotFound) &&
+    await client.get(namespaces, credentialsNamespace).catch(nullIfNotFound);
   if (await poll(platform, { timeoutMs, intervalMs: pollMs }, isServed) !== undefined) return;
   throw notReadyError(`The hub did not serve Clusters after ${Math.round(timeoutMs / 1000)} s`, {
     hint: `see deno task cluster logs --name ${hub.name}`,
@@ -147,7 +147,7 @@ async function store(
 ): Promise<void> {
   const name = nameOf(cluster);
   const target = { name: secret.metadata?.name ?? "", namespace: secret.metadata?.namespace ?? "" };
-  const isReplaced = await hub.update(secrets, secret).catch(orNull) !== null;
+  const isReplaced = await hub.update(secrets, secret).catch(nullIfNotFound) !== null;
   if (!isReplaced) await hub.create(secrets, secret);
   // Null removes what only the former kubeconfig had.
   const spec = { insecureSkipTLSVerification: null, proxyURL: null, ...cluster.spec };
@@ -220,8 +220,8 @@ export async function leaveMember(
       if (!members.some((each) => nameOf(each) === name)) return null;
     }
     const removeItsAccount = await accountRemoval(hub, client, requireMember(members, name), platform);
-    await client.delete(clusters, name).catch(orNull);
-    const isGone = async () => await client.get(clusters, name).catch(orNull) === null;
+    await client.delete(clusters, name).catch(nullIfNotFound);
+    const isGone = async () => await client.get(clusters, name).catch(nullIfNotFound) === null;
     if (!await poll(platform, { timeoutMs: waitMs, intervalMs: pollMs }, isGone)) {
       throw notReadyError(`The member "${name}" had not left after ${Math.round(waitMs / 1000)} s`, {
         hint: `repeat the command; deno task cluster logs --name ${hub.name} shows what the hub waits for`,

@@ -1,7 +1,7 @@
 import type { ConfigMap } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { configMaps } from "../../api/resources.ts";
-import { createRestClient, createTransport, isConflict, isNotFound } from "../../client/mod.ts";
+import { createRestClient, createTransport, isConflict, nullIfNotFound } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { Platform, TlsIdentity } from "../../platform/mod.ts";
 import { failedError, notReadyError } from "../errors.ts";
@@ -39,7 +39,7 @@ export function directClient(
 /** Null if the API has none. @throws CliError for one of another version */
 export async function readRoster(client: RestClient): Promise<StoredRoster | null> {
   const object = await client.get<RosterObject>(configMaps, rosterConfig.name, rosterConfig.namespace)
-    .catch((error) => isNotFound(error) ? null : Promise.reject(error));
+    .catch(nullIfNotFound);
   if (object === null) return null;
   const roster: MachineRoster | null = JSON.parse(object.data?.["roster"] ?? "null");
   const settings: ClusterSettings = JSON.parse(object.data?.["settings"] ?? "{}");

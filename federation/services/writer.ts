@@ -1,6 +1,6 @@
 import { endpointSlices, type ResourceInfo, services } from "../../api/resources.ts";
 import { omitUndefined } from "../../base/objects.ts";
-import { isNotFound, type RestClient, type WorkQueue } from "../../client/mod.ts";
+import { nullIfNotFound, type RestClient, type WorkQueue } from "../../client/mod.ts";
 import type { Log } from "../../platform/mod.ts";
 import type { Scope } from "../context.ts";
 import type { Kind, Write } from "./core/writes.ts";
@@ -62,8 +62,6 @@ async function perform(rest: RestClient, info: ResourceInfo, { verb, object }: W
   else if (verb === "updateStatus") await rest.update(info, object, "status");
   else {
     const { name = "", namespace, uid } = object.metadata ?? {};
-    await rest.delete(info, name, namespace, { preconditions: omitUndefined({ uid }) }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    await rest.delete(info, name, namespace, { preconditions: omitUndefined({ uid }) }).catch(nullIfNotFound);
   }
 }

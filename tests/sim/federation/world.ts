@@ -4,7 +4,7 @@ import type { Deployment } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, deployments, type ResourceInfo } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
-import { isNotFound } from "../../../client/mod.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
 import {
   type SimCluster,
   type SimFederation,
@@ -62,7 +62,7 @@ export class FederationWorld implements AsyncDisposable {
   /** Undefined if the member has no such object. */
   async find<T extends KubeObject>(member: string, info: ResourceInfo, name: string): Promise<T | undefined> {
     return await this.member(member).client.get<T>(info, name, info.namespaced ? namespace : undefined)
-      .catch((error) => isNotFound(error) ? undefined : Promise.reject(error));
+      .catch(nullIfNotFound) ?? undefined;
   }
 
   binding(name: string): Promise<ResourceBinding> {
