@@ -45,8 +45,11 @@ export interface FrameConnection {
   onFrame: (frame: Uint8Array) => void;
   /** Called once, after the last frame; `error` is absent when either side closed on purpose. */
   onClose: (error?: Error) => void;
-  /** Queues `frame`; frames sent in one turn leave in one write. Silently dropped after close. */
-  send(frame: Uint8Array): void;
+  /**
+   * Queues `frame`; frames sent in one microtask leave in one write. Silently dropped after close.
+   * @param mayWait it may wait for another frame until this turn of the event loop has run all its microtasks
+   */
+  send(frame: Uint8Array, mayWait?: boolean): void;
   /** Bytes queued and not yet taken by the kernel. The caller bounds it. */
   readonly bufferedBytes: number;
   close(): void;

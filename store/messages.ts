@@ -1,4 +1,5 @@
 import { concatBytes } from "../base/bytes.ts";
+import type { FrameConnection } from "../platform/mod.ts";
 import { storeLimits } from "./limits.ts";
 import { StoreError, type StoreErrorCode, type WatchRequest } from "./types.ts";
 import { asBytes, asInteger, asText, WireError } from "./wire.ts";
@@ -85,8 +86,8 @@ export function asWatch(fields: readonly unknown[]): WatchRequest {
 const fragmentMark = 0xc1;
 
 /** Sends one message of any length as frames of a bounded one. */
-export function sendMessage(connection: { send(frame: Uint8Array): void }, message: Uint8Array): void {
-  if (message.length <= storeLimits.fragmentBytesMax) return connection.send(message);
+export function sendMessage(connection: Pick<FrameConnection, "send">, message: Uint8Array, mayWait = false): void {
+  if (message.length <= storeLimits.fragmentBytesMax) return connection.send(message, mayWait);
   for (let at = 0; at < message.length; at += storeLimits.fragmentBytesMax) {
     const part = message.subarray(at, at + storeLimits.fragmentBytesMax);
     const last = at + part.length === message.length ? 1 : 0;

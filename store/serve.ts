@@ -113,9 +113,9 @@ class Session {
     parts.connection.onClose = () => this.end();
   }
 
-  send(message: Uint8Array): void {
+  send(message: Uint8Array, mayWait = false): void {
     if (!this.#open) return;
-    sendMessage(this.#deps.connection, message);
+    sendMessage(this.#deps.connection, message, mayWait);
     if (this.#deps.connection.bufferedBytes > storeLimits.connectionBufferedBytesMax) this.end();
   }
 
@@ -181,7 +181,9 @@ class Session {
     }
     const sink: WatchSink = {
       onCreated: (revision) => this.send(pack([answer.watchCreated, id, revision])),
-      onEvents: (events, revision) => this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)])),
+      // The response to the write follows a few microtasks later: it leaves first, and with the event in one write.
+      onEvents: (events, revision) =>
+        this.send(pack([answer.watchEvents, id, revision, this.#deps.encode(events)]), true),
       onProgress: (revision) => this.send(pack([answer.watchProgress, id, revision])),
       onClose: closed,
       congested: () => this.#deps.connection.bufferedBytes > storeLimits.connectionCongestedBytes,

@@ -11,7 +11,12 @@ export interface FrameConnectionOptions {
   readonly onClosed?: () => void;
 }
 
-/** Frames over a wire. Everything sent in one turn of the event loop leaves together, in the microtask after it. */
+/** From a microtask, it runs after all others. By the global: importing `node:process` would slow every process's start. */
+function nextTick(callback: () => void): void {
+  (globalThis as unknown as { process: { nextTick(callback: () => void): void } }).process.nextTick(callback);
+}
+
+/** Frames over a wire. What is sent together leaves together, in the next microtask. */
 export class WireFrameConnection implements FrameConnection {
   readonly peer: PeerIdentity | null;
   readonly remote: Address;
@@ -24,6 +29,8 @@ export class WireFrameConnection implements FrameConnection {
   #queue: Uint8Array[] = [];
   #bufferedBytes = 0;
   #flushing = false;
+  /** A flush is due at the end of this turn. */
+  #waiting = false;
   #state: "open" | "closing" | "closed" = "open";
   #deadline: ReturnType<typeof setTimeout> | undefined;
   readonly #start: ReturnType<typeof setTimeout>;
@@ -43,18 +50,29 @@ export class WireFrameConnection implements FrameConnection {
     return this.#bufferedBytes;
   }
 
-  send(frame: Uint8Array): void {
+  send(frame: Uint8Array, mayWait = false): void {
     if (this.#state !== "open") return;
     invariant(frame.length <= maxFrameBytes, `A frame of ${frame.length} bytes is over the maximum`);
     this.#queue.push(frame);
     this.#bufferedBytes += frame.length + 4;
-    if (this.#flushing) return;
+    if (!mayWait) return this.#flushSoon();
+    if (this.#flushing || this.#waiting) return;
+    this.#waiting = true;
+    nextTick(() => {
+      this.#waiting = false;
+      this.#flushSoon();
+    });
+  }
+
+  #flushSoon(): void {
+    if (this.#flushing || this.#queue.length === 0 || this.#state !== "open") return;
     this.#flushing = true;
     queueMicrotask(() => void this.#flush());
   }
 
   close(): void {
     if (this.#state !== "open") return;
+    this.#flushSoon();
     if (!this.#flushing) return this.#finish();
     this.#state = "closing";
     this.#deadline = setTimeout(() => this.#finish(), closeFlushMs);

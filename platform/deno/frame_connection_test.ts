@@ -1,0 +1,37 @@
+import { deepEqual } from "node:assert/strict";
+import { WireFrameConnection } from "./frame_connection.ts";
+
+/** What reaches the wire of a connection that `use` is given in a microtask, as the lengths of the writes. */
+async function writesOf(use: (connection: WireFrameConnection) => Promise<void> | void): Promise<number[]> {
+  const writes: number[] = [];
+  const write = async (bytes: Uint8Array) => void writes.push(bytes.length);
+  const connection = new WireFrameConnection({ start() {}, write, close() {}, destroy() {} }, {
+    peer: null,
+    remote: "",
+  });
+  await Promise.resolve().then(() => use(connection));
+  await new Promise((resolve) => setTimeout(resolve, 0));
+  const written = [...writes];
+  connection.close();
+  return written;
+}
+
+const frame = new Uint8Array(6);
+
+Deno.test("a frame that may wait leaves in one write with a later frame of the same turn", async () => {
+  const writes = await writesOf(async (connection) => {
+    connection.send(frame, true);
+    for (let i = 0; i < 20; i++) await Promise.resolve();
+    connection.send(frame);
+  });
+  deepEqual(writes, [20]);
+});
+
+Deno.test("a frame that may wait leaves alone at the end of the turn, or at a close", async () => {
+  deepEqual(await writesOf((connection) => connection.send(frame, true)), [10]);
+  const writes = await writesOf((connection) => {
+    connection.send(frame, true);
+    connection.close();
+  });
+  deepEqual(writes, [10]);
+});
