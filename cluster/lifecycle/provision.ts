@@ -12,7 +12,7 @@ import { type ExternalStoreRequest, readExternalStore } from "../components/exte
 import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
-import { writeIdentities } from "../pki/identities.ts";
+import { prepareKeyGeneration, writeIdentities } from "../pki/identities.ts";
 import { hasOwnPodNetwork, hasPodNetwork, runtimeOf, type WorkerRuntime } from "../model/runtimes.ts";
 import { requireMappable } from "../network/port_mappings.ts";
 import { checkRanges, planRanges } from "../network/ranges.ts";
@@ -211,6 +211,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
       hint: "run it in WSL 2; Cluster.sim() needs neither",
     });
   }
+  prepareKeyGeneration();
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;
@@ -280,7 +281,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     port,
   });
   requireLoopback(tcpEndpoint(numberedInstance(spec, "apiserver", 0)).host);
-  await writeIdentities(spec);
+  await Deno.mkdir(`${directory}/${layout.pki}`, { mode: 0o700 });
   for (const [file, text] of external?.files ?? []) {
     await Deno.writeTextFile(`${directory}/${layout.pki}/${file}`, text, { mode: 0o600 });
   }
@@ -289,7 +290,10 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
     await Deno.writeTextFile(`${directory}/${layout.config}/${file}`, text, { mode: 0o600 });
   }
   await writeSpec(directory, spec);
-  return await withBestProxyMode(spec, choice.hasNftables);
+  // Together: the firewall's trial mostly waits for the kernel. Both end before a failure has the directory removed.
+  const steps = [withBestProxyMode(spec, choice.hasNftables), writeIdentities(spec)] as const;
+  await Promise.allSettled(steps);
+  return (await Promise.all(steps))[0];
 }
 
 function unlessEmpty<T extends object>(value: T): T | undefined {

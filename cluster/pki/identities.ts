@@ -7,10 +7,15 @@ import { certificateAuthorities, certificatesOf } from "../model/components.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
+/** A process's first key costs 45 ms, in which the TLS library gathers entropy. This has another thread pay for it now. */
+export function prepareKeyGeneration(): void {
+  crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]).catch(() => {});
+}
+
 /** Makes the authorities, keys and certificates of a new cluster. */
 export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${layout.pki}`;
-  await Deno.mkdir(directory, { mode: 0o700 });
+  await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
   // Loaded here: every other verb starts 100 ms sooner without the X.509 library.
   const { createAuthority, createSigningKey } = await import("./authority.ts");
   const signing = await createSigningKey();
