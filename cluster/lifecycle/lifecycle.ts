@@ -73,12 +73,17 @@ async function ask(name: string, request: ControlRequest, platform: Platform): P
   }
 }
 
-/** How every component stands; null when no supervisor runs. @throws DeadlineError when it runs and does not respond */
+/**
+ * How every component stands; null when no supervisor runs.
+ * @param options.whileReady waits a little for another number of components to be ready
+ * @throws DeadlineError when it runs and does not respond
+ */
 export async function askStatus(
   name: string,
   platform: Platform,
+  options: { readonly whileReady?: number } = {},
 ): Promise<(ControlResponse & { op: "status" }) | null> {
-  const answer = await ask(name, { op: "status" }, platform);
+  const answer = await ask(name, { op: "status", ...options }, platform);
   return answer?.op === "status" ? answer : null;
 }
 

@@ -82,8 +82,9 @@ async function waitForComponents(
   const wanted = new Set(
     processesOf(spec).filter((each) => definitionOf(each).wave !== "late").map(({ name }) => name),
   );
-  for (;;) {
-    const components = (await askStatus(spec.name, platform))?.components ?? [];
+  for (let whileReady = 0;;) {
+    const components = (await askStatus(spec.name, platform, { whileReady }))?.components ?? [];
+    whileReady = components.filter(({ ready }) => ready).length;
     for (const component of components) {
       if (!component.ready || announced.has(component.name)) continue;
       announced.add(component.name);

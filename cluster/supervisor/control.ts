@@ -28,7 +28,11 @@ export interface ComponentStatus {
 
 /** What travels over the supervisor's socket, as JSON frames. */
 export type ControlRequest =
-  | { readonly op: "status" }
+  /**
+   * With `whileReady`, the response is held back for a short time while exactly so many components are ready. The supervisor
+   * of an earlier release responds at once.
+   */
+  | { readonly op: "status"; readonly whileReady?: number }
   /** From a component: I serve; or: my role changed. */
   | {
     readonly op: "report";
@@ -77,6 +81,9 @@ export function encodeControl(message: ControlRequest | ControlResponse): Uint8A
 /** The frame as a request, or null when it is none. */
 export function decodeRequest(frame: Uint8Array): ControlRequest | null {
   const value = fieldsOf(frame);
+  if (value.op === "status" && typeof value.whileReady === "number") {
+    return { op: "status", whileReady: value.whileReady };
+  }
   if (value.op === "status" || value.op === "reload" || value.op === "shutdown" || value.op === "heartbeat") {
     return { op: value.op };
   }

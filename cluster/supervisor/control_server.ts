@@ -1,7 +1,8 @@
-import type { FrameConnection, Log } from "../../platform/mod.ts";
+import type { FrameConnection, Log, Timers } from "../../platform/mod.ts";
 import { describeFaults } from "../faults/names.ts";
 import type { FaultPublisher } from "../faults/publisher.ts";
 import { type ControlRequest, type ControlResponse, decodeRequest, encodeControl } from "./control.ts";
+import { HeldStatuses } from "./held_statuses.ts";
 import { ProcessHost } from "./process_host.ts";
 import { rosterFormat } from "../model/roster.ts";
 import { ownVersions } from "./versions.ts";
@@ -20,16 +21,26 @@ export interface ControlTarget {
 }
 
 /** Returns the handler of connections to the supervisor's control socket. */
-export function controlHandler(target: ControlTarget, log: Log): (connection: FrameConnection) => void {
+export function controlHandler(
+  target: ControlTarget,
+  { log, timers }: { log: Log; timers: Timers },
+): (connection: FrameConnection) => void {
   let connections = 0;
+  const held = new HeldStatuses(() => target.host.statuses().filter(({ ready }) => ready).length, timers);
   return (connection) => {
     if (++connections > connectionsMax) connection.close();
     connection.onClose = () => connections--;
-    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, log);
+    connection.onFrame = (frame) => handle(decodeRequest(frame), connection, target, held, log);
   };
 }
 
-function handle(request: ControlRequest | null, connection: FrameConnection, target: ControlTarget, log: Log): void {
+function handle(
+  request: ControlRequest | null,
+  connection: FrameConnection,
+  target: ControlTarget,
+  held: HeldStatuses,
+  log: Log,
+): void {
   const { host, faults } = target;
   const respond = (response: ControlResponse) => void connection.send(encodeControl(response));
   const done = () => respond({ op: "done" });
@@ -40,6 +51,7 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
       return refuse("not a request");
     case "report":
       host.pool.report(request);
+      held.checkAll();
       return done();
     case "listen": {
       faults.subscribe(request.name, connection);
@@ -56,14 +68,17 @@ function handle(request: ControlRequest | null, connection: FrameConnection, tar
         log.info("faults changed", { faults: describeFaults(result.table) });
         respond({ op: "faults", ...result });
       }, refuse);
-    case "status":
-      return respond({
-        op: "status",
-        supervisorPid: Deno.pid,
-        versions: ownVersions,
-        rosterFormat,
-        components: host.statuses(),
-      });
+    case "status": {
+      const status = () =>
+        respond({
+          op: "status",
+          supervisorPid: Deno.pid,
+          versions: ownVersions,
+          rosterFormat,
+          components: host.statuses(),
+        });
+      return request.whileReady === undefined ? status() : held.hold(request.whileReady, status);
+    }
     case "reload":
       return void target.reload().then(done, refuse);
     case "relink":

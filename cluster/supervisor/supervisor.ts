@@ -45,7 +45,7 @@ export function startSupervisor(
   config: SupervisorConfig,
   deps: Pick<Platform, "clock" | "timers" | "network" | "log">,
 ): Supervisor {
-  const { timers, network, log } = deps;
+  const { timers, network } = deps;
   const host = new ProcessHost(config, deps);
   const { pool } = host;
   const stopped = Promise.withResolvers<void>();
@@ -106,7 +106,7 @@ export function startSupervisor(
         respond();
         timers.schedule(lastResponseMs, close);
       },
-    }, log);
+    }, deps);
     listener = await network.frames.listen(`unix:${layout.control}`, {}, accept);
     host.start(config.wanted(), config.inherited ?? []);
     every(logCheckMs, () => host.truncateLargeLogs());

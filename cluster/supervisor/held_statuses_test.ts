@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { HeldStatuses } from "./held_statuses.ts";
+
+Deno.test("a held status is sent once: when the number of ready components differs, or its time is up", () => {
+  const pending = new Set<() => void>();
+  const sent: string[] = [];
+  let ready = 1;
+  const held = new HeldStatuses(() => ready, {
+    schedule(_delayMs, fire) {
+      pending.add(fire);
+      return { cancel: () => void pending.delete(fire) };
+    },
+  });
+  held.hold(0, () => sent.push("outdated"));
+  held.hold(1, () => sent.push("changed"));
+  held.checkAll();
+  assert.deepEqual(sent, ["outdated"]);
+  ready = 2;
+  held.checkAll();
+  held.hold(2, () => sent.push("expired"));
+  for (const fire of pending) fire();
+  ready = 3;
+  held.checkAll();
+  assert.deepEqual(sent, ["outdated", "changed", "expired"]);
+  assert.equal(pending.size, 0);
+});
