@@ -8,20 +8,21 @@ import { utf8 } from "../base/bytes.ts";
 import { isCompiled, packagedEnvtestBundle } from "../platform/program/mod.ts";
 import { downloadMs, outputWithin } from "./deadlines.ts";
 import { exists } from "./host/files.ts";
+import { holdBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { type ComponentDefinition, componentKinds, components, entryOf } from "./model/components.ts";
 
 /** A host is bundled separately: it imports the other entries, which would become chunks that start nothing. */
 const groups: readonly (readonly string[])[] = [
   ["supervisor", ...bundledEntries(({ per }) => per !== "host")],
-  bundledEntries(({ per }) => per === "host"),
+  ["up", ...bundledEntries(({ per }) => per === "host")],
 ];
 /** The bundler cannot read `import source`: these are laid beside what it makes. */
 const copied = ["score_module.js", "score.wasm"];
 const packages =
-  "addons api apiserver asm base client cluster containers controllers federation kubelet platform proxy scheduler store";
+  "addons api apiserver asm base cli client cluster containers controllers federation kubelet platform proxy scheduler store";
 const cache = ".cache";
-/** A bundle that no supervisor holds goes when another is made, but not before its own supervisor had time to start. */
+/** A bundle that no process holds goes when another is made, but not before its own supervisor had time to start. */
 const keptMs = 600_000;
 /** Components that start together share one look at the sources. */
 const freshMs = 5_000;
@@ -35,6 +36,12 @@ export function makeBundle(program: Program): Promise<boolean> {
   return makeNamedBundle(program, "", groups);
 }
 
+/** The file that `cluster/entry/NAME.ts` is in the bundle of today's sources; null where there is no such bundle. */
+export function findBundled(program: Program, name: string): string | null {
+  const bundle = bundleOf(program);
+  return bundle !== null && exists(`${bundle}/${name}.js`) ? `${bundle}/${name}.js` : null;
+}
+
 export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 
 /** The directory with the bundle of {@linkcode envtestEntries}, which stays until this is disposed of. Null: the sources have to be run. */
@@ -42,8 +49,7 @@ export async function holdEnvtestBundle(program: Program): Promise<Disposable & 
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
   const directory = await makeNamedBundle(program, "-envtest", [envtestEntries]) ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
-  const handle = Deno.openSync(directory);
-  handle.lockSync(false);
+  const handle = holdBundle(directory);
   return { directory, [Symbol.dispose]: () => handle.close() };
 }
 
@@ -93,11 +99,7 @@ export class EntryFiles implements Disposable {
     }
     const bundle = this.#bundle;
     if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(`cluster/entry/${name}.ts`);
-    if (!this.#held.has(bundle)) {
-      const directory = Deno.openSync(bundle);
-      this.#held.set(bundle, directory);
-      directory.lockSync(false);
-    }
+    this.#held.getOrInsertComputed(bundle, holdBundle);
     return `${bundle}/${name}.js`;
   }
 
@@ -110,6 +112,8 @@ export class EntryFiles implements Disposable {
 function bundleOf(program: Program, suffix = ""): string | null {
   // Profiles name functions by their files.
   if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
+  // A young process that runs from a bundle was started by one that had just looked.
+  if (suffix === "" && ownBundle !== null && performance.now() < freshMs) return ownBundle;
   const root = program.file("");
   const lines = [Deno.version.deno];
   function note(path: string): void {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { EntryFiles, makeBundle } from "./bundle.ts";
-import { ownProgram, type Program } from "./program.ts";
+import { EntryFiles, findBundled, makeBundle } from "./bundle.ts";
+import { denoRun, ownProgram, type Program } from "./program.ts";
 
 /** A checkout with this one's packages and entry files, each of which prints a word of `base/word.ts`. */
 function smallCheckout(): Program & Disposable & { say(source: string): void } {
@@ -38,9 +38,11 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   assert.equal(started(program), "one from a bundle");
   using supervisor = new EntryFiles(program);
   const held = supervisor.of("store");
+  assert.equal(findBundled(program, "store"), held);
 
   program.say('"two"');
   assert.equal(started(program), "two from the sources");
+  assert.equal(findBundled(program, "up"), null);
   await makeBundle(program);
   assert.equal(started(program), "two from a bundle");
 
@@ -48,4 +50,10 @@ Deno.test("a bundle is run while its sources are unchanged, and kept while someb
   program.say("no TypeScript");
   assert.equal(await makeBundle(program), false);
   assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
+});
+
+Deno.test("only a bundle's modules are read when they are first needed: sources may have been edited by then", () => {
+  const isLazy = (entry: string) => denoRun(ownProgram, [], entry).args.includes("--unstable-lazy-dynamic-imports");
+  const entries = ["/a/.cache/1f.entry/store.js", "/a/cluster/entry/store.ts", "/a/program/1/cluster/entry/store.js"];
+  assert.deepEqual(entries.map(isLazy), [true, false, false]);
 });

@@ -2,6 +2,7 @@ import { isCompiled, programFile } from "../platform/program/mod.ts";
 import { dataDirectory, layout, readTextIfPresent } from "./home.ts";
 import type { Command } from "./host/command.ts";
 import { exists } from "./host/files.ts";
+import { bundleDirectoryOf } from "./own_bundle.ts";
 
 /** What a cluster's processes are made of: a Deno, and this program's files. */
 export interface Program {
@@ -13,6 +14,8 @@ export interface Program {
 /** The command that runs an entry file. @param flags for Deno, beside those that every process of a cluster has */
 export function denoRun({ deno, file }: Program, flags: readonly string[], entry: string, ...args: string[]): Command {
   const common = ["--allow-all", "--no-prompt", "--no-check", "--quiet", `--config=${file("deno.json")}`];
+  // Without it Deno reads and keeps every module that might be imported. Not for sources, which may be edited meanwhile.
+  if (bundleDirectoryOf(entry) !== null) common.push("--unstable-lazy-dynamic-imports");
   return { program: deno, args: ["run", ...common, ...flags, entry, ...args] };
 }
 

@@ -80,8 +80,9 @@ const packages = new Set([
 /** These may import anything. Only the CLI imports one of them: it runs experiments. */
 const unrestrictedPackages = new Set(["tests", "bench", "experiments", "tools"]);
 
-/** `cluster/main.ts` is the released path of the program, and only starts the CLI. */
-const cliImporters: readonly string[] = ["cli/", "cluster/main.ts", "bench/", "tools/", "tests/"];
+/** These only start the CLI: the released path of the program, and the entry of its bundled verbs. */
+const cliEntries: readonly string[] = ["cluster/main.ts", "cluster/entry/up.ts"];
+const cliImporters: readonly string[] = ["cli/", ...cliEntries, "bench/", "tools/", "tests/"];
 
 /** Where npm packages may be imported, besides tests. Prefixes of paths. */
 const npmImporters: readonly string[] = [
@@ -166,7 +167,7 @@ export function violation(edge: Edge): string | null {
   if (target === "cli" && !isTest(from) && !cliImporters.some((prefix) => from.startsWith(prefix))) {
     return "cli is imported only by cluster/main.ts, bench, tools and tests";
   }
-  if (unrestrictedPackages.has(source) || from === "cluster/main.ts" && target === "cli") return null;
+  if (unrestrictedPackages.has(source) || cliEntries.includes(from) && target === "cli") return null;
   if (source === "cli" && target === "experiments") return null;
   if (unrestrictedPackages.has(target)) return `${target} is imported by no one`;
   if (isTest(to) && !isTest(from)) return "test support is imported only by tests";

@@ -6,7 +6,7 @@ export const needsLinux =
 
 /** What starts on any system: the library, the CLI, and the processes of clusters whose containers are processes or simulated. */
 const starts =
-  /^(mod|client\/mod|platform\/node\/mod|cluster\/(main|entry\/(supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
+  /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 
 /**
  * The ways by which what starts anywhere loads what needs Linux before anybody asked for it: the shortest from each start,

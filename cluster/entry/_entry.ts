@@ -10,6 +10,7 @@ import { applyTable, listenForFaults } from "./_faults.ts";
 import { layout } from "../home.ts";
 import { listenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
+import { holdOwnBundle } from "../own_bundle.ts";
 import { readOwnSpec } from "../spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
@@ -23,6 +24,7 @@ export type Entry = InstanceContext;
  * argv: the component's name.
  */
 export async function runEntry(start: (entry: Entry) => Promise<Component> | Component): Promise<void> {
+  holdOwnBundle();
   const name = Deno.args[0] ?? "";
   const spec = readOwnSpec();
   const instance = processesOf(spec).find((each) => each.name === name);

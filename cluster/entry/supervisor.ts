@@ -9,6 +9,7 @@ import { processesOf } from "../model/topology.ts";
 import { ClusterLinks } from "../network/cluster_links.ts";
 import { clusterNetworkOf } from "../network/pod_network.ts";
 import { identify, onSignals, recordProcess } from "../host/processes.ts";
+import { holdOwnBundle } from "../own_bundle.ts";
 import { denoRun, ownProgram } from "../program.ts";
 import type { renewCertificates } from "../pki/renewal.ts";
 import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
@@ -20,6 +21,7 @@ import { storeEnvironment } from "../components/store_environment.ts";
 // argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
 const dataDirectory = Deno.args[0] ?? "";
 Deno.chdir(dataDirectory);
+holdOwnBundle();
 const spec = readOwnSpec();
 const platform = createDenoPlatform({ component: "supervisor" });
 await recordProcess(layout.supervisorPid, identify(Deno.pid));

@@ -1,0 +1,11 @@
+// The verbs that start a cluster, for the bundle: `cluster/main.ts` loads them from there when it is today's.
+import { runVerb } from "../../cli/frame.ts";
+import { start } from "../../cli/verbs/start.ts";
+import { up } from "../../cli/verbs/up.ts";
+import { holdOwnBundle } from "../own_bundle.ts";
+
+/** @returns the exit code */
+export function run(args: readonly string[]): Promise<number> {
+  holdOwnBundle();
+  return runVerb([up, start], args);
+}
