@@ -34,9 +34,10 @@ export const steps: Readonly<Record<ClusterStep, Step>> = {
 
 async function up(subject: Subject): Promise<Figures> {
   const figures: Record<string, number> = {};
-  for (const flags of [[], ["--all-in-one"]]) {
+  for (const flags of [[], ["--all-in-one"], ["--all-in-one", "--control-planes=1", "--workers=1"]]) {
     await using cluster = await subject.start(flags);
     figures[`${["up", ...flags].join(" ")}, s`] = cluster.upMs / 1_000;
+    figures[`${["components' CPU during up", ...flags].join(" ")}, s`] = sum(cluster, cpuSeconds);
     await sleep(3_000);
     figures[`${["memory after up", ...flags].join(" ")}, MB`] = sum(cluster, residentBytes) / 1e6;
   }
