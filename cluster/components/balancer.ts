@@ -33,6 +33,8 @@ interface Backend {
   /** It is no longer among the current backends, and only keeps its connections. */
   isGone?: boolean;
   healthy: boolean;
+  /** Its health is from a time without clients, and a probe for the first new one is under way. */
+  isStale?: boolean;
   /** Monotonic milliseconds of its last life sign: an answer to a probe, whatever it says, or a byte to any client. */
   heardAt: number;
   /** Open connections that go through it. */
@@ -46,6 +48,10 @@ interface Session {
 
 /** A backend that is silent for so many health timeouts loses its connections; a busy one is slow but not silent. */
 const silentTimeouts = 2;
+/** After so many health periods without a client, a healthy backend is probed only once in as many. */
+export const restPeriods = 10;
+/** How long the first clients after a rest wait for the slower backends' probes, so that they are spread over all. */
+const wakeMs = 50;
 /** More clients than this wait in the kernel's accept queue or are turned away. */
 const sessionsMax = 4_096;
 /** A userspace splice moves 1.8 GB/s with a buffer of this size (docs/adr). Allocated per direction while in use. */
@@ -72,6 +78,10 @@ export function startBalancer(
   const health: HttpClient = network.http.client({ tls: { ca: config.ca }, http2: false, direct: true });
   const stopping = new AbortController();
   const probes = new Map<Backend, Timer>();
+  /** The backends whose next probe is far off. */
+  const resting = new Set<Backend>();
+  let waking = Promise.resolve();
+  let lastClientAt = clock.monotonic();
   let next = 0;
 
   /** Runs `body` with a signal that aborts when the balancer stops or the health timeout has passed. */
@@ -94,13 +104,18 @@ export function startBalancer(
    */
   function candidates(isOutside: boolean): Backend[] {
     const turn = next++;
-    const rank = ({ healthy, isGone, isRemote }: Backend) => (healthy ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
+    const rank = ({ healthy, isStale, isGone, isRemote }: Backend) =>
+      (healthy && !isStale ? 0 : 4) + (isGone ? 2 : 0) + (isRemote ? 1 : 0);
     const ranks = Map.groupBy(backends.filter(({ isRemote }) => !(isOutside && isRemote)), rank);
     return [...ranks].sort(([a], [b]) => a - b)
       .flatMap(([, equal]) => equal.map((_, i) => equal[(turn + i) % equal.length] as Backend));
   }
 
   async function accept(client: ByteConnection, isOutside: boolean): Promise<void> {
+    lastClientAt = clock.monotonic();
+    if (resting.size > 0) waking = wake();
+    await waking;
+    if (stopping.signal.aborted) return client.close();
     const open = backends.reduce((sum, each) => sum + each.sessions.size, 0);
     if (open >= sessionsMax) return client.close();
     const untried = candidates(isOutside);
@@ -121,6 +136,27 @@ export function startBalancer(
     const onHeard = () => void (backend.heardAt = clock.monotonic());
     await splice(session.client, session.server, { bufferBytes, until: "both", onHeard });
     backend.sessions.delete(session);
+    lastClientAt = clock.monotonic();
+  }
+
+  /** Probes the resting backends now. Resolves when all have a result, or one has and the others are late. */
+  async function wake(): Promise<void> {
+    const results = [...resting].map((backend) => {
+      probes.get(backend)?.cancel();
+      backend.isStale = true;
+      backend.heardAt = clock.monotonic(); // It was not asked, so it has not been silent.
+      return probe(backend);
+    });
+    const late = Promise.withResolvers<void>();
+    const timer = timers.schedule(wakeMs, late.resolve);
+    await Promise.race([Promise.all(results), Promise.all([Promise.race(results), late.promise])]);
+    timer.cancel();
+  }
+
+  /** Never among several machines: a probe over a network is too slow for a client to wait for. */
+  function isUnused(): boolean {
+    return clock.monotonic() - lastClientAt > restPeriods * config.timers.healthPeriodMs &&
+      backends.every(({ sessions, isRemote }) => sessions.size === 0 && !isRemote);
   }
 
   /** Takes backends from the list until one takes a connection. */
@@ -137,6 +173,7 @@ export function startBalancer(
   }
 
   function setHealth(backend: Backend, healthy: boolean): void {
+    backend.isStale = false;
     if (backend.healthy === healthy) return;
     backend.healthy = healthy;
     log.info(healthy ? "apiserver is healthy" : "apiserver is not healthy", { address: backend.address });
@@ -158,6 +195,7 @@ export function startBalancer(
   }
 
   async function probe(backend: Backend): Promise<void> {
+    resting.delete(backend);
     try {
       const healthy = await bounded(async (signal) => {
         const response = await health.fetch(`${backend.url}/readyz`, { signal });
@@ -174,7 +212,9 @@ export function startBalancer(
     if (stopping.signal.aborted) return;
     follow(config.currentBackends?.() ?? backends);
     if (!backends.includes(backend)) return void probes.delete(backend);
-    probes.set(backend, timers.schedule(config.timers.healthPeriodMs, () => void probe(backend)));
+    if (backend.healthy && isUnused()) resting.add(backend);
+    const periodMs = config.timers.healthPeriodMs * (resting.has(backend) ? restPeriods : 1);
+    probes.set(backend, timers.schedule(periodMs, () => void probe(backend)));
   }
 
   /** One that has gone is forgotten once its last connection has ended. */

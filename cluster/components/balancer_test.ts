@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { HttpListener, Platform, TlsIdentity } from "../../platform/mod.ts";
-import { startBalancer } from "./balancer.ts";
+import { restPeriods, startBalancer } from "./balancer.ts";
 import { createAuthority } from "../pki/authority.ts";
 
 const timers = { healthPeriodMs: 10, healthTimeoutMs: 500 };
@@ -178,5 +178,58 @@ Deno.test("startBalancer() takes a client to the next backend when the first han
   } finally {
     await balancer.stop();
     for (const { listener } of [serving, ...gone]) await listener.close();
+  }
+});
+
+Deno.test("startBalancer() probes seldom without clients, and sends the next to no backend that has hung meanwhile", async () => {
+  const platform = createDenoPlatform({ component: "test", logSink: () => {} });
+  const authority = await createAuthority("test-ca");
+  const server = await authority.issue({ commonName: "server", names: ["127.0.0.1"], usage: "server" });
+  const hanging = await watchedBackend(platform, { ...server, ca: authority.cert });
+  const serving = await watchedBackend(platform, { ...server, ca: authority.cert });
+  const port = await freePort();
+  const time = { now: 0 };
+  const allResting = Promise.withResolvers<void>();
+  let rests = 0;
+  const schedule: Platform["timers"]["schedule"] = (delayMs, fire) => {
+    if (delayMs !== restPeriods * timers.healthPeriodMs) return platform.timers.schedule(delayMs, fire);
+    if (++rests === 2) allResting.resolve();
+    return { cancel() {} }; // The rest lasts until a client comes.
+  };
+  const dialled: string[] = [];
+  const { streams } = platform.network;
+  const dial: typeof streams.dial = (address, options) => {
+    dialled.push(address);
+    return streams.dial(address, options);
+  };
+  const balancer = startBalancer({
+    listen: [`tcp:127.0.0.1:${port}`],
+    backends: [hanging, serving].map(({ listener, address }) => ({ url: listener.url, address })),
+    ca: authority.cert,
+    timers: { ...timers, healthTimeoutMs: 60_000 },
+  }, {
+    ...platform,
+    clock: { ...platform.clock, monotonic: () => time.now },
+    timers: { ...platform.timers, schedule },
+    network: { ...platform.network, streams: { ...streams, dial } },
+  });
+  await balancer.ready;
+  time.now += 2 * restPeriods * timers.healthPeriodMs;
+  await allResting.promise;
+
+  const late = Promise.withResolvers<Response>();
+  hanging.health.answer = () => late.promise;
+  const clients = [1, 2].map(() => platform.network.http.client({ tls: { ca: authority.cert }, http2: false }));
+  try {
+    await Promise.all(
+      clients.map(async (each) => await (await each.fetch(`https://127.0.0.1:${port}/`)).body?.cancel()),
+    );
+    assert.deepEqual(dialled, [serving.address, serving.address]);
+    assert.equal(rests, 2, "it probes often again");
+  } finally {
+    late.resolve(new Response("late"));
+    for (const each of clients) each.close();
+    await balancer.stop();
+    for (const { listener } of [hanging, serving]) await listener.close();
   }
 });
