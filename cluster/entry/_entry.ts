@@ -11,7 +11,7 @@ import { layout } from "../home.ts";
 import { listenerLookup, processesOf } from "../model/topology.ts";
 import type { ClusterSpec } from "../model/spec.ts";
 import { holdOwnBundle } from "../own_bundle.ts";
-import { readOwnSpec } from "../spec_file.ts";
+import { parseSpec, readOwnSpec } from "../spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
@@ -82,11 +82,14 @@ const specFreshMs = 1_000;
 /** Read when asked for, so that an idle component is not woken for it. */
 function following(spec: ClusterSpec, { clock, log }: Platform): () => ClusterSpec {
   let readAt = clock.monotonic();
+  let lastText = "";
   return () => {
     if (clock.monotonic() - readAt < specFreshMs) return spec;
     readAt = clock.monotonic();
     try {
-      spec = readOwnSpec();
+      const text = Deno.readTextFileSync(layout.spec);
+      if (text !== lastText) spec = parseSpec(text, layout.spec);
+      lastText = text;
     } catch (error) {
       log.debug("cannot read the cluster's spec, using the previous one", { error: String(error) });
     }

@@ -4,6 +4,7 @@ import type { Machine, PodRanges } from "../../proxy/types.ts";
 import { clusterDirectories } from "../directory.ts";
 import { relayOf } from "../rootless/relay.ts";
 import { dataDirectory, layout, readTextIfPresent } from "../home.ts";
+import { exists } from "../host/files.ts";
 import { clusterCidr, hasOtherMachines, loadBalancerCidr, serviceCidr } from "../model/addresses.ts";
 import { type Worker, workersOf } from "../model/topology.ts";
 import { hasCniNetwork, hasPodNetwork } from "../model/runtimes.ts";
@@ -68,7 +69,9 @@ async function readPeers({ name }: ClusterSpec): Promise<string[]> {
 
 /** As the supervisor has written them (`cluster_links.ts`). */
 export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]> {
-  return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${layout.linkedClusters}`) ?? "[]");
+  const path = `${dataDirectory(name)}/${layout.linkedClusters}`;
+  // Each proxy asks every second, and few clusters have the file: reading it would start a thread each time.
+  return JSON.parse(exists(path) && await readTextIfPresent(path) || "[]");
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {
