@@ -143,3 +143,12 @@ Deno.test("a follower that stalls delays no write by more than a tick", async ()
     }
   }
 });
+
+Deno.test("resting followers apply a write within a tick, for those who read there", async () => {
+  const cluster = await Cluster.start(fast);
+  for (let i = 0; i < 4; i++) {
+    await cluster.write(fast.tickMs, (count) => count > 0);
+    equal(new Set(cluster.statuses().map(({ revision }) => revision)).size, 1);
+    await cluster.wait(300);
+  }
+});

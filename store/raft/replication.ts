@@ -47,7 +47,8 @@ export function sendAppends(state: RaftState, peer: MemberId): void {
     const entries = log.slice(progress.next, state.config.limits.maxAppendBytes);
     const commit = log.committed;
     if (progress.state === "replicate" && entries.length === 0 && !progress.nudge) {
-      if (progress.commitIsUrgent) sendCommit(state, peer, progress);
+      // In a rest the next heartbeat is too far off for those who read at the follower.
+      if (progress.commitIsUrgent || state.isResting) sendCommit(state, peer, progress);
       return;
     }
     state.messages.push({ kind: "append", ...envelope(state, peer), prevIndex, prevTerm, entries, commit });
