@@ -49,6 +49,8 @@ class Faults {
   async deploy(): Promise<void> {
     const world = this.#world;
     const web = deployment("web", this.#replicas);
+    // Simulated pods start at once, which would hide a dip.
+    Object.assign(web.spec ?? {}, { minReadySeconds: 1 });
     Object.assign(web.spec?.template.spec ?? {}, { volumes: [{ name: "settings", configMap: { name: "settings" } }] });
     const { metadata, spec } = deployment("db", 2);
     const db = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec } as StatefulSet;

@@ -69,7 +69,7 @@ export class FederationWorld implements AsyncDisposable {
     return this.hub.client.get<ResourceBinding>(resourceBindings, name, namespace);
   }
 
-  /** For each member the workload's replicas, or its ready ones; null where it is absent. */
+  /** For each member the workload's replicas, or those that have been ready for its `minReadySeconds`; null where it is absent. */
   replicas(
     name: string,
     which: "spec" | "ready" = "spec",
@@ -78,7 +78,9 @@ export class FederationWorld implements AsyncDisposable {
   ): Promise<(number | null)[]> {
     return Promise.all(members.map(async (member) => {
       const found = await this.find<Deployment>(member, info, name);
-      return found === undefined ? null : (which === "spec" ? found.spec?.replicas : found.status?.readyReplicas) ?? 0;
+      return found === undefined
+        ? null
+        : (which === "spec" ? found.spec?.replicas : found.status?.availableReplicas) ?? 0;
     }));
   }
 
