@@ -1,7 +1,7 @@
 import { deepEqual, equal, notEqual, ok, rejects } from "node:assert/strict";
 import { configMaps } from "../../api/resources.ts";
 import { startSimCluster } from "../../cluster/sim/mod.ts";
-import { runStory } from "./cluster_story.ts";
+import { deployment, runStory } from "./cluster_story.ts";
 import { runMachinesSeed } from "./machines_run.ts";
 import { runOperationsSeed } from "./operations_run.ts";
 
@@ -90,4 +90,13 @@ Deno.test("the supervisor of a simulated cluster releases a crashed leader's Lea
 Deno.test("machines lose power and are cut off: no write is lost, and no healthy node is called NotReady", async () => {
   // One machine loses power, one is cut off, and the quorum goes.
   for (const seed of [3, 7]) await runMachinesSeed(seed);
+});
+
+Deno.test("a kubelet watches again after its apiserver has lost power and come back between two heartbeats", async () => {
+  await using cluster = await startSimCluster({ seed: 3, controlPlanes: 1, workers: 1 });
+  await cluster.clock.advance(100);
+  await cluster.chaos.kill("apiserver-0", { silent: true });
+  await cluster.chaos.restart("apiserver-0");
+  await cluster.apply(deployment("web", 1));
+  await cluster.ready("deploy/web", { within: "20s" });
 });
