@@ -15,6 +15,7 @@ import { parseSpec, readOwnSpec } from "../spec_file.ts";
 import { timersOf } from "../model/timers.ts";
 import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { components } from "../model/components.ts";
+import { clientsStartMs } from "../model/supervision.ts";
 
 /** What a live host gives to an instance. Entry files add what only a real machine has to the shared `wiring/`. */
 export type Entry = InstanceContext;
@@ -68,7 +69,9 @@ export async function runEntry(start: (entry: Entry) => Promise<Component> | Com
   report.ready = true;
   send();
   // A member is never paused on purpose: its leader would be missed.
-  if (!definition.isRaftMember) forgetStart(platform.timers);
+  if (!definition.isRaftMember) {
+    forgetStart(platform.timers, definition.wave === "servers" ? clientsStartMs(processesOf(spec)) : 0);
+  }
 }
 
 /** What every component shows beside its own metrics. */

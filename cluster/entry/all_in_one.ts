@@ -1,6 +1,6 @@
 import { invariant } from "../../base/assert.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { createMetrics } from "../../platform/deno/mod.ts";
+import { createMetrics, gatherEntropy } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { ComponentKind } from "../model/components.ts";
 import { type Instance, instancesOf } from "../model/topology.ts";
@@ -10,9 +10,7 @@ import { apiserver } from "./apiserver.ts";
 import { balancer } from "./balancer.ts";
 import { controllerManager } from "./controller_manager.ts";
 import { etcd } from "./etcd.ts";
-import { hollowNodes } from "./hollow_nodes.ts";
 import { kubelet } from "./kubelet.ts";
-import { machines } from "./machines.ts";
 import { proxy } from "./proxy.ts";
 import { scheduler } from "./scheduler.ts";
 import { store } from "./store.ts";
@@ -27,10 +25,10 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
   scheduler,
   kubelet,
   proxy,
-  "hollow-nodes": hollowNodes,
+  "hollow-nodes": async (entry) => (await import("./hollow_nodes.ts")).hollowNodes(entry),
   etcd,
   registry: async (entry) => (await import("./registry.ts")).registry(entry), // few have one
-  machines,
+  machines: async (entry) => (await import("./machines.ts")).machines(entry),
   federation: async (entry) => (await import("./federation.ts")).federation(entry),
   cloud: async (entry) => (await import("./cloud.ts")).cloud(entry),
 };
@@ -41,6 +39,7 @@ const entries: Readonly<Record<Exclude<ComponentKind, "all-in-one">, Enter>> = {
  * others, one crash takes all down (and the supervisor starts all again), and nothing can be killed by itself.
  */
 export function allInOne(entry: Entry): Component {
+  gatherEntropy();
   const instances = instancesOf(entry.spec);
   const started = new Map<string, Promise<Component>>();
   const ready = Promise.withResolvers<void>();

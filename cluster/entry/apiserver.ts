@@ -1,6 +1,6 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { Component } from "../../platform/mod.ts";
-import { callHttps, certificates, loadCiphers, upgradeHttps } from "../../platform/deno/mod.ts";
+import { callHttps, certificates, gatherEntropy, loadCiphers, upgradeHttps } from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { clusterInfoPath } from "../machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../components/api_server_options.ts";
@@ -14,6 +14,7 @@ import { openTracer } from "./_tracing.ts";
 
 export async function apiserver(entry: Entry): Promise<Component> {
   const { spec, instance, platform } = entry;
+  gatherEntropy();
   const store = await openStore(entry);
   const { encryption, auditPolicy, authentication } = loadApiServerOptions(spec.apiServer ?? {});
   const ciphers = encryption === undefined ? {} : { ciphers: await loadCiphers() };

@@ -16,6 +16,7 @@ import { type ClusterSpec, isWorkerOnly } from "../model/spec.ts";
 import { changeSpec, readOwnSpec } from "../spec_file.ts";
 import { startSupervisor } from "../supervisor/supervisor.ts";
 import { components, entryOf } from "../model/components.ts";
+import { clientsStartMs } from "../model/supervision.ts";
 import { storeEnvironment } from "../components/store_environment.ts";
 
 // argv: the data directory. Started detached by `cluster up` and `cluster start`; ends by a `shutdown` request.
@@ -116,7 +117,7 @@ async function renewalOf({ joined }: ClusterSpec): Promise<typeof renewCertifica
 const backups = new AbortController();
 void (await import("../backup/schedule.ts")).runBackupSchedule(readOwnSpec, backups.signal, platform);
 
-forgetStart(platform.timers);
+forgetStart(platform.timers, clientsStartMs(processesOf(spec)));
 let ending = false;
 onSignals(() => {
   if (ending) return;

@@ -1,4 +1,5 @@
 import { omitUndefined } from "../../base/objects.ts";
+import { gatherEntropy } from "../../platform/deno/mod.ts";
 import { chooseAddOns } from "../addons.ts";
 import type { ApiServerRequest, ReadOptions } from "../components/api_server_options.ts";
 import { chooseRuntime, type RuntimeChoice, wantedRuntime } from "../choose_runtime.ts";
@@ -12,7 +13,7 @@ import { type ExternalStoreRequest, readExternalStore } from "../components/exte
 import { layout } from "../home.ts";
 import { withBestProxyMode } from "../network/proxy_mode.ts";
 import { readUsedCidrs } from "../network/pod_network.ts";
-import { prepareKeyGeneration, writeIdentities } from "../pki/identities.ts";
+import { writeIdentities } from "../pki/identities.ts";
 import { hasOwnPodNetwork, hasPodNetwork, runtimeOf, type WorkerRuntime } from "../model/runtimes.ts";
 import { requireMappable } from "../network/port_mappings.ts";
 import { checkRanges, planRanges } from "../network/ranges.ts";
@@ -211,7 +212,7 @@ export async function provision(request: UpRequest, claims: Claims): Promise<Clu
       hint: "run it in WSL 2; Cluster.sim() needs neither",
     });
   }
-  prepareKeyGeneration();
+  gatherEntropy();
   const choice = await checkRuntime(request.runtime);
   const { runtime, isRootless } = choice;
   const criAddress = runtimeOf(choice).usesCriSocket ? await findCriAddress(request.criSocket) : undefined;

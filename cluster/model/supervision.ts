@@ -174,3 +174,8 @@ export function stopBatches(stopping: readonly InstanceState[], pace: Pace): Ins
   const servers = stopping.filter((each) => shutdownOf(each) !== undefined && !singly.includes(each));
   return [clients, ...singly.map((each) => [each]), servers].filter((batch) => batch.length > 0);
 }
+
+/** About how long the clients' wave takes. Until it is over, the servers and the supervisor need what their start loaded. */
+export function clientsStartMs(processes: readonly Instance[]): number {
+  return Math.min(2_500, 200 * processes.filter(({ kind }) => components[kind].wave === "clients").length);
+}

@@ -7,11 +7,6 @@ import { certificateAuthorities, certificatesOf } from "../model/components.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
 
-/** A process's first key costs 45 ms, in which the TLS library gathers entropy. This has another thread pay for it now. */
-export function prepareKeyGeneration(): void {
-  crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]).catch(() => {});
-}
-
 /** Makes the authorities, keys and certificates of a new cluster. */
 export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${layout.pki}`;

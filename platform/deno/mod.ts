@@ -20,6 +20,7 @@ import { createStreams } from "./streams.ts";
 
 export type { LogLevel } from "../log.ts";
 export { createDisk } from "./disk.ts";
+export { gatherEntropy } from "./entropy.ts";
 export { byteConnection } from "./streams.ts";
 export { forgetStart } from "./process_memory.ts";
 
