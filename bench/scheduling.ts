@@ -5,6 +5,7 @@ import { CliError, exitCode } from "../cluster/errors.ts";
 import type { Latency, Summary } from "./histograms.ts";
 import { type LiveCluster, startLiveCluster } from "./live_cluster.ts";
 import { profileCluster } from "./profile.ts";
+import { cpuPerPod, round } from "./steady/figures.ts";
 import { createNodes, loadPods, requireRoom, watchBound } from "./steady/pod_load.ts";
 import { drainTimings, emptyLatencies } from "./steady/stage_times.ts";
 import { cpuSeconds, describeMachine, type Machine } from "./machine.ts";
@@ -169,21 +170,4 @@ async function placements(cluster: LiveCluster, expected: number): Promise<Sched
     mean: round(mean, 3),
     deviation: round(Math.sqrt(variance), 3),
   };
-}
-
-export function cpuPerPod(
-  before: ReadonlyMap<string, number>,
-  after: ReadonlyMap<string, number>,
-  pods: number,
-): Record<string, number> {
-  const seconds: Record<string, number> = {};
-  for (const [component, end] of after) {
-    const kind = component.replace(/-\d+$/, "");
-    seconds[kind] = (seconds[kind] ?? 0) + end - (before.get(component) ?? 0);
-  }
-  return Object.fromEntries(Object.entries(seconds).map(([kind, spent]) => [kind, round(spent * 1_000 / pods, 3)]));
-}
-
-export function round(value: number, digits: number): number {
-  return Math.round(value * 10 ** digits) / 10 ** digits;
 }

@@ -4,7 +4,7 @@ import { upstreamMissing } from "../../tests/long/upstream.ts";
 import type { Summary } from "../histograms.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
-import { cpuPerPod, round } from "../scheduling.ts";
+import { cpuPerPod, round } from "./figures.ts";
 import { startKubernetes } from "./kubernetes.ts";
 import { createNodes, loadPods, podsPerNode, requireRoom, type Target, watchBound } from "./pod_load.ts";
 import { drainTimings, emptyLatencies } from "./stage_times.ts";
