@@ -7,6 +7,8 @@ export const maxFrameBytes = 64 * 1024 * 1024;
 export const maxCoalescedFrameBytes = 320 * 1024;
 /** The size of one read from a frame connection, bytes. */
 export const readBufferBytes = 256 * 1024;
+/** The same until a read has filled it: most connections to a supervisor only ever carry a few hundred bytes. */
+export const firstReadBufferBytes = 16 * 1024;
 /** How long a frame connection that was closed on purpose may take to hand its queue to the kernel. */
 export const closeFlushMs = 1000;
 /** How long a client that reads slowly may take for the last bytes of a TLS connection that the server has closed. */

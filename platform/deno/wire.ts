@@ -1,6 +1,6 @@
 import type { TLSSocket } from "node:tls";
 import { toError } from "../../base/errors.ts";
-import { closeFlushMs, readBufferBytes } from "../limits.ts";
+import { closeFlushMs, firstReadBufferBytes, readBufferBytes } from "../limits.ts";
 import { writeAll } from "./streams.ts";
 
 /** A connected byte pipe below a frame connection: Deno's own socket, or node's where client certificates are asked for. */
@@ -18,12 +18,13 @@ export interface Wire {
 export function denoWire(conn: Deno.Conn): Wire {
   let destroyed = false;
   async function readAll(onData: (chunk: Uint8Array) => void): Promise<Error | undefined> {
-    const buffer = new Uint8Array(readBufferBytes);
+    let buffer = new Uint8Array(firstReadBufferBytes);
     try {
       while (!destroyed) {
         const count = await conn.read(buffer);
         if (count === null) return undefined;
         onData(buffer.subarray(0, count));
+        if (count === buffer.length && count < readBufferBytes) buffer = new Uint8Array(readBufferBytes);
       }
       return undefined;
     } catch (error) {
