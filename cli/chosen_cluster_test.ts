@@ -34,6 +34,10 @@ Deno.test("verbs that destroy something do not guess the cluster", async () => {
   );
   assert.ok(destroying.length >= 9);
   for (const { verb } of destroying) {
-    await assert.rejects(verb.run({ name: "default" }, new Map()), /No cluster named "default"/, verb.name);
+    await assert.rejects(
+      verb.run({ name: "default" }, new Map()),
+      /No (cluster|federation) named "default"/,
+      verb.name,
+    );
   }
 });

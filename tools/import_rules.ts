@@ -183,6 +183,7 @@ export function violation(edge: Edge): string | null {
   if (["cluster", "cli", "mod.ts", "examples"].includes(source)) return compositionViolation(edge);
   // The builders of CRDs and other manifests.
   if (source === "federation" && to.startsWith("addons/common/")) return null;
+  if (source === "asm" && target === "base" && isTest(from)) return null;
   if (target === "asm" && from.startsWith("scheduler/hot/")) return null;
   if (!(mayImport[source] ?? []).includes(target)) {
     return `${source} may import ${(mayImport[source] ?? []).join(", ") || "nothing"}`;

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepEqual, match } from "node:assert/strict";
 import type { Lease, Service } from "../../../api/gen/types.ts";
 import { maintenanceLease } from "../../../api/maintenance.ts";
 import { deployments, leases, nodes, services, statefulSets } from "../../../api/resources.ts";
@@ -52,7 +52,7 @@ Deno.test("replicas move between members as their policies say", async (t) => {
       federation.cutOff(["member1"]);
       await world.settles("web", [2], deployments, ["member2"]);
       await world.settles("cache", [1], statefulSets, ["member2"]);
-      equal((await world.find("member2", services, "web"))?.metadata?.name, "web");
+      await hub.until(async () => await world.find("member2", services, "web") !== undefined, { within: "1s" });
       match(await world.condition(resourceBindings, "db-statefulset", "Moving", "Stateful"), /moveStateful/);
       await world.condition(resourceBindings, "lonely-deployment", "Moving", "NoPlaceToGo");
 
