@@ -50,7 +50,8 @@ Deno.test(skipIf(requires("go", "etcd", "kube-apiserver"), "an operator on contr
   const planted = {
     // A lagging watch shows it, and so may a lost response.
     "stale-read": /Job default\/blog-setup-\* \(2\) should not exist/,
-    "missed-deletion": /site-index: data.blog is "listed", expected absent.*Faults: down in step 3\./s,
+    // Any fault that keeps the operator from seeing the deletion shows it: being down, or being killed just before.
+    "missed-deletion": /site-index: data.blog is "listed", expected absent.*Faults: [^.]* in step 3\./s,
     "crash-between-writes": /Secret default\/blog-token is missing.*Faults: kill at write \d in step 1\./s,
   };
   for (const [bug, story] of Object.entries(planted)) {
