@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualTime } from "../testing.ts";
 import { forgetStart } from "./process_memory.ts";
 
-Deno.test("forgetStart() collects once, a while later; an engine that offers no collection goes on as it is", async () => {
+Deno.test("forgetStart() collects once, when the process is idle; an engine that offers no collection goes on as it is", async () => {
   const time = new VirtualTime();
   const before = Reflect.get(globalThis, "gc");
   const calls: unknown[] = [];
@@ -11,8 +11,11 @@ Deno.test("forgetStart() collects once, a while later; an engine that offers no 
     forgetStart(time);
     assert.equal(time.pending, 0);
     Reflect.set(globalThis, "gc", (options: unknown) => void calls.push(options));
-    forgetStart(time);
+    let [cpuMs, isBusy] = [0, true];
+    forgetStart(time, 0, () => cpuMs += isBusy ? 200 : 10);
+    await time.advance(10_000);
     assert.deepEqual(calls, []);
+    isBusy = false;
     await time.advance(10_000);
     assert.deepEqual(calls, [{ type: "major", flavor: "last-resort" }]);
   } finally {
